@@ -2,12 +2,13 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { makePages, ReportError } from './allure-pages.mjs';
-import { main, setup } from './setup.mjs';
+import { installTestTools, main, setup } from './setup.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 await main(() => {
   setup();
+  installTestTools();
   try {
     makePages(join(root, 'reports'));
     return 0;

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { buildOnce, hasDevPackages } from './build-once.mjs';
@@ -10,26 +10,9 @@ import { spawnNpm } from './npm.mjs';
 import { SetupError } from './setup-error.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const wanted = [
-  { binaries: ['mariadbd'], debian: 'mariadb-server', brew: 'mariadb' },
-  { binaries: ['redis-server'], debian: 'redis-server', brew: 'redis' },
-  // Tests make weak certificates with it.
-  { binaries: ['openssl'], debian: 'openssl', brew: 'openssl' },
-];
 
 function talk(line) {
   process.stderr.write(`${line}\n`);
-}
-
-function run(command, args, options = {}) {
-  const result = spawnSync(command, args, { cwd: root, stdio: ['ignore', 2, 2], ...options });
-  if (result.error) throw new SetupError(`Failed to run ${command}: ${result.error.message}. Please install it.`);
-  return result.status === 0;
-}
-
-function onPath(name) {
-  const folders = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin', '/usr/bin', '/sbin', '/usr/local/sbin'];
-  return folders.some((folder) => folder !== '' && existsSync(join(folder, name)));
 }
 
 function checkNode() {
@@ -71,31 +54,18 @@ export function ensureDevPackages() {
   packages('packages', '.', '--include=dev');
 }
 
-/** Installs the programs that the lab needs, or says how. */
-export function programs(platform = process.platform, isInstalled = onPath) {
-  if (platform === 'win32') {
-    throw new SetupError('Failed to set up: the lab does not run on Windows. Please use WSL, or run npm ci for every other command.');
-  }
-  const missing = wanted
-    .filter(({ binaries }) => !binaries.every(isInstalled))
-    .map(({ debian, brew }) => (platform === 'darwin' ? brew : debian));
-  if (missing.length === 0) return;
-  if (platform === 'darwin')
-    throw new SetupError(`Failed to set up: ${missing.join(' and ')} missing. Please run brew install ${missing.join(' ')}`);
-  const command = `apt-get install -y --no-install-recommends ${missing.join(' ')}`;
-  const may = process.getuid?.() === 0 && onPath('apt-get');
-  if (!may) {
-    throw new SetupError(`Failed to set up: ${missing.join(' and ')} missing, and only root may install them. Please run sudo ${command}`);
-  }
-  talk(`setup: ${command}`);
-  // The lab starts servers of its own on loopback; the packages' own services are not wanted (RUNLEVEL=1 keeps them from starting).
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive', RUNLEVEL: '1' };
-  const quiet = { env, stdio: ['ignore', 'ignore', 2] };
-  if (!run('apt-get', ['update', '-qq'], quiet)) talk('setup: apt-get update ended with an error; going on with the lists that are there');
-  if (!run('apt-get', ['install', '-y', '-qq', '--no-install-recommends', ...missing], quiet)) {
-    throw new SetupError(`Failed to install ${missing.join(' and ')}: apt-get ended with an error, see above. Please run ${command}`);
-  }
+/** Gets MariaDB and Redis if they are missing. It needs the build. */
+export async function installStores() {
+  const stores = await import('../packages/lab/dist/stores/install-stores.js');
+  await stores
+    .installStores((line) => talk(`setup: ${line}`))
+    .catch((cause) => {
+      throw new SetupError(cause.message, { cause });
+    });
 }
+
+/** Installs the large tools that `npm test` needs only beyond its default projects. */
+export const installTestTools = () => packages('test-deps', 'tools/test-deps', '--ignore-scripts');
 
 function build() {
   try {
@@ -105,12 +75,10 @@ function build() {
   }
 }
 
-/** Everything a command of the README needs. Throws an Error made for a person. */
+/** Installs the npm packages and builds. */
 export function setup({ forTests = true } = {}) {
   checkNode();
   packages('packages', '.', forTests || hasDevPackages() ? '--include=dev' : '--omit=dev');
-  if (forTests) packages('test-deps', 'tools/test-deps', '--ignore-scripts');
-  programs();
   build();
 }
 
@@ -137,6 +105,8 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   // Not awaited: setup-deploy imports this module, which would wait for itself.
   void main(async () => {
     setup();
+    installTestTools();
+    await installStores();
     if (values.real) {
       const { setupReal } = await import('./setup-real.mjs');
       await setupReal(values.release).catch((cause) => {

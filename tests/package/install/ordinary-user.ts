@@ -2,6 +2,7 @@ import { chmod, copyFile, mkdir, mkdtemp, realpath, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
+import { expect } from 'vitest';
 import { npmEnv } from '../../support/tarballs.js';
 
 const NOBODY = 65534;
@@ -15,16 +16,44 @@ export interface OrdinaryUser extends AsyncDisposable {
   /** Makes the user the owner of what the test wrote. */
   own(path: string): Promise<void>;
   shell(script: string, cwd: string): Promise<{ readonly exitCode: number | undefined; readonly output: string }>;
+  /** Asserts that a script exits with 0, and returns its output. */
+  succeed(script: string, cwd: string): Promise<string>;
+}
+
+interface Machine {
+  /** The user's Node.js program. The default is Node.js 24. */
+  readonly node?: string | undefined;
+  /** Files that the user must not be able to use. */
+  readonly hidden?: readonly string[];
+}
+
+const isRoot = process.getuid?.() === 0;
+
+/** Returns the words that start a command as the user. A mount namespace puts /dev/null in the place of each hidden file. */
+function asUser(hidden: readonly string[]): readonly string[] {
+  const dropRoot = isRoot ? ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'] : ['env'];
+  if (hidden.length === 0) return dropRoot;
+  const hide = 'while [ "$1" != -- ]; do mount --bind /dev/null "$1"; shift; done; shift; exec "$@"';
+  return [
+    'unshare',
+    '--mount',
+    ...(isRoot ? [] : ['--map-current-user', '--keep-caps']),
+    'sh',
+    '-ec',
+    hide,
+    'sh',
+    ...hidden,
+    '--',
+    ...dropRoot,
+  ];
 }
 
 /** Returns a user who is not root, with an empty home folder and these variables. */
-export async function anOrdinaryUser(variables: Readonly<Record<string, string>>): Promise<OrdinaryUser> {
-  const isRoot = process.getuid?.() === 0;
+export async function anOrdinaryUser(variables: Readonly<Record<string, string>>, { node, hidden = [] }: Machine): Promise<OrdinaryUser> {
   const home = await realpath(await mkdtemp(join(tmpdir(), 'aisbf-check-user-')));
   const bin = join(home, 'bin');
   await chmod(home, 0o755);
   await mkdir(bin);
-  const node = process.env['AISBF_CHECK_USER_NODE'];
   // The user may not be able to read the repository.
   if (node === undefined) await copyFile(NODE_24, join(bin, 'node'));
   const env = {
@@ -42,22 +71,20 @@ export async function anOrdinaryUser(variables: Readonly<Record<string, string>>
     if (isRoot) await execa('chown', ['-R', `${NOBODY}:${NOBODY}`, path]);
   };
   await own(home);
+  const shell: OrdinaryUser['shell'] = async (script, cwd) => {
+    const [program = '', ...args] = [...asUser(hidden), 'sh', '-ec', script];
+    const { exitCode, all } = await execa(program, args, { cwd, env, extendEnv: false, stdin: 'ignore', all: true, reject: false });
+    return { exitCode, output: all };
+  };
   return {
     home,
     node: node ?? join(bin, 'node'),
     own,
-    async shell(script, cwd) {
-      const ids = isRoot ? { uid: NOBODY, gid: NOBODY } : {};
-      const { exitCode, all } = await execa('sh', ['-ec', script], {
-        ...ids,
-        cwd,
-        env,
-        extendEnv: false,
-        stdin: 'ignore',
-        all: true,
-        reject: false,
-      });
-      return { exitCode, output: all };
+    shell,
+    async succeed(script, cwd) {
+      const { exitCode, output } = await shell(script, cwd);
+      expect(exitCode, output).toBe(0);
+      return output;
     },
     [Symbol.asyncDispose]: () => rm(home, { recursive: true, force: true }),
   };

@@ -28,14 +28,3 @@ test('outside an npm script, Windows starts npm through its shell, with quoted a
     console.log(JSON.stringify(npmCommand(['pack', 'C:/My Files'], { platform: 'win32', env: {} })));`;
   expect(JSON.parse((await evaluate(code)).stdout)).toEqual({ program: 'npm "pack" "C:/My Files"', args: [], shell: true });
 });
-
-test.each([
-  ['darwin', 'Please run brew install mariadb redis openssl'],
-  ['win32', 'Please use WSL'],
-])('the setup on %s, without MariaDB and Redis, says: %s', async (platform, advice) => {
-  const { stderr } = await evaluate(
-    `import { main, programs } from './setup.mjs'; await main(() => programs('${platform}', () => false));`,
-  );
-  expect(stderr).toContain(advice);
-  expect(stderr).not.toContain('apt-get');
-});

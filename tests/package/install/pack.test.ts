@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -17,14 +17,6 @@ const MAX_PACKAGES = 105;
 const MAX_BYTES = 66 * 2 ** 20;
 
 const lockfile = z.object({ packages: z.record(z.string(), z.unknown()) });
-
-const OWN_SUITE = `
-import { clusterTests, expectNoFindings } from 'aisbf-check/vitest';
-import { test } from 'vitest';
-
-const { document } = await clusterTests({ cluster: 'aisbf-check.yaml' });
-test('nothing is to blame', () => expectNoFindings(document));
-`;
 
 let project: string;
 let node: TinyNode;
@@ -123,13 +115,6 @@ test('the lab installs beside the core package, and needs no fake-aisbf from a r
   await install(project, tarballs['aisbf-check-lab'], ...VITEST);
 }, 300_000);
 
-test('prints its version', async () => {
-  const version: unknown = JSON.parse(await readFile(join(root, 'packages', 'aisbf-check', 'package.json'), 'utf8'));
-  const { stdout, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', '--version');
-  expect(version).toMatchObject({ version: stdout });
-  expect(exitCode).toBe(0);
-});
-
 test('runs gate from the node_modules of another project', async () => {
   const { stdout, stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', 'gate', '--json');
   expect(stderr).not.toContain('Failed');
@@ -157,19 +142,6 @@ test('writes Allure results that contain no installation path', async () => {
   const results = resultsIn(join(project, 'allure'));
   expect(results.get('node-health/n1/-/-/-/-')).toMatchObject({ status: 'passed', historyId: 'node-health/n1/-/-/-/-' });
   expect(JSON.stringify([...results.values()])).not.toContain('node_modules');
-}, 120_000);
-
-test("runs the user's own Vitest suite, with one test per test case", async () => {
-  await mkdir(join(project, 'tests'), { recursive: true });
-  await writeFile(join(project, 'tests', 'cluster.test.ts'), OWN_SUITE);
-  const { stdout, exitCode } = await inProject('npx', '--no-install', 'vitest', 'run', '--reporter=json');
-  const names = z
-    .object({ testResults: z.array(z.object({ assertionResults: z.array(z.object({ fullName: z.string(), status: z.string() })) })) })
-    .parse(JSON.parse(stdout))
-    .testResults.flatMap(({ assertionResults }) => assertionResults);
-  expect(names).toContainEqual({ fullName: 'node-health/n1/-/-/-/-', status: 'passed' });
-  expect(names).toContainEqual({ fullName: 'nothing is to blame', status: 'passed' });
-  expect(exitCode).toBe(0);
 }, 120_000);
 
 test('is a library with types', async () => {

@@ -30,18 +30,12 @@ testWithLab({ nodes: 1, engine: 'native' })('the lab responds', async ({ lab }) 
 let lab: Lab;
 let user: OrdinaryUser;
 
-async function succeed(script: string, cwd: string): Promise<string> {
-  const { exitCode, output } = await user.shell(script, cwd);
-  expect(exitCode, output).toBe(0);
-  return output;
-}
-
 beforeAll(async () => {
   const script = [{ when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: {} } }];
   lab = await startLab({ nodes: 3, engine: 'native', script });
-  user = await anOrdinaryUser({ ADMIN_TOKEN: lab.token('admin') });
+  user = await anOrdinaryUser({ ADMIN_TOKEN: lab.token('admin') }, { node: process.env['AISBF_CHECK_USER_NODE'] });
   // The shell would silently take another Node.js if the user could not read this one.
-  expect(await succeed('command -v node', user.home)).toBe(user.node);
+  expect(await user.succeed('command -v node', user.home)).toBe(user.node);
   await packInto(user.home);
 });
 
@@ -62,13 +56,13 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
 
   async function installWithNpm(): Promise<void> {
     const [pack, ...commands] = shown('README.md', 'npm install').trim().split('\n');
-    // `packInto` stands for this line, because a build would disturb the tests that run meanwhile.
+    // fresh-clone.test.ts runs this line.
     expect(pack).toBe('npm run pack -- ../cluster-tests/vendor');
-    expect(await succeed(`${commands.join('\n')} msw openai`, project)).not.toMatch(/EBADENGINE|ERESOLVE/);
+    expect(await user.succeed(`${commands.join('\n')} msw openai`, project)).not.toMatch(/EBADENGINE|ERESOLVE/);
   }
 
   async function installWithPnpm(): Promise<void> {
-    const isNode20 = (await succeed('node --version', project)).startsWith('v20.');
+    const isNode20 = (await user.succeed('node --version', project)).startsWith('v20.');
     const settings = shown('docs/reference/compatibility.md', '# pnpm-workspace.yaml');
     await write('package.json', '{ "type": "module" }');
     await write('pnpm-workspace.yaml', isNode20 ? settings.replace('{', '{ msw: false,') : settings);
@@ -77,7 +71,7 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
       'vitest',
       isNode20 ? 'vitest@4 msw@2 openai@6' : 'vitest msw openai',
     );
-    await succeed(`npm install --global pnpm@latest\n${add}pnpm peers check`, project);
+    await user.succeed(`npm install --global pnpm@latest\n${add}pnpm peers check`, project);
   }
 
   beforeAll(async () => {
@@ -92,7 +86,7 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
 
   test("README's spec is red on a broken node and green after the repair, beside the project's own tests", async () => {
     const addresses = lab.nodes.map(({ url }) => url);
-    await succeed(
+    await user.succeed(
       `npx --no-install aisbf-check init --suite --from ${addresses.join(' ')} --user admin --user-token-env ADMIN_TOKEN && rm -f specs/*`,
       project,
     );
@@ -106,7 +100,7 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
     for (const line of shown('README.md', '× finding').trim().split('\n')) expect(red.output).toContain(line);
     expect(red.exitCode).toBe(1);
 
-    const green = await succeed(vitest, project);
+    const green = await user.succeed(vitest, project);
     expect(green).toContain('✓ the bot looks up the order > on node-3');
     expect(green).toContain('✓ src/port.test.ts');
     expect(green).toContain('✓ no other request gets out');
@@ -118,15 +112,15 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
     expect(await execa(process.execPath, tsc, { cwd: project, reject: false })).toMatchObject({ stdout: '', exitCode: 0 });
     const code = shown(FAKE_README, '```js');
     await write('example.js', code);
-    expect(code).toContain(`// ${await succeed('node example.js', project)}\n`);
-    expect(await succeed('npx --no-install fake-aisbf --help', project)).toContain('Usage: fake-aisbf');
+    expect(code).toContain(`// ${await user.succeed('node example.js', project)}\n`);
+    expect(await user.succeed('npx --no-install fake-aisbf --help', project)).toContain('Usage: fake-aisbf');
   });
 
   // A lab finds its files through links only with pnpm, so that case covers both.
   if (manager === 'pnpm') {
     test('a lab starts in a test, and names its engine', async () => {
       await write('src/lab.test.ts', LAB_TEST);
-      expect(await succeed(`${vitest} src/lab.test.ts`, project)).toMatch(/^lab: .* native engine/m);
+      expect(await user.succeed(`${vitest} src/lab.test.ts`, project)).toMatch(/^lab: .* native engine/m);
     });
   }
 });

@@ -27,7 +27,7 @@ export interface LabCommandOptions {
   readonly fault: readonly string[];
   readonly variation?: string;
   readonly writeCluster?: string;
-  /** Installs released AISBF and starts nothing. */
+  /** Installs MariaDB and Redis if they are missing, and released AISBF. It starts nothing. */
   readonly install?: boolean;
   /** What to rebuild the lab from: the record of an earlier run, a lab.json, or a folder that contains a lab.json. */
   readonly from?: string;
@@ -91,6 +91,20 @@ function containersOf({ database, cache, balancer }: LabCommandOptions): Pick<La
   return { containers: omitUndefined({ database, cache, balancer }) };
 }
 
+async function install({ release }: LabCommandOptions): Promise<void> {
+  const { installStores, NoPackageManager } = await import('../stores/install-stores.js');
+  const { installReal } = await import('../real/install.js');
+  try {
+    await installStores(log);
+    log('MariaDB and Redis are ready, so labs of fake nodes can start.');
+  } catch (error) {
+    // Labs in containers need only the release.
+    if (!(error instanceof NoPackageManager)) throw error;
+    log(error.message);
+  }
+  await installReal({ log, ...(release === undefined ? {} : { releases: [release] }) });
+}
+
 /**
  * Only the command writes to stdout.
  * @param subcommands the names of the subcommands of aisbf-check, which are valid commands too
@@ -98,8 +112,7 @@ function containersOf({ database, cache, balancer }: LabCommandOptions): Pick<La
  */
 export async function runLab(options: LabCommandOptions, command: readonly string[], subcommands: readonly string[]): Promise<number> {
   if (options.install === true) {
-    const { installReal } = await import('../real/install.js');
-    await installReal({ log, ...(options.release === undefined ? {} : { releases: [options.release] }) });
+    await install(options);
     return 0;
   }
   const userLab = options.cluster === undefined ? undefined : await planLabFromClusterFile(options.cluster, options, command, log);

@@ -35,7 +35,7 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
     )
     .option('--release <version>', `AISBF release that the nodes run or imitate (default: ${DEFAULT_RELEASE})`)
     .option('--repair', `nodes of a release that cannot open MySQL (${releasesWith('mysql-unusable').join(', ')}): repair that in memory`)
-    .option('--install', 'install released AISBF (--release) for --node-kind real, and start nothing')
+    .option('--install', 'get MariaDB and Redis without root, and released AISBF (--release); start nothing')
     .option('--fault <id[:target]>', 'fault to inject (repeatable); aisbf-check explain faults lists them', collect, [])
     .option('--variation <id>', 'a legitimate difference from the usual cluster, such as api-only (aisbf-check explain variations)')
     .addOption(

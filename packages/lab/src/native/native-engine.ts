@@ -7,17 +7,15 @@ import { serverSeed } from '../files/seed-sql.js';
 import { type BalancerUpstream, startBalancer } from '../net/balancer.js';
 import { startTcpFaultProxy } from '../net/wire.js';
 import { omitUndefined } from '../omit-undefined.js';
+import { adviceForRepositoryOrPackage } from '../process/package-files.js';
 import { type LabWatchdog, startLabWatchdog } from '../process/warden.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
-import { findBinary } from '../stores/find-binary.js';
-import { installAdvice } from '../stores/install-advice.js';
 import { startMariadb } from '../stores/mariadb.js';
 import { startRedis } from '../stores/redis.js';
+import { missingStorePrograms } from '../stores/store-programs.js';
 import { startUpstreams } from '../upstreams/start-upstreams.js';
 import { upstreamNames } from '../upstreams/upstream-hosts.js';
 import { setUpNativeNode } from './set-up-native-node.js';
-
-const REQUIRED_PROGRAMS = ['mariadbd', 'mariadb-install-db', 'redis-server'] as const;
 
 /** MariaDB's default connection limit. A large cluster gets a higher one. */
 const DEFAULT_MAX_CONNECTIONS = 151;
@@ -92,9 +90,10 @@ export const nativeEngine: Engine = {
   name: 'native',
   describe: async () => 'native engine',
   async available() {
-    const missing = REQUIRED_PROGRAMS.filter((name) => findBinary(name) === undefined);
+    if (process.platform === 'win32') return 'it does not run on Windows. Please run the lab in WSL';
+    const missing = missingStorePrograms();
     if (missing.length === 0) return true;
-    return `${missing.join(', ')} not found. Please ${installAdvice({ apt: 'mariadb-server redis-server', brew: 'mariadb redis' })}`;
+    return `${missing.join(', ')} not found. Please run ${adviceForRepositoryOrPackage('npm run setup', 'aisbf-check lab --install')}`;
   },
   async start(plan) {
     const watchdog = await startLabWatchdog();

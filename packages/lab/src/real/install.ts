@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { copyFile, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import process from 'node:process';
 import { execa } from 'execa';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
+import { buildAtomically } from '../process/build-atomically.js';
 import { findPython } from './find-python.js';
 import { type InstallPaths, places, requirementsFile, TOKENIZER_FILE } from './places.js';
 
@@ -38,20 +39,6 @@ async function run(action: string, command: string, args: readonly string[], env
 /** Failures are ignored, because some packages contain templates that are not valid Python. */
 async function compile(python: string, folder: string): Promise<void> {
   await execa(python, ['-m', 'compileall', '-q', '-j', '0', folder], { reject: false, stdio: 'ignore' });
-}
-
-/** Builds a folder under a temporary name and then renames it. If another process finishes first, its folder is used. */
-async function buildAtomically(target: string, build: (draft: string) => Promise<void>): Promise<void> {
-  await mkdir(join(target, '..'), { recursive: true });
-  const draft = await mkdtemp(`${target}.draft-`);
-  try {
-    await build(draft);
-    await rename(draft, target).catch((cause: unknown) => {
-      if (!existsSync(target)) throw cause;
-    });
-  } finally {
-    await rm(draft, { recursive: true, force: true });
-  }
 }
 
 /** Creates a Python virtual environment with AISBF's dependencies, and with the tokenizer file that AISBF would otherwise download. */

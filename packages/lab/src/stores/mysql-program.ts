@@ -1,5 +1,6 @@
 import { execa } from 'execa';
 import { findBinary } from './find-binary.js';
+import { findStoreProgram } from './store-programs.js';
 
 export interface MysqlProgram {
   /** The path of the server's executable. */
@@ -21,7 +22,7 @@ const SMALL_REDO_LOG_ARG = '--innodb-log-file-size=8M';
  * @throws if neither is installed
  */
 export async function findMysqlProgram(path?: string): Promise<MysqlProgram> {
-  const server = path ?? findBinary('mariadbd') ?? findBinary('mysqld');
+  const server = path ?? findStoreProgram('mariadbd') ?? findBinary('mysqld');
   if (server === undefined) {
     throw new Error(
       'Failed to find a database server: neither mariadbd nor mysqld is in PATH or /usr/sbin. Please install mariadb-server.',
@@ -38,7 +39,7 @@ function mariadb(server: string, version: string): MysqlProgram {
     version,
     serverArgs: [...runAsRootArgs, SMALL_REDO_LOG_ARG],
     async initialise(dataDir, tmpDir) {
-      const installer = findBinary('mariadb-install-db') ?? findBinary('mysql_install_db');
+      const installer = findStoreProgram('mariadb-install-db') ?? findBinary('mysql_install_db');
       if (installer === undefined) {
         throw new Error('Failed to find mariadb-install-db: it is not in PATH or /usr/bin. Please install mariadb-server.');
       }

@@ -7,6 +7,7 @@ import type { LabWatchdog } from '../process/warden.js';
 import { safeName } from '../safe-name.js';
 import { findBinary } from './find-binary.js';
 import { sendRedis } from './redis-commands.js';
+import { findStoreProgram } from './store-programs.js';
 
 export interface RedisOptions {
   readonly name: string;
@@ -42,7 +43,7 @@ const READY_TIMEOUT_MS = 15_000;
  */
 export async function startRedis(watchdog: LabWatchdog, options: RedisOptions): Promise<RedisServer> {
   const { name } = options;
-  const program = options.program ?? findBinary('redis-server') ?? findBinary('valkey-server');
+  const program = options.program ?? findStoreProgram('redis-server') ?? findBinary('valkey-server');
   if (program === undefined) {
     throw new Error('Failed to find a Redis server: redis-server is not in PATH or /usr/bin. Please install redis-server.');
   }
