@@ -19,7 +19,7 @@ const withOneAddress = (...command: readonly string[]) =>
 const canRun = process.env['CI'] === 'true' || !(await withOneAddress('true')).failed;
 
 test.runIf(canRun)('the symptoms are found where loopback has only one address, as on macOS', async () => {
-  const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--project', 'labs', '--reporter', 'verbose'];
+  const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--project', 'quick', '--reporter', 'verbose'];
   const { exitCode, all } = await withOneAddress(process.execPath, ...vitest, 'tests/symptoms/symptoms.test.ts');
   expect(all).toContain(`Tests  ${readdirSync(folder).filter((file) => file.endsWith('.yaml')).length} passed`);
   expect(exitCode).toBe(0);

@@ -1,10 +1,10 @@
-// One path through each command that needs no lab. tests/lab/smoke.test.ts has the others, and tests/contract has `contract verify`.
+// One path through each command that needs no lab. lab.test.ts has the others, and tests/contract has `contract verify`.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
-import { aWorkspace, type CommandOutput, inChildProcess, type Workspace } from './command-line.js';
-import { startTinyNode, type TinyNode, tinyClusterFile } from './tiny-node.js';
+import { aWorkspace, type CommandOutput, inChildProcess, type Workspace } from '../cli/command-line.js';
+import { startTinyNode, type TinyNode, tinyClusterFile } from '../cli/tiny-node.js';
 
 let workspace: Workspace;
 let healthyNodes: readonly TinyNode[];

@@ -1,4 +1,4 @@
-// These tests run each command that starts a lab once. tests/cli/smoke.test.ts covers the other commands.
+// These tests run each command that starts a lab once. commands.test.ts covers the other commands.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { aWorkspace, inChildProcess } from '../cli/command-line.js';
