@@ -12,14 +12,16 @@ import { parseArgs } from 'node:util';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const { values } = parseArgs({ options: { from: { type: 'string', multiple: true }, kind: { type: 'string', multiple: true } } });
 
+const SUITES = ['contract', 'outages', 'provider-types'].map((name) => `tests/contract/${name}.test.ts`);
+
 function suite(kind) {
   mkdirSync(join(root, 'reports'), { recursive: true });
   const json = join(root, 'reports', `contract-${kind ?? 'all'}.json`);
   const env = {
     ...process.env,
-    ...(kind === undefined ? { AISBF_CHECK_RELEASES: 'all' } : { AISBF_CHECK_KIND: kind }),
+    ...(kind === undefined ? { AISBF_CHECK_RELEASES: 'all', AISBF_CHECK_KIND: 'real' } : { AISBF_CHECK_KIND: kind }),
   };
-  const args = ['run', '--project=released', 'tests/contract/', '--reporter=default', '--reporter=json', `--outputFile.json=${json}`];
+  const args = ['run', '--maxWorkers=1', ...SUITES, '--reporter=default', '--reporter=json', `--outputFile.json=${json}`];
   spawnSync(process.execPath, [join(root, 'node_modules', 'vitest', 'vitest.mjs'), ...args], { cwd: root, env, stdio: ['ignore', 2, 2] });
   if (!existsSync(json)) throw new Error('Failed to run the contract suite: it left no results. Please see above.');
   return json;

@@ -16,7 +16,7 @@ export interface CommandOutput {
   readonly stderr: string;
 }
 
-type Env = Readonly<Record<string, string>>;
+type Env = Readonly<Record<string, string | undefined>>;
 type Runner = (words: readonly string[], cwd: string, env: Env) => Promise<CommandOutput>;
 
 /** Starts the program. Use it for the lab's commands, and for what a process reads at its start, such as certificates and `OTEL_*`. */
@@ -32,7 +32,7 @@ function aStream() {
 }
 
 /** Calls the built program, which saves the second that it takes to start. Commands take turns, because a process has one working directory. */
-const inThisProcess: Runner = limitAsync(async (words: readonly string[], cwd: string, env: Env) => {
+export const inThisProcess: Runner = limitAsync(async (words: readonly string[], cwd: string, env: Env) => {
   // Node loads the bundle directly, because Vitest would transform it first.
   const { runCommandLine }: typeof cli = createRequire(import.meta.url)('../../packages/aisbf-check/dist/cli/main.js');
   const [stdout, stderr, before] = [aStream(), aStream(), process.cwd()];

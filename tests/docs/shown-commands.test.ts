@@ -2,8 +2,6 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, test } from 'vitest';
-import { drawSample, sampleText } from '../support/sample.js';
-import { scenarioSeed } from '../support/scenario-seed.js';
 import { runShown } from './support/run-shown.js';
 import { missingLines, type ShownCommand, shownCommands, withOutputs } from './support/shown-commands.js';
 
@@ -17,10 +15,6 @@ function newOutput({ output }: ShownCommand, printed = output): string {
   const same = missingLines(output, printed).length === 0 && (output.includes('\n...') || missingLines(printed, output).length === 0);
   return same && output !== '...' ? output : printed;
 }
-
-/** An ordinary run draws this many labs of a page. Nightly runs and `npm run update -- outputs` take them all. */
-const SAMPLE = 2;
-const seed = scenarioSeed();
 
 /** The clients that the pages use and that are not installed here. */
 const lacking = ['curl', 'mysql', 'redis-cli'].filter((name) => spawnSync(name, ['--version']).error !== undefined);
@@ -54,10 +48,7 @@ describe.skipIf(lacking.length > 0).each(['docs/reference/playbook.md', 'docs/ni
 
     it('has shown commands', () => expect(shown.length).toBeGreaterThan(0));
 
-    const labs = [...new Set(shown.map(labOf))];
-    const taken = writes ? labs : drawSample(labs, SAMPLE, seed);
-
-    test.each(taken)(`%s (${sampleText(taken.length, labs.length, seed)})`, { timeout: TIMEOUT_MS }, async (lab) => {
+    test.each([...new Set(shown.map(labOf))])('%s', { timeout: TIMEOUT_MS }, async (lab) => {
       const commands = shown.filter((command) => labOf(command) === lab);
       const printed = await runShown(commands);
       for (const [at, command] of commands.entries()) outputs.set(command, (printed[at] ?? '').trimEnd());

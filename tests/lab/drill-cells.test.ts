@@ -8,8 +8,8 @@ import { renderText } from '../../packages/lab/src/drill/render.js';
 import type { DrillReport } from '../../packages/lab/src/drill/report.js';
 import { runDrill } from '../../packages/lab/src/drill/run-drill.js';
 import { seededRandom } from '../../packages/lab/src/spec/seeded-random.js';
+import { SEED } from '../support/seed.js';
 
-const SEED = Number(process.env['AISBF_CHECK_SEED'] ?? 1);
 const TYPES = { first: 'kilo', spare: 'kilo', local: 'ollama', login: 'claude' };
 /** Each member is a provider, a model and a weight. */
 const ROTATIONS = {
@@ -158,7 +158,7 @@ test('a spec that uses several nodes meets each outage too', () => {
 test('--assume rejects an unknown provider', () =>
   expect(planDrill({ ...options, assume: ['logn'] })).rejects.toThrow('Did you mean login?'));
 
-test(`the order of outages changes no cell, and --assume gives results (AISBF_CHECK_SEED=${SEED})`, async () => {
+test('the order of outages changes no cell, and --assume gives results', async () => {
   const plan = await planDrill({ ...options, assume: ['login'] });
   const random = seededRandom(SEED);
   const shuffled = <T>(items: readonly T[]) =>

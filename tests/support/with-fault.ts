@@ -5,16 +5,20 @@ import type { Expected, Lab, TargetedFault } from '../../packages/lab/src/lab.js
 import { judgeFault } from '../../packages/lab/src/score/judge-fault.js';
 import { diagnoseLab } from '../diagnosis/clusters/diagnose-lab.js';
 
-/** Runs `work` while the fault `ID[:TARGET]` is injected. */
-export function withFault<T>(lab: Lab, name: string, work: () => Promise<T>): Promise<T> {
+/** Returns the fault `ID[:TARGET]` of a lab, which is not yet injected. */
+export function faultNamed(lab: Lab, name: string): TargetedFault {
   const { fault, target } = findFault(name, lab.spec);
-  return withFaults([fault.on(lab, target)], work, { provesAbsence: false });
+  return fault.on(lab, target);
 }
+
+/** Runs `work` while the fault `ID[:TARGET]` is injected. */
+export const withFault = <T>(lab: Lab, name: string, work: () => Promise<T>): Promise<T> =>
+  withFaults([faultNamed(lab, name)], work, { provesAbsence: false });
 
 const CORRECT_DIAGNOSIS = { detected: true, culprit: true, layer: true, fix: true, symptom: true, exitCode: true, falseBlame: 0 };
 
 /** Asserts that the diagnosis has the expected finding and no other, with the same comparison as `aisbf-check score`. */
-export async function expectFound(lab: Lab, expected: Expected): Promise<void> {
+async function expectFound(lab: Lab, expected: Expected): Promise<void> {
   const { found, ...judged } = judgeFault(await diagnoseLab(lab), expected);
   expect(judged, `expected ${JSON.stringify(expected)}, found: ${found.join('; ')}`).toEqual(CORRECT_DIAGNOSIS);
 }

@@ -2,7 +2,7 @@
 import { startLab } from 'aisbf-check/lab';
 import { expect, test } from 'vitest';
 import { askStagingThenProduction, callTwoEndpoints, sendSixChats, tryNewTokenOnEachNode } from './support/application.js';
-import { engine, injectFault, loadScenario, runGate, runSpecs, sampleOnReleasedNodes } from './support/scenario.js';
+import { engine, injectFault, loadScenario, runGate, runSpecs } from './support/scenario.js';
 
 const SYMPTOMS = [
   {
@@ -31,7 +31,7 @@ const SYMPTOMS = [
   },
 ];
 
-for (const { file, application, broken, repaired } of sampleOnReleasedNodes(SYMPTOMS)) {
+for (const { file, application, broken, repaired } of SYMPTOMS) {
   const scenario = await loadScenario(file);
 
   test(`${scenario.name} (${scenario.faultName}, ${engine})`, async () => {

@@ -1,9 +1,6 @@
 import { type AisbfRelease, DEFAULT_RELEASE, RELEASES } from '../../../packages/fake-aisbf/src/releases.js';
 import type { LabOptions, NodeKindName } from '../../../packages/lab/src/lab-options.js';
 import { usesReleasedNodes } from '../../lab/released/released.js';
-import { isQuickRun } from '../../support/quick-files.js';
-import { drawSample } from '../../support/sample.js';
-import { scenarioSeed } from '../../support/scenario-seed.js';
 
 /** A fake or released node of one release. */
 export interface Kind {
@@ -27,7 +24,7 @@ const fakeAndReal = (release: string, repaired = false): readonly Kind[] => [
 export interface Kinds {
   /** The kinds of the default release and of the newest release. */
   readonly usual: readonly Kind[];
-  /** The kinds of the other releases. Ordinary runs use only their fake nodes, because released nodes take minutes. */
+  /** The kinds of the other releases. */
   readonly others: readonly Kind[];
   /** The kinds that cannot open MySQL as shipped. They know no user, so they run a reduced suite. */
   readonly broken: readonly Kind[];
@@ -60,41 +57,20 @@ function kindsNamed(name: string): readonly Kind[] {
   return [kind(nodeKind, release, repaired !== undefined)];
 }
 
-/** The kinds of node to test. `AISBF_CHECK_KIND=real` omits fake nodes, which do not need the machine to themselves. */
-export const nodeKinds: readonly NodeKindName[] =
-  requestedKind === undefined ? (usesReleasedNodes ? ['fake', 'real'] : ['fake']) : requestedKind.startsWith('real') ? ['real'] : ['fake'];
+/** Released nodes are tested in the Vitest project `released`, or with `AISBF_CHECK_KIND=real`. */
+export const nodeKinds: readonly NodeKindName[] = [(requestedKind?.startsWith('real') ?? usesReleasedNodes) ? 'real' : 'fake'];
 
-/** A run draws this many fake kinds. tests/contract/fake-node/recordings.test.ts compares the recordings of every release in every run. */
-const FAKE_KINDS_PER_RUN = 2;
 const isBroken = (one: Kind): boolean => broken.some((other) => kindName(other) === kindName(one));
-/** An ordinary run draws one released kind, because each takes minutes. */
-const usualReal = drawSample(
-  usual.filter((one) => one.kind === 'real'),
-  allReleases ? usual.length : 1,
-  scenarioSeed(),
-);
-const defaultFakes = usual.filter((one) => one.kind === 'fake' && one.release === DEFAULT_RELEASE);
-const drawnFakes = drawSample(
-  [...usual, ...others, ...broken].filter((one) => one.kind === 'fake'),
-  allReleases ? Number.POSITIVE_INFINITY : FAKE_KINDS_PER_RUN,
-  scenarioSeed(),
-);
-const fakes = isQuickRun() && !allReleases ? defaultFakes : drawnFakes;
-const defaultKinds: readonly Kind[] = [
-  ...fakes,
-  ...usualReal,
-  ...[...others, ...broken].filter((one) => allReleases && one.kind === 'real'),
-];
+
+/** tests/contract/fake-node/recordings.test.ts compares the recordings of every release in every run. */
+const defaultKinds: readonly Kind[] = allReleases ? [...usual, ...others, ...broken] : fakeAndReal(DEFAULT_RELEASE);
 
 const chosen: readonly Kind[] =
   requestedKind === undefined || requestedKind === 'real' || requestedKind === 'fake'
     ? defaultKinds.filter((one) => nodeKinds.includes(one.kind))
     : kindsNamed(requestedKind);
 
-/**
- * The kinds that this run tests: fake ones, plus one released kind drawn by the seed with `AISBF_CHECK_REAL=1`, or all released kinds with
- * `AISBF_CHECK_RELEASES=all`. `AISBF_CHECK_KIND` overrides this, for example with `real` or `real-0.99.87`.
- */
+/** The kinds that this run tests: the default release, every release with `AISBF_CHECK_RELEASES=all`, or one such as `AISBF_CHECK_KIND=real-0.99.87`. */
 export const kinds: readonly Kind[] = chosen.filter((one) => !isBroken(one));
 
 /** The chosen kinds that cannot open MySQL. */

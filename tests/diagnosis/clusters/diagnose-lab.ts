@@ -7,8 +7,6 @@ import type { Lab } from '../../../packages/lab/src/lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 
-export { scenarioSeed } from '../../support/scenario-seed.js';
-
 /** Returns true if the run was starved of CPU. Such a run reports that and names no suspect, so a test cannot use it. */
 export const wasTooBusy = ({ view }: RunChecksResult): boolean =>
   view.cells.some(({ verdict }) => verdict.code === 'observer-failed' && verdict.data['because'] === 'busy');

@@ -4,23 +4,18 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { drawSample, sampleText } from '../../support/sample.js';
-import { scenarioSeed } from '../../support/scenario-seed.js';
+import { SEED } from '../../support/seed.js';
 import { diagnoseLab } from '../clusters/diagnose-lab.js';
-import { allCases, isSlowFaultCase } from './fault-cases.js';
 
 const tool = new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url).pathname;
-const seed = scenarioSeed();
-const candidates = allCases.filter((one) => !isSlowFaultCase(one));
-const cases = drawSample(candidates, 1, seed);
 
-describe(`a record is enough to reproduce a fault (${sampleText(cases.length, candidates.length, seed)})`, () => {
-  it.each(cases)('$name', async ({ name }) => {
+describe('a record is enough to reproduce a fault', () => {
+  it.each(['node-other-redis-db:aisbf-2'])('%s', async (name) => {
     const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-test-'));
     try {
       const record = join(folder, 'run.ndjson');
       {
-        await using lab = await startLab({ nodes: 3, engine: 'native', faults: [name], disguise: { seed } });
+        await using lab = await startLab({ nodes: 3, engine: 'native', faults: [name], disguise: { seed: SEED } });
         await diagnoseLab(lab, record);
       }
       // The new process gets only the record.

@@ -1,15 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { drawSample, sampleText } from '../../support/sample.js';
-import { diagnoseLab, scenarioSeed } from '../clusters/diagnose-lab.js';
+import { diagnoseLab } from '../clusters/diagnose-lab.js';
 
-const shapes = (['aisbf-0.99', 'playbook'] as const).flatMap((contract) => [1, 2, 3].map((nodes) => ({ contract, nodes })));
-const SAMPLE = 3;
-const seed = scenarioSeed();
-const cases = drawSample(shapes, SAMPLE, seed);
-
-describe(`a healthy lab (${sampleText(cases.length, shapes.length, seed)})`, () => {
-  it.each(cases)('of $nodes nodes with the contract $contract gives no finding', async (shape) => {
+// from-the-shell.test.ts has the usual three nodes.
+describe('a healthy lab', () => {
+  it.each([
+    { contract: 'aisbf-0.99', nodes: 1 },
+    { contract: 'playbook', nodes: 2 },
+  ] as const)('of $nodes nodes with the contract $contract gives no finding', async (shape) => {
     await using lab = await startLab({ ...shape, engine: 'native' });
     const document = await diagnoseLab(lab);
     expect(document.findings).toEqual([]);

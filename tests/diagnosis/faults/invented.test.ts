@@ -6,18 +6,17 @@ import { expectationOf } from '../../../tools/invent/expectation.js';
 import { judge } from '../../../tools/invent/judge.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { tryFailure } from '../../../tools/invent/try-failure.js';
-import { scenarioSeed } from '../../support/scenario-seed.js';
+import { SEED } from '../../support/seed.js';
 
-const seed = scenarioSeed();
 const labs = new ReusableLab(SMALL_LAB);
 afterAll(() => labs.drop());
 
 /** The sample has one HTTP failure and one store failure. Neither depends on chance or on this machine's speed. */
 const sample = [/_(node|balancer)_(always|by-kind)_(all|writes)_error/, /mysql_always_all_error/].flatMap(
-  (kind) => drawFailures(seed, 2000).find(({ name }) => kind.test(name)) ?? [],
+  (kind) => drawFailures(SEED, 2000).find(({ name }) => kind.test(name)) ?? [],
 );
 
-it.each(sample)(`$name takes effect and is found with its pattern (AISBF_CHECK_SEED=${seed})`, async (failure) => {
+it.each(sample)('$name takes effect and is found with its pattern', async (failure) => {
   const { struck, document } = await tryFailure(labs, failure, join((await labs.get()).warden.dir, 'run.ndjson'));
   expect(struck).toBeGreaterThan(0);
   expect(judge(document.findings, document.exitCode, expectationOf(failure))).toMatchObject({ isPatternRight: true, innocent: [] });

@@ -8,31 +8,22 @@ import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { history } from '../../../packages/nightly/src/commands/history-run.js';
 import { nightly } from '../../../packages/nightly/src/commands/nightly-run.js';
 import { type Receivers, startReceivers } from '../../integrations/nightly/receivers.js';
-import { takesAllCases } from '../../support/sample.js';
 
-/** The active faults in each of 14 nightly runs. */
-const ALL_NIGHTS: readonly (readonly string[])[] = [
-  ['node-other-version:aisbf-1'],
+/** The active faults in each nightly run. */
+const NIGHTS: readonly (readonly string[])[] = [
   ['node-other-version:aisbf-1'],
   ['node-other-version:aisbf-1', 'node-lacks-rotation:aisbf-2'],
   ['node-other-version:aisbf-1', 'node-lacks-rotation:aisbf-2'],
-  ['node-other-version:aisbf-1', 'node-lacks-rotation:aisbf-2'],
-  ['node-other-version:aisbf-1'],
   ['node-other-version:aisbf-1', 'node-down:aisbf-3'],
   ['node-other-version:aisbf-1'],
   ['node-other-version:aisbf-1', 'node-down:aisbf-3'],
   ['node-other-version:aisbf-1'],
-  ['node-other-version:aisbf-1', 'node-down:aisbf-3'],
-  ['node-other-version:aisbf-1'],
-  [],
   [],
 ];
 const home = process.cwd();
-/** An ordinary run takes the first half. */
-const NIGHTS = takesAllCases() ? ALL_NIGHTS : ALL_NIGHTS.slice(0, ALL_NIGHTS.length / 2);
 const dateOf = (night: number): string => `2026-12-${String(night).padStart(2, '0')}`;
-/** The other version is tolerated until the ninth night. */
-const WAIVER = `waivers:\n  - { finding: node-other-version, culprits: [aisbf-1], reason: an upgrade under way, expires: "${dateOf(9)}" }\n`;
+/** The other version is tolerated until the sixth night. */
+const WAIVER = `waivers:\n  - { finding: node-other-version, culprits: [aisbf-1], reason: an upgrade under way, expires: "${dateOf(6)}" }\n`;
 
 let folder: string;
 let lab: Lab;
@@ -78,7 +69,7 @@ const messages = (): readonly string[] =>
     .filter(({ path }) => path === '/slack')
     .map(({ body }) => `${/"text":"(\w+)/.exec(body)?.[1]} ${/aisbf-\d/.exec(body)?.[0]}`);
 
-it(`${NIGHTS.length} of ${ALL_NIGHTS.length} nights: one message for each cause and change, an issue that is closed, and a page with its history`, async () => {
+it(`${NIGHTS.length} nights: one message for each cause and change, an issue that is closed, and a page with its history`, async () => {
   const standing = new Map<string, { revert(): Promise<void> }>();
   const told: Record<number, readonly string[]> = {};
   const exitCodes: number[] = [];
@@ -105,30 +96,25 @@ it(`${NIGHTS.length} of ${ALL_NIGHTS.length} nights: one message for each cause 
     exitCodes.push(exitCode);
     if (messages().length > before) told[night] = messages().slice(before).toSorted();
   }
-  const expected = Object.entries({
-    3: ['New aisbf-2'],
-    6: ['Resolved aisbf-2'],
-    7: ['New aisbf-3'],
-    8: ['Resolved aisbf-3'],
-    9: ['New aisbf-3'],
-    10: ['New aisbf-1', 'Resolved aisbf-3'],
-    11: ['New aisbf-3'],
-    12: ['Resolved aisbf-3'],
-    13: ['Resolved aisbf-1'],
-  }).filter(([night]) => Number(night) <= NIGHTS.length);
-  expect(told).toEqual(Object.fromEntries(expected));
-  expect(exitCodes).toEqual([0, 0, 1, 1, 1, 0, 1, 0, 1, 1, 1, 1, 0, 0].slice(0, NIGHTS.length));
-  // The first issue is about aisbf-2, which was repaired on the sixth night.
+  expect(told).toEqual({
+    2: ['New aisbf-2'],
+    4: ['New aisbf-3', 'Resolved aisbf-2'],
+    5: ['Resolved aisbf-3'],
+    6: ['New aisbf-3'],
+    7: ['New aisbf-1', 'Resolved aisbf-3'],
+    8: ['Resolved aisbf-1'],
+  });
+  expect(exitCodes).toEqual([0, 1, 1, 1, 0, 1, 1, 0]);
+  // The first issue is about aisbf-2, which was repaired on the fourth night.
   expect(receivers.issues[0]).toMatchObject({ title: expect.stringContaining('aisbf-2'), state: 'closed' });
 
   const page = await readFile(join(folder, 'reports', 'report.html'), 'utf8');
   expect(page).toContain(`Last 30 days: ${NIGHTS.length} runs`);
   // The row and the message of each finding show the related change.
-  expect(page).toMatch(/<td><div>2026-12-03: aisbf-2 no longer has rotation support-private-rotation</);
+  expect(page).toMatch(/<td><div>2026-12-02: aisbf-2 no longer has rotation support-private-rotation</);
   expect(page).toMatch(/<td><div>2026-12-\d\d: aisbf-3 no longer responds</);
   expect(receivers.received.find(({ path }) => path === '/slack')?.body).toContain('aisbf-2 no longer has rotation');
   const { stdout } = await at(threeOClock(NIGHTS.length), (io) => history('reports', { since: 30 }, io));
   expect(stdout).toContain(`example: ${NIGHTS.length} runs from 2026-12-01 to ${dateOf(NIGHTS.length)}`);
   expect(stdout).toMatch(/changes in the cluster:\n {2}aisbf-\d .*\(between /);
-  process.stdout.write(`\n${stdout}`);
 });

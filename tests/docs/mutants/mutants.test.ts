@@ -15,7 +15,7 @@ import { documentSchema } from '../../../packages/aisbf-check/src/report/documen
 import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
-import { scenarioSeed } from '../../support/scenario-seed.js';
+import { SEED } from '../../support/seed.js';
 import { meaningMutants, SPLIT_REPLY, withoutQuotes } from './meaning-mutants.js';
 import { assertedValues, withChangedValue } from './response-mutants.js';
 import { specMutants, type WrittenSpec } from './spec-mutants.js';
@@ -65,9 +65,7 @@ function outcomesIn(stdout: string): (id: string) => string {
   };
 }
 
-const seed = scenarioSeed();
-
-test(`no mutant of a recipe or an example passes without a warning (AISBF_CHECK_SEED=${seed})`, { timeout: 900_000 }, async () => {
+test('no mutant of a recipe or an example passes without a warning', { timeout: 900_000 }, async () => {
   await using lab = await startLab({ nodes: 2, engine: 'native', script });
   const cwd = mkdtempSync(join(tmpdir(), 'aisbf-check-mutants-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
@@ -119,7 +117,7 @@ test(`no mutant of a recipe or an example passes without a warning (AISBF_CHECK_
     );
   }
 
-  const random = seededRandom(seed);
+  const random = seededRandom(SEED);
   const mutants = originals
     .flatMap((spec) => [...specMutants(spec, random), ...meaningMutants(spec, random)])
     .map((mutant, index) => ({ ...mutant, id: `mutant-${index}` }));

@@ -2,14 +2,13 @@ import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
-import { isQuickRun } from '../../support/quick-files.js';
 import { aProject, pluginConfig } from './project.js';
-import { isInstalled, OWN_VITEST, VITEST_VERSIONS } from './versions.js';
+import { isInstalled, VITEST_VERSIONS } from './versions.js';
 
 const PAGES = { pages: { '/a': {}, '/b': {} } };
 const count = ({ requests }: TinyNode, ending: string): number => requests.filter((request) => request.endsWith(ending)).length;
 
-describe.for(isQuickRun() ? [OWN_VITEST] : VITEST_VERSIONS)('Vitest $major', (version) => {
+describe.for(VITEST_VERSIONS)('Vitest $major', (version) => {
   beforeEach(({ skip }) => skip(!isInstalled(version), 'this Vitest or its Node.js is missing: npm run setup installs them'));
 
   const projectWith = (nodes: readonly TinyNode[], files: Readonly<Record<string, string>>) =>

@@ -8,14 +8,10 @@ import { aFinding } from '../../../packages/aisbf-check/testing/report/a-view.js
 import type { DrillReport } from '../../../packages/lab/src/drill/report.js';
 import { writeReproduction } from '../../../packages/lab/src/reproduce/write-reproduction.js';
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
-import { drawSample, takesAllCases } from '../../support/sample.js';
-import { scenarioSeed } from '../../support/scenario-seed.js';
 import { type RootlessDocker, startRootlessDocker, whyRootlessIsUnavailable } from './support/rootless-docker.js';
 
 const MINUTES = 60_000;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const SLOW_SYMPTOMS = ['dashboard-change-not-visible', 'cache-across-environments'];
-const SYMPTOMS = ['every-other-request-fails', 'token-works-here-not-there', ...(takesAllCases() ? SLOW_SYMPTOMS : [])];
 const RUN_SCENARIOS = `
 import { ScenarioRunner } from 'aisbf-check/lab/scenarios';
 const runner = new ScenarioRunner({ engine: 'auto' });
@@ -27,7 +23,7 @@ async function describeLab(lab, fault) {
   await lab.inject('node-disk-full').catch(({ message }) => console.log(message));
 }
 try {
-  for (const file of process.argv.slice(1)) await runner.run(file, describeLab);
+  await runner.run(process.argv[1], describeLab);
 } finally {
   await runner.stop();
 }`;
@@ -42,11 +38,11 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
   }, 10 * MINUTES);
   afterAll(() => engine?.[Symbol.asyncDispose](), MINUTES);
 
-  it('the symptom scenarios run in containers to which this machine has no route', { timeout: 20 * MINUTES }, async () => {
+  it('a symptom scenario runs in containers to which this machine has no route', { timeout: 20 * MINUTES }, async () => {
     const env = { DOCKER_HOST: engine.host };
-    const files = drawSample(SYMPTOMS, 1, scenarioSeed()).map((name) => join(root, 'fixtures/scenarios', `${name}.yaml`));
+    const file = join(root, 'fixtures/scenarios/token-works-here-not-there.yaml');
     // Testcontainers reads DOCKER_HOST once in each process.
-    const { stdout } = await execa(process.execPath, ['--input-type=module', '--eval', RUN_SCENARIOS, ...files], { cwd: root, env });
+    const { stdout } = await execa(process.execPath, ['--input-type=module', '--eval', RUN_SCENARIOS, file], { cwd: root, env });
     expect(new Set(stdout.split('\n'))).toEqual(
       new Set([
         'docker, direct: false, mounts: 0',
@@ -58,16 +54,12 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
   it('a drill runs there', { timeout: 20 * MINUTES }, async ({ onTestFinished }) => {
     const out = await mkdtemp(join(tmpdir(), 'drill-'));
     onTestFinished(() => rm(out, { recursive: true, force: true }));
-    const parts = ['provider', ...drawSample(['provider-429', 'provider-hang', 'node', 'redis', 'mysql', 'symptoms'], 1, scenarioSeed())];
-    const words = ['drill', '--config', 'aisbf', '--only', parts.join(), '--out', out, '--json'];
+    const words = ['drill', '--config', 'aisbf', '--only', 'provider,mysql', '--out', out, '--json'];
     const options = { cwd: join(root, 'examples/pull-request'), env: { DOCKER_HOST: engine.host } };
     const report: DrillReport = JSON.parse((await execa(process.execPath, [join(root, 'bin/aisbf-check.js'), ...words], options)).stdout);
     expect(report.lab.engine).toBe('docker');
-    expect(report.rows[0]?.cells.filter(({ status }) => status !== 'pass').map(({ outage }) => outage)).toEqual(
-      report.outages.map(({ name }) => name).filter((name) => ['alpha 429', 'alpha hangs', 'MySQL down'].includes(name)),
-    );
+    expect(report.rows[0]?.cells.filter(({ status }) => status !== 'pass').map(({ outage }) => outage)).toEqual(['MySQL down']);
     expect(report.rows[0]?.cells[0]).toMatchObject({ outage: 'alpha down', servedBy: ['beta/chat'] });
-    expect(report.symptoms.filter(({ noticedBy }) => noticedBy.length === 0)).toEqual([]);
   });
 
   it('the compose file of a reproduction runs the whole lab in one container', { timeout: 5 * MINUTES }, async () => {

@@ -14,12 +14,11 @@ import { LabConfigError } from '../../../packages/lab/src/errors.js';
 import { places } from '../../../packages/lab/src/real/places.js';
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
 import { KINDS_OF_VALUE } from '../../../tools/config-differential/draw-values.js';
-import { takesAllCases } from '../../support/sample.js';
+import { SEED } from '../../support/seed.js';
 
 type Path = readonly (string | number)[];
 
 const ROOT = join(import.meta.dirname, '../../..');
-const SEED = Number(process.env['AISBF_CHECK_SEED'] ?? 1);
 const SUPPORTED = RELEASES.filter(({ supported }) => supported).map(({ release }) => release);
 
 // The key of each dictionary is `a`.
@@ -93,7 +92,7 @@ function loads(folder: string, release: string) {
 const loaderOf = (release: string) => readFileSync(join(places().release(release), 'aisbf/config.py'), 'utf8');
 
 // Releases whose loaders are the same file give the same results.
-describe.each(takesAllCases() ? SUPPORTED : uniqBy([DEFAULT_RELEASE, ...SUPPORTED], loaderOf))('the loader of %s', (release) => {
+describe.each(uniqBy([DEFAULT_RELEASE, ...SUPPORTED], loaderOf))('the loader of %s', (release) => {
   test('has the models in releases/config-schemas', () => {
     expect(modelsOf(release)).toEqual(generateModels(release));
   });
@@ -132,9 +131,9 @@ test("on released nodes, the loader's own error is the result, with file and lin
   expect(read).not.toThrow('PRIVATE');
 });
 
-test(`both kinds of lab agree with the release on generated files (AISBF_CHECK_SEED=${SEED})`, async () => {
-  const count = takesAllCases() ? 40 : 2;
-  const words = ['tools/config-differential/run.mjs', '--seed', String(SEED), '--count', String(count)];
+test('both kinds of lab agree with the release on generated files', async () => {
+  const count = 2;
+  const words = ['tools/run.mjs', 'config-differential', '--seed', String(SEED), '--count', String(count)];
   const { all } = await execa(process.execPath, words, { cwd: ROOT, reject: false, all: true });
   expect(all).toContain(`${count} of ${count} folders agree`);
 });

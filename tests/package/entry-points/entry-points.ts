@@ -1,6 +1,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { inThisProcess } from '../../cli/command-line.js';
 import { runAction } from '../../integrations/github/composite-action.js';
 
 export interface Place {
@@ -17,8 +18,7 @@ interface Seen {
 
 const RESULTS = 'reports/document.json';
 const REPORT = ['--report', `json=${RESULTS}`];
-const run = (place: Place, program: string, ...words: readonly string[]) =>
-  execa(program, words, { ...place, preferLocal: true, extendEnv: false, reject: false, all: true });
+const aisbfCheck = ({ cwd, env }: Place, ...words: readonly string[]) => inThisProcess(words, cwd, env);
 
 async function takeResults({ cwd }: Place, output: string) {
   const text = await readFile(join(cwd, RESULTS), 'utf8').catch((cause) => Promise.reject(new Error(output, { cause })));
@@ -33,21 +33,13 @@ async function fromDocument(place: Place, exitCode: number | undefined, output: 
 }
 
 async function command(place: Place, ...words: readonly string[]): Promise<Seen> {
-  const { exitCode, all } = await run(place, 'aisbf-check', ...words, ...REPORT);
-  return fromDocument(place, exitCode, all);
+  const { exitCode, stdout, stderr } = await aisbfCheck(place, ...words, ...REPORT);
+  return fromDocument(place, exitCode, `${stderr}\n${stdout}`);
 }
 
 async function vitest(place: Place, config: string): Promise<Seen> {
-  const { exitCode, all } = await run(
-    place,
-    'vitest',
-    'run',
-    '-c',
-    config,
-    '--reporter=default',
-    '--reporter=json',
-    `--outputFile=${RESULTS}`,
-  );
+  const words = ['run', '-c', config, '--reporter=default', '--reporter=json', `--outputFile=${RESULTS}`];
+  const { exitCode, all } = await execa('vitest', words, { ...place, preferLocal: true, extendEnv: false, reject: false, all: true });
   const files: { assertionResults: { title: string; status: string }[] }[] = (await takeResults(place, all)).testResults;
   const entries = files
     .flatMap(({ assertionResults }) => assertionResults)
@@ -71,7 +63,7 @@ export const ENTRY_POINTS: readonly { name: string; isVitest?: true; start: (pla
     name: 'merged shards',
     async start(place) {
       for (const shard of [1, 2])
-        await run(place, 'aisbf-check', 'gate', '--allow=spends', '--seed=table', `--shard=${shard}/2`, `--record=${shard}.ndjson`);
+        await aisbfCheck(place, 'gate', '--allow=spends', '--seed=table', `--shard=${shard}/2`, `--record=${shard}.ndjson`);
       return command(place, 'merge', '1.ndjson', '2.ndjson');
     },
   },

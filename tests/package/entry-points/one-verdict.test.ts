@@ -6,8 +6,6 @@ import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { takesAllCases } from '../../support/sample.js';
-import { scenarioSeed } from '../../support/scenario-seed.js';
 import { copyInstalledPackages } from '../../support/tarballs.js';
 import { ENTRY_POINTS, type Place, VITEST_FILES } from './entry-points.js';
 
@@ -30,13 +28,14 @@ const COLUMNS = [
   { column: 'a waived failure', fault: FAULT, keys: { waivers: [WAIVER] }, notPassedOn: ['node-2'], exitCode: 0 },
 ];
 
-const SEED = scenarioSeed();
-
-/** Every entry point meets every column directly. Inside each kind of lab it meets one, which the seed chooses. */
-function rowsInLab(column: string) {
-  const rows = ENTRY_POINTS.filter(({ name }) => name !== 'the action');
-  return takesAllCases() ? rows : rows.filter((_, index) => COLUMNS[(index + SEED) % COLUMNS.length]?.column === column);
-}
+/** Every entry point meets every column directly. Inside each kind of lab it meets one. */
+const IN_LAB: Readonly<Record<string, readonly string[]>> = {
+  'a healthy cluster': ['gate', 'the plugin'],
+  'a spec that fails on one node': ['gate --quick', 'clusterTests'],
+  'a required spec that is not sent': ['nightly'],
+  'a waived failure': ['merged shards'],
+};
+const rowsInLab = (column: string) => ENTRY_POINTS.filter(({ name }) => IN_LAB[column]?.includes(name));
 
 let cwd: string;
 const plainEnv = { PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1' };
@@ -87,7 +86,7 @@ describe.for(COLUMNS)('$column', ({ column, fault, keys, notPassedOn, exitCode }
       return lab.close;
     });
 
-    test.for(rowsInLab(column))(`$name inside it (AISBF_CHECK_SEED=${SEED})`, (row) => expectVerdict(row, lab.env));
+    test.for(rowsInLab(column))('$name inside it', (row) => expectVerdict(row, lab.env));
 
     if (kind === '--config') return;
     test.for(ENTRY_POINTS)('$name directly on its nodes', async (row) => {

@@ -4,21 +4,14 @@ import { describe, expect, it } from 'vitest';
 import { documentSchema } from '../../../packages/aisbf-check/src/report/document-schema.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
-import { drawSample, sampleText } from '../../support/sample.js';
-import { scenarioSeed } from '../../support/scenario-seed.js';
 import { withFault } from '../../support/with-fault.js';
 import { INIT_FILES, type InitFile } from './support/init-files.js';
 import type { GetWorld } from './support/world.js';
 
 const PERMISSION_ARGS: readonly (readonly string[])[] = [[], ['--allow', 'spends,mutates']];
 
-/** An ordinary run tests this many files. The nightly run tests all of them. */
-const SAMPLE = 2;
-
 /** Tests the files that `init` writes, on a healthy cluster and on faulty ones. */
 export function initFiles(get: GetWorld): void {
-  const seed = scenarioSeed();
-  const files = drawSample(INIT_FILES, SAMPLE, seed);
   const written = new Map<InitFile, string>();
 
   /** Returns the folder of this file. On the first call, `init` writes the file against the healthy cluster. */
@@ -46,7 +39,7 @@ export function initFiles(get: GetWorld): void {
     };
   }
 
-  describe.each(files)(`a file that init writes: $name (${sampleText(files.length, INIT_FILES.length, seed)})`, (file) => {
+  describe.each(INIT_FILES)('a file that init writes: $name', (file) => {
     it.each(PERMISSION_ARGS.map((allow) => [allow.join(' ') || 'reading only', allow] as const))('healthy, %s', async (_name, allow) => {
       expect(await diagnose(file, get().lab, allow)).toEqual({
         exitCode: 0,

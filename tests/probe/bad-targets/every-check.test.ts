@@ -8,8 +8,6 @@ import type { RunView } from '../../../packages/aisbf-check/src/judge/run-view.j
 import type { ResultStatus } from '../../../packages/aisbf-check/src/model/test-result.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { drawSample, sampleText } from '../../support/sample.js';
-import { scenarioSeed } from '../../support/scenario-seed.js';
 import { allAt, badEvidence, clusterOf, runAgainst } from './run-against.js';
 import { renderTable } from './table.js';
 import { type BadTarget, badTargets } from './targets.js';
@@ -79,13 +77,10 @@ describe.each(badTargets)('$name', (target) => {
   });
 });
 
-// The other targets cannot misbehave for chats alone.
-const partly = badTargets.filter(({ whole }) => whole !== true);
-const SAMPLE = 4;
-const seed = scenarioSeed();
-const cases = drawSample(partly, SAMPLE, seed);
+// One target stands for each way to fail: a wrong body, no response, a broken body, and a body without an end.
+const cases = badTargets.filter(({ name }) => ['HTML with 200', 'reset', 'chunked truncated', 'endless body'].includes(name));
 
-describe(`from chats alone (${sampleText(cases.length, partly.length, seed)})`, () => {
+describe('from chats alone', () => {
   test.each(cases)('$name does not pass', async (target) => {
     await using place = await target.open(cluster.nodes[0]?.url);
     demand(await runAgainst(allAt(cluster, place, undefined, target.endless === true ? 2 * HURRIED_MS : PATIENT_MS)), target, true);

@@ -23,10 +23,9 @@ import {
 } from '../../../packages/aisbf-check/testing/record/planted-secrets.js';
 import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
 import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
-import { scenarioSeed } from '../../support/scenario-seed.js';
+import { SEED } from '../../support/seed.js';
 import { httpServer } from '../support/servers.js';
 
-const SEED = scenarioSeed();
 const random = seededRandom(SEED);
 
 /** Fields whose text a node takes from its configuration or from a provider. */
@@ -95,7 +94,7 @@ function earlierRecord({ view }: RunChecksResult, sent: ReadonlyMap<string, Plan
 
 const linesWithSecrets = (text: string): readonly string[] => text.match(new RegExp(`.{0,120}${PLANTED}.{0,40}`, 'g')) ?? [];
 
-test(`no output repeats a secret that nodes return, in a run or from an earlier record (AISBF_CHECK_SEED=${SEED})`, async () => {
+test('no output repeats a secret that nodes return, in a run or from an earlier record', async () => {
   await using fake = await startFakeAisbf();
   const sent = new Map<string, PlantedResponse>();
   await using first = await plantingProxy(fake.url, sent);

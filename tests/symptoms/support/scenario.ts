@@ -9,8 +9,7 @@ import { dockerEngine } from '../../../packages/lab/src/docker/docker-engine.js'
 import { findFault } from '../../../packages/lab/src/faults/find-fault.js';
 import { specResultsOf, toScenarioFinding } from '../../../packages/lab/src/scenarios/differences.js';
 import { prepareRun } from '../../../packages/lab/src/scenarios/scenario-lab.js';
-import { runUntilNotBusy, scenarioSeed } from '../../diagnosis/clusters/diagnose-lab.js';
-import { drawSample } from '../../support/sample.js';
+import { runUntilNotBusy } from '../../diagnosis/clusters/diagnose-lab.js';
 
 /** The Vitest project `released` runs the symptoms again, on released nodes. */
 const nodeKind = process.env['AISBF_CHECK_REAL'] === '1' ? 'real' : 'fake';
@@ -18,10 +17,6 @@ const mayUseDocker = nodeKind === 'fake' && process.env['AISBF_CHECK_SYMPTOMS_EN
 
 /** CI fails without Docker, so there the symptoms always run in containers. */
 export const engine = mayUseDocker && (await dockerEngine.available()) === true ? 'docker' : 'native';
-
-/** Released nodes need the machine to themselves, so all four symptoms would take too much of CI's time. */
-export const sampleOnReleasedNodes = <T>(symptoms: readonly T[]): readonly T[] =>
-  nodeKind === 'fake' ? symptoms : drawSample(symptoms, 1, scenarioSeed());
 
 /** Only fake nodes can be made to throw in every chat. A released node gets a proxy that rejects them. */
 function forNodeKind(scenario: Scenario): Scenario {
@@ -36,8 +31,8 @@ function forNodeKind(scenario: Scenario): Scenario {
 
 export async function loadScenario(file: string) {
   const scenario = forNodeKind(await readScenario(join(import.meta.dirname, '../../../fixtures/scenarios', file)));
-  // One of the scenario's faults is drawn, because the fault catalogue tests them all.
-  const [faultName] = drawSample(scenario.fault, 1, scenarioSeed());
+  // The scenario's other faults are in the catalogue, which `aisbf-check score` runs.
+  const [faultName] = scenario.fault;
   assert(faultName !== undefined && typeof scenario.cluster === 'object');
   const failedSpecs = scenario.fails.flatMap(({ spec, on, because }) =>
     on.map((node) => ({ spec, on: node, status: 'fail', reason: expect.stringContaining(because) })),

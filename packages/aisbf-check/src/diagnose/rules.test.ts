@@ -1,6 +1,7 @@
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { isQuickRun } from '../../../../tests/support/quick-files.js';
 import { snapshotOf } from '../../../../tools/corpus/snapshot.js';
+import { readPacks } from '../../../../tools/corpus/store.js';
 import { diagnosed, named } from '../../testing/stored/diagnosed.js';
 import { http, instead } from '../../testing/stored/edits.js';
 import { healthy } from '../../testing/stored/records.js';
@@ -11,7 +12,8 @@ import { across, findingsOf, reversed, underOtherNames, withOtherNames } from '.
 import { isFailedCase } from '../judge/result-queries.js';
 import type { Finding } from '../model/finding.js';
 import { catalogue } from './findings/catalogue.js';
-import { definitionRules } from './rules/definition-rules.js';
+
+const CORPUS = join(import.meta.dirname, '../../../../fixtures/corpus');
 
 const shapeOf = (findings: readonly Finding[], translate = (name: string) => name) =>
   findings.map(({ id, culprits, evidence: { inside, outside }, attribution, checks }) => ({
@@ -31,11 +33,8 @@ describe('a healthy cluster', () => {
   });
 });
 
-// Most scenarios are records of the corpus, so a quick run takes the same share of them as of the corpus.
-const testedScenarios = isQuickRun() ? scenarios.filter((_, index) => index % 5 === 0) : scenarios;
-
 // Every assertion about the scenarios is in this file, because another file may run in another process and judge each record again.
-describe.each(testedScenarios)('$title', (scenario) => {
+describe.each(scenarios)('$title', (scenario) => {
   const { run, says, attribution, unexplained = [] } = scenario;
 
   it('gives one finding with its culprit', () => {
@@ -105,14 +104,15 @@ it('suggests a DNS lookup for a node whose name does not resolve', () => {
   expect(finding?.firstCheck).toContain('host name');
 });
 
-describe('the scenarios', () => {
+describe('the scenarios and the corpus', () => {
   it('show every finding of the catalogue but those that no rule makes', () => {
     // Those of merged records are shown in claims-across.test.ts and merge-records.test.ts, those of specs in tests/probe/specs,
     // those of `gate --against` in changes/against, and that of a DNS name in tests/cli/dns-nodes.test.ts.
     const general =
       /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails|spec-fails.*|spec-unclear|configuration-differs|environments-share-store|comparison-incomplete|nodes-missing)$/;
-    // Findings whose definitions detect them have a test of their own.
-    const shown = new Set([...scenarios.map(({ says }) => says.split(':')[0]), ...definitionRules.map(({ id }) => id)]);
+    // `npm run corpus` asserts that each record gives the findings that are listed beside it.
+    const inCorpus = readPacks(CORPUS).flatMap(({ expected }) => [...expected.values()].flatMap(({ says }) => says));
+    const shown = new Set([...scenarios.map(({ says }) => says), ...inCorpus].map((text) => text.split(/[:,]/)[0]));
     expect(catalogue.map(({ id }) => id).filter((id) => !general.test(id) && !shown.has(id))).toEqual([]);
   });
 });

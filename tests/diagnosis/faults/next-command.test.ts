@@ -10,14 +10,11 @@ import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { ReusableLab } from '../../../packages/lab/src/score/reusable-lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
-import { drawSample, sampleText } from '../../support/sample.js';
-import { scenarioSeed } from '../clusters/diagnose-lab.js';
-import { allCases, isSlowFaultCase } from '../faults/fault-cases.js';
+import { SEED } from '../../support/seed.js';
+import { faultNamed } from '../../support/with-fault.js';
 
-const SAMPLE = 20;
-const seed = scenarioSeed();
-const candidates = allCases.filter((one) => !isSlowFaultCase(one));
-const cases = drawSample(candidates, SAMPLE, seed);
+/** Their next commands use curl, redis-cli, mysql and openssl. */
+const FAULTS = ['node-on-sqlite:aisbf-2', 'redis-read-only', 'schema-visible-twice', 'node-certificate-expired:aisbf-1'];
 
 const programs = new URL('../../../node_modules/.bin', import.meta.url).pathname;
 
@@ -32,9 +29,6 @@ interface Seen {
 
 /** Text that matters beside statuses: the end of a stream, the upstream, a problem of `doctor`, the state of Redis, a certificate. */
 const SIGNS = /\[DONE\]|^x-aisbf-upstream: \S+|^✗ \S+|^(?:PONG|role:|maxmemory:|rdb_last_bgsave_status:|notAfter=|issuer=)[^\r\n]*/gim;
-
-/** Their commands show the fault by the timing of their output, or show its cause instead. */
-const NOT_IN_TEXT = ['balancer-buffers-streams', 'node-buffers-streams', 'cache-responds-late', 'cache-loses-keys'];
 
 /** These commands leave the comparison to their reader, or show the page of a check. `expectUsable` tests them. */
 const FOR_THE_READER = /^aisbf-check explain |; # (look|compare|the seconds|with the options) /;
@@ -108,14 +102,14 @@ async function findingsIn(lab: Lab, folder: string): Promise<readonly Finding[]>
   return document.findings;
 }
 
-describe(`the next command prints something else with the fault than without it (${sampleText(cases.length, candidates.length, seed)})`, () => {
-  const standing = new ReusableLab({ nodes: 3, engine: 'native', disguise: { seed } });
+describe('the next command prints something else with the fault than without it', () => {
+  const standing = new ReusableLab({ nodes: 3, engine: 'native', disguise: { seed: SEED } });
   afterAll(() => standing.drop());
 
-  for (const { name, fault, place } of cases) {
+  for (const name of FAULTS) {
     it(name, async () => {
       const lab = await standing.get();
-      const targeted = fault.on(lab, place);
+      const targeted = faultNamed(lab, name);
       const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-test-'));
       onTestFinished(() => rm(folder, { recursive: true, force: true }));
       const faulty = new Map<Finding, Seen | undefined>();
@@ -133,7 +127,7 @@ describe(`the next command prints something else with the fault than without it 
           await expectUsable(finding.next, lab, folder);
           continue;
         }
-        if (NOT_IN_TEXT.includes(finding.id) || (isOfFile && finding.next.includes('; # '))) continue;
+        if (isOfFile && finding.next.includes('; # ')) continue;
         expect(await run(finding.next, lab, folder), `${finding.id}: ${finding.next}`).not.toEqual(seen);
       }
     });

@@ -1,3 +1,0 @@
-import { testShareOfFaults } from './judge-share.js';
-
-testShareOfFaults(1, 2);

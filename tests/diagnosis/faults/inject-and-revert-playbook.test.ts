@@ -1,3 +1,0 @@
-import { testInjectAndRevert } from './inject-and-revert.js';
-
-testInjectAndRevert('playbook');

@@ -1,0 +1,2 @@
+import '../../contract/contract.test.js';
+import '../../contract/verify.test.js';
