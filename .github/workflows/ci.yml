@@ -4,9 +4,19 @@ on:
     branches: [main]
   pull_request:
 jobs:
+  # Together these parts are `.ci/run`.
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 40
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          - --project=unit --project=quick --project=deploy --project=containers
+          - --project=labs --shard=1/3
+          - --project=labs --shard=2/3
+          - --project=labs --shard=3/3
+          - --project=released
     env:
       AISBF_CHECK_ALLURE: "1"
     steps:
@@ -14,21 +24,39 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 20
-      # What the pages of npm run report remember of earlier runs.
+      # The fault node-clock-differs needs libfaketime, which the public image lacks.
+      - run: printf 'FROM node:22-slim\nRUN apt-get update && apt-get install -y libfaketime\n' | docker build --tag node:22-slim -
+      - run: sudo -E env "PATH=$PATH" .ci/run ${{ matrix.part }}
+      - if: always()
+        run: sudo chown -R "$USER" reports
+      - if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: allure-results-${{ strategy.job-index }}
+          path: reports/allure-results
+  report:
+    needs: test
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      # This is what the pages remember of earlier runs.
       - uses: actions/cache@v5
         with:
           path: reports/allure-history
           key: allure-history-ci-${{ github.run_id }}
           restore-keys: allure-history-ci-
-      # The fault node-clock-differs needs libfaketime, which the public image lacks.
-      - run: printf 'FROM node:22-slim\nRUN apt-get update && apt-get install -y libfaketime\n' | docker build --tag node:22-slim -
-      - run: sudo -E env "PATH=$PATH" .ci/run
-      - if: always()
-        run: |
-          sudo -E env "PATH=$PATH" npm run report
-          sudo chown -R "$USER" reports
-      - if: always()
-        uses: actions/upload-artifact@v7
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: allure-results-*
+          merge-multiple: true
+          path: reports/allure-results
+      - run: npm run report
+      - uses: actions/upload-artifact@v7
         with:
           name: reports
           path: reports
@@ -44,7 +72,6 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends mariadb-server redis-server
       - run: AISBF_CHECK_USER_NODE="$(command -v node)" npm test -- tests/package/install/readme.test.ts
   coverage:
     runs-on: ubuntu-latest
@@ -54,8 +81,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 20
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends mariadb-server redis-server
-      - run: npm run setup
+      - run: npm ci
       - run: npm run test:unit -- --coverage
   # The action where it belongs: tests/integrations/github runs its shell steps, but not those of other actions.
   action:
