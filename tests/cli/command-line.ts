@@ -1,6 +1,6 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { limitAsync } from 'es-toolkit';
@@ -56,7 +56,9 @@ export interface Workspace extends AsyncDisposable {
 
 export async function aWorkspace(runner = inThisProcess): Promise<Workspace> {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-cli-'));
-  const env = { PATH: process.env['PATH'] ?? '', HOME: folder, TINY_TOKEN };
+  // The lab finds unpacked programs and released nodes in the cache of the real home folder.
+  const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
+  const env = { PATH: process.env['PATH'] ?? '', HOME: folder, XDG_CACHE_HOME: cache, TINY_TOKEN };
   const runWith: Workspace['runWith'] = (extraEnv, ...words) => runner(words, folder, { ...env, ...extraEnv });
   return {
     folder,
