@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
-import { aWorkspace, type Workspace } from './command-line.js';
+import { aWorkspace, inChildProcess, type Workspace } from './command-line.js';
 
 const TITLE = 'aisbf-3 does not use the shared database';
 const FEW = ['--check', 'identities,shared-database'];
@@ -13,7 +13,10 @@ let place: Workspace;
 const run = (...words: readonly string[]) => place.runWith(lab.env, ...words);
 
 beforeAll(async () => {
-  [lab, place] = await Promise.all([startLab({ nodes: 3, engine: 'native', faults: ['node-on-sqlite:aisbf-3'] }), aWorkspace()]);
+  [lab, place] = await Promise.all([
+    startLab({ nodes: 3, engine: 'native', faults: ['node-on-sqlite:aisbf-3'] }),
+    aWorkspace(inChildProcess),
+  ]);
   await place.write('aisbf-check.yaml', lab.clusterFile);
 });
 afterAll(async () => {
