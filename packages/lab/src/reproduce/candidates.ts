@@ -35,6 +35,8 @@ const NO_TARGET = '';
 /** The traces come from one shape of cluster, so they may lack some failures that a fault causes in another. */
 const MIN_KNOWN_FAILURES = 0.6;
 const LIKELY_FIT = 1.6;
+/** A fault that no stored record has is tried last, and only where it breaks the suspects. */
+const UNTRACED_FIT = 0.01;
 
 function possibleTargets(fault: Fault, spec: LabSpec): readonly string[] {
   if (!fault.isPossible(spec)) return [];
@@ -52,7 +54,8 @@ export const possibleFaults = (spec: LabSpec, { engine, nodeKind }: LabKind): re
 
 /** Returns how well a fault fits, whatever its target. It is 0 if the fault cannot give these failures. */
 function fitOf(fault: Fault, { finding, failures }: RecordedSymptoms): number {
-  const traces = faultTraces[fault.id] ?? { findings: [], failures: [] };
+  const traces = faultTraces[fault.id];
+  if (traces === undefined) return UNTRACED_FIT;
   // The traces come from labs without specs, so only the code of a spec's failure can be compared.
   const known = failures.flatMap(
     ({ check, code }) => traces.failures.find((trace) => trace.endsWith(`${check === SPECS_CHECK ? '' : check} ${code}`)) ?? [],
@@ -75,6 +78,10 @@ function placements(targets: readonly PlacedFault[], spec: LabSpec, { suspects }
   return culprits.length > 1 && atEach.length === culprits.length ? [atEach] : singles;
 }
 
+/** Returns the ids of the faults that give a finding in the lab's own cluster. */
+export const faultsKnownFor = ({ id }: Pick<Finding, 'id'>): readonly string[] =>
+  knownFaults.filter((fault) => faultTraces[fault.id]?.findings.includes(id)).map((fault) => fault.id);
+
 /** Lists the faults of this lab that could give the recorded symptoms, the most likely first. */
 export function listCandidateFaults(symptoms: RecordedSymptoms, spec: LabSpec, kind: LabKind): readonly Candidate[] {
   const candidates = Object.values(groupBy(possibleFaults(spec, kind), ({ fault }) => fault.id)).flatMap((targets) => {
@@ -87,5 +94,8 @@ export function listCandidateFaults(symptoms: RecordedSymptoms, spec: LabSpec, k
     return placed.length === 0 && isOfFinding ? [{ faults: targets, fit: fit / 2 }] : placed.map((faults) => ({ faults, fit }));
   });
   const hasOnlyCodes = symptoms.finding === undefined || symptoms.failures.every(({ check }) => check === SPECS_CHECK);
-  return orderBy(candidates, ['fit'], ['desc']).map(({ faults, fit }) => ({ faults, isLikely: hasOnlyCodes || fit >= LIKELY_FIT }));
+  return orderBy(candidates, ['fit'], ['desc']).map(({ faults, fit }) => ({
+    faults,
+    isLikely: (hasOnlyCodes && fit > UNTRACED_FIT) || fit >= LIKELY_FIT,
+  }));
 }

@@ -1,5 +1,6 @@
 import type { RunView } from 'aisbf-check';
-import { isEqual, pick, uniq } from 'es-toolkit';
+import { parseModel } from 'aisbf-check/runs';
+import { groupBy, isEqual, pick, uniq, uniqBy } from 'es-toolkit';
 import type { Replay } from '../replay/replay.js';
 import { modelCallsInSpecs, type Spec, type Step } from '../user-files/spec-calls.js';
 import { whyNotRunnable } from './written-spec.js';
@@ -25,6 +26,27 @@ export function controlSpecs(view: RunView): readonly Spec[] {
     .filter((spec) => hasPassed(spec) && isOneChat(spec) && whyNotRunnable(spec) === undefined)
     .slice(0, MAX_CONTROLS)
     .map((spec) => ({ ...spec, steps: spec.steps.map(asControl), cleanup: [] }));
+}
+
+/**
+ * Checks chat on the routes that specs declare. Returns a plain chat for each such route that the lab would otherwise lack.
+ * @param kept the specs that the lab has already
+ */
+export function specsForChecks({ ctx: { cluster } }: RunView, kept: readonly Spec[]): readonly Spec[] {
+  const routeOf = (model: string): string => JSON.stringify(parseModel(model));
+  const known = new Set([...cluster.routes, ...modelCallsInSpecs(kept)].map(({ model }) => routeOf(model)));
+  const chats = (cluster.specs ?? [])
+    .filter((spec) => spec.skip === undefined && !kept.some(({ name }) => name === spec.name))
+    .flatMap((spec) =>
+      spec.steps.flatMap((step) => {
+        const [call] = step.action.kind === 'chat' ? modelCallsInSpecs([{ ...spec, steps: [step] }]) : [];
+        return call?.shouldSucceed === true && !known.has(routeOf(call.model)) ? { spec, step, call } : [];
+      }),
+    );
+  const distinct = uniqBy(chats, ({ call }) => `${routeOf(call.model)} ${call.identities.join()}`);
+  return Object.values(groupBy(distinct, ({ spec }) => spec.name)).flatMap((ofSpec) =>
+    ofSpec.slice(0, 1).map(({ spec }) => ({ ...spec, steps: ofSpec.map(({ step }) => asControl(step)), cleanup: [] })),
+  );
 }
 
 /** Without a rule that names their prompt, the controls would get the recorded responses of other chats. */

@@ -7,7 +7,7 @@ import type { LabSpec } from '../spec/spec.js';
 import { withAutoselect, withRole } from '../user-files/declared-shape.js';
 import { expectedResponses, promptOf } from '../user-files/expected-responses.js';
 import { modelCallsInSpecs, type Spec } from '../user-files/spec-calls.js';
-import { controlSpecs, sparingControls } from './control-specs.js';
+import { controlSpecs, sparingControls, specsForChecks } from './control-specs.js';
 import { preferredMember, recordedNodeRoutes } from './node-routes.js';
 import { type RecordedFinding, type RecordedResults, recordedResults } from './recorded-findings.js';
 import { recordedListings } from './recorded-listings.js';
@@ -80,7 +80,7 @@ function replyOfOtherModel(view: RunView, lab: LabSpec, { testCase, spec, step }
   return { when: { ...member, contains: promptOf(call.messages) }, text: recordedText(view, testCase) ?? 'The reply of another model.' };
 }
 
-/** Plans a lab in which each node has its recorded routes, and in which the failed specs of the record run. */
+/** Plans a lab in which each node has its recorded routes, and in which the failed specs and checks of the record run. */
 export function planReproduction(assessment: Assessment, { sendsAllSpecs = false } = {}): ReproductionPlan {
   const { view } = assessment;
   const allSpecs = view.ctx.cluster.specs ?? [];
@@ -92,7 +92,9 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
     allSpecs.filter(({ name }) => cases.some((testCase) => isSpecCase(testCase) && testCase.cell.part === name)),
     ({ name }) => unrunnable.includes(name),
   );
-  const specs = failedSpecs.length > 0 && isEqual(recorded.checks, [SPECS_CHECK]) ? [...failedSpecs, ...controlSpecs(view)] : failedSpecs;
+  const controls = failedSpecs.length > 0 && isEqual(recorded.checks, [SPECS_CHECK]) ? controlSpecs(view) : [];
+  const hasFailedCheck = cases.some((testCase) => !isSpecCase(testCase));
+  const specs = [...failedSpecs, ...controls, ...(hasFailedCheck ? specsForChecks(view, failedSpecs) : [])];
 
   const healthy = shapeForSpecs(view, specs);
   const calledModels = [...view.ctx.cluster.routes, ...modelCallsInSpecs(specs)].map(({ model }) => model);

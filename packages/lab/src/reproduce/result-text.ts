@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import { plural, readableCaseId, shellQuote } from 'aisbf-check/commands';
 import { groupBy, uniq } from 'es-toolkit';
 import type { Replay, ReplayedResponse } from '../replay/replay.js';
+import { faultsKnownFor } from './candidates.js';
 import type { FailureSimilarity } from './likeness.js';
 import { describeNodeRoutes } from './node-routes.js';
 import type { RecordedResults } from './recorded-findings.js';
@@ -82,9 +83,15 @@ function whyNotReproduced({ trials, untried }: Search): string {
   if (untried > 0) return `the time ran out with ${plural(untried, 'trial')} left. Please raise --within`;
   const failure = trials.every(({ failed }) => failed !== undefined) ? trials[0]?.failed : undefined;
   if (failure !== undefined) return `the record's tests could not run in the lab. ${failure.replaceAll(/\s*\n\s*/g, ' ')}`;
-  return trials.some(({ replays }) => replays)
-    ? 'neither a fault of the lab nor the recorded responses give these failures'
-    : 'no fault of the lab gives these failures, and they have no HTTP response to replay';
+  const replay = trials.some(({ replays }) => replays) ? 'nor did the recorded responses' : 'and they have no HTTP response to replay';
+  return `no fault that was tried gave these failures in a lab of this cluster's shape, ${replay}`;
+}
+
+/** A fault may need something that this lab lacks, such as containers or another kind of route. */
+function knownFaultRows({ findings }: ReproductionTrial): readonly string[] {
+  const faults = uniq(findings.filter(({ outcome }) => outcome === 'not-reproduced').flatMap(faultsKnownFor));
+  const lines = faults.map((fault) => `the fault ${fault} gives such a finding in the lab's own cluster: aisbf-check explain ${fault}`);
+  return rows('known', lines, MAX_LISTED);
 }
 
 interface NextSteps extends Pick<SearchOptions, 'engine' | 'nodeKind'> {
@@ -105,6 +112,7 @@ export function searchLines(search: Search, recorded: RecordedResults, { test, v
       `NOT REPRODUCED: ${whyNotReproduced(search)}`,
       ...rows('closest', best === undefined ? [] : [trialLine(best.trial)]),
       ...findingRows(best?.trial ?? emptyTrial(recorded)),
+      ...knownFaultRows(best?.trial ?? emptyTrial(recorded)),
       ...commands,
     ];
   }
