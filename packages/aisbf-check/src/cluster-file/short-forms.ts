@@ -29,15 +29,20 @@ function expandNodes(list: readonly unknown[]): readonly unknown[] {
   });
 }
 
-function expandIdentities(list: readonly unknown[]): readonly unknown[] {
-  return list.map((identity) => {
-    if (!isObject(identity)) return identity;
-    const { username } = identity;
-    if (username === undefined) return identity;
-    // `String` keeps the id valid if the username is a number, so that the schema reports that mistake only once.
-    return { id: String(username), kind: 'user', ...identity };
-  });
+/** @param idPrefix keeps the id apart from that of a user of the same name under `identities` */
+function expandIdentity(identity: unknown, idPrefix = ''): unknown {
+  if (!isObject(identity) || identity['username'] === undefined) return identity;
+  // `String` keeps the id valid if the username is a number, so that the schema reports that mistake only once.
+  return { id: idPrefix + String(identity['username']), kind: 'user', ...identity };
 }
+
+const withExpandedIdentity = (owner: unknown, idPrefix?: string): unknown =>
+  isObject(owner) && 'identity' in owner ? { ...owner, identity: expandIdentity(owner['identity'], idPrefix) } : owner;
+
+const expandNeighbour = (neighbour: unknown): unknown =>
+  isObject(neighbour) && 'probe' in neighbour
+    ? { ...neighbour, probe: withExpandedIdentity(neighbour['probe'], `${String(neighbour['name'])}-`) }
+    : neighbour;
 
 /** A cluster without authentication needs no token, but its routes still need an identity. */
 function withAnonymousIdentity(identities: readonly unknown[]): readonly unknown[] {
@@ -103,12 +108,16 @@ export function expandShortForms(written: unknown): unknown {
   const listedIdentities = asList(value['identities'] ?? (isAuthDisabled ? [] : undefined));
   const identities = isAuthDisabled && listedIdentities !== undefined ? withAnonymousIdentity(listedIdentities) : listedIdentities;
   const routes = asList(value['routes']);
-  const expandedIdentities = identities === undefined ? undefined : expandIdentities(identities);
+  const expandedIdentities = identities?.map((identity) => expandIdentity(identity));
   return {
     name: DEFAULT_NAME,
     ...value,
     ...(nodes === undefined ? {} : { nodes: expandNodes(nodes) }),
-    ...omitUndefined({ identities: expandedIdentities }),
+    ...omitUndefined({
+      identities: expandedIdentities,
+      neighbours: asList(value['neighbours'])?.map(expandNeighbour),
+      rateLimit: withExpandedIdentity(value['rateLimit']),
+    }),
     ...(routes === undefined ? {} : { routes: expandRoutes(routes, callersAmong(expandedIdentities ?? [])) }),
   };
 }
@@ -130,6 +139,14 @@ const withUrlOrDns = (node: JsonSchema): JsonSchema => ({
   oneOf: [{ required: ['id', 'url'] }, { required: ['dns'] }],
 });
 
+function withProperty(schema: JsonSchema, name: string, change: (property: JsonSchema) => JsonSchema): JsonSchema {
+  const property = schema.properties?.[name];
+  return isObject(property) ? { ...schema, properties: { ...schema.properties, [name]: change(property) } } : schema;
+}
+
+const withShortIdentity = (owner: JsonSchema): JsonSchema =>
+  withProperty(owner, 'identity', (identity) => withOptionalKeys(identity, ['id', 'kind']));
+
 /** Extends the JSON Schema of the long form so that editors accept the short forms too. */
 export function withShortForms(schema: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   const { properties = {}, required = [] }: JsonSchema = schema;
@@ -138,6 +155,7 @@ export function withShortForms(schema: Readonly<Record<string, unknown>>): Reado
     const items = isObject(property) ? property['items'] : undefined;
     return isObject(property) && isObject(items) ? { [name]: { ...property, items: widen(items) } } : {};
   };
+  const { rateLimit } = properties;
   const orPlainString = (long: JsonSchema, description: string): unknown => ({ anyOf: [{ type: 'string', description }, long] });
   return {
     ...schema,
@@ -147,6 +165,8 @@ export function withShortForms(schema: Readonly<Record<string, unknown>>): Reado
         orPlainString(withUrlOrDns(long), 'An address. The node is named node-1, node-2 ... by its position.'),
       ),
       ...widenItems('identities', (long) => withOptionalKeys(long, ['id', 'kind'])),
+      ...widenItems('neighbours', (long) => withProperty(long, 'probe', withShortIdentity)),
+      ...(isObject(rateLimit) && { rateLimit: withShortIdentity(rateLimit) }),
       ...widenItems('routes', (long) =>
         orPlainString(withOptionalKeys(long, ['identities']), 'A model. The route is named after it, and tested with every identity.'),
       ),
