@@ -19,7 +19,7 @@ const VALUES = {
   clusterFile: `name: shop
 nodes: [{ dns: "http://aisbf-headless:17765", count: 3 }]
 identities: [{ username: shop, token: "\${SHOP_TOKEN}" }]
-routes: ["autoselect:chat-default"]
+routes: ["autoselect/chat-default"]
 `,
 };
 

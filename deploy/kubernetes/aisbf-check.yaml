@@ -18,7 +18,7 @@ data:
     name: shop
     nodes: [{ dns: "http://aisbf-headless:17765", count: 3 }]
     identities: [{ username: shop, token: "${SHOP_TOKEN}" }]
-    routes: ["autoselect:chat-default"]
+    routes: ["autoselect/chat-default"]
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim

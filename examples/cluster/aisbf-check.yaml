@@ -18,11 +18,11 @@ specs: [specs/]
 
 # The routes that the built-in checks call, so that a finding can name the cause of a failure.
 routes:
-  - autoselect:chat-default
-  - rotation:support-private-rotation
-  - autoselect:coding-default
+  - autoselect/chat-default
+  - rotation/support-private-rotation
+  - autoselect/coding-default
   # A prompt of your own, and a regular expression for the answer.
-  # - { id: greeting, model: "autoselect:chat-default", identities: [admin], expect: { prompt: Say hello., content: "[Hh]ello" } }
+  # - { id: greeting, model: "autoselect/chat-default", identities: [admin], expect: { prompt: Say hello., content: "[Hh]ello" } }
 
 # What every node must return alike.
 # consistency: [{ id: rotations, request: GET /api/rotations, as: ops }]

@@ -9,6 +9,6 @@ identities:
   - { id: ops, kind: global, token: "${OPS_TOKEN}" }
   - { id: shop, kind: user, username: shop, role: admin, token: "${SHOP_TOKEN}" }
 routes:
-  - { id: support, model: "rotation:support", identities: [shop], survives: [provider, node] }
-  - { id: chat-default, model: "autoselect:chat-default", identities: [ops], survives: [node] }
+  - { id: support, model: "rotation/support", identities: [shop], survives: [provider, node] }
+  - { id: chat-default, model: "autoselect/chat-default", identities: [ops], survives: [node] }
 specs: [specs/]

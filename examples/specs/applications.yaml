@@ -11,7 +11,7 @@ x-words: &words >-
   the old dog and the red cat ran all day the old dog and the red cat ran all day the old dog and the red cat ran all day
 
 x-routes: &routes
-  - { route: "autoselect:chat-default", caller: "ops", words: *words }
+  - { route: "autoselect/chat-default", caller: "ops", words: *words }
 
 # A text has arrived if the provider counted its tokens, or if the model repeats the code word in it. So a small model passes too.
 x-arrived: &arrived

@@ -110,6 +110,6 @@ test('lists routes with recent traffic and no spec, and prints only a hint witho
   expect(await traffic()).toMatchObject({
     state: 'note',
     detail: expect.stringMatching(/^no spec covers 1 of 2 routes .* Some calls leave no row/),
-    specs: ['- { name: "rotation:chat-quick answers", as: "ops", chat: { model: "rotation:chat-quick", prompt: smoke } } # 1 call'],
+    specs: ['- { name: "rotation/chat-quick answers", as: "ops", chat: { model: "rotation/chat-quick", prompt: smoke } } # 1 call'],
   });
 });

@@ -120,14 +120,16 @@ test("reads an app user's routes only after a prompt that explains the effect, a
   const unread = scripted(base);
   await run(unread);
   expect(unread.seen.some((line) => line.includes('keeps alice') && line.includes('until it restarts'))).toBe(true);
-  expect(ofUsers([...one.requests, ...two.requests])).toEqual(new Set(['GET /api/u/alice/none/models']));
+  expect(ofUsers([...one.requests, ...two.requests])).toEqual(
+    new Set(['GET /api/u/alice/none/models', 'POST /api/u/alice/chat/completions']),
+  );
   const read = scripted([...base, ["Read alice's own routes", 'yes']]);
   const answers = await run(read);
   expect(answers.user).toMatchObject({ role: 'admin' });
   expect(ofUsers(one.requests)).toContain('GET /api/u/alice/providers');
   expect(ofUsers(two.requests)).toEqual(new Set(['GET /api/u/alice/none/models']));
-  expect(read.seen.at(-1)).toContain('user-provider:home');
-  expect(read.seen.at(-1)).toContain('user-rotation:mine');
+  expect(read.seen.at(-1)).toContain('user-provider/home');
+  expect(read.seen.at(-1)).toContain('user-rotation/mine');
 });
 
 test('marks a dedicated test user in the file, and reads its routes without another prompt', async () => {
@@ -213,7 +215,7 @@ test("with only a user's token, offers the routes that the nodes list and presel
     ['token of alice', 'ALICE_TOKEN'],
   ]);
   const answers = await run(script, { ALICE_TOKEN: USER.token });
-  expect(script.seen.at(-1)).toBe('Routes that your apps call: rotation:support');
+  expect(script.seen.at(-1)).toBe('Routes that your apps call: rotation/support');
   expect(answers.routes).toEqual([]);
-  expect(draftProblem({ ...answers, routes: ['rotation:support'] }, {}, FILE)).toBeUndefined();
+  expect(draftProblem({ ...answers, routes: ['rotation/support'] }, {}, FILE)).toBeUndefined();
 });

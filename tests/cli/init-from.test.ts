@@ -66,8 +66,8 @@ test('omits routes without members, but declares a rotation whose member names n
   await using place = await aWorkspace();
   await using node = await startTinyNode({ pages });
   const { stderr } = await place.run('init', '--from', node.url, ...WITH_TOKEN);
-  expect(stderr).toContain('The file omits routes without members: "autoselect:hollow", "autoselect:shipped", "rotation:none".');
-  expect(written(place, 'aisbf-check.yaml')).toMatchObject({ routes: [{ model: 'autoselect:chat' }, { model: 'rotation:all' }] });
+  expect(stderr).toContain('The file omits routes without members: "autoselect/hollow", "autoselect/shipped", "rotation/none".');
+  expect(written(place, 'aisbf-check.yaml')).toMatchObject({ routes: [{ model: 'autoselect/chat' }, { model: 'rotation/all' }] });
 });
 
 test("a user's token is not written as a global one, and init exits 1", async () => {

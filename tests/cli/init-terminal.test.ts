@@ -108,9 +108,11 @@ test("without prompts, an app user's routes are read only with --list-user-route
   const words = ['init', '--force', '--from', one.url, '--token-env', 'OPS', '--user', 'alice', '--user-token-env', 'ALICE'];
   const ran = await place.runWith(env, ...words);
   expect(ran).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('--list-user-routes') });
-  expect(new Set(one.requests.filter((line) => line.includes('/api/u/alice/')))).toEqual(new Set(['GET /api/u/alice/none/models']));
+  expect(new Set(one.requests.filter((line) => line.includes('/api/u/alice/')))).toEqual(
+    new Set(['GET /api/u/alice/none/models', 'POST /api/u/alice/chat/completions']),
+  );
   const allowed = await place.runWith(env, ...words, '--list-user-routes');
-  expect(allowed.stderr).toContain('user "alice" has the role admin, and owns "user-provider:home", "user-rotation:mine"');
+  expect(allowed.stderr).toContain('user "alice" has the role admin, and owns "user-provider/home", "user-rotation/mine"');
   expect(one.requests).toContain('GET /api/u/alice/rotations');
 });
 
@@ -131,7 +133,7 @@ test("the playbook's four inputs, given as options, produce a valid cluster file
   await using place = await aWorkspace();
   const user = { name: 'alice', token: 'tiny-user-token-51c8' };
   await using one = await startTinyNode({ user });
-  const routes = ['autoselect:chat-default', 'rotation:support-private-rotation', 'autoselect:coding-default'];
+  const routes = ['autoselect/chat-default', 'rotation/support-private-rotation', 'autoselect/coding-default'];
   const words = ['--user', 'alice', '--user-token-env', 'ALICE', '--routes', routes.join(',')];
   const ran = await place.runWith({ ALICE: user.token }, 'init', '--from', one.url, ...words);
   expect(ran.stderr).toContain('Wrote aisbf-check.yaml');

@@ -42,7 +42,7 @@ test('writes a valid file with the settings of all variables and without their s
     ],
     redis: { cachePrefix: 'aisbf:prod:', responsePrefix: 'aisbf:prod:response:' },
     routes: [
-      { model: 'autoselect:chat-default', identities: ['ops'] },
+      { model: 'autoselect:chat-default', identities: ['ops', "o'brien"] },
       { model: 'user-provider:mine', identities: ["o'brien"] },
     ],
   });

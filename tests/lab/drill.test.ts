@@ -8,10 +8,10 @@ import type { DrillReport } from '../../packages/lab/src/drill/report.js';
 const ROOT = join(import.meta.dirname, '../..');
 const BIN = join(ROOT, 'packages/aisbf-check/bin/aisbf-check.js');
 const TIMEOUT_MS = 900_000;
-const DELETED = '- { name: deleted, as: ops, severity: warning, chat: { model: "rotation:deleted", prompt: hi } }';
-const TYPO = '- { name: typo, as: ops, chat: { model: "rotation:typo", prompt: hi } }';
+const DELETED = '- { name: deleted, as: ops, severity: warning, chat: { model: "rotation/deleted", prompt: hi } }';
+const TYPO = '- { name: typo, as: ops, chat: { model: "rotation/typo", prompt: hi } }';
 const ONLY_ALPHA =
-  '- { name: only alpha, as: ops, chat: { model: "rotation:support", prompt: who }, expect: { content: { contains: alpha } } }';
+  '- { name: only alpha, as: ops, chat: { model: "rotation/support", prompt: who }, expect: { content: { contains: alpha } } }';
 const SCRIPT = '- { when: { provider: beta, contains: who }, text: beta }';
 
 let folder: string;
@@ -78,7 +78,7 @@ test('a spec for a rotation that no file has fails without an outage', () => {
 test('only the unmet requirement fails the drill, and it gets advice', async () => {
   expect(result.exitCode).toBe(1);
   expect(result.stdout).toContain('support is only named as "fallback"');
-  expect(result.stdout).toMatch(/^Required, but not met.*\n✗ autoselect:chat-default \(gamma down\)\n/);
+  expect(result.stdout).toMatch(/^Required, but not met.*\n✗ autoselect\/chat-default \(gamma down\)\n/);
   expect(result.stdout).toContain('FAIL  1 of 11 required outage tests failed.\n');
   expect((await read('reports/drill.xml')).match(/<failure/g)).toHaveLength(1);
   expect(await read('reports/drill.md')).toContain('| ✗ streams 429 | ✗ no answer |');
@@ -86,7 +86,7 @@ test('only the unmet requirement fails the drill, and it gets advice', async () 
 
 test('the table gives a route its own providers, and a spec only where it differs', () => {
   expect(result.stdout).toMatch(
-    /rotation:support +alpha +✓ beta +✗ streams 429 +✗ no answer\n +beta +✓ alpha +✓ alpha +✓ alpha\n +only alpha +alpha +✗/,
+    /rotation\/support +alpha +✓ beta +✗ streams 429 +✗ no answer\n +beta +✓ alpha +✓ alpha +✓ alpha\n +only alpha +alpha +✗/,
   );
   expect(result.stdout).not.toMatch(/^ +no answer comes from staging/m);
   expect(result.stdout).toContain('\na node down  ✓ for all\n');

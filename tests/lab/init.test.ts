@@ -18,10 +18,17 @@ test('init --from writes a file with which a healthy cluster passes, with and wi
   expect(file).toContain('upstreamHeader: "x-aisbf-upstream"');
   expect(file).toContain('cachePrefix: "aisbf:prod:"');
   expect(file).toContain('role: user, harness: true');
-  expect(file).toContain('model: "autoselect:chat-default"');
+  expect(file).toContain('model: "autoselect/chat-default"');
   for (const value of Object.values(lab.env).filter((secret) => secret.length > 20)) expect(file).not.toContain(value);
   for (const allow of [[], ['--allow', 'spends']]) {
     const diagnosed = await workspace.runWith(lab.env, 'diagnose', ...allow);
     expect(diagnosed, diagnosed.stdout).toMatchObject({ exitCode: 0 });
+  }
+
+  // Global routes are called as the given user, unless the node says that it is no admin.
+  for (const [user, caller] of Object.entries({ admin: 'admin', alice: 'ops' })) {
+    const tokens = ['--token-env', 'AISBF_TOKEN_OPS', '--user', user, '--user-token-env', `AISBF_TOKEN_${user.toUpperCase()}`];
+    await workspace.runWith(lab.env, 'init', `${user}.yaml`, '--from', ...urls, ...tokens);
+    expect(readFileSync(join(workspace.folder, `${user}.yaml`), 'utf8')).toContain(`"autoselect/chat-default", identities: ["${caller}"]`);
   }
 });

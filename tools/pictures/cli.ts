@@ -12,7 +12,7 @@ import { nightly } from '../../packages/nightly/src/commands/nightly-run.js';
 const SPEC_NAME = 'the bot knows the return policy';
 const SPEC = `- name: ${SPEC_NAME}
   as: admin
-  chat: { model: "autoselect:coding-default", prompt: "How long can I return an order?" }
+  chat: { model: "autoselect/coding-default", prompt: "How long can I return an order?" }
   expect: { content: { contains: 30 days } }
 `;
 

@@ -21,7 +21,7 @@ specs:
     as: admin
     on: nodes
     steps:
-      - chat: { model: "autoselect:chat-default", prompt: ping }
+      - chat: { model: "autoselect/chat-default", prompt: ping }
       - redis: { scan: "{{responsePrefix}}*" }
         within: 2s
         expect: { keys: { min: 1 } }
@@ -33,8 +33,8 @@ specs:
   - name: "{{route}} answers"
     each:
       route:
-        - autoselect:chat-default
-        - rotation:support-private-rotation
-        - autoselect:coding-default
+        - autoselect/chat-default
+        - rotation/support-private-rotation
+        - autoselect/coding-default
     as: admin
     chat: { model: "{{route}}", prompt: ping }

@@ -4,7 +4,7 @@ defaults: { as: admin, tags: [support-bot] }
 specs:
   - name: the bot looks up the order
     chat:
-      model: autoselect:coding-default
+      model: autoselect/coding-default
       prompt: Where is order 4711?
       tools: [{ type: function, function: { name: get_order, parameters: { type: object } } }]
       tool_choice: required
@@ -13,7 +13,7 @@ specs:
 
   - name: the bot classifies a ticket as JSON
     chat:
-      model: autoselect:chat-default
+      model: autoselect/chat-default
       prompt: 'Classify "My parcel is late" as JSON, like {"topic": "billing"}. Topics: billing, shipping.'
     passes: 2 of 3
     expect:
@@ -24,12 +24,12 @@ specs:
     expect: { maxFirstTokenMs: 3000, content: { length: { min: 1 } } }
 
   - name: private data stays with our own providers
-    chat: { model: "rotation:support-private-rotation", prompt: Summarize the last call. }
+    chat: { model: "rotation/support-private-rotation", prompt: Summarize the last call. }
     expect: { servedBy: [alpha, beta] }
 
   - name: an ordinary user cannot call the private route
     as: probe
-    chat: { model: "rotation:support-private-rotation", prompt: Summarize the last call. }
+    chat: { model: "rotation/support-private-rotation", prompt: Summarize the last call. }
     expect: { refused: true }
 
   # The reload of 0.99.87 works, and returns 500.

@@ -2,7 +2,7 @@
 # a node that fails, a node on another database, and a token with the wrong scope.
 - name: orders stay with our providers
   as: shop
-  chat: { model: "rotation:support", prompt: "Where is order 4711?" }
+  chat: { model: "rotation/support", prompt: "Where is order 4711?" }
   expect: { servedBy: [alpha, beta] }
   survives: [provider, node]
 
@@ -10,6 +10,6 @@
 # Choose a question that staging also gets, and answers differently.
 - name: no answer comes from staging
   as: shop
-  chat: { model: "rotation:support", prompt: "What are your opening hours?" }
+  chat: { model: "rotation/support", prompt: "What are your opening hours?" }
   cache: allow
   expect: { content: { contains: Monday } }

@@ -89,7 +89,7 @@ test('passes on a healthy cluster, with a test for each spec on every node', { t
   expect(tests.filter(({ name }) => name.includes('> finding: '))).toEqual([]);
   const names = tests.map(({ name }) => name);
   for (const id of NODES) {
-    expect(names).toContain(`specs/playbook.yaml > autoselect:chat-default answers > on ${id}`);
+    expect(names).toContain(`specs/playbook.yaml > autoselect/chat-default answers > on ${id}`);
     expect(names).toContain(`specs/support-bot.yaml > the bot looks up the order > on ${id}`);
   }
   expect(exitCode).toBe(0);
@@ -103,8 +103,8 @@ test('with every commented setting enabled, a finding names a node that lacks a 
   expect(findings).toMatchObject([{ name: expect.stringContaining('aisbf-2') }]);
   const statuses = new Map(tests.map(({ name, status }) => [name, status]));
   expect(statuses.size).toBe(tests.length);
-  expect(statuses.get('specs/playbook.yaml > rotation:support-private-rotation answers > on aisbf-2')).toBe('failed');
-  expect(statuses.get('specs/playbook.yaml > rotation:support-private-rotation answers > on aisbf-3')).toBe('passed');
+  expect(statuses.get('specs/playbook.yaml > rotation/support-private-rotation answers > on aisbf-2')).toBe('failed');
+  expect(statuses.get('specs/playbook.yaml > rotation/support-private-rotation answers > on aisbf-3')).toBe('passed');
   expect(statuses.get('specs/playbook.yaml > the node is healthy > through the balancer')).toBe('passed');
   expect(exitCode).toBe(1);
 });

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { completion, type Reply, runSpecs, stream } from './scripted-cluster.js';
 
 const SPECS = readFileSync(new URL('../../../examples/specs/applications.yaml', import.meta.url), 'utf8').replace(
-  'autoselect:chat-default',
+  'autoselect/chat-default',
   'beta/m',
 );
 

@@ -104,7 +104,9 @@ const convergence = z.strictObject({
 
 const route = z.strictObject({
   id: idSchema.describe('The name of the route in tests and findings.'),
-  model: modelNameSchema.describe('With a colon or a slash: autoselect:ID or autoselect/ID, PROVIDER/MODEL, user-provider:ID ...'),
+  model: modelNameSchema.describe(
+    'autoselect/ID, rotation/ID, PROVIDER/MODEL, user-provider/ID ... A colon in place of the slash is translated.',
+  ),
   identities: z
     .array(idSchema)
     .refine((ids) => ids.length > 0, { error: 'which identity calls this route?', params: { isMissing: true } })

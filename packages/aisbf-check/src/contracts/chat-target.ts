@@ -1,5 +1,6 @@
 import type { Identity } from '../cluster-file/cluster.js';
 import type { ChatTarget, ModelRef } from './contract.js';
+import { modelName } from './model-grammar.js';
 
 /** The chat paths for a global token and for a user's token. Measured on 0.99.87; docs/internals/aisbf 1.5. */
 const GLOBAL_CHAT = '/api/v1/chat/completions';
@@ -18,11 +19,11 @@ const isUserDefined = (model: ModelRef): boolean => model.kind.startsWith('user-
  * @param separator goes between the kind and the id of a model; a provider and its model are always separated by a slash
  */
 export function chatTarget(model: ModelRef, identity: Identity, separator: '/' | ':'): ChatTarget | undefined {
-  const modelName = model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}${separator}${model.id}`;
-  if (identity.kind === 'global') return isUserDefined(model) ? undefined : { path: GLOBAL_CHAT, model: modelName };
+  const name = modelName(model, separator);
+  if (identity.kind === 'global') return isUserDefined(model) ? undefined : { path: GLOBAL_CHAT, model: name };
   if (identity.username === undefined) return undefined;
   if (!isUserDefined(model) && identity.role !== 'admin') return undefined;
-  return { path: userChat(identity.username), model: modelName };
+  return { path: userChat(identity.username), model: name };
 }
 
 const USER_DEFINED_KINDS = { rotation: 'user-rotation', autoselect: 'user-autoselect' } as const;

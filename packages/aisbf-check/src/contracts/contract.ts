@@ -139,6 +139,8 @@ export interface Contract {
   /** Returns a path of a user that needs a token with the MCP scope. */
   mcpPath(username: string): string;
   parseModel(text: string): ModelRef | undefined;
+  /** Returns the name that nodes accept for a model on every chat path. */
+  spellModel(model: ModelRef): string;
   /** Returns how `identity` chats with `model`, or undefined if it cannot, as with a user's rotation and a global token. */
   chatTarget(model: ModelRef, identity: Identity): ChatTarget | undefined;
   /**

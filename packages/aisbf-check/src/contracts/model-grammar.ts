@@ -34,5 +34,5 @@ export function parseModel(text: string): ModelRef | undefined {
   return { kind: 'provider', id: text.slice(0, slash), model: text.slice(slash + 1) };
 }
 
-export const modelName = (model: ModelRef): string =>
-  model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}/${model.id}`;
+export const modelName = (model: ModelRef, separator = '/'): string =>
+  model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}${separator}${model.id}`;

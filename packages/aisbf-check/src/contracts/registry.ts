@@ -9,7 +9,7 @@ import { streamDefects } from './event-stream.js';
 import { playbookColumns, playbookInventory, releasedColumns, releasedInventory } from './inventory.js';
 import { autoselectsOf, modelIdsOf, providersOf, rotationsOf } from './listings.js';
 import { classifyChatResponse } from './meaning.js';
-import { parseModel } from './model-grammar.js';
+import { modelName, parseModel } from './model-grammar.js';
 import { isHarmedByStreams, mayEndStreamsEarly } from './provider-types.js';
 import { AS_DESIGNED, HEALTH_OPEN, quirksOf } from './quirks.js';
 import { refusalOf } from './refusals.js';
@@ -51,6 +51,7 @@ export function contractFor(id: ContractId, release?: string, { openHealth = fal
     chatPath,
     mcpPath,
     parseModel,
+    spellModel: (model) => modelName(model, separator),
     chatTarget: target,
     chatWays: (model, identity) => candidateChatTargets(model, identity, separator, isBroken),
     serves: (model, identity) => target(model, identity) !== undefined && !isBroken(model),

@@ -13,6 +13,7 @@ import type { Cause, Diagnosis } from './diagnosis.js';
 import { missingResults } from './facts/missing-results.js';
 import { withoutCases } from './facts/without-cases.js';
 import { isAttributed } from './locate/cases/attributed-claim.js';
+import { cappedByChecks } from './policy/check-severity.js';
 import { applyWaivers } from './policy/waivers.js';
 import { withCasesBlockedByChats } from './resolve/aspects.js';
 import { claimsAcrossVantages } from './resolve/claims-across.js';
@@ -54,7 +55,7 @@ export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules, 
 
 function claimsIn(view: RunView, rules: readonly Rule[], passes = PASSES, ruleView = withSpecsAsRouteCalls(view)): readonly Claim[] {
   const located = runStage(passes, 'locate', ruleView, claimsByRules(ruleView, rules, passes));
-  return runStage(passes, 'settle', view, located);
+  return runStage(passes, 'settle', view, located).map((claim) => cappedByChecks(view, claim));
 }
 
 /** A warning does not fail the run, so it cannot explain a test case that must have a result and did not pass. */

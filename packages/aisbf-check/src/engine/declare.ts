@@ -39,7 +39,7 @@ export const DECLARATIONS = {
     'name of a node in the header of the balancer',
     'nodes: [{ id: node-1, url: "http://10.0.0.11:17765", upstream: "10.0.0.11:17765" }]',
   ),
-  routes: declaration('routes', 'route', 'routes: ["autoselect:chat-default"]'),
+  routes: declaration('routes', 'route', 'routes: ["autoselect/chat-default"]'),
   global: declaration('identities', 'global identity', 'identities: [{ id: ops, kind: global, token: "$' + '{OPS_TOKEN}" }]'),
   user: declaration('identities', 'user identity', `identities: [${USER_EXAMPLE}]`),
   testUser: declaration(
@@ -55,33 +55,33 @@ export const DECLARATIONS = {
   directRoute: declaration(
     'routes',
     'route of a user to a provider of its own',
-    'routes: [{ id: alice-own, model: "user-provider:mine", identities: [alice] }]',
+    'routes: [{ id: alice-own, model: "user-provider/mine", identities: [alice] }]',
   ),
   // The `isolation` check needs 2 identities that chat at the same time, each with a different provider.
   company: declaration(
     'routes',
     'pair of identities with direct routes over different providers',
-    'routes: [{ id: gpt, model: "openai/gpt-4o-mini", identities: [ops] }, { id: alice-own, model: "user-provider:mine", identities: [alice] }]',
+    'routes: [{ id: gpt, model: "openai/gpt-4o-mini", identities: [ops] }, { id: alice-own, model: "user-provider/mine", identities: [alice] }]',
   ),
   latency: declaration(
     'routes[].expect.maxLatencyMs',
     'latency limit',
-    'routes: [{ id: chat, model: "autoselect:chat-default", expect: { maxLatencyMs: 5000 } }]',
+    'routes: [{ id: chat, model: "autoselect/chat-default", expect: { maxLatencyMs: 5000 } }]',
   ),
   tokens: declaration(
     'routes[].expect.maxTokens',
     'token limit',
-    'routes: [{ id: chat, model: "autoselect:chat-default", expect: { maxTokens: 2000 } }]',
+    'routes: [{ id: chat, model: "autoselect/chat-default", expect: { maxTokens: 2000 } }]',
   ),
   streaming: declaration(
     'routes[].expect.streaming',
     'route that streams',
-    'routes: [{ id: chat, model: "autoselect:chat-default", expect: { streaming: true } }]',
+    'routes: [{ id: chat, model: "autoselect/chat-default", expect: { streaming: true } }]',
   ),
   prompt: declaration(
     'routes[].expect.prompt',
     'prompt of an application',
-    'routes: [{ id: chat, model: "autoselect:chat-default", expect: { prompt: "Explain: SELECT name FROM users" } }]',
+    'routes: [{ id: chat, model: "autoselect/chat-default", expect: { prompt: "Explain: SELECT name FROM users" } }]',
   ),
   rateLimit: declaration(
     'rateLimit',

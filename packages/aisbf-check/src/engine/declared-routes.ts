@@ -42,7 +42,7 @@ function routeOf(cluster: Cluster, id: string, model: string, calls: readonly Sp
 /** Returns the routes that only specs declare, one for each model. They hold nothing of a spec's request but its model. */
 export const specRoutesOf = memoizePerObject((cluster: Cluster): readonly Route[] => {
   const listedModels = routesExpectedToSucceed(cluster).flatMap(({ model }) => parseModel(model) ?? []);
-  const listedNames = new Set(listedModels.map(modelName));
+  const listedNames = new Set(listedModels.map((model) => modelName(model)));
   const calls = specCalls(cluster).filter((call) => declaresRoute(cluster, call) && !listedNames.has(modelName(call.model)));
   const routes: Route[] = [];
   for (const [name, sameModel] of Object.entries(groupBy(calls, ({ model }) => modelName(model)))) {

@@ -6,6 +6,9 @@ export const NOBODY = 'nobody';
 
 export const SPECS_CHECK = 'specs';
 
+/** The JMESPath expression for a whole response body. */
+export const WHOLE_BODY = '@';
+
 /** The usual names of a folder with specs, beside the cluster file. */
 export const SPEC_FOLDERS = ['specs', 'spec', 'aisbf-specs'];
 
@@ -97,6 +100,8 @@ export interface ChatAction {
   readonly kind: 'chat';
   /** The model, written as in the `routes` of the cluster file: `rotation/quick` or `rotation:quick`. */
   readonly model: string;
+  /** True if `model` comes from a logged request. It is then sent as it is spelt, and no other name is tried. */
+  readonly isModelLogged?: true;
   /** The other fields of the OpenAI request. The loader has turned `prompt` into `messages`. */
   readonly fields: { readonly [field: string]: Json };
   /** True if the spec says `cache: allow`. Otherwise a unique marker is added to the chat, so that no cached response can answer it. */

@@ -152,7 +152,7 @@ describe('exit code 2 names the check, why, and what to do', () => {
       'a declaration that is demanded',
       withResult(cache, skippedForMissingSetting('routes', 'no route is declared')),
       { require: ['shared-cache'] },
-      'no route is declared; add routes: ["autoselect:chat-default"]). Add that line to the cluster file, or remove shared-cache from require.',
+      'no route is declared; add routes: ["autoselect/chat-default"]). Add that line to the cluster file, or remove shared-cache from require.',
     ],
   ])('%s', (_name, testCase, cluster, text) => {
     const line = lineOf([green, testCase], { cluster });

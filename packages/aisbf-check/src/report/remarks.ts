@@ -10,6 +10,7 @@ import { failureText } from '../model/failure-text.js';
 import type { Finding } from '../model/finding.js';
 import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
+import { remarkOnSpelling } from './respelt-models.js';
 import { plural } from './words.js';
 
 const MAX_KINDS = 2;
@@ -61,9 +62,10 @@ function remarkOnSentTokens({ ctx, record }: RunView): readonly string[] {
   ];
 }
 
-/** A remark is a sentence about failed probes, a slow provider or a defect of the release. Unlike a finding, it changes no result. */
+/** A remark is a sentence about failed probes, a slow provider, a defect of the release or a model's spelling. Unlike a finding, it changes no result. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
   ...remarksOnSlowProviders(view, diagnosis.findings),
   ...remarkOnSentTokens(view),
+  ...remarkOnSpelling(view),
 ];

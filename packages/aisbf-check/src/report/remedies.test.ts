@@ -75,7 +75,14 @@ describe('the headline', () => {
     const older: Document = {
       ...document,
       checks: checks.map(({ hasRemedy: _, ...summary }) => summary),
-      coverage: { ...coverage, notCovered: coverage.notCovered.map(({ remedy: _, ...gap }) => gap) },
+      coverage: {
+        ...coverage,
+        // Older versions wrote a colon in the models of their examples.
+        notCovered: coverage.notCovered.map(({ remedy: _, ...gap }) => ({
+          ...gap,
+          example: gap.example.replace('autoselect/', 'autoselect:'),
+        })),
+      },
     };
     expect(headlineOf(older)?.text).toMatch(/add mysql:.*add --allow spends/);
     expect(headlineOf(older)).toEqual(headlineOf(document));

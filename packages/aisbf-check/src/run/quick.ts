@@ -103,7 +103,7 @@ const NOTHING_FOUND = { causes: [], explained: new Set<CaseId>() };
 export const createDoubtFinder =
   (checks: readonly Check[], { now, baseline, failOn }: AssessOptions): FindDoubt =>
   (record, results) => {
-    const view = judgeRecord(record, checks, contractOf, results);
+    const view = { ...judgeRecord(record, checks, contractOf, results), checks };
     const flaky = view.cells.filter(({ verdict }) => verdict.flaky === true);
     const notPassed = view.cells.filter(({ verdict }) => verdict.status === 'fail' || verdict.status === 'unknown');
     const hasTestedNothing = notPassed.length === 0 && !view.cells.some(({ verdict }) => verdict.status === 'pass');

@@ -25,7 +25,9 @@ function findRoutedUserProvider({ identities, routes }: LabSpec): { readonly use
     const privateProvider = user.own;
     const provider = privateProvider?.id;
     if (provider === undefined) continue;
-    const isCalledByRoute = routes.some((route) => route.identities.includes(user.id) && route.model === `user-provider:${provider}`);
+    const isCalledByRoute = routes.some(
+      (route) => route.identities.includes(user.id) && route.model.replace(':', '/') === `user-provider/${provider}`,
+    );
     if (isCalledByRoute) return { user, provider };
   }
   return undefined;

@@ -24,7 +24,7 @@ interface Tenants {
 }
 
 function findTenants(labSpec: LabSpec): Tenants | undefined {
-  const route = labSpec.routes.find(({ model }) => model.startsWith('rotation:'));
+  const route = labSpec.routes.find(({ model }) => /^rotation[:/]/.test(model));
   const user = labSpec.identities.find((identity) => identity.own !== undefined && identity.harness !== true);
   if (route === undefined || user === undefined) return undefined;
   return { route, rotation: route.model.slice('rotation:'.length), user };

@@ -214,7 +214,8 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
     ],
     routes: inOrder(spec.routes, spec.order?.routes).map((route) => ({
       id: route.name,
-      model: route.model,
+      // The checker remarks on a spelling that the nodes would reject.
+      model: spec.contract === 'playbook' || isDirect(route.model) ? route.model : route.model.replace(/^([\w-]+):/, '$1/'),
       identities: route.identities.map((id) => nameOf(spec.identities, id)),
       ...(isDirect(route.model) && { forceStream: true }),
       expect: { ...ROUTE_EXPECTATIONS, maxLatencyMs: spec.maxLatencyMs },

@@ -12,7 +12,7 @@ export interface UserDialogResult {
 
 /** The read has a side effect: the node then ignores changes to that user until it restarts. */
 export const consentQuestion = (username: string): string =>
-  `Read ${username}'s own routes and role from one node? That node then keeps ${username}'s configuration as it is now until it restarts: later changes in the dashboard do not reach it.`;
+  `Read ${username}'s own routes from one node? That node then keeps ${username}'s configuration as it is now until it restarts: later changes in the dashboard do not reach it.`;
 
 async function mayReadRoutes({ dialog }: DialogContext, { username, dedicated }: UserAnswer): Promise<boolean> {
   return dedicated === true || (await dialog.confirm(consentQuestion(username), false));
@@ -51,7 +51,12 @@ export async function askForUser(
   const tokenResults = await dialog.during('Trying the token on each node', () => discovery.userToken(answer, urls));
   const firstAccepted = tokenResults.find(({ accepted }) => accepted);
   dialog.say(tokenResults.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`$${tokenVariable}`, tokenResults));
-  if (firstAccepted === undefined || !(await mayReadRoutes(context, answer))) return { answer };
+  if (firstAccepted === undefined) return { answer };
+  if (!(await mayReadRoutes(context, answer))) {
+    const withRoleOnly = { ...answer, ...omitUndefined({ role: await discovery.role(answer, firstAccepted.url) }) };
+    save(withRoleOnly);
+    return { answer: withRoleOnly };
+  }
   const userListing = await dialog.during(`Reading what ${username} has on ${firstAccepted.url}`, () =>
     discovery.listings(answer, firstAccepted.url),
   );

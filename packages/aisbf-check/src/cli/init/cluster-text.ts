@@ -38,16 +38,20 @@ function identityLines(answers: InitAnswers): readonly string[] {
   return lines.length === 0 ? [] : ['identities:', ...lines];
 }
 
+/** Applications call as a user, so the global token is used only where the user is not known to have access. */
 export function callerOf(model: string, answers: InitAnswers): string | undefined {
   const { globalToken, user } = answers;
-  const isUserRoute = model.startsWith('user-');
-  return isUserRoute || globalToken === undefined ? user?.username : globalTokenId(answers);
+  const isCalledByUser = model.startsWith('user-') || globalToken === undefined || user?.role === 'admin';
+  return isCalledByUser ? user?.username : globalTokenId(answers);
 }
 
 function routeLines(answers: InitAnswers): readonly string[] {
   const lines = answers.routes.flatMap((model) => {
     const caller = callerOf(model, answers);
-    return caller === undefined ? [] : [`  - { id: ${quoted(model)}, model: ${quoted(model)}, identities: [${quoted(caller)}] }`];
+    if (caller === undefined) return [];
+    // Without a list, every identity calls the route, and a user who turns out to be no admin is excused.
+    const mayBeAdmin = answers.user !== undefined && answers.user.role === undefined && caller !== answers.user.username;
+    return [`  - { id: ${quoted(model)}, model: ${quoted(model)}${mayBeAdmin ? '' : `, identities: [${quoted(caller)}]`} }`];
   });
   return lines.length === 0 ? [] : ['routes:', ...lines];
 }
@@ -117,7 +121,7 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
     ]),
     section('The routes that your apps call, and the identities that call them.', routeLines(answers), [
       'routes:',
-      '  - { id: chat-default, model: "autoselect:chat-default", identities: [ops], expect: { maxLatencyMs: 5000 } }',
+      '  - { id: chat-default, model: "autoselect/chat-default", identities: [ops], expect: { maxLatencyMs: 5000 } }',
     ]),
     section(
       'Reading is always allowed. spends permits completions, which test routes and the cache. mutates permits test rows, which are cleaned up.\nThe option --allow adds permissions. aisbf-check diagnose --plan prints what a run would cost.',

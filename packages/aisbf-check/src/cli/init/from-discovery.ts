@@ -110,7 +110,7 @@ async function readUserRoutes(context: Context, user: UserAnswer, url: string): 
   if (user.dedicated !== true && !options.mayList) {
     report(
       'left-out',
-      `The routes and role of "${user.username}" were not read, because the node would then ignore changes to that user until it restarts. To read them, add --list-user-routes, or --dedicated-user if no application has that user.`,
+      `The own routes of "${user.username}" were not read, because the node would then ignore changes to that user until it restarts. To read them, add --list-user-routes, or --dedicated-user if no application has that user.`,
     );
     return undefined;
   }
@@ -141,8 +141,10 @@ async function discoverUser(context: Context): Promise<DiscoveredUser> {
     tokenLine(`token of "${options.user.username}" in $${options.user.token}`, results),
   );
   const accepting = results.find(({ accepted }) => accepted);
-  const userListing = accepting === undefined ? undefined : await readUserRoutes(context, options.user, accepting.url);
-  if (userListing === undefined) return { answer: options.user };
+  if (accepting === undefined) return { answer: options.user };
+  const userListing = await readUserRoutes(context, options.user, accepting.url);
+  if (userListing === undefined)
+    return { answer: { ...options.user, ...omitUndefined({ role: await discovery.role(options.user, accepting.url) }) } };
   return { answer: { ...options.user, ...omitUndefined({ role: userListing.role }) }, listing: userListing };
 }
 
@@ -178,7 +180,7 @@ function chooseRoutes(
   const proposals = proposeRoutes(reachable, globalTokenResults, discoveredUser.listing);
   const emptyRoutes = proposals.filter(({ isEmpty }) => isEmpty).map(({ model }) => model);
   if (options.routes !== undefined) {
-    for (const model of options.routes.filter((route) => emptyRoutes.includes(route)))
+    for (const model of options.routes.filter((route) => emptyRoutes.includes(route.replace(/^([\w-]+):/, '$1/'))))
       report('bad', `The route "${model}" has no members, so its chats fail. It is in the file because --routes names it.`);
     return options.routes;
   }

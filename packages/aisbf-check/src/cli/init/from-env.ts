@@ -16,7 +16,7 @@ export const INIT_VARIABLES = [
   ['AISBF_CHECK_REDIS_URL', 'address of Redis', true],
   ['AISBF_CHECK_CACHE_PREFIX', 'prefix that the nodes should use, as aisbf:prod:', false],
   ['AISBF_CHECK_RESPONSE_PREFIX', 'the same for the response cache, as aisbf:prod:response:', false],
-  ['AISBF_CHECK_ROUTES', 'models that the apps call, separated by commas: autoselect:chat-default', false],
+  ['AISBF_CHECK_ROUTES', 'models that the apps call, separated by commas: autoselect/chat-default', false],
 ] as const satisfies readonly (readonly [string, string, boolean])[];
 
 type Name = (typeof INIT_VARIABLES)[number][0];

@@ -55,7 +55,7 @@ test('rejects a secret as a variable name without quoting it', () => {
   expect(variableProblem('sk-live-771!')).not.toContain('771');
   expect(variableProblem('OPS_TOKEN')).toBeUndefined();
   expect(prefixProblem('aisbf:*')).toMatch(/wildcards/);
-  expect(modelsProblem('autoselect:x, nonsense')).toMatch(/nonsense is not a model/);
+  expect(modelsProblem('autoselect/x, nonsense')).toMatch(/nonsense is not a model/);
 });
 
 test('prefers entered ids, then balancer names, then host names, then numbers', () => {
@@ -119,14 +119,14 @@ test('routes: autoselects before rotations before models, each with the number o
   const one = { ...A, autoselects: ['chat'], rotations: ['r'] };
   const two = { ...B, autoselects: ['chat'] };
   const tokens = [{ url: A.url, accepted: true, models: ['p/m', 'rotation/r', 'autoselect/chat'] }];
-  const proposals = proposeRoutes([one, two], tokens, { routes: ['user-provider:mine'] });
+  const proposals = proposeRoutes([one, two], tokens, { routes: ['user-provider/mine'] });
   expect(proposals).toEqual([
-    { model: 'autoselect:chat', kind: 'autoselect', nodes: 2 },
-    { model: 'rotation:r', kind: 'rotation', nodes: 1 },
-    { model: 'user-provider:mine', kind: 'own', nodes: 1 },
+    { model: 'autoselect/chat', kind: 'autoselect', nodes: 2 },
+    { model: 'rotation/r', kind: 'rotation', nodes: 1 },
+    { model: 'user-provider/mine', kind: 'own', nodes: 1 },
     { model: 'p/m', kind: 'model', nodes: 1 },
   ]);
-  expect(routesToWrite(proposals)).toEqual(['autoselect:chat', 'rotation:r', 'user-provider:mine']);
+  expect(routesToWrite(proposals)).toEqual(['autoselect/chat', 'rotation/r', 'user-provider/mine']);
   expect(routesToWrite(proposals.slice(3))).toEqual(['p/m']);
 });
 

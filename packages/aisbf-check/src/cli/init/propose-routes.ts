@@ -14,8 +14,8 @@ const GROUP_PREFIX = /^(autoselect|rotation)\//;
 function routesOfNode(node: DiscoveredNode, tokenResult: TokenResult | undefined): readonly Pick<RouteProposal, 'model' | 'kind'>[] {
   const providerModels = (tokenResult?.models ?? []).filter((id) => !GROUP_PREFIX.test(id) && id.includes('/'));
   return [
-    ...node.autoselects.map((id) => ({ model: `autoselect:${id}`, kind: 'autoselect' as const })),
-    ...node.rotations.map((id) => ({ model: `rotation:${id}`, kind: 'rotation' as const })),
+    ...node.autoselects.map((id) => ({ model: `autoselect/${id}`, kind: 'autoselect' as const })),
+    ...node.rotations.map((id) => ({ model: `rotation/${id}`, kind: 'rotation' as const })),
     ...providerModels.map((model) => ({ model, kind: 'model' as const })),
   ];
 }

@@ -80,7 +80,7 @@ async function askForRoutes(
   if (proposals.length === 0) {
     const message = 'Models that your apps call, separated by commas (empty for none)';
     const check = (text: string): string | undefined => modelsProblem(text) ?? problemOf({ ...answers, routes: splitCommaList(text) });
-    return splitCommaList(await dialog.text({ message, example: 'autoselect:chat-default', check }));
+    return splitCommaList(await dialog.text({ message, example: 'autoselect/chat-default', check }));
   }
   const callable = proposals.filter(({ kind }) => isCallable(kind, answers.globalToken, answers.user));
   const options = proposals.map(({ model, kind, nodes, isEmpty }) => {

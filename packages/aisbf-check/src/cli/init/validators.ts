@@ -65,5 +65,5 @@ export function modelsProblem(text: string): string | undefined {
     .find((word) => word !== '' && parseModel(word) === undefined);
   return invalid === undefined
     ? undefined
-    : `${invalid} is not a model. Write autoselect:ID, rotation:ID, user-provider:ID, user-rotation:ID or PROVIDER/MODEL.`;
+    : `${invalid} is not a model. Write autoselect/ID, rotation/ID, user-provider/ID, user-rotation/ID or PROVIDER/MODEL.`;
 }

@@ -34,7 +34,7 @@ export async function specsFolderFor(clusterFile: string): Promise<string | unde
 
 /** Only its first spec is active. That spec needs no token, so it passes on every healthy cluster. */
 function firstSpecText(answers: InitAnswers, schema: string): string {
-  const [model = 'autoselect:chat-default'] = answers.routes;
+  const [model = 'autoselect/chat-default'] = answers.routes;
   return `# yaml-language-server: $schema=${schema}
 # What your applications expect of the cluster. Each spec is one test on each node. \`aisbf-check explain specs\` has recipes.
 - name: the node serves its index

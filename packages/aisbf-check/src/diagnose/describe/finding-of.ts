@@ -15,7 +15,7 @@ import { bothResponsesFacts } from './both-responses.js';
 import { factsOf, textsOf } from './claim-texts.js';
 import { decisiveRequestCommand } from './decisive-request.js';
 import { differenceTitle } from './difference-title.js';
-import { knownAdvice } from './known-advice.js';
+import { denialAdvice, knownAdvice } from './known-advice.js';
 import { observedSymptom } from './observed-symptom.js';
 import { quotedErrorOf } from './quoted-error.js';
 import { specFailuresIn } from './spec-failures.js';
@@ -49,11 +49,13 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
     ...timeoutFacts(view, claim),
     ...sparedTargetFacts(view, claim),
   ];
+  const denied = denialAdvice(ownView, claim);
+  const usualAdvice = () => advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck };
   const next = once(() => claim.finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim));
   return {
     ...omit(claim.finding, ['facts', 'likely']),
     title: specificTitle(view, claim) ?? title,
-    ...(advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck }),
+    ...(denied === undefined ? usualAdvice() : { firstCheck: denied }),
     ...omitUndefined({ pattern }),
     ...acceptLinesOf(view, claim),
     symptom: observedSymptom(view, claim),

@@ -1,18 +1,22 @@
+import { denialOf } from '../../contracts/denials.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
-import { refusalText } from '../../contracts/refusals.js';
+import { responseView } from '../../contracts/http-response.js';
 import { dataString, servingNodeOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { hasStockAdvice } from '../claims/describe-finding.js';
 import { decisiveChat, modelOfChat } from '../facts/answerers.js';
 import { missingMemberOf } from '../facts/chat-members.js';
+import { denialOfCase } from '../facts/denials.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { isBareServerError } from '../facts/stated-error.js';
+import { DENIAL_ADVICE } from '../phrases/denial-advice.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import { failuresOf, suspectsOf } from '../resolve/laws/law.js';
 import type { Claim } from '../rule.js';
 import { possibleAnswerers } from '../specs/equal-requests.js';
+import { isSpecClaim } from '../specs/spec-claims.js';
 import { differingResponses, requestLine } from './both-responses.js';
 
 const HANGS_UP =
@@ -55,7 +59,10 @@ const GATEWAY_ADVICE: Readonly<Record<number, string>> = {
   504: 'It gives up waiting: compare its timeouts with that delay, and check that its upstream addresses can be reached from its machine.',
 };
 
-function alteredPart({ request, http: { status }, reading }: ExchangeWithResponse): string {
+function alteredPart({ request, http, reading }: ExchangeWithResponse): string {
+  const { status } = http;
+  if (denialOf(responseView(http)) === 'region-blocked')
+    return `where it seems to come from. ${DENIAL_ADVICE['region-blocked'].slice(0, -1)}`;
   // A node that serves a request without a token demands one only for another path.
   if (status === 404 || (reading.refusal !== undefined && request.bearer.kind === 'none'))
     return 'its path: look for a rewrite, a stripped prefix or a path in `proxy_pass`, and check the path in `entry.url`';
@@ -82,9 +89,6 @@ function adviceForBalancer(view: RunView, claim: Claim): string | undefined {
 
 /** For a response that misses an expectation, and follows no component. */
 function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): string | undefined {
-  const refusal = common(failures, (failure) => decisiveExchange(view, failure)?.reading.refusal);
-  if (refusal !== undefined)
-    return `The nodes reject the caller (${refusalText(refusal)}). Compare its token, scope and role with the path of the request.`;
   const missing = common(failures, (failure) => missingMemberOf(view, failure));
   if (missing !== undefined)
     return `The nodes do not find "${missing}", to which the route refers. Compare that name in autoselect.json and rotations.json with the ids that a node lists.`;
@@ -111,6 +115,16 @@ function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): stri
     answerer &&
     `Provider ${answerer} answered. Send the request to its endpoint itself. If the answer is the same, change the prompt, the route's members or the expectation. If not, \`aisbf-check reproduce --config\` shows what the nodes send on.`
   );
+}
+
+/** Returns the first check for the one reason for which nodes turned all these requests away, unless the claim has proved a cause. */
+export function denialAdvice(view: RunView, claim: Claim): string | undefined {
+  const isUnproven = isSpecClaim(claim) || (claim.wording !== undefined && hasStockAdvice(claim.wording));
+  // The balancer changes a request that the nodes accept directly, so their settings are not the cause.
+  if (!isUnproven || suspectsOf(claim, 'entry').length > 0) return undefined;
+  const denial = common(failuresOf(view, claim), (failure) => denialOfCase(view, failure));
+  const nodes = joinAllNames(suspectsOf(claim, 'node'));
+  return denial && `${nodes === '' ? '' : `Compare ${nodes} with the other nodes. `}${DENIAL_ADVICE[denial]}`;
 }
 
 /** A stock first check gives way to one that follows from the responses: their status, their author, or how they were lost. */

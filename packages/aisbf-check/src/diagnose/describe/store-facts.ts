@@ -5,9 +5,12 @@ import { suspectsOf } from '../resolve/laws/law.js';
 import { type OwnItem, unknownItemsOf } from '../resolve/laws/witnesses.js';
 import type { Claim } from '../rule.js';
 
-function rowFact({ name, table, username, storedIds, isStored }: OwnItem): string {
+function rowFact({ name, id, table, username, storedIds, isStored }: OwnItem): string {
   if (storedIds === undefined) return `${table} in MySQL was not read: if it has ${name} of ${username}, the nodes keep an old copy`;
   if (isStored) return `MySQL has ${name} of ${username} in ${table}, and every node reports it as unknown`;
+  const storedPart = storedIds.find((stored) => id.startsWith(`${stored}/`));
+  if (storedPart !== undefined)
+    return `${table} in MySQL has ${storedPart} for ${username}, and a user's own route is called by its id alone: remove ${id.slice(storedPart.length)} from the model`;
   return `MySQL lacks it too: ${table} has ${joinAllNames(storedIds) || 'no row'} for ${username}`;
 }
 

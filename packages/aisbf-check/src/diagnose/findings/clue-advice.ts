@@ -12,6 +12,11 @@ const LIMIT_OF_PROVIDER = {
 
 /** Where to look first for each clue in a failed chat. */
 export const CLUE_ADVICE = {
+  spelling: {
+    layer: 'route',
+    adviceFits: 'any',
+    firstCheck: 'Have the application send the model {accepted}. Nodes do not accept {sent} on this path.',
+  },
   'own-error': {
     layer: 'node',
     adviceFits: 'any',

@@ -4,6 +4,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { isUnknownRoute } from '../facts/case-kinds.js';
 import { missingMemberOf } from '../facts/chat-members.js';
+import { denialOfCase } from '../facts/denials.js';
 import { declaredItems, itemName, kindsThatNoNodeHas, nodeListings } from '../facts/node-listings.js';
 import { settingSuspect } from '../facts/suspects.js';
 import { countText, factIfDefined, joinDistinct } from '../phrases/fact-text.js';
@@ -71,6 +72,21 @@ export const routeMissing = {
         { cause: 'The route refers to something that was renamed or removed', check: "a node's log names it" },
       ],
       firstCheck: "Read a node's log for one chat with {model}. It says which name the node looked for.",
+      facts: factsOfListedRoute,
+    },
+    // The cluster file declares the role admin, so the run did not suspect it.
+    'role-lost': {
+      when: (match) =>
+        isSubset(nodesListingRoute(match), match.nodes) &&
+        match.failures.every((chat) => denialOfCase(match.view, chat) === 'role-lacks-admin'),
+      title: {
+        one: 'Route "{suspect}" needs the role admin, which its caller lacks',
+        several: 'Routes {suspects} need the role admin, which is missing',
+      },
+      layer: 'auth',
+      symptom: 'token-works-here-not-there',
+      fix: 'credentials',
+      firstCheck: 'Look at users.role of the caller. The cluster file declares admin, and the nodes treat it as an ordinary user.',
       facts: factsOfListedRoute,
     },
     member: {

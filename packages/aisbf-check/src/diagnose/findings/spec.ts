@@ -17,6 +17,7 @@ export const specFails = {
   firstCheck: 'Compare the received response with that line of the spec. Either may be wrong.',
   variants: {
     ...CLUE_ADVICE,
+    spelling: { ...CLUE_ADVICE.spelling, title: failsWith('on the spelling of its model') },
     'own-error': { ...CLUE_ADVICE['own-error'], title: failsWith('with an error of the nodes') },
     'not-called': { ...CLUE_ADVICE['not-called'], title: failsWith('without a call to a provider') },
     exception: { ...CLUE_ADVICE.exception, title: failsWith('with an exception in the nodes') },

@@ -14,6 +14,7 @@ import type { Expected } from '../../model/spec.js';
 import { chatsOf, modelOfChat } from '../facts/answerers.js';
 import { memberName, passedOverMembers } from '../facts/chat-members.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
+import { misspeltModelOf } from '../facts/logged-model.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { fieldsOf } from '../facts/stated-error.js';
 import type { ClueVariant } from '../findings/clue-advice.js';
@@ -85,6 +86,11 @@ const rejectionByNode: ClueReader = ({ chat: { reading } }) => {
   return isOwnRejection(reading.meaning)
     ? { variant: 'own-error', isOfNode: true, facts: ['the node wrote this error itself'] }
     : undefined;
+};
+
+const misspeltModel: ClueReader = ({ view, test }) => {
+  const values = misspeltModelOf(view, test);
+  return values && { variant: 'spelling', isOfNode: true, facts: [`the logged request names the model ${values.sent}`], values };
 };
 
 const exceptionInNode: ClueReader = ({ chat }) => {
@@ -176,7 +182,16 @@ const droppedField: ClueReader = ({ view, chat, missed }) => {
     : { variant: 'dropped-field', facts: [`nodes of this release drop ${fields} from every request`], values: { fields } };
 };
 
-const CLUES_IN_RESPONSE = [rejectionByNode, exceptionInNode, splitRequest, earlyEnd, answerOfSpare, failoverNotice, shortPrompt];
+const CLUES_IN_RESPONSE = [
+  misspeltModel,
+  rejectionByNode,
+  exceptionInNode,
+  splitRequest,
+  earlyEnd,
+  answerOfSpare,
+  failoverNotice,
+  shortPrompt,
+];
 
 /** These hold on every node alike, so they say nothing about a failure on one node. */
 const CLUES_IN_REQUEST = [droppedPart, droppedField];

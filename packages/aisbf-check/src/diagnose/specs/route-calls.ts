@@ -24,6 +24,7 @@ import { SPECS_CHECK, type Spec, type SpecStep } from '../../model/spec.js';
 import { matchesStatus } from '../../model/status-pattern.js';
 import type { TestResult } from '../../model/test-result.js';
 import { chatsOf, decisiveChat, isProviderError, modelOfChat, reachableBy } from '../facts/answerers.js';
+import { misspeltModelOf } from '../facts/logged-model.js';
 import { jsonFrom } from '../facts/node-listings.js';
 import { timedOut } from '../facts/node-states.js';
 import { commonPermanentCause, isCompleted } from '../facts/provider-calls.js';
@@ -87,6 +88,7 @@ function resultAsCall(view: RunView, spec: Spec, model: ModelRef, test: JudgedCa
   if (!isFailedCase(test)) return verdict;
   const missedOwnTimeout = timedOut(test) && spec.steps.some(({ timeoutMs }) => timeoutMs !== undefined);
   if (!hasError(test) || missedOwnTimeout || isComposedByNode(view, test) || cachedResponseOf(view, test) !== undefined) return undefined;
+  if (misspeltModelOf(view, test) !== undefined) return undefined;
   const chat = decisiveChat(view, test);
   if (completesSomewhere || chat === undefined) return verdict;
   // A request that is written out may have the wrong path or headers for its token.

@@ -40,7 +40,7 @@ export interface Candidate {
  */
 export function candidatesIn(snapshot: RunSnapshot, checks: readonly Check[], now: Date, onlyTiming: boolean): readonly Candidate[] {
   const { record, verdicts } = snapshot;
-  const view = judgeRecord(withoutSpecTests(record), checks, contractOf, verdicts);
+  const view = { ...judgeRecord(withoutSpecTests(record), checks, contractOf, verdicts), checks };
   const evidence = collectEvidence(view, snapshot, checks);
   const { settled, failed } = evidence;
   if (settled.size === 0 && failed.size === 0) return [];

@@ -42,7 +42,7 @@ export function evaluateStatusOf(assertion: ExpectedOf<'status' | 'refused'>, ex
 }
 
 /** Detects a failure behind an accepted status. A node can send 200 although all providers failed, a stream broke off, or the completion is empty. */
-function incompleteResponse({ http, request, reading: { meaning } }: HttpExchange): Mismatch | undefined {
+export function incompleteResponse({ http, request, reading: { meaning } }: HttpExchange): Mismatch | undefined {
   if (http.incomplete === true || http.undecodable === true) return mismatch('a whole response', describeResponseBody(http));
   if (request.chat === undefined || !matchesStatus(http.status, ['2xx'])) return undefined;
   if (meaning.code !== 'completed')

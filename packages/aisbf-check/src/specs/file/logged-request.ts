@@ -55,7 +55,7 @@ export function readLoggedRequest(field: Field, path: string, overridden: readon
   const credential = Object.keys(sent).find((key) => CREDENTIAL_KEY.test(key));
   if (credential !== undefined) return file.fail([credential], 'may hold a credential; remove it, and name an identity with as');
   if (!overridden.includes('model') && !modelNameSchema.safeParse(sent['model']).success)
-    return file.fail(['model'], 'names no route; add model beside file, such as rotation:ID or PROVIDER/MODEL');
+    return file.fail(['model'], 'names no route; add model beside file, such as rotation/ID or PROVIDER/MODEL');
   const fields = file.read(requestSchema, sent);
   return fields && literalFields(fields);
 }

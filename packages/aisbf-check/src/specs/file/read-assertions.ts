@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { headerName } from '../../cluster-file/value-schemas.js';
 import { judgedSchemaNames } from '../../contracts/schemas.js';
-import type { Assertion, Expected, StatusPattern } from '../../model/spec.js';
+import { type Assertion, type Expected, type StatusPattern, WHOLE_BODY } from '../../model/spec.js';
 import type { Field } from './field.js';
 import { checkExpression, deniedWord, readExpressionMatchers, readListMatcher, readMatcher, readTextMatcher } from './read-matcher.js';
 import { readToolCalls } from './read-tool-calls.js';
@@ -43,8 +43,6 @@ function readSchema(field: Field, written: Written['schema'], kind: 'schema' | '
   const schema = readJsonSchema(field, written, shippedNames);
   return schema === undefined ? [] : at(field, { kind, schema });
 }
-
-const WHOLE_BODY = '@';
 
 function readComparedValue(field: Field): readonly Assertion[] {
   const expression = field.value === true ? WHOLE_BODY : String(field.value);

@@ -109,5 +109,5 @@ export function readChat(chat: Field, scope: VariableScope): ChatAction | undefi
   if (chat.get('model').exists && variablesIn(model).length === 0) chat.get('model').read(modelNameSchema);
   const declaredModels = scope.cluster.routes.map((route) => route.model);
   warnOfMisspeltModel(chat.get('model').or(chat.get('file')), model, declaredModels);
-  return { kind: 'chat', model, fields };
+  return { kind: 'chat', model, ...(!chat.get('model').exists && { isModelLogged: true }), fields };
 }

@@ -213,7 +213,7 @@ it.each([
   ['model: a/small, prompt: Hi', 'ok'],
   [
     'model: small, prompt: Hi',
-    'not a model name; write autoselect:ID, rotation:ID, user-provider:ID, user-rotation:ID, user-autoselect:ID (or the same with /) or PROVIDER/MODEL',
+    'not a model name; write autoselect/ID, rotation/ID, user-provider/ID, user-rotation/ID, user-autoselect/ID or PROVIDER/MODEL',
   ],
   ['model: "{{node}}", prompt: Hi', 'ok'],
   ['prompt: Hi', 'is missing: which route does the chat call?'],

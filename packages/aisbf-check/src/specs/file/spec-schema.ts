@@ -101,7 +101,7 @@ const message = z.object({ role: nonEmptyString.describe('Who speaks: system, us
 export const chatSchema = z
   .object({
     file: optional(dataFilePath).describe('A file with an OpenAI chat request, as an application logs it. The other keys override it.'),
-    model: optional(z.string()).describe('The route: autoselect:ID, rotation:ID, user-provider:ID or PROVIDER/MODEL.'),
+    model: optional(z.string()).describe('The route: autoselect/ID, rotation/ID, user-provider/ID or PROVIDER/MODEL.'),
     prompt: optional(z.union([nonEmptyString, textFileSchema])).describe(
       'A short form of messages: one message of the user, or { file: PATH }.',
     ),

@@ -32,12 +32,16 @@ function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging
 /**
  * Sends the chat of a step. A model may be global or belong to the user, and the two kinds are addressed differently. So each combination
  * of path and model name is tried until the node accepts one. If the node rejects them all, the first attempt is returned.
+ * A logged request gets one attempt, as it does in the application.
  */
 export function* sendChatStep(action: ChatAction, call: StepCall): Judging<SentStep> {
   const { contract } = call.ctx;
   const modelName = fillText(action.model, call.variables);
   const model = contract.parseModel(modelName);
-  const targets = model === undefined ? [] : contract.chatWays(model, callerOf(call));
+  const caller = callerOf(call);
+  if (action.isModelLogged)
+    return yield* sendTo({ path: contract.chatPath(caller.kind === 'user' ? caller.username : undefined), model: modelName }, action, call);
+  const targets = model === undefined ? [] : contract.chatWays(model, caller);
   let firstRejected: SentStep | undefined;
   for (const target of targets) {
     const sent = yield* sendTo(target, action, call);

@@ -14,6 +14,7 @@ import { freshClientRoots } from './fresh-clients.js';
 import type { BalancerParityKind } from './kind.js';
 import { judgeReach } from './reach.js';
 import { judgeResponses } from './responses.js';
+import { withTokenOfUpstream } from './upstream-tokens.js';
 
 const CHECK = 'balancer-parity';
 const entry = 'balancer' as const;
@@ -64,7 +65,7 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
       );
     if (node !== undefined) return yield* judgeReach(ctx, traffic, node);
 
-    const result = judgeResponses(ctx, traffic);
+    const result = yield* withTokenOfUpstream(ctx, judgeResponses(ctx, traffic));
     const nodes = probedNodes(ctx.cluster).map(({ id }) => toNode(id));
     const corrupted = result.status === 'pass' ? yield* judgeDelivery(ctx, { kind: entry }, nodes) : undefined;
     if (corrupted !== undefined) return corrupted;

@@ -21,7 +21,8 @@ interface ClientChat {
 const TURNS = ['client', 'client', 'control', 'control', 'client'] as const;
 export const MAX_CLIENT_REQUESTS = Object.keys(OPENAI_HEADERS).length * TURNS.length;
 
-const reachedNode = ({ http, reading }: Exchange): boolean => (http?.status === 400 || http?.status === 422) && !reading.isFromGateway;
+export const reachedNode = ({ http, reading }: Exchange): boolean =>
+  (http?.status === 400 || http?.status === 422) && !reading.isFromGateway;
 
 function isRejected(exchange: Exchange): boolean {
   const { http, lost } = exchange;

@@ -36,6 +36,8 @@ export interface BalancerParityKind {
     readonly upstreams: readonly string[] | Readonly<Record<string, number>>;
     /** True if those upstreams return the same listing as the declared nodes. */
     readonly respondAsNodes: boolean;
+    /** An identity whose token the declared nodes accept, and one of those upstreams does not know. */
+    readonly rejectedIdentity: string;
     /** The failure rate of the same requests when sent directly to the nodes. */
     readonly direct: FailureRate;
     /**

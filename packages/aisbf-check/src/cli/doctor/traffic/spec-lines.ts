@@ -1,5 +1,5 @@
 import type { Cluster, Identity } from '../../../cluster-file/cluster.js';
-import { parseModel } from '../../../contracts/model-grammar.js';
+import { modelName, parseModel } from '../../../contracts/model-grammar.js';
 import { plural } from '../../../report/words.js';
 import type { CalledRoute } from './called-routes.js';
 
@@ -15,8 +15,7 @@ const unicodeEscape = (character: string): string =>
 /** Unsafe characters are escaped, so that the text keeps its value when it is copied from a terminal. */
 const quoted = (text: string): string => JSON.stringify(text).replace(UNSAFE_CHARACTER, unicodeEscape);
 
-const modelText = ({ model }: CalledRoute): string =>
-  model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}:${model.id}`;
+const modelText = ({ model }: CalledRoute): string => modelName(model);
 
 /** A user who really calls the route is preferred. */
 function identityFor({ owner, usernames }: CalledRoute, cluster: Cluster): Identity | undefined {

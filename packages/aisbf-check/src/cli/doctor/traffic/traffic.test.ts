@@ -56,10 +56,10 @@ test('rows as 0.99.87 writes them become the routes that clients called, the bus
       row({ provider_id: 'test-alpha', model_name: 'test' }),
     ]),
   ).toEqual([
-    line('rotation:support answers', 'ops', 'rotation:support', '5 calls'),
-    line('autoselect:chat-default answers', 'ops', 'autoselect:chat-default', '4 calls'),
-    line('user-provider:alice-home answers alice', 'alice', 'user-provider:alice-home', '3 calls'),
-    '# "user-provider:carol-home", 2 calls: declare an identity for the user "carol" first',
+    line('rotation/support answers', 'ops', 'rotation/support', '5 calls'),
+    line('autoselect/chat-default answers', 'ops', 'autoselect/chat-default', '4 calls'),
+    line('user-provider/alice-home answers alice', 'alice', 'user-provider/alice-home', '3 calls'),
+    '# "user-provider/carol-home", 2 calls: declare an identity for the user "carol" first',
     line('beta/chat-model answers', 'admin', 'beta/chat-model', '1 call'),
   ]);
 });
@@ -76,7 +76,7 @@ describe('coverage', () => {
   const support = [row({ rotation_id: 'support' })];
 
   test.each([
-    chat('rotation:support'),
+    chat('rotation/support'),
     chat('rotation/support'),
     post('/api/v1/chat/completions', 'rotations/support'),
     post('/api/rotations/chat/completions', 'support'),
@@ -85,14 +85,14 @@ describe('coverage', () => {
   });
 
   test('a skipped spec covers nothing, and keeps its name', () => {
-    const skipped = sending(chat('rotation:support'), { name: 'rotation:support answers', skip: 'later' });
-    expect(linesFor(support, [skipped])).toEqual([line('rotation:support answers (2)', 'ops', 'rotation:support', '1 call')]);
+    const skipped = sending(chat('rotation/support'), { name: 'rotation/support answers', skip: 'later' });
+    expect(linesFor(support, [skipped])).toEqual([line('rotation/support answers (2)', 'ops', 'rotation/support', '1 call')]);
   });
 
   test("a spec of one user does not cover another user's rotation of the same id", () => {
     const usage = [ALICE, BOB].map((user_id) => row({ user_id, rotation_id: 'drafts' }));
-    expect(linesFor(usage, [sending(chat('rotation:drafts'), { identities: ['alice'] })])).toEqual([
-      line('user-rotation:drafts answers bob', 'bob', 'user-rotation:drafts', '1 call'),
+    expect(linesFor(usage, [sending(chat('rotation/drafts'), { identities: ['alice'] })])).toEqual([
+      line('user-rotation/drafts answers bob', 'bob', 'user-rotation/drafts', '1 call'),
     ]);
   });
 });

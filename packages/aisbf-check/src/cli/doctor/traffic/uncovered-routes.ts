@@ -7,7 +7,7 @@ import type { CalledRoute } from './called-routes.js';
 
 const routeKey = (name: string, owner?: string): string => JSON.stringify([name, owner]);
 
-/** For a user, `rotation:ID` also means that user's own rotation with this id. */
+/** For a user, `rotation/ID` also means that user's own rotation with this id. */
 function keysOf(model: ModelRef, identity: Identity | undefined): readonly string[] {
   const name = modelName(model);
   const owner = identity?.username;

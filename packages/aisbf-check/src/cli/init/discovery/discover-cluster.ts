@@ -10,7 +10,7 @@ import { type HttpGet, withHttpGet } from './http-get.js';
 import type { BalancerResponse, DiscoveredNode, RedisScan, TokenResult, UserListing } from './observations.js';
 import { discoverNode, sampleBalancer } from './public-endpoints.js';
 import { scanRedisKeys } from './redis.js';
-import { readUserListing, tryGlobalToken, tryUserToken } from './tokens.js';
+import { readRole, readUserListing, tryGlobalToken, tryUserToken } from './tokens.js';
 
 /** All requests that `init` sends to learn about a cluster. Each `variable` is the name of an environment variable, which must be set. */
 export interface ClusterDiscovery {
@@ -22,6 +22,8 @@ export interface ClusterDiscovery {
   globalToken(variable: string, urls: readonly string[]): Promise<readonly TokenResult[]>;
   /** Tries a user's token on each node, with a request that does not read the user's configuration. */
   userToken(user: UserAnswer, urls: readonly string[]): Promise<readonly TokenResult[]>;
+  /** Finds a user's role on one node, without a side effect. */
+  role(user: UserAnswer, url: string): Promise<UserListing['role']>;
   /** Reads a user's routes from one node. As a side effect, the node ignores later changes to that user until it restarts. */
   listings(user: UserAnswer, url: string): Promise<UserListing>;
   redisKeys(variable: string): Promise<RedisScan>;
@@ -90,6 +92,7 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
     },
     globalToken: (globalToken, urls) => onEachNode(urls, { globalToken }, tryGlobalToken),
     userToken: (user, urls) => onEachNode(urls, { user }, (get, id, url) => tryUserToken(get, id, url, user)),
+    role: async (user, url) => (await onEachNode([url], { user }, (get, id) => readRole(get, id, user)))[0],
     listings: async (user, url) => {
       const [listing] = await onEachNode([url], { user }, (get, id) => readUserListing(get, id, user));
       return listing ?? { problem: 'it was not sent', routes: [] };

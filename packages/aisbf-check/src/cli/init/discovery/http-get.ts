@@ -1,5 +1,6 @@
 import type { Cluster } from '../../../cluster-file/cluster.js';
 import type { ResponseView } from '../../../contracts/contract.js';
+import type { Json } from '../../../model/json.js';
 import { parseJson } from '../../../model/json-text.js';
 import type { ErrorClass } from '../../../model/observation.js';
 import { packageInfo } from '../../../model/package-info.js';
@@ -14,8 +15,8 @@ export type GetResult =
   | { readonly ok: true; readonly answer: ResponseView; readonly headers: Readonly<Record<string, string>> }
   | { readonly ok: false; readonly why: string };
 
-/** Sends one GET request to a node or the balancer, on a new connection. `bearer` selects the token, and the default is none. */
-export type HttpGet = (to: Destination, path: string, bearer?: Bearer) => Promise<GetResult>;
+/** Sends one request to a node or the balancer, on a new connection: a GET, or a POST of `body`. By default it has no token. */
+export type HttpGet = (to: Destination, path: string, bearer?: Bearer, body?: Json) => Promise<GetResult>;
 
 /** These messages are clearer than those of the HTTP library. For other errors, such as TLS, the library's message is used. */
 const ERROR_MESSAGES: Readonly<Partial<Record<ErrorClass, string>>> = {
@@ -44,7 +45,7 @@ export async function withHttpGet<T>(cluster: Cluster, signal: AbortSignal, use:
   const redactor = new Redactor(secretsOf(cluster));
   const probe = new HttpProbe(cluster, new Tokens(cluster, redactor), `aisbf-check/${packageInfo().version}`, derivedSignal);
   const trace = new Trace();
-  const get: HttpGet = async (to, path, bearer = { kind: 'none' }) => {
+  const get: HttpGet = async (to, path, bearer = { kind: 'none' }, sentBody = undefined) => {
     const request: HttpRequest = {
       kind: 'http',
       key: path, // The id of the request.
@@ -52,7 +53,7 @@ export async function withHttpGet<T>(cluster: Cluster, signal: AbortSignal, use:
       factors: {}, // Only a diagnosis needs these labels.
       to,
       bearer,
-      method: 'GET',
+      ...(sentBody === undefined ? { method: 'GET' } : { method: 'POST', body: sentBody }),
       path,
       fresh: true, // Opens a new connection.
     };

@@ -25,14 +25,14 @@ export interface TokenResult {
   readonly belongsToUser?: boolean;
   /** The models that the node lists. Empty for a user's token. */
   readonly models: readonly string[];
-  /** The model groups without members, as `rotation:ID` or `autoselect:ID`. Only a global token shows them. */
+  /** The model groups without members, as `rotation/ID` or `autoselect/ID`. Only a global token shows them. */
   readonly emptyRoutes?: readonly string[];
 }
 
 export interface UserListing {
   readonly problem?: string;
   readonly routes: readonly string[];
-  /** The model groups that have no members, such as `user-rotation:ID`. Global groups are included if the user can see them. */
+  /** The model groups that have no members, such as `user-rotation/ID`. Global groups are included if the user can see them. */
   readonly emptyRoutes?: readonly string[];
   readonly role?: 'user' | 'admin';
 }

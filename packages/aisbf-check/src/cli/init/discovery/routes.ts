@@ -11,5 +11,5 @@ export async function readEmptyRoutes(read: (path: string) => Promise<unknown>):
   }
   const autoselects = autoselectsOf(await read('/api/autoselect'));
   const emptyAutoselectIds = emptyAutoselects(autoselects, emptyRotationIds);
-  return [...emptyRotationIds.map((id) => `rotation:${id}`), ...emptyAutoselectIds.map((id) => `autoselect:${id}`)];
+  return [...emptyRotationIds.map((id) => `rotation/${id}`), ...emptyAutoselectIds.map((id) => `autoselect/${id}`)];
 }

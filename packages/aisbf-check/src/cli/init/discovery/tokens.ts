@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { chatPath, userAccessProbe } from '../../../contracts/chat-target.js';
+import { denialOf } from '../../../contracts/denials.js';
 import { modelIdsOf } from '../../../contracts/listings.js';
+import { classifyChatResponse } from '../../../contracts/meaning.js';
 import { refusalOf } from '../../../contracts/refusals.js';
 import type { Refusal } from '../../../model/refusal.js';
 import type { UserAnswer } from '../answers.js';
@@ -51,6 +53,17 @@ export async function tryUserToken(get: HttpGet, nodeId: string, url: string, { 
   return isAccepted ? { url, accepted: true, models: [] } : { url, accepted: false, why: failureReason(result), models: [] };
 }
 
+/** No node has this rotation, so the chat reaches no provider. */
+const CHAT_WITHOUT_ROUTE = { model: 'rotation/aisbf-check-no-such-rotation', messages: [{ role: 'user', content: 'role' }] };
+
+/** A node tells only an admin that a global rotation does not exist. It reads none of the user's configuration for that. */
+export async function readRole(get: HttpGet, nodeId: string, { username }: UserAnswer): Promise<UserListing['role']> {
+  const result = await get({ kind: 'node', id: nodeId }, chatPath(username), { kind: 'identity', id: username }, CHAT_WITHOUT_ROUTE);
+  if (!result.ok) return undefined;
+  if (denialOf(result.answer) === 'role-lacks-admin') return 'user';
+  return classifyChatResponse(result.answer).code === 'route-unknown' ? 'admin' : undefined;
+}
+
 const membersSchema = z.array(z.unknown()).optional().catch(undefined);
 const entriesSchema = z.record(
   z.string(),
@@ -77,7 +90,7 @@ export async function readUserListing(get: HttpGet, nodeId: string, { username }
     if (!parsed.success) return { problem: `the node did not list the ${listing} (${failureReason(result)})`, routes };
     for (const [name, entry] of Object.entries(parsed.data)) {
       const isGlobal = entry.source === 'global';
-      const model = isGlobal ? `${kind}:${name}` : `user-${kind}:${name}`;
+      const model = isGlobal ? `${kind}/${name}` : `user-${kind}/${name}`;
       if (isGlobal) seesGlobalRoutes = true;
       else routes.push(model);
       const members = entry.providers ?? entry.available_models;

@@ -1,8 +1,10 @@
-import { failedWith, failsWith } from '../../../judge/result-queries.js';
+import { refusalText } from '../../../contracts/refusals.js';
+import { failedWith, failsWith, wasRejectedAs } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { hasAcceptedIdentity, isGlobalCase, isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
 import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
+import { isOnNodeWithoutAuth } from '../../facts/node-of-case.js';
 import { isUserTokenUnknown } from '../../facts/other-database.js';
 import {
   countText,
@@ -26,6 +28,8 @@ const effectsOfDeactivation = ({ view, cases }: Match): readonly JudgedCase[] =>
 /** Returns the failures that follow when a token's database row, such as its owner or scope, differs from the declaration. */
 const effectsOfDifferingRow = ({ cases }: Match): readonly JudgedCase[] =>
   cases.filter(failsWith('refused', 'let-in', 'route-unknown', 'provider-unknown', 'differs', 'not-as-declared'));
+
+const isTakenForGlobal = (testCase: JudgedCase): boolean => wasRejectedAs(testCase, 'global-token-on-user-path');
 
 export const nodeLacksGlobalToken = {
   id: 'node-lacks-global-token',
@@ -62,7 +66,8 @@ export const tokenUnknownEverywhere = {
   layer: 'auth',
   symptom: 'token-works-here-not-there',
   fix: 'credentials',
-  firstCheck: 'Check whether the token of {suspect} was revoked or replaced, and whether its user is active.',
+  firstCheck:
+    'Check whether the token of {suspect} was revoked or replaced, and whether its user is active. See user_api_tokens and users.is_active.',
   outranks: ['identity-differs-from-database'],
   values: { owner: listFromFailures('owner') },
   variants: {
@@ -166,7 +171,7 @@ export const tokenLacksScope = {
   symptom: 'token-works-here-not-there',
   fix: 'credentials',
   firstCheck: {
-    one: 'Create a token with the scope `api` or `both` for {suspect} and replace the current one.',
+    one: 'Create a token with the scope `api` or `both` for {suspect} and replace the current one. The scope is in user_api_tokens.scope.',
     several:
       'Look at the column user_api_tokens.scope: did an upgrade or a script set it for many rows? Correct it, or create tokens with the scope `api` or `both` for {suspects}.',
   },
@@ -212,9 +217,40 @@ export const wrongRoutePrefix = {
   layer: 'auth',
   symptom: 'token-works-here-not-there',
   fix: 'credentials',
-  firstCheck: "Correct the kind of {suspect} in the cluster file: a global token goes to /api/v1, a user's to /api/u/USERNAME.",
-  outranks: ['identity-differs-from-database'],
+  firstCheck:
+    "Correct the kind of {suspect} in the cluster file: a global token goes to /api/v1, a user's to /api/u/USERNAME. A token is global if auth.tokens in aisbf.json lists it.",
+  outranks: ['identity-differs-from-database', 'node-accepts-forbidden-callers'],
   variants: {
+    'on-node': {
+      title: {
+        one: '{suspect} treats a user token as a global token',
+        several: '{suspects} treat a user token as a global token',
+      },
+      fix: 'infrastructure',
+      likely: [
+        { cause: 'The token is also listed as a global token there', check: 'it is in auth.tokens of that aisbf.json' },
+        { cause: 'A proxy replaces it with a global token', check: "the request succeeds at the node's own port" },
+      ],
+      firstCheck: "Compare auth.tokens in the aisbf.json of {suspects} with another node's. A node reads that list when it starts.",
+      detect: {
+        component: 'node',
+        where: (testCase, view) =>
+          isTakenForGlobal(testCase) && isTokenProbe(testCase) && passesOnSomeNode(view, testCase) && !isOnNodeWithoutAuth(view, testCase),
+        explains(match) {
+          const identities = match.failures.map(({ cell }) => cell.identity);
+          return [
+            ...match.cases.filter(
+              (testCase) => isTakenForGlobal(testCase) || (identities.includes(testCase.cell.identity) && failedWith(testCase, 'let-in')),
+            ),
+            ...blockedCases(match),
+            ...affectedBalancerChats(match, isTakenForGlobal),
+          ];
+        },
+        facts: ({ failures }) => [
+          factIfDefined`${nodeNames(failures)} rejected ${identityNames(failures)} on that user's own path (${refusalText('global-token-on-user-path')}); other nodes accept the token there`,
+        ],
+      },
+    },
     'as-declared': {
       title: 'The nodes treat the user token of {quotedSuspects} as a global token',
       likely: [
@@ -233,5 +269,5 @@ export const routeNeedsAdmin = {
   layer: 'auth',
   symptom: 'token-works-here-not-there',
   fix: 'credentials',
-  firstCheck: 'Give {username} the role admin, or have the application call this route with a global token.',
+  firstCheck: 'Give {username} the role admin, or have the application call this route with a global token. The role is in users.role.',
 } as const satisfies FindingDefinition;

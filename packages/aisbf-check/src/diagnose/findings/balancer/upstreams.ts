@@ -130,6 +130,15 @@ export const balancerUsesUnknownUpstream = {
   },
   values: { upstreams: upstreamNames },
   variants: {
+    'other-environment': {
+      when: (match) => match.failures.some((testCase) => hasDataField(testCase, 'rejectedIdentity')),
+      firstCheck:
+        "Remove {upstreams} from the balancer's configuration. It is a node of another environment, or one with another database or other tokens.",
+      facts: (match) => [
+        factIfDefined`${upstreamNames(match)} rejects the token of ${joinDistinct(match.failures, 'rejectedIdentity')} as unknown; the declared nodes accept it`,
+        ...upstreamFacts(match),
+      ],
+    },
     'new-node': {
       // The upstream behaves like a node of this cluster. It responds as the declared nodes do, and fails only chats that they fail too.
       when: (match) =>

@@ -246,7 +246,7 @@ export const releaseDefect = {
     'user-routes': {
       title: 'AISBF {release} cannot serve user rotations or autoselects',
       fix: 'route-policy',
-      firstCheck: "Have the application call a global rotation, or one of the user's own providers (user-provider:ID).",
+      firstCheck: "Have the application call a global rotation, or one of the user's own providers (user-provider/ID).",
     },
     'ollama-streams': {
       title: 'AISBF {release} cannot stream from providers of type ollama',

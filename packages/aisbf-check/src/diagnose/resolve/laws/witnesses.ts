@@ -15,6 +15,7 @@ import { absorbing, failuresOf, type Law, suspectsOf } from './law.js';
 /** A user's own provider, rotation or autoselect, which is a row in MySQL. */
 export interface OwnItem {
   readonly name: string;
+  readonly id: string;
   readonly table: string;
   readonly username: string;
   /** The ids that MySQL holds for the user. Undefined if they were not read. */
@@ -32,7 +33,14 @@ function itemThatNoNodeKnows(view: RunView, failure: JudgedCase): OwnItem | unde
   const storedIds = inventoryRowsOf(view, `user-${kind}s`)
     ?.filter((row) => row['username'] === username)
     .map((row) => String(row[`${kind}_id`]));
-  return { name: `${kind} ${model.id}`, table: `user_${kind}s`, username, storedIds, isStored: storedIds?.includes(model.id) === true };
+  return {
+    name: `${kind} ${model.id}`,
+    id: model.id,
+    table: `user_${kind}s`,
+    username,
+    storedIds,
+    isStored: storedIds?.includes(model.id) === true,
+  };
 }
 
 /** Returns the items that no node knows, if the claim rests on nothing else. */
