@@ -47,7 +47,7 @@ test('spec files run beside the tests of the project, and every reporter shows w
 
   expect(exitCode).toBe(1);
   expect(countRequests(nodes, 'GET /colours').slice(0, 2)).not.toContain(0);
-  expect(stderr).toMatch(/^ERROR .*n3/);
+  expect(stderr).toMatch(/\nERROR .*n3[^⎯]*\nReproduce it: npx --no-install aisbf-check reproduce run.ndjson$/);
   expect(stdout.match(/× .* > finding: .*n3/g)).toHaveLength(1);
   expect(stdout).toContain('✓ own.test.mjs > own');
   expect(stdout).toContain('✓ aisbf-check.yaml > in place > as nobody on n1');
@@ -72,6 +72,9 @@ test('spec files run beside the tests of the project, and every reporter shows w
   expect(allure).toContainEqual(
     expect.objectContaining({ name: 'the colours are listed > on n3', status: 'failed', parameters: expect.arrayContaining(parameters) }),
   );
+  expect(allure).toContainEqual(
+    expect.objectContaining({ steps: [expect.objectContaining({ name: 'GET /colours on n1: 200', status: 'passed' })] }),
+  );
 });
 
 test('a failure of every node is told once, and the list names the spec of each test', async () => {
@@ -81,6 +84,8 @@ test('a failure of every node is told once, and the list names the spec of each 
   expect(all).toMatch(/^ +✓ the sizes are listed > on n1/m);
   expect(all.match(/^ FAIL /gm)).toHaveLength(4);
   expect(all.match(/^AssertionError|Repeat it with.*/gm)).toEqual(['AssertionError', 'Repeat it with: npx vitest run specs/a.yaml:2']);
+  const [, record = ''] = /Duration .*\n\s*ERROR .*colours.*\nReproduce it: .* reproduce (reports\S+)$/s.exec(all) ?? [];
+  expect((await readRecord(join(project.folder, record))).ended).toBeDefined();
 });
 
 test('vitest list sends nothing, and filters send only what the selected tests need', async () => {
@@ -123,8 +128,9 @@ test.each([
   const colours = { toJSON: () => (countRuns() > 1 ? GOOD : BAD).pages['/colours'] };
   const nodes = await startNodes(GOOD, GOOD, { pages: { '/colours': colours } });
   const project = await projectWith(nodes, { 'specs/colours.yaml': COLOURS, ...files });
-  const { stdout, exitCode } = await project.vitest('run', '--retry=2', '--reporter=junit');
+  const { stdout, stderr, exitCode } = await project.vitest('run', '--retry=2', '--reporter=junit');
   expect(countRuns()).toBe(2);
+  expect(stderr).not.toContain('Reproduce it');
   expect(stdout).toMatch(/on n3"[^>]*>\s*<properties>\s*<property name="flaky" value="passed on retry 1"/);
   expect(exitCode).toBe(0);
 });

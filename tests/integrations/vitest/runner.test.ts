@@ -115,7 +115,7 @@ test('only a mistake in a spec file is shown with its source line', async () => 
 test('a failed spec has a diff, advice and the command that repeats it, and its finding has the same error', async () => {
   const specs = '- { name: a, request: GET /a, expect: { json: { list: [1] } } }';
   const { job, file } = await aJob({ specs, respond: () => ({ json: { list: [2] } }) });
-  const { notices, testsOf } = await runSpecs(job, signal);
+  const { closing, testsOf } = await runSpecs(job, signal);
   const outcome = testsOf(file).specs[0]?.tests[0]?.outcome;
   expect(outcome).toMatchObject({ diff: { expected: '[1]', actual: '[2]' }, position: { file, line: 1 }, codeFrame: undefined });
   expect(outcome?.message).toMatch(
@@ -123,7 +123,7 @@ test('a failed spec has a diff, advice and the command that repeats it, and its 
   );
   expect(outcome?.message).not.toContain('(on n1)');
   expect(testsOf(file).findings).toMatchObject([{ outcome: { message: outcome?.message } }]);
-  expect(notices[0]).toMatch(/^ERROR .*$/);
+  expect(closing[0]).toMatch(/^ERROR .*first check/s);
 });
 
 test('the notice on an unclear spec gives the reason', async () => {

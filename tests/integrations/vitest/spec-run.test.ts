@@ -128,6 +128,44 @@ specs: [a.yaml]`,
   ]);
 });
 
+/** Runs the tests of a project with one fake node. */
+async function runOnFake(clusterKeys: string, files: Readonly<Record<string, string>> = {}) {
+  await using fake = await startFakeAisbf();
+  vi.stubEnv('FAKE_TOKEN', fake.globalToken);
+  const cluster = `nodes: [{ id: n1, url: "${fake.url}" }]\nidentities: [{ id: ops, kind: global, token: "\${FAKE_TOKEN}" }]\n${clusterKeys}`;
+  const { folder } = await aProject({ ...files, 'aisbf-check.yaml': cluster });
+  const file = join(folder, 'aisbf-check.yaml');
+  const job = { options: { cluster: file, allow: ['spends' as const] }, sessionFolder: folder, withAllure: false, isWatching: false };
+  const { testsOf, notices, closing } = await runSpecs({ ...job, files: [{ file }] }, new AbortController().signal);
+  return { outcomes: testsOf(file).specs.map(({ tests }) => tests[0]?.outcome), notices, closing: closing.join('\n') };
+}
+
+test('a route or consistency item fails like a spec, also in a file without specs', async () => {
+  const { outcomes } = await runOnFake(`routes: [{ id: a, model: beta/chat-model, expect: { content: Paris } }, rotation/none]
+consistency: [{ id: root, request: GET /, project: providers, expect: equal, value: [alpha] }]`);
+  expect(outcomes).toMatchObject([
+    { position: { line: 3 }, message: expect.stringMatching(/^expected the content to match Paris, got "/) },
+    { position: { line: 3 }, message: expect.stringMatching(/^expected status 200, got 400: Rotation 'none' not found/) },
+    { position: { line: 4 }, diff: { expected: '["alpha"]', actual: '["alpha","beta"]' } },
+  ]);
+});
+
+test('a colon in a model is translated with a note, except in a logged request', async () => {
+  const request = JSON.stringify({ model: 'rotation:chat', messages: [{ role: 'user', content: 'hi' }] });
+  const { outcomes, notices, closing } = await runOnFake(
+    'specs: [{ name: logged, as: ops, chat: { file: r.json } }, { name: written, as: ops, chat: { file: r.json, model: "rotation:chat" } }]',
+    { 'r.json': request },
+  );
+  expect(outcomes).toMatchObject([{ state: 'failed' }, { state: 'passed' }]);
+  expect(notices.filter((notice) => notice.includes('is sent as rotation/chat'))).toHaveLength(1);
+  expect(closing).toContain('Have the application send the model rotation/chat');
+});
+
+test('a refusal leads to the setting that decides it', async () => {
+  const { closing } = await runOnFake('specs: [{ name: a, as: ops, request: GET /api/u/alice/none/models }]');
+  expect(closing).toContain('auth.tokens of aisbf.json');
+});
+
 test('a failed provider is not called until its cooldown has ended', async () => {
   const failed = new FailedProviders((await aProject({})).folder, { name: 'shop' });
   failed.add([{ node: 'n1', provider: 'alpha' }], 0);

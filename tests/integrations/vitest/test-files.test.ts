@@ -107,11 +107,7 @@ describe('the test of a check', () => {
       { name: expect.stringMatching(/^finding: .*n3/) },
       { name: expect.stringMatching(/^check identities: every node/), message: red[0]?.message, allure: undefined },
     ]);
-    expect(notices).toEqual([
-      expect.stringMatching(/^ERROR .*n3.*$/),
-      'Checks: 1 passed, 1 failed, 0 skipped.',
-      "Not tested: the other checks (set the option checks to 'all').",
-    ]);
+    expect(notices).toEqual(['Checks: 1 passed, 1 failed, 0 skipped.', "Not tested: the other checks (set the option checks to 'all')."]);
   });
 
   test('is skipped if its failure is waived', async () => {

@@ -75,6 +75,10 @@ export interface Check<K extends ResultKind = ResultKind> {
   notApplicable(ctx: CheckContext): string | undefined;
   /** Returns the name of the setting that `notApplicable` asks for, if any. Only the built-in checks have this method. */
   missingSetting?(ctx: CheckContext): string | undefined;
+  /** Returns what the title claims but no test case covers with this cluster file, and what to add. Reports then show the check as skipped. */
+  untested?(ctx: CheckContext): string | undefined;
+  /** True for a test case that only helps the diagnosis, so that the title holds without its result. */
+  isBeyondTitle?(testCase: TestCase): boolean;
   /** Returns alternative sets of permissions, any one of which is enough to reach a pass. A read-only check returns `[[]]`. */
   needs(ctx: CheckContext): readonly (readonly Effect[])[];
   /** Returns the test cases, for example one for each node. */

@@ -13,6 +13,8 @@ const isInNodeModules = (path: string): boolean => /[\\/]node_modules[\\/]/.test
 
 /** Whether the user needs `npx` to run the program, because it is installed in a project and not globally. */
 export function needsNpx({ program, env, packagePath }: Invocation): boolean {
+  // The Vitest plugin is a dependency of the project, even if that links to it.
+  if (basename(program) === 'runner-entry.js') return true;
   const isUsedAsLibrary = !/^aisbf-check(\.js)?$/.test(basename(program));
   if (isUsedAsLibrary) return isInNodeModules(packagePath);
   if (!isInNodeModules(program)) return false;

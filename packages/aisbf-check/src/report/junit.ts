@@ -17,12 +17,14 @@ import { newJUnit } from './junit-builder.js';
 import { oneLine } from './one-line.js';
 import { repeatCommand } from './repeat.js';
 import type { Reporter } from './reporter.js';
+import { reasonOf } from './specs/short-form-mismatch.js';
 import { specDataOf, specOf, specOrShortFormOf } from './specs/spec-cases.js';
 import { caseFailure, failureText } from './specs/spec-failures.js';
 import { specTestName } from './specs/test-name.js';
 import { styleOf } from './style.js';
 import { terminalText } from './terminal-text.js';
 import { Tolerated } from './tolerated.js';
+import { hiddenGapOf } from './unproven-title.js';
 
 /**
  * Matches characters that XML 1.0 forbids or discourages (https://www.w3.org/TR/xml/#charsets). They cannot be escaped, and a parser may reject a file
@@ -85,9 +87,11 @@ function fillCheckTest(testCase: TestCase, judged: JudgedCase, view: RunView, ex
   const decisive = decisiveKey === undefined ? undefined : view.seen.get(decisiveKey);
   testCase.className(judged.cell.check).name(judged.id);
   testCase.time((decisive?.durationMs ?? 0) / 1000);
-  fillResult(testCase, verdict, verdict.reason, excuse);
+  const failure = caseFailure(judged, view);
+  const reason = reasonOf(judged, view);
+  fillResult(testCase, { ...verdict, reason }, failure === undefined ? reason : failureText({ ...failure, command: undefined }), excuse);
   const sourceItem = specOrShortFormOf(judged, view);
-  if (sourceItem !== undefined) setPosition(testCase, sourceItem.file, caseFailure(judged, view)?.at ?? sourceItem.at);
+  if (sourceItem !== undefined) setPosition(testCase, sourceItem.file, failure?.at ?? sourceItem.at);
   const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
   if (command !== undefined) testCase.standardOutput(cdataText(`Repeat it with:\n${command}`));
 }
@@ -180,6 +184,9 @@ export function renderJUnit(view: RunView, document: Document, causes = causesOf
       if (spec === undefined) fillCheckTest(suite.testCase(), judged, view, tolerated.testCase(judged));
       else fillSpecTest(suite.testCase(), judged, spec, view, tolerated.testCase(judged));
     }
+    const check = view.checks?.find((loaded) => loaded.id === id);
+    const gap = check && hiddenGapOf(view, check);
+    if (check !== undefined && gap !== undefined) skipWithReason(suite.testCase().className(id).name(check.title), gap);
   }
   return replaceInvalidCharacters(report.build());
 }

@@ -16,6 +16,8 @@ const checkSchema = z.looseObject({
   cells: callable,
   worstCase: callable,
   sharesCost: callable.exactOptional(),
+  untested: callable.exactOptional(),
+  isBeyondTitle: callable.exactOptional(),
   judge: callable,
 });
 

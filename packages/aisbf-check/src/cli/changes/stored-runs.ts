@@ -5,8 +5,6 @@ import { addressesOf, type ClusterPlaces, isSameCluster } from '../../cluster-fi
 import type { RunStarted } from '../../record/events.js';
 import { readStart } from '../../record/reader.js';
 
-export const RECORDS_FOLDER = 'reports';
-
 export interface StoredRun {
   readonly path: string;
   readonly start: RunStarted;

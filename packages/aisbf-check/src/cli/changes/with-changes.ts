@@ -2,11 +2,11 @@ import { changesBetween, touchesAny } from '../../changes/changes-between.js';
 import { stateOf } from '../../changes/state.js';
 import type { Check } from '../../engine/check.js';
 import type { Finding } from '../../model/finding.js';
+import { RECORDS_FOLDER } from '../../record/file-name.js';
 import { messageOf } from '../../record/record-error.js';
 import type { Assessment } from '../../report/assessment.js';
 import type { Io } from '../process/io.js';
 import { lastGreenBefore } from './last-green.js';
-import { RECORDS_FOLDER } from './stored-runs.js';
 
 /** The report waits while earlier runs are evaluated, so their number is limited. Results are cached, so the next run searches further back. */
 const MAX_EVALUATED_RUNS = 10;

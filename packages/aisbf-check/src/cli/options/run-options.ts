@@ -4,6 +4,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import type { Allowance } from '../../model/effect.js';
 import type { ShardOf } from '../../probe/shard.js';
+import { RECORDS_FOLDER, recordFileName } from '../../record/file-name.js';
 import { messageOf } from '../../record/record-error.js';
 import { checkWritable, whyNotWritable } from '../output/writable.js';
 import type { Io } from '../process/io.js';
@@ -154,8 +155,7 @@ export function recordPath(option: string | undefined, cluster: Pick<Cluster, 'n
     checkWritable('run record', '--record FILE', requestedPath);
     return requestedPath;
   }
-  const safeName = cluster.name.replace(/[^A-Za-z0-9._-]+/g, '-');
-  const path = join(cwd, 'reports', `${safeName}-${now().toISOString().replace(/[:.]/g, '-')}.ndjson`);
+  const path = join(cwd, RECORDS_FOLDER, recordFileName(cluster.name, now()));
   const cause = whyNotWritable(path);
   if (cause === undefined) return path;
   stderr.write(`No run record is kept: ${messageOf(cause)}. Name a file that can be written with --record FILE.\n`);

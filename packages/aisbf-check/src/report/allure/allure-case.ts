@@ -7,12 +7,14 @@ import type { ResultStatus } from '../../model/test-result.js';
 import { renderFinding } from '../finding-text.js';
 import { markdownText } from '../markdown-text.js';
 import { repeatCommand } from '../repeat.js';
+import { reasonOf } from '../specs/short-form-mismatch.js';
 import { specDataOf, specOf } from '../specs/spec-cases.js';
 import { caseFailure, failureText } from '../specs/spec-failures.js';
 import { specTestName, testName } from '../specs/test-name.js';
 import { styleOf } from '../style.js';
 import { terminalText } from '../terminal-text.js';
-import { type AllureAttachment, responseAttachments } from './responses.js';
+import { hiddenGapOf, whyTitleIsUnproven } from '../unproven-title.js';
+import { type AllureAttachment, type AllureStep, requestSteps, responseAttachments } from './responses.js';
 
 export interface AllureLabel {
   readonly name: string;
@@ -35,6 +37,7 @@ export interface AllureCase {
   readonly labels: readonly AllureLabel[];
   /** Parameters are for display only. Allure must match a test with its history by `historyId` alone. */
   readonly parameters: readonly AllureLabel[];
+  readonly steps: readonly AllureStep[];
   /** When the request that decided the result started and ended, in milliseconds since the epoch. */
   readonly start: number;
   readonly stop: number;
@@ -106,7 +109,7 @@ function descriptionOf(check: Check | undefined, causes: readonly Finding[]): st
     ({ title, firstCheck, id, waived }) =>
       `**${waived === null ? 'Cause' : 'Waived'}:** ${markdownText(title)} (\`${id}\`)\n\n**First check:** ${markdownText(firstCheck)}`,
   );
-  return [...lines, ...(check === undefined ? [] : [`This test case shows whether ${check.title}.`])].join('\n\n');
+  return [...lines, ...(check === undefined ? [] : [`This test case is part of testing whether ${check.title}.`])].join('\n\n');
 }
 
 function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view: RunView): AllureCase {
@@ -116,7 +119,6 @@ function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view
   return {
     ...baseResult,
     name: specTestName(judged.cell),
-    ...(failure === undefined ? {} : { trace: failureText(failure) }),
     titlePath: [view.record.started.cluster.name, spec.file, spec.name],
     labels: [
       ...baseResult.labels.filter(({ name }) => !(name in specLabels)),
@@ -131,6 +133,38 @@ function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view
   };
 }
 
+/** A test case that passed carries the title of its check only if the run could test all of that title. Otherwise it says what it saw. */
+function headingOf({ verdict }: JudgedCase, check: Check | undefined, view: RunView): string | undefined {
+  const claimsTooMuch = check !== undefined && verdict.status === 'pass' && whyTitleIsUnproven(view, check) !== undefined;
+  return claimsTooMuch ? `${check.id}: ${verdict.reason}` : check?.title;
+}
+
+/** Returns a skipped test for a check whose title is not proven, although none of its test cases shows that. */
+export function allureGap(check: Check, view: RunView): AllureCase | undefined {
+  const message = hiddenGapOf(view, check);
+  if (message === undefined) return undefined;
+  const { at, cluster } = view.record.started;
+  return {
+    name: check.title,
+    status: 'skipped',
+    message,
+    flaky: false,
+    historyId: check.id,
+    testCaseId: `${encodeURIComponent(cluster.name)}/${check.id}`,
+    titlePath: [cluster.name, check.id],
+    description: '',
+    labels: nonEmptyLabels([
+      ['parentSuite', cluster.name],
+      ['suite', check.id],
+      ['layer', check.layer],
+    ]),
+    parameters: [],
+    steps: [],
+    start: Date.parse(at),
+    stop: Date.parse(at),
+  };
+}
+
 /** Returns undefined if the test case is not applicable. */
 export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureInput): AllureCase | undefined {
   const { id, cell, verdict } = judged;
@@ -139,11 +173,13 @@ export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureI
   const findings = causes.get(id) ?? [];
   const cluster = view.record.started.cluster.name;
   const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
+  const failure = caseFailure(judged, view);
   const baseResult: AllureCase = {
-    name: testName(cell, check?.title),
+    name: testName(cell, headingOf(judged, check, view)),
     status: ALLURE_STATUS[verdict.status],
-    ...(verdict.status === 'pass' ? {} : { message: verdict.reason }),
+    ...(verdict.status === 'pass' ? {} : { message: reasonOf(judged, view) }),
     ...(command === undefined ? {} : { trace: `${verdict.code}\n\nRepeat it with:\n${command}` }),
+    ...(failure === undefined ? {} : { trace: failureText(failure) }),
     flaky: verdict.flaky === true,
     historyId: id,
     testCaseId: `${encodeURIComponent(cluster)}/${id}`,
@@ -151,6 +187,7 @@ export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureI
     description: descriptionOf(check, findings),
     labels: labelsOf(judged, check, findings, cluster),
     parameters: parametersOf(judged),
+    steps: requestSteps(judged, view),
     ...timeSpanOf(judged, view),
   };
   const spec = specOf(judged, view);

@@ -9,6 +9,12 @@ export interface AllureAttachment {
   readonly content: string;
 }
 
+export interface AllureStep {
+  readonly name: string;
+  readonly status: 'passed' | 'failed' | 'broken' | 'skipped';
+}
+
+const MAX_STEPS = 10;
 const MAX_ATTACHED_RESPONSES = 6;
 /** Longer bodies are truncated. The run record has the full text. */
 const MAX_BODY_LENGTH = 8_000;
@@ -83,8 +89,27 @@ function toAttachment(observation: Observation): AllureAttachment {
   };
 }
 
-export function responseAttachments({ verdict }: JudgedCase, { seen }: RunView): readonly AllureAttachment[] {
-  const observations = verdict.evidence.map((key) => seen.get(key)).filter((observation) => observation !== undefined);
-  const maxAttachments = verdict.status === 'pass' ? 1 : MAX_ATTACHED_RESPONSES;
-  return observations.slice(0, maxAttachments).map(toAttachment);
+const evidenceOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observation[] =>
+  verdict.evidence.flatMap((key) => seen.get(key) ?? []);
+
+export function responseAttachments(judged: JudgedCase, view: RunView): readonly AllureAttachment[] {
+  const maxAttachments = judged.verdict.status === 'pass' ? 1 : MAX_ATTACHED_RESPONSES;
+  return evidenceOf(judged, view).slice(0, maxAttachments).map(toAttachment);
+}
+
+function stepStatus({ outcome }: Observation, isDecisive: boolean, { verdict }: JudgedCase): AllureStep['status'] {
+  if (outcome.kind === 'withheld') return 'skipped';
+  if (isDecisive && verdict.status === 'fail') return 'failed';
+  return outcome.kind === 'unanswered' || (isDecisive && verdict.status === 'unknown') ? 'broken' : 'passed';
+}
+
+/** Returns the requests on which a result rests, in the order in which they were sent. */
+export function requestSteps(judged: JudgedCase, view: RunView): readonly AllureStep[] {
+  const observations = evidenceOf(judged, view).slice(0, MAX_STEPS);
+  return observations
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .map((observation) => ({
+      name: `${operationText(observation.question)} on ${targetText(observation.question)}: ${outcomeText(observation.outcome)}`,
+      status: stepStatus(observation, observation === observations[0], judged),
+    }));
 }

@@ -8,6 +8,7 @@ import { describeMarkedPrompt } from '../../specs/send/chat-body.js';
 import { oneLine } from '../one-line.js';
 import { repeatCommand } from '../repeat.js';
 import { codeFrame } from './code-frame.js';
+import { reasonOf, shortFormMismatch } from './short-form-mismatch.js';
 import { casesBySpec, failureLocationOf, isSpecCase, specDataOf, specOrShortFormOf } from './spec-cases.js';
 import { targetText } from './test-name.js';
 
@@ -65,9 +66,11 @@ function commandOf({ spec, first }: SpecFailure, view: RunView, maxLength: numbe
   return rerunDiagnoseCommand(view, isSpecCase(first) ? { spec: spec.name } : { checks: [first.cell.check] });
 }
 
+const valuesOf = (testCase: JudgedCase, view: RunView) => shortFormMismatch(testCase, view) ?? specDataOf(testCase.verdict);
+
 /** Returns a `received` field for each distinct value, because nodes that fail at the same line may have returned different values. */
-function receivedFields(cases: readonly JudgedCase[]): FailureDetails['fields'] {
-  const byValue = [...groupedBy(cases, ({ verdict }) => specDataOf(verdict).received ?? '')].filter(([value]) => value !== '');
+function receivedFields(cases: readonly JudgedCase[], view: RunView): FailureDetails['fields'] {
+  const byValue = [...groupedBy(cases, (testCase) => valuesOf(testCase, view).received ?? '')].filter(([value]) => value !== '');
   return byValue.slice(0, MAX_RECEIVED_VALUES).map(([value, group]) => {
     const text = oneLine(value, MAX_TEXT_LENGTH);
     return ['received', byValue.length === 1 ? text : `${text} (${targetsOf(group)})`];
@@ -84,9 +87,10 @@ function sentField({ verdict }: JudgedCase, { seen }: RunView): FailureDetails['
 
 export function failureDetails(failure: SpecFailure, view: RunView, maxCommandLength = MAX_COMMAND_LENGTH): FailureDetails {
   const { spec, first, cases } = failure;
-  const { file = spec.file, expected, received } = specDataOf(first.verdict);
+  const { file = spec.file } = specDataOf(first.verdict);
+  const { expected, received } = valuesOf(first, view);
   const at = failureLocationOf(spec, first);
-  const { reason } = first.verdict;
+  const reason = reasonOf(first, view);
   const comparison = `expected ${expected}, got ${received}`;
   return {
     file,
@@ -99,7 +103,7 @@ export function failureDetails(failure: SpecFailure, view: RunView, maxCommandLe
         ? []
         : [['reason', oneLine(reason.replace(comparison, 'the expectation below was not met'), MAX_TEXT_LENGTH)] as const]),
       ...(expected === undefined ? [] : [['expected', oneLine(expected, MAX_TEXT_LENGTH)] as const]),
-      ...receivedFields(cases),
+      ...receivedFields(cases, view),
       ...sentField(first, view),
     ],
     command: commandOf(failure, view, maxCommandLength),

@@ -19,10 +19,19 @@ export const specTestName = (testCase: NamedTest): string => [testCase.part, tar
 
 type NamedCase = NamedTest & { readonly check: string; readonly route?: string | undefined };
 
+/** In the name of a test that failed, these parts of an id would read as its result. */
+const PART_SUBJECTS: ReadonlyMap<string, string> = new Map([
+  ['identities/accepted', 'token'],
+  ['dashboard-session/honoured', 'session'],
+  ['database-state/writable', 'writes'],
+  ['node-health/steady', 'repeated requests'],
+]);
+
 /** Names a test of a spec or of a check, such as `route-matrix > route "chat" on aisbf-1 as shop`. */
 export function testName(testCase: NamedCase, checkTitle = testCase.check): string {
   if (testCase.check === SPECS_CHECK) return specTestName(testCase);
-  const { route, part } = testCase;
+  const { check, route } = testCase;
+  const part = PART_SUBJECTS.get(`${check}/${testCase.part}`) ?? testCase.part;
   const details = [route && `route "${route}"`, targetText(testCase), part && `(${part})`].filter(Boolean).join(' ');
   return [checkTitle, details].filter(Boolean).join(' > ');
 }

@@ -11,9 +11,9 @@ export function caseDetails(judged: JudgedCase, { view, causes, document }: Asse
   const input = { view, checks: view.checks ?? [], causes, record: document.record };
   const details = allureCase(judged, input);
   if (details === undefined) return undefined;
-  const { name: title, historyId, testCaseId, description, parameters } = details;
+  const { name: title, historyId, testCaseId, description, parameters, steps } = details;
   const labels = details.labels.filter(({ name }) => !AUTOMATIC_LABELS.has(name));
-  return { title, historyId, testCaseId, description, labels, parameters, attachments: allureAttachments(judged, input) };
+  return { title, historyId, testCaseId, description, labels, parameters, steps, attachments: allureAttachments(judged, input) };
 }
 
 /** Returns the Allure metadata of a finding. Its history id consists of its id and suspects, because its title may contain counts that change. */

@@ -15,6 +15,7 @@ import type { Standing } from '../../model/standing.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Assessment } from '../../report/assessment.js';
 import { waivedText } from '../../report/finding-text.js';
+import { reasonOf, shortFormMismatch } from '../../report/specs/short-form-mismatch.js';
 import { isSpecCase, specOf, specOrShortFormOf } from '../../report/specs/spec-cases.js';
 import { caseFailure, type FailureDetails, failureDetails } from '../../report/specs/spec-failures.js';
 import { terminalText } from '../../report/terminal-text.js';
@@ -91,11 +92,20 @@ export class CaseOutcomes {
 
   #plainOutcome(judged: JudgedCase): TestOutcome {
     const { status, code } = judged.verdict;
-    const reason = this.#sharedReasons().get(judged.id) ?? judged.verdict.reason;
     if (status === 'pass') return { state: 'passed', message: '' };
-    const isDeclared = declaredSpecNameOf(this.assessment.view.ctx.cluster, judged.cell) !== undefined;
-    if (status === 'not-evaluated' && !isDeclared) return { state: 'skipped', message: terminalText(reason) };
-    return { state: status === 'fail' ? 'failed' : 'broken', message: this.#message(judged, `${status} (${code}): ${reason}`) };
+    const { view } = this.assessment;
+    const reason = this.#sharedReasons().get(judged.id) ?? reasonOf(judged, view);
+    const state = status === 'fail' ? 'failed' : 'broken';
+    if (declaredSpecNameOf(view.ctx.cluster, judged.cell) !== undefined) {
+      const { diff } = shortFormMismatch(judged, view) ?? {};
+      return {
+        state,
+        message: this.#message(judged, status === 'fail' ? reason : withoutResult(code, reason)),
+        diff: diff && { expected: JSON.stringify(diff.expected), actual: JSON.stringify(diff.received) },
+      };
+    }
+    if (status === 'not-evaluated') return { state: 'skipped', message: terminalText(reason) };
+    return { state, message: this.#message(judged, `${status} (${code}): ${reason}`) };
   }
 
   /** Vitest prints equal errors once. So the command names no node, and equal failures get the same message. */

@@ -17,6 +17,9 @@ async function reportToAllure(details: AllureDetails, testName: string): Promise
   if (details.description !== undefined) await allure.description(details.description);
   await allure.labels(...details.labels);
   for (const { name, value } of details.parameters ?? []) await allure.parameter(name, value, { excluded: true });
+  const { PASSED, FAILED, BROKEN, SKIPPED } = allure.Status;
+  const statuses = { passed: PASSED, failed: FAILED, broken: BROKEN, skipped: SKIPPED };
+  for (const { name, status } of details.steps ?? []) await allure.logStep(name, statuses[status]);
   for (const { name, type, content } of details.attachments ?? []) await allure.attachment(name, content, type);
 }
 
@@ -50,10 +53,10 @@ export function defineCaseTest(caseTest: CaseTest, retry: Retry): void {
   if (task?.type === 'test') task.tags?.push(...(caseTest.tags ?? []));
 }
 
-export function defineFindingTest({ name, outcome, cases }: FindingTest, retry: Retry): void {
+export function defineFindingTest({ name, outcome, cases, afterPassedRetry }: FindingTest, retry: Retry): void {
   async function outcomeOfRetry(retryNumber: number): Promise<TestOutcome> {
     const isGone = cases.length > 0 && (await retry(cases, retryNumber)).every(({ state }) => state === 'passed');
-    return isGone ? { state: 'passed', message: '' } : outcome;
+    return isGone ? (afterPassedRetry ?? { state: 'passed', message: '' }) : outcome;
   }
   defineTest(name, outcome, outcomeOfRetry);
 }

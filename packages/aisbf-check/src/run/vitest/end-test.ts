@@ -27,6 +27,6 @@ export function endTest(outcome: TestOutcome, context: TestContext): void {
   if (outcome.durationMs !== undefined) showDuration(context, outcome.durationMs);
   if (outcome.state === 'skipped') context.skip(outcome.message);
   if (outcome.state !== 'passed') throw errorOf(outcome);
-  // With Vitest's option `expect.requireAssertions`, a test fails unless it has called `expect`.
-  context.expect(outcome.state).toBe('passed');
+  // The run has asserted already. Vitest's `expect.requireAssertions` must know that, and Allure would show a call of `expect` as a step.
+  context.expect.setState({ assertionCalls: 1 });
 }

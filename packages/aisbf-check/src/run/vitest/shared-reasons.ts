@@ -1,6 +1,7 @@
 import { groupedBy } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
+import { reasonOf } from '../../report/specs/short-form-mismatch.js';
 import { specFailures } from '../../report/specs/spec-failures.js';
 import { targetText } from '../../report/specs/test-name.js';
 
@@ -16,7 +17,7 @@ function isFailedChat({ verdict }: JudgedCase, { seen }: RunView): boolean {
 export function sharedReasons(view: RunView): ReadonlyMap<CaseId, string> {
   return new Map(
     specFailures(view).flatMap(({ first, cases }) => {
-      const byReason = [...groupedBy(cases, ({ verdict }) => verdict.reason)];
+      const byReason = [...groupedBy(cases, (testCase) => reasonOf(testCase, view))];
       if (byReason.length === 1 || !isFailedChat(first, view)) return [];
       const lines = byReason.map(([reason, group]) => `${reason} (${group.map(({ cell }) => targetText(cell)).join(', ')})`);
       return cases.map(({ id }) => [id, lines.join('\n')] as const);

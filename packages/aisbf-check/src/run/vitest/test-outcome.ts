@@ -1,6 +1,6 @@
 import type { CaseId } from '../../model/case-id.js';
 import type { AllureLabel } from '../../report/allure/allure-case.js';
-import type { AllureAttachment } from '../../report/allure/responses.js';
+import type { AllureAttachment, AllureStep } from '../../report/allure/responses.js';
 
 export interface Position {
   readonly file: string;
@@ -16,6 +16,7 @@ export interface AllureDetails {
   readonly description?: string;
   readonly labels: readonly AllureLabel[];
   readonly parameters?: readonly AllureLabel[];
+  readonly steps?: readonly AllureStep[];
   readonly attachments?: readonly AllureAttachment[];
 }
 
@@ -50,6 +51,8 @@ export interface FindingTest {
   readonly outcome: TestOutcome;
   /** The test cases that the finding explains. If all of them pass on a retry, so does this test. */
   readonly cases: readonly CaseId[];
+  /** The outcome once all of `cases` have passed on a retry. By default the test passes. */
+  readonly afterPassedRetry?: TestOutcome;
   /** The names of the specs that it is about. */
   readonly specs?: readonly string[] | undefined;
 }

@@ -57,7 +57,7 @@ function* judgeBalancer(ctx: CheckContext): Judging<Result> {
 
 export const crossOrigin: Check<CrossOriginKind> = defineCheck({
   id: CHECK,
-  title: 'the balancer and every node name at most one allowed origin to browsers',
+  title: 'every declared address names at most one allowed origin to browsers',
   layer: 'balancer',
   severity: 'warning',
   version: 1,

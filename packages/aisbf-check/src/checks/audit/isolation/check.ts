@@ -40,6 +40,7 @@ export const isolation: Check<IsolationKind> = defineCheck({
     };
   },
   // Detecting swapped responses needs the permission to spend tokens. Finding routes with equal ids only reads and needs none.
+  untested: (ctx) => (whyNoConcurrentClients(ctx) ?? whyNoTenantCases(ctx))?.why,
   needs: (ctx) => (whyNoConcurrentClients(ctx) === undefined ? [['spends']] : [[]]),
   cells: (ctx) => [...tenantCases(ctx), ...concurrentCases(ctx)],
   worstCase: ({ node }, ctx) => (node === undefined ? tenantsCost(ctx) : concurrentCost(ctx)),

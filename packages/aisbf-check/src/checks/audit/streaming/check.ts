@@ -19,7 +19,7 @@ const hasSpecStreams = (ctx: CheckContext): boolean => isEffectAllowed(ctx, 'spe
 
 export const streaming: Check<StreamingKind> = defineCheck({
   id: CHECK,
-  title: 'streams arrive complete, in order and unbuffered, from every node and through the balancer',
+  title: 'streams arrive complete, in order and unbuffered from every declared address',
   layer: 'route',
   severity: 'error',
   version: 1,

@@ -89,7 +89,7 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
 /** A clock fails if it certainly differs from at least half of the others. */
 export const clockSkew: Check<ClockSkewKind> = defineCheck({
   id: CHECK,
-  title: 'the clocks of nodes and stores agree',
+  title: 'the clocks of nodes and declared stores agree',
   layer: 'node',
   severity: 'error',
   version: 2,

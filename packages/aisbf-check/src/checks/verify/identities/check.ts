@@ -51,6 +51,7 @@ export const identities: Check<IdentitiesKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
+  isBeyondTitle: ({ part }) => part === ROW || part === ENVIRONMENT,
   needs: () => [[]],
   cells: testCasesOf,
   worstCase: (testCase, ctx) => ({ requests: maxRequestsOf(testCase, ctx), completions: 0 }),

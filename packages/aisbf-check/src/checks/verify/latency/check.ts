@@ -6,7 +6,7 @@ const NO_EVIDENCE: readonly string[] = [];
 
 export const latency = routeLimitCheck({
   id: 'latency',
-  title: 'every route responds within its latency limit, on every node and through the balancer',
+  title: 'every route responds within its latency limit at every declared address',
   layer: 'route',
   version: 2,
   declares: 'latency',

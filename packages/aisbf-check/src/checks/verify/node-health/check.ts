@@ -1,6 +1,7 @@
 import { HEALTH_OPEN } from '../../../contracts/quirks.js';
 import { connectionRequests } from '../../../engine/balancer/new-connections.js';
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
+import { missingSettingReason } from '../../../engine/declare.js';
 import { fetchJsonBody, worstOf } from '../../../engine/endpoint.js';
 import { attempt, type Judging, together } from '../../../engine/judging.js';
 import { globalIdentities, probedNodes } from '../../../engine/nodes.js';
@@ -49,6 +50,8 @@ export const nodeHealth: Check<NodeHealthKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
+  untested: (ctx) =>
+    healthProbeOf(ctx).endpoint === 'root' ? missingSettingReason('global', 'only a global token may request /health').why : undefined,
   needs: () => [[]],
   cells: (ctx) =>
     probedNodes(ctx.cluster).flatMap(({ id }) => [

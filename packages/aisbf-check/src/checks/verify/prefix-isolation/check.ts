@@ -53,6 +53,11 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
   version: 1,
   notApplicable: (ctx) => (ctx.cluster.redis === undefined ? missingSettingReason('redis') : undefined),
   // Chatting through a neighbour needs the permission to spend tokens. The other test cases need no permission.
+  untested({ cluster: { neighbours } }) {
+    if (neighbours.length === 0) return 'no other environment is declared; if one uses this Redis, add it under neighbours, with a probe';
+    const unprobed = neighbours.find(({ probe }) => probe === undefined);
+    return unprobed && `only a chat shows where ${unprobed.name} writes; add a probe to its entry under neighbours`;
+  },
   needs: (ctx): readonly (readonly Effect[])[] => (probedNeighbours(ctx).length > 0 ? [['spends']] : [[]]),
   cells: listTestCases,
   worstCase(testCase, ctx) {

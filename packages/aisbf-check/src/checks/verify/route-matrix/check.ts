@@ -11,7 +11,7 @@ const CHECK = 'route-matrix';
 
 export const routeMatrix: Check<ChatKind> = defineCheck({
   id: CHECK,
-  title: 'every declared route responds, on every node and through the balancer',
+  title: 'every declared route responds at every declared address',
   layer: 'route',
   severity: 'error',
   version: 3,

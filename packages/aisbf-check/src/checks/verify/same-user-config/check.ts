@@ -49,7 +49,7 @@ function comparisonItemFor(ctx: CheckContext, { id, username = '' }: Identity, l
 }
 
 /** Compares each node's listings for the dedicated test user with the database, or with the other nodes if no database is declared. */
-export const sameUserConfig: Check<AgreementKind> = agreementCheck({
+const listingsAgree = agreementCheck({
   id: 'same-user-config',
   title: "every node lists a user's providers, rotations and autoselects as stored in the database",
   items: (ctx) => {
@@ -64,3 +64,9 @@ export const sameUserConfig: Check<AgreementKind> = agreementCheck({
   ),
   namesReader: true,
 });
+
+export const sameUserConfig: Check<AgreementKind> = {
+  ...listingsAgree,
+  untested: ({ cluster }) =>
+    cluster.mysql === undefined ? missingSettingReason('mysql', 'the nodes were only compared with each other').why : undefined,
+};

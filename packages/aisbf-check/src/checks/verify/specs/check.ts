@@ -39,7 +39,7 @@ export function usualSpecCost(testCase: TestCase, ctx: CheckContext): readonly C
 
 export const specs: Check<SpecResultKind> = defineCheck({
   id: SPECS_CHECK,
-  title: 'every spec is met, on every node and through the balancer',
+  title: 'every spec is met at every declared address',
   layer: 'route',
   severity: 'error',
   version: 1,

@@ -1,9 +1,10 @@
 import type { Check } from '../../../engine/check.js';
-import { casesOfCheck } from '../../../judge/result-queries.js';
+import { casesOfCheck, isPassedCase } from '../../../judge/result-queries.js';
 import { SPECS_CHECK } from '../../../model/spec.js';
 import { blocksRun } from '../../../model/standing.js';
 import type { Inconclusive } from '../../../report/inconclusive.js';
 import { terminalText } from '../../../report/terminal-text.js';
+import { whyTitleIsUnproven } from '../../../report/unproven-title.js';
 import type { CaseOutcomes } from '../case-outcomes.js';
 import { checkTestName } from '../test-names.js';
 import type { FindingTest, TestOutcome } from '../test-outcome.js';
@@ -47,6 +48,8 @@ export function checkTest(check: Check, outcomes: CaseOutcomes, findings: readon
   const { view, document, standings } = outcomes.assessment;
   const testCases = casesOfCheck(view, check.id);
   const failed = testCases.map(({ id }) => id).filter((id) => standings?.get(id) === 'failed');
+  const gap = whyTitleIsUnproven(view, check);
+  const withoutFailures: TestOutcome = gap === undefined ? { state: 'passed', message: '' } : skipped(gap);
 
   function outcomeOf(): TestOutcome {
     const inconclusive = document.inconclusive.find((entry) => entry.check === check.id);
@@ -55,12 +58,10 @@ export function checkTest(check: Check, outcomes: CaseOutcomes, findings: readon
     if (finding !== undefined) return finding.outcome;
     const decisive = failed[0] ?? testCases.find(({ verdict }) => verdict.status === 'fail')?.id;
     if (decisive !== undefined) return outcomes.outcomeOf(decisive);
-    // A finding elsewhere has failed the run already if a result is missing here.
-    const lacksResult = testCases.some(({ id }) => standings?.get(id) === 'noResult');
-    if (!lacksResult && testCases.some(({ verdict }) => verdict.status === 'pass')) return { state: 'passed', message: '' };
+    if (testCases.some(isPassedCase)) return withoutFailures;
     return skipped(document.checks.find(({ id }) => id === check.id)?.reason ?? 'it has no test case');
   }
 
   // The Allure details of a borrowed outcome would give two tests one history.
-  return { name: checkTestName(check), outcome: { ...outcomeOf(), allure: undefined }, cases: failed };
+  return { name: checkTestName(check), outcome: { ...outcomeOf(), allure: undefined }, cases: failed, afterPassedRetry: withoutFailures };
 }

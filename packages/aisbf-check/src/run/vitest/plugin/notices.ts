@@ -1,5 +1,7 @@
 // Vitest's default reporter lists no passed or skipped test, so the plugin prints these lines before the results.
+import { failsRun } from '../../../diagnose/policy/exit-code.js';
 import { shellQuote } from '../../../model/shell-quote.js';
+import type { Severity } from '../../../model/test-case.js';
 import type { Assessment } from '../../../report/assessment.js';
 import { stageCoverage } from '../../../report/coverage.js';
 import type { Document } from '../../../report/document.js';
@@ -25,11 +27,14 @@ export const inPluginTerms = (text: string): string =>
     .replaceAll('--quick', 'the option quick')
     .replaceAll('--timeout', 'the option timeoutMs');
 
-export function findingNotices(document: Document): readonly string[] {
-  const headlines = document.findings.map((finding) => {
-    const reasons = finding.id === 'spec-unclear' && finding.waived === null ? finding.evidence.facts : [];
-    return terminalText([findingHeadline(finding, styleOf(USE_COLOR), Number.POSITIVE_INFINITY), ...reasons].join('\n  '));
-  });
+/** Names the findings that fail no test. The others come at the end of the output. */
+export function findingNotices(document: Document, failOn: Severity | undefined): readonly string[] {
+  const headlines = document.findings
+    .filter((finding) => !failsRun(finding, failOn))
+    .map((finding) => {
+      const reasons = finding.id === 'spec-unclear' && finding.waived === null ? finding.evidence.facts : [];
+      return terminalText([findingHeadline(finding, styleOf(USE_COLOR), Number.POSITIVE_INFINITY), ...reasons].join('\n  '));
+    });
   // Vitest counts a waived test as skipped.
   return [...headlines, ...(document.tests?.declared.waived ? declaredTestsText(document) : [])];
 }

@@ -1,6 +1,8 @@
 import { resolve } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import type { Reporter, Vitest, VitestPluginContext } from 'vitest/node';
 import { findClusterFile } from '../../../cluster-file/find-cluster-file.js';
+import { RECORDS_FOLDER } from '../../../record/file-name.js';
 import { sessionFolder } from '../session-folder.js';
 import { validateOptions } from '../validate-options.js';
 import { mergeAnnotations } from './github-annotations.js';
@@ -47,6 +49,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
 
   const selectedFiles = new SelectedFiles(context, specFiles.all);
   let runner: RunnerProcess | undefined;
+  let closing: readonly string[] = [];
   let tagSets: Promise<readonly TagSet[]> | undefined;
 
   // The runner starts at the first request of a worker, so the user's `globalSetup` has already run.
@@ -55,6 +58,8 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
     const withAllure = project.config.setupFiles.some((file) => file.includes('allure-vitest'));
     const job = {
       options: { ...options, cluster },
+      userFolder: process.cwd(),
+      reportsFolder: resolve(root, RECORDS_FOLDER),
       sessionFolder: folder,
       withAllure,
       isWatching: vitest.config.watch,
@@ -66,7 +71,9 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
     vitest.onCancel(() => newRunner.cancel());
     void newRunner.started.then((reply) => {
       specFiles.haveMistakes = reply.type === 'error';
-      if (reply.type === 'run' && reply.notices.length > 0) printMessage(reply.notices.join('\n'));
+      if (reply.type !== 'run') return;
+      closing = reply.closing;
+      if (reply.notices.length > 0) printMessage(reply.notices.join('\n'));
     });
     return newRunner;
   }
@@ -83,6 +90,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   function endRun(): void {
     runner?.close();
     runner = undefined;
+    closing = [];
     tagSets = undefined;
     selectedFiles.announced = [];
   }
@@ -93,7 +101,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
     endRun();
     socket.close();
   });
-  // This reporter prints nothing. It only hooks into the phases of a Vitest run.
+  // This reporter hooks into the phases of a Vitest run, and prints the causes at its end.
   const reporter: Reporter = {
     onInit: () => addJUnitPositions(vitest),
     onTestRunStart(specifications) {
@@ -106,7 +114,15 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       const task = specFiles.all.has(module.moduleId) ? vitest.state.idMap.get(id) : undefined;
       if (task?.result !== undefined && task.result.state !== 'skip') task.mode = 'run';
     },
-    onTestRunEnd: endRun,
+    async onTestRunEnd(modules) {
+      const lines = closing;
+      endRun();
+      // A retry may have passed every test.
+      if (lines.length === 0 || modules.every((module) => !specFiles.all.has(module.moduleId) || module.ok())) return;
+      // Vitest calls all reporters at once, and the others print their summary first.
+      await setImmediate();
+      printMessage(lines.join('\n'));
+    },
   };
   vitest.config.reporters.push(reporter);
   return specFiles.all;

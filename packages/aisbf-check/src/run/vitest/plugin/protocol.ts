@@ -40,6 +40,10 @@ export interface RunJob extends FileSelection {
   readonly options: AisbfCheckOptions<string> & { readonly cluster: string };
   /** The files that were given to Vitest as test files, selected or not. */
   readonly knownFiles?: ReadonlySet<string>;
+  /** The folder in which the user started Vitest. The runner works in the root of the project, which may be another one. */
+  readonly userFolder?: string;
+  /** Where a run that fails saves its record, unless the options name a file. */
+  readonly reportsFolder?: string;
   readonly sessionFolder: string;
   readonly withAllure: boolean;
   readonly isWatching: boolean;
@@ -72,7 +76,7 @@ export type Reply =
   | { readonly type: 'tags'; readonly tagSets: readonly TagSet[] }
   | { readonly type: 'tests'; readonly tests: FileTests }
   | { readonly type: 'retry'; readonly outcomes: readonly TestOutcome[] }
-  | { readonly type: 'run'; readonly notices: readonly string[] }
+  | { readonly type: 'run'; readonly notices: readonly string[]; readonly closing: readonly string[] }
   | { readonly type: 'error'; readonly error: TestOutcome };
 
 /** The message that ends a run early. It gets no reply. */

@@ -10,7 +10,7 @@ let run: SpecRun | undefined;
 async function handleRequest(request: RunnerRequest): Promise<Reply> {
   if (request.type === 'run') {
     run = await runSpecs(request.job, controller.signal);
-    return { type: 'run', notices: run.notices };
+    return { type: 'run', notices: run.notices, closing: run.closing };
   }
   if (run === undefined) throw new Error('Failed to get the tests: the run has not started. Please report this as a defect.');
   if (request.type === 'tests') return { type: 'tests', tests: run.testsOf(request.file) };

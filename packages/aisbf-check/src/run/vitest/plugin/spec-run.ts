@@ -1,12 +1,17 @@
 import { difference, groupBy } from 'es-toolkit';
 import { idsOf, narrowedBy } from '../../../cli/cluster-run/select.js';
 import { readBaseline } from '../../../cli/inputs/baseline.js';
+import { declaringFileOf, readClusterSource } from '../../../cluster-file/declaring-file.js';
 import { shortageOf } from '../../../cluster-file/dns-names.js';
 import type { CaseId } from '../../../model/case-id.js';
 import { durationMs } from '../../../model/duration.js';
+import type { RunEvent } from '../../../record/events.js';
+import { remarkOnSpelling } from '../../../report/respelt-models.js';
 import { rolloutText } from '../../../report/rollout-text.js';
 import { terminalText } from '../../../report/terminal-text.js';
+import { readShortForms } from '../../../specs/file/read-short-forms.js';
 import { testFilesOf } from '../../../specs/file/spec-entries.js';
+import { settleAssessment } from '../../assess.js';
 import { onlyCases } from '../../only-cases.js';
 import { type Subject, subjectOf } from '../../run-checks.js';
 import { type Waited, waitForNodes } from '../../wait-for-nodes.js';
@@ -21,11 +26,14 @@ import { checkTest, deselectedCheckTest, inconclusiveTests, unshownVerdictTests 
 import { fileOfFinding } from './finding-file.js';
 import { coverageNotices, filterNotices, findingNotices } from './notices.js';
 import type { FileTests, RunJob } from './protocol.js';
+import { closingLines, pathForUser, saveRecord } from './red-run.js';
 import { type RunScope, runScopeOf } from './run-scope.js';
 import type { ListedSpec } from './selected-tests.js';
 
 export interface SpecRun {
   readonly notices: readonly string[];
+  /** The lines that follow Vitest's summary if a test still fails then. */
+  readonly closing: readonly string[];
   readonly testsOf: (file: string) => FileTests;
   readonly retry: Retry;
 }
@@ -59,6 +67,13 @@ async function afterRollout(subject: Subject, wait: string | undefined, signal: 
   return { ...subject, ...(await waitForNodes(subject.cluster, { waitMs: durationMs(wait), signal, say })) };
 }
 
+/** Routes and consistency items are tests at their lines here, even if the cluster file names no spec. */
+async function withShortForms(subject: Subject, clusterFile: string): Promise<Subject> {
+  if (subject.cluster.shortForms !== undefined) return subject;
+  const { file, yaml } = await declaringFileOf(await readClusterSource(clusterFile));
+  return { ...subject, cluster: { ...subject.cluster, shortForms: readShortForms(file, yaml, subject.cluster) } };
+}
+
 function assertCanRun({ cluster }: Subject, { allSpecs }: RunScope, { isWatching, knownFiles, options }: RunJob): void {
   // In watch mode a new file gets a run of its own.
   const unknown = isWatching ? undefined : allSpecs.find(({ file }) => knownFiles?.has(file) === false);
@@ -85,7 +100,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const warnings: string[] = [];
   const onWarning = (text: string): void => void warnings.push(terminalText(`Warning: ${text}`));
   const declared = await subjectOf({ cluster: options.cluster, allow, proxy, onWarning }).catch(throwWithEnvAdvice);
-  const clusterAndChecks = await afterRollout(declared, options.wait, signal);
+  const clusterAndChecks = await afterRollout(await withShortForms(declared, options.cluster), options.wait, signal);
   const { cluster, checks, rollout } = clusterAndChecks;
   const rolloutNote = rolloutText(rollout);
   if (rolloutNote !== undefined) warnings.push(rolloutNote);
@@ -96,6 +111,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   if (selectedSpecs.length === 0 && !scope.runsClusterFile)
     return {
       notices: [...warnings, ...filterNotices(scope, job)],
+      closing: [],
       testsOf: (file) => ({ findings: [], specs: suitesOf(allSpecs, file), checks: file === scope.clusterFile ? deselectedChecks : [] }),
       retry: async () => [],
     };
@@ -105,15 +121,15 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const currentRun = { cluster, checks, allChecks, narrowedTo: narrowedBy(narrowed, noProbeLocation) };
   const baseline = await readBaseline(options.baseline, currentRun, { cwd: process.cwd() });
   const runOptions = { cluster, rollout, ...narrowed, record, failOn, timeoutMs, baseline, signal };
-  const result = await runInSession(sessionFolder, runOptions);
+  const events: RunEvent[] = [];
+  const run = await runInSession(sessionFolder, { ...runOptions, onEvent: (event) => void events.push(event) });
   const selectedIds = new Set(selectedSpecs.flatMap(({ tests }) => idsOf(tests)));
-  const outcomes = new CaseOutcomes(result, {
-    failOn,
-    mustRunOneOf: selectedIds,
-    mayTestNothing: true,
-    withAllure,
-    hasSpecFilesAsTests: true,
-  });
+  const settleOptions = { failOn, mustRunOneOf: selectedIds, mayTestNothing: true };
+  const savedIfRed = () =>
+    settleAssessment(run, settleOptions).exitCode === 0 ? undefined : saveRecord(events, cluster.name, job, onWarning);
+  const recordPath = run.recordPath === undefined ? savedIfRed() : pathForUser(run.recordPath, job);
+  const result = { ...run, document: { ...run.document, record: recordPath ?? null } };
+  const outcomes = new CaseOutcomes(result, { ...settleOptions, withAllure, hasSpecFilesAsTests: true });
   const selectedCases = result.view.cells.filter(({ id }) => selectedIds.has(id));
   const runTests = [...findingTests(outcomes), ...inconclusiveTests(outcomes), ...nothingSentTests(outcomes, 'aisbfCheck')];
   runTests.push(...unshownVerdictTests(outcomes, runTests));
@@ -133,11 +149,13 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   return {
     notices: [
       ...warnings,
-      ...findingNotices(result.document),
+      ...findingNotices(result.document, failOn),
+      ...remarkOnSpelling(result.view).map((remark) => terminalText(`Note: ${remark}.`)),
       ...coverageNotices(result, scope, checkTests),
       ...filterNotices(scope, job),
       ...skippedSpecNotices(selectedCases, result.view, 'aisbfCheck'),
     ],
+    closing: closingLines(outcomes),
     testsOf: (file) => ({
       findings: findingsByFile[file] ?? [],
       specs: suitesOf(allSpecs, file, outcomes),

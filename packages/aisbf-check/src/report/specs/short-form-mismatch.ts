@@ -1,0 +1,55 @@
+import { exchangeOf, hasResponse } from '../../contracts/exchange.js';
+import { dataString, dataStrings } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { failureText } from '../../model/failure-text.js';
+import { evaluateTime, type Mismatch, mismatch } from '../../specs/expect/mismatch.js';
+import { evaluateStatusOf, incompleteResponse } from '../../specs/expect/status.js';
+import { quote } from '../../specs/expect/values.js';
+import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { isSpecCase } from './spec-cases.js';
+
+function comparedValues(testCase: JudgedCase): Mismatch | undefined {
+  const { item, value, declared } = testCase.verdict.data;
+  const comparedWith = dataStrings(testCase, 'comparedWith');
+  if (comparedWith.length > 0)
+    return mismatch(`${item} to be the same as on ${comparedWith.join(', ')}`, dataStrings(testCase, 'diff').join('; '));
+  if (value === undefined || declared === undefined) return undefined;
+  const found = mismatch(`${item} to be ${quote(declared)}`, quote(value));
+  return typeof declared === 'object' ? { ...found, diff: { expected: declared, received: value } } : found;
+}
+
+function unmetExpectation(testCase: JudgedCase): Mismatch | undefined {
+  const { unmet, expected, max, ms, tokens } = testCase.verdict.data;
+  const received = dataString(testCase, 'received') ?? '';
+  if (unmet === 'content') return mismatch(`the content to match ${expected}`, received);
+  if (unmet === 'schema') return mismatch(`a response of the schema ${expected}`, received);
+  if (typeof max !== 'number') return undefined;
+  if (typeof tokens === 'number') return mismatch(`at most ${max} tokens`, String(tokens));
+  const time = typeof ms === 'number' ? evaluateTime('a response', ms, max) : undefined;
+  return time?.kind === 'mismatch' ? time : undefined;
+}
+
+function wrongResponse({ cell, verdict }: JudgedCase, { seen, ctx }: RunView): Mismatch | undefined {
+  const observation = seen.get(verdict.evidence[0] ?? '');
+  if (observation?.question.kind !== 'http') return undefined;
+  const { question, outcome } = observation;
+  if (outcome.kind === 'unanswered') return mismatch('a response', `none (${failureText(outcome.class)})`);
+  const exchange = exchangeOf(question, observation);
+  if (!hasResponse(exchange)) return undefined;
+  const status = ctx.cluster.routes.find(({ id }) => id === cell.route)?.expect.status ?? 200;
+  const evaluation = evaluateStatusOf({ kind: 'status', accepted: [status] }, exchange);
+  return evaluation.kind === 'mismatch' ? evaluation : incompleteResponse(exchange);
+}
+
+/** Words a failed entry of `routes` or `consistency` as a spec would. Returns undefined if only the result's own reason can say it. */
+export function shortFormMismatch(testCase: JudgedCase, view: RunView): Mismatch | undefined {
+  const isShortForm = !isSpecCase(testCase) && declaredSpecNameOf(view.ctx.cluster, testCase.cell) !== undefined;
+  if (!isShortForm || testCase.verdict.status !== 'fail') return undefined;
+  return comparedValues(testCase) ?? unmetExpectation(testCase) ?? wrongResponse(testCase, view);
+}
+
+/** Returns the sentence that reports show for a test that did not pass. */
+export function reasonOf(testCase: JudgedCase, view: RunView): string {
+  const found = shortFormMismatch(testCase, view);
+  return found === undefined ? testCase.verdict.reason : `expected ${found.expected}, got ${found.received}`;
+}

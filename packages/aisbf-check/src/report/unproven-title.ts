@@ -1,0 +1,40 @@
+import type { Check } from '../engine/check.js';
+import { casesOfCheck, dataString, groupedBy, isConclusive } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
+import { memoizePerObject } from '../model/once.js';
+import { plural } from './words.js';
+
+/** The cluster file says that this identity does not call the route, or that this node gets no traffic. */
+const RULED_OUT = ['not-a-caller', 'standby'];
+
+const lacksResult = (check: Check, testCase: JudgedCase): boolean =>
+  !isConclusive(testCase) && !RULED_OUT.includes(dataString(testCase, 'because') ?? '') && check.isBeyondTitle?.(testCase.cell) !== true;
+
+function reasonOf(view: RunView, check: Check): string | undefined {
+  const testCases = casesOfCheck(view, check.id);
+  const byReason = groupedBy(
+    testCases.filter((testCase) => lacksResult(check, testCase)),
+    ({ verdict }) => verdict.reason,
+  );
+  const [commonest] = [...byReason].sort(([, a], [, b]) => b.length - a.length);
+  if (commonest !== undefined) return commonest[0];
+  const leftOut = view.record.planned?.leftOut?.filter((testCase) => testCase.check === check.id) ?? [];
+  if (leftOut.length > 0) return `--quick skipped ${plural(leftOut.length, 'test case')} of it`;
+  return testCases.length === 0 ? undefined : check.untested?.(view.ctx);
+}
+
+const reasonsOf = memoizePerObject((_view: RunView) => new Map<string, string | undefined>());
+
+/** Returns why the test cases that passed do not prove the whole title of a check, with what to add if that is known. */
+export function whyTitleIsUnproven(view: RunView, check: Check): string | undefined {
+  const reasons = reasonsOf(view);
+  if (!reasons.has(check.id)) reasons.set(check.id, reasonOf(view, check));
+  return reasons.get(check.id);
+}
+
+/** Like {@link whyTitleIsUnproven}, but only for a check that a report of its test cases would show as wholly passed. */
+export function hiddenGapOf(view: RunView, check: Check): string | undefined {
+  const shown = casesOfCheck(view, check.id).filter(({ verdict }) => verdict.status !== 'not-applicable');
+  const looksPassed = shown.length > 0 && shown.every(({ verdict }) => verdict.status === 'pass');
+  return looksPassed ? whyTitleIsUnproven(view, check) : undefined;
+}

@@ -1,0 +1,46 @@
+import { isAbsolute, join, relative } from 'node:path';
+import { failsRun } from '../../../diagnose/policy/exit-code.js';
+import { runnable } from '../../../model/runnable.js';
+import { shellQuote } from '../../../model/shell-quote.js';
+import { BestEffortRecord } from '../../../record/best-effort-record.js';
+import type { RunEvent } from '../../../record/events.js';
+import { recordFileName } from '../../../record/file-name.js';
+import { renderCause, reproduceCommand } from '../../../report/finding-text.js';
+import { styleOf } from '../../../report/style.js';
+import { terminalText } from '../../../report/terminal-text.js';
+import { plural } from '../../../report/words.js';
+import type { CaseOutcomes } from '../case-outcomes.js';
+import type { RunJob } from './protocol.js';
+
+const TEXT_WIDTH = 100;
+const USE_COLOR = false;
+const MAX_CAUSES = 5;
+
+/** Watch mode overwrites one file, because it runs each time a file is saved. */
+const WATCH_RECORD = 'vitest-watch.ndjson';
+
+/** Returns the path as the user's shell finds it, or undefined if the record could not be written. */
+export function saveRecord(events: readonly RunEvent[], cluster: string, job: RunJob, onWarning: (text: string) => void) {
+  if (job.reportsFolder === undefined) return undefined;
+  const record = join(job.reportsFolder, job.isWatching ? WATCH_RECORD : recordFileName(cluster, new Date()));
+  using file = new BestEffortRecord({ record, onRecordLost: ({ message }) => onWarning(message) });
+  for (const event of events) file.write(event);
+  return file.path && relative(job.userFolder ?? '', file.path);
+}
+
+export const pathForUser = (path: string, { userFolder = process.cwd() }: RunJob): string =>
+  isAbsolute(path) ? path : relative(userFolder, path);
+
+/** Returns the lines that end the output of a run that failed. The blocks of its failed tests are often longer than a screen. */
+export function closingLines({ assessment: { document }, options, settlement }: CaseOutcomes): readonly string[] {
+  if (settlement.exitCode === 0) return [];
+  const { findings, record } = document;
+  const causes = findings.filter((finding) => failsRun(finding, options.failOn));
+  const shown = causes.slice(0, MAX_CAUSES).map((finding) => renderCause(finding, styleOf(USE_COLOR), TEXT_WIDTH));
+  const more = causes.length > shown.length ? [`... and ${plural(causes.length - shown.length, 'more finding')}`] : [];
+  const lines = [...shown, ...more].map((text) => terminalText(runnable(text)));
+  if (record === null) return lines;
+  const command = (name: string): string => `${runnable(`aisbf-check ${name}`)} ${shellQuote(record)}`;
+  const canReproduce = causes.some((finding) => reproduceCommand(finding, record) !== undefined);
+  return [...lines, '', `Full report:  ${command('judge')}`, ...(canReproduce ? [`Reproduce it: ${command('reproduce')}`] : [])];
+}
