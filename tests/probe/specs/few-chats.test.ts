@@ -61,11 +61,11 @@ describe('a quick run', () => {
     ]);
   });
 
-  test('adds the limit of the cluster file to every chat that has none of its own', async () => {
+  test('adds the limit of the cluster file to every chat that has no max_tokens', async () => {
     const own = [spec('old', undefined, ', max_tokens: 5'), spec('new', undefined, ', max_completion_tokens: 5')];
     const { chats } = await run([spec('hi'), ...own].join('\n'), { quick: true, clusterKeys: 'limits: { maxAnswerTokens: 40 }' });
     const limits = chats.map(({ prompt, isBuiltIn, maxTokens }) => `${isBuiltIn ? 'control' : prompt} ${maxTokens}`);
-    expect(new Set(limits)).toEqual(new Set(['control 40', 'hi 40', 'old 5', 'new undefined']));
+    expect(new Set(limits)).toEqual(new Set(['control 40', 'hi 40', 'old 5', 'new 40']));
   });
 
   test.each([

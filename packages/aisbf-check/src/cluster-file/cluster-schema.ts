@@ -65,7 +65,7 @@ const limits = z.strictObject({
     .describe('Minimum time for which a run with the permission spends observes the nodes. It sees only outages within that time.'),
   minCertificateDays: limit(14).describe('A certificate that expires in fewer days causes a warning.'),
   maxAnswerTokens: optional(positiveInteger).describe(
-    'Sent as max_tokens with every chat that has no limit of its own. Set it only if all your models accept that field.',
+    'Sent as max_tokens with every chat that has no max_tokens of its own. Set it only if all your models accept that field.',
   ),
 });
 

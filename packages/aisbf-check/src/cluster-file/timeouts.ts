@@ -37,7 +37,7 @@ export const nonChatTimeouts = memoizePerObject(
   (limits: Limits): Timeouts => buildTimeouts((key) => ({ ms: limits[key], key: `limits.${key}` })),
 );
 
-const SPEC_KEY = 'timeoutMs of the spec';
+export const SPEC_KEY = 'timeoutMs of the spec';
 
 export const specTimeouts = (ms: number): Timeouts => buildTimeouts(() => ({ ms, key: SPEC_KEY }));
 

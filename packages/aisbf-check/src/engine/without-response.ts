@@ -2,6 +2,7 @@ import type { ResponseView } from '../contracts/contract.js';
 import { clientRateLimitSchema } from '../contracts/schemas.js';
 import { failureText } from '../model/failure-text.js';
 import { destinationName } from '../model/key.js';
+import { wasStillStreaming } from '../model/lost-connection.js';
 import type { ErrorClass, Outcome } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { ProbeRequest } from '../model/probe-request.js';
@@ -75,7 +76,8 @@ export function withoutResponse(request: ProbeRequest, outcome: Outcome | undefi
     const message = `${request.method} ${request.path} of ${targetName(request)}: ${outcome.message}`;
     return fail('too-long', `a response is too long or never ends: ${message}`, evidence, { class: outcome.class, message });
   }
-  return fail('no-answer', `${targetName(request)} did not respond (${failureText(outcome.class)})`, evidence, { class: outcome.class });
+  const what = wasStillStreaming(outcome) ? 'was still streaming at the time limit' : `did not respond (${failureText(outcome.class)})`;
+  return fail('no-answer', `${targetName(request)} ${what}`, evidence, { class: outcome.class });
 }
 
 export function rateLimitResult(request: ProbeRequest, view: ResponseView): ProbeResult | undefined {

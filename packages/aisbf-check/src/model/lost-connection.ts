@@ -1,4 +1,4 @@
-import type { ErrorClass } from './observation.js';
+import type { ErrorClass, Outcome } from './observation.js';
 
 const TIMEOUTS: ReadonlySet<string> = new Set<ErrorClass>(['headers-timeout', 'body-timeout']);
 const CONNECTION_FAILURES: ReadonlySet<string> = new Set<ErrorClass>(['reset', 'closed', 'connect-timeout']);
@@ -8,3 +8,7 @@ export const isTimeout = (errorClass: string): boolean => TIMEOUTS.has(errorClas
 
 /** Whether the connection broke or timed out. An overloaded machine that sends the probes can cause both. */
 export const isLostConnection = (errorClass: string): boolean => isTimeout(errorClass) || CONNECTION_FAILURES.has(errorClass);
+
+/** True if the run ended a stream that was still delivering. Neither the node nor the provider hung. */
+export const wasStillStreaming = (outcome: Outcome | undefined): boolean =>
+  outcome?.kind === 'unanswered' && outcome.partial?.wasStreaming === true;

@@ -222,6 +222,14 @@ export type WithheldBecause =
   /* The run never requested this probe. */
   | 'not-asked';
 
+/** What had arrived of a reply to a chat when the run stopped reading it. */
+export interface PartialReply {
+  /** An estimate from the text. */
+  readonly tokens: number;
+  /** True for a stream that was still delivering. */
+  readonly wasStreaming?: true;
+}
+
 /** The result of a probe: it got a response (`answered`), failed without one (`unanswered`), or was not sent (`withheld`). */
 export type Outcome =
   | { readonly kind: 'answered'; readonly answer: Response }
@@ -229,6 +237,7 @@ export type Outcome =
       readonly kind: 'unanswered';
       readonly class: ErrorClass;
       readonly message: string;
+      readonly partial?: PartialReply;
       /** The error number that MySQL returned. */
       readonly errorNumber?: number;
       readonly sqlState?: string;

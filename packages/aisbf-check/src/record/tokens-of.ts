@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Budget } from '../cluster-file/cluster.js';
-import { parseJson } from '../model/json-text.js';
+import { isEventStream } from '../contracts/stream-events.js';
+import { estimateTokens, usedTokensIn } from '../contracts/used-tokens.js';
 import type { Outcome } from '../model/observation.js';
 import type { HttpRequest } from '../model/probe-request.js';
 
@@ -8,7 +9,6 @@ import type { HttpRequest } from '../model/probe-request.js';
 export const RESERVED_TOKENS_PER_CHAT = 256;
 
 const requestBodySchema = z.looseObject({ max_tokens: z.int().nonnegative() });
-const responseBodySchema = z.looseObject({ usage: z.looseObject({ total_tokens: z.int().nonnegative() }) });
 
 /** With these errors no connection was made, so no tokens were used. */
 const NEVER_SENT: ReadonlySet<string> = new Set(['refused', 'connect-timeout', 'dns', 'tls', 'unreachable', 'proxy', 'observer']);
@@ -21,23 +21,25 @@ export function tokensReserved({ body, step, chat }: HttpRequest): number {
   return Math.max(RESERVED_TOKENS_PER_CHAT, maxPromptTokens + maxCompletionTokens);
 }
 
-function usageIn(text: string): number | undefined {
-  try {
-    return responseBodySchema.safeParse(parseJson(text)).data?.usage.total_tokens;
-  } catch {
-    // A body that is not JSON reports no usage.
-    return undefined;
+const promptTokensOf = ({ body }: HttpRequest): number => estimateTokens(JSON.stringify(body ?? ''));
+
+/** Returns what a chat used: its reported usage, else an estimate from what arrived, else its reservation. */
+export function tokensOf(request: HttpRequest, outcome: Outcome): number {
+  if (request.chat === undefined || outcome.kind === 'withheld') return 0;
+  if (outcome.kind === 'unanswered') {
+    // The provider may have gone on after the run stopped reading.
+    if (outcome.partial !== undefined) return Math.max(tokensReserved(request), promptTokensOf(request) + outcome.partial.tokens);
+    return NEVER_SENT.has(outcome.class) ? 0 : tokensReserved(request);
   }
+  const { answer } = outcome;
+  if (answer.kind !== 'http') return 0;
+  const isStream = isEventStream(answer);
+  const { reported, generated } = usedTokensIn(answer.body, isStream);
+  if (reported > 0) return reported;
+  if (generated > 0) return promptTokensOf(request) + generated;
+  const isBrokenOff = answer.incomplete === true && !isStream;
+  return Math.max(tokensReserved(request), isBrokenOff ? promptTokensOf(request) + estimateTokens(answer.body) : 0);
 }
-
-export function tokensTaken(outcome: Outcome): number | undefined {
-  if (outcome.kind === 'withheld') return 0;
-  if (outcome.kind === 'unanswered') return NEVER_SENT.has(outcome.class) ? 0 : undefined;
-  return outcome.answer.kind === 'http' ? usageIn(outcome.answer.body) : undefined;
-}
-
-export const tokensOf = (request: HttpRequest, outcome: Outcome): number =>
-  request.chat === undefined ? 0 : (tokensTaken(outcome) ?? tokensReserved(request));
 
 /** Returns the cost of tokens at the budget's price, or undefined if the budget has no price. */
 export const costOf = (tokens: number, { costPerMillionTokens: price }: Budget): number | undefined =>

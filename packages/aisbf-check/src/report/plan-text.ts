@@ -104,7 +104,7 @@ function answerLimitLine({ worstCase, maxAnswerTokens }: PlanDocument): readonly
     ? [
         'The run adds no max_tokens to chats, so the number of tokens is an estimate. If all your models accept that field, you can set limits.maxAnswerTokens.',
       ]
-    : [`Chats without a limit of their own get max_tokens ${maxAnswerTokens} (limits.maxAnswerTokens).`];
+    : [`Chats without max_tokens of their own get max_tokens ${maxAnswerTokens} (limits.maxAnswerTokens).`];
 }
 
 const identityBudgetLine = ({ completionsForAll }: PlanDocument): readonly string[] =>

@@ -4,10 +4,10 @@ import { droppedForOllama } from '../contracts/release-limits.js';
 import { isReleasedPath } from '../contracts/released-paths.js';
 import { sendAndJudgeChat } from '../engine/chat/chat-result.js';
 import { attempt, type Judging, observe } from '../engine/judging.js';
-import { timeoutsOf } from '../engine/probes/request-timeouts.js';
+import { SPEC_KEY } from '../cluster-file/timeouts.js';
 import { pass } from '../engine/results.js';
 import { withoutResponse } from '../engine/without-response.js';
-import { failureText } from '../model/failure-text.js';
+import { describeTimeout, missingResponse } from './missing-response.js';
 import { isTimeout } from '../model/lost-connection.js';
 import type { Observation, Response } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
@@ -32,24 +32,16 @@ import { withUnmetExpectations } from './unmet-expectations.js';
 /** A passed result has no reason to report. `withEvaluation` adds one if it turns the result into a failure. */
 const NO_REASON = '';
 
-/** Returns the "got ..." part of the message "expected a response, got ...". */
-function describeMissingResponse({ ctx }: StepCall, request: ProbeRequest, { outcome }: Observation): string {
-  if (outcome.kind !== 'unanswered' || request.kind !== 'http') return 'none';
-  if (!isTimeout(outcome.class) || outcome.class === 'connect-timeout') return `none (${failureText(outcome.class)})`;
-  const { headersTimeoutMs, requestTimeoutMs } = timeoutsOf(ctx, request);
-  const limit = outcome.class === 'headers-timeout' ? headersTimeoutMs : requestTimeoutMs;
-  return `none in time (timeoutMs of the spec: ${limit.ms})`;
-}
-
 function resultWithoutResponse(call: StepCall, request: ProbeRequest, observation: Observation): SpecResult | undefined {
   const result = withoutResponse(request, observation.outcome);
   const { outcome } = observation;
   if (outcome.kind === 'unanswered' && isStatementTimeout(outcome.errorNumber)) {
-    const limitMs = call.options.timeoutMs ?? call.ctx.cluster.limits.storeTimeoutMs;
-    return withEvaluation(pass(NO_REASON, [request.key]), mismatch('rows', `none in time (timeoutMs of the spec: ${limitMs})`));
+    const { timeoutMs } = call.options;
+    const timeout = timeoutMs === undefined ? { ms: call.ctx.cluster.limits.storeTimeoutMs, key: 'limits.storeTimeoutMs' } : { ms: timeoutMs, key: SPEC_KEY };
+    return withEvaluation(pass(NO_REASON, [request.key]), mismatch('rows', `none in time (${describeTimeout(timeout, call.step)})`));
   }
   if (result?.code !== 'no-answer') return result;
-  return withEvaluation(result, mismatch('a response', describeMissingResponse(call, request, observation)), 'no-answer');
+  return withEvaluation(result, missingResponse(call.ctx, call.step, observation), 'no-answer');
 }
 
 /** Logs in if the step is sent as a dashboard account. Returns the result of a failed login, and otherwise undefined. */

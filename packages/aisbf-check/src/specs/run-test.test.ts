@@ -63,10 +63,10 @@ it.each<[RegExp, Outcome, string[]?]>([
 
 it.each<[ErrorClass, string]>([
   ['connect-timeout', 'got none ('],
-  ['headers-timeout', 'spec: 1000)'],
-  ['body-timeout', 'spec: 2000)'],
+  ['headers-timeout', 'limits.headersTimeoutMs: 1000)'],
+  ['body-timeout', 'limits.bodyTimeoutMs: 1500)'],
 ])('a %s is reported with "%s"', (errorClass, text) => {
-  const limits = { ...baseCluster.limits, headersTimeoutMs: 1000, requestTimeoutMs: 2000 };
+  const limits = { ...baseCluster.limits, headersTimeoutMs: 1000, bodyTimeoutMs: 1500, requestTimeoutMs: 2000 };
   const { result } = simulate('request: GET /x', inTurn(lost(errorClass)), { cluster: { limits } });
   expect(result.reason).toContain(text);
   expect(result.data).not.toHaveProperty('failedProviders');

@@ -99,7 +99,7 @@ export const filteredOutcome: Anonymiser<Outcome> = (outcome, filter) => {
       return { kind: 'answered', answer: filterResponse(outcome.answer, filter) };
     case 'unanswered':
       return {
-        ...pick(outcome, ['kind', 'class', 'setting']),
+        ...pick(outcome, ['kind', 'class', 'setting', 'partial']),
         message: filter.text(outcome.message),
         ...(outcome.proxy === undefined ? {} : { proxy: { url: filter.text(outcome.proxy.url), trouble: outcome.proxy.trouble } }),
       };

@@ -1,25 +1,13 @@
-import type { Timeout } from '../../cluster-file/timeouts.js';
-import { timeoutsOf } from '../../engine/probes/request-timeouts.js';
+import { exceededTimeout } from '../../engine/probes/exceeded-timeout.js';
 import { observationsOf } from '../../judge/observer/timing-failures.js';
 import { casesWithIds, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { isTimeout } from '../../model/lost-connection.js';
+import { wasStillStreaming } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import type { Claim } from '../rule.js';
 
 /** A run waits less after its first time-out. A request that timed out before this share of its limit had such a shortened wait. */
 const MIN_SHARE_OF_LIMIT = 0.9;
-
-function exceededTimeout({ ctx }: RunView, { question, outcome, durationMs }: Observation): Timeout | undefined {
-  if (outcome.kind !== 'unanswered') return undefined;
-  const { limits } = ctx.cluster;
-  if (outcome.class === 'store-timeout') return { ms: limits.storeTimeoutMs, key: 'limits.storeTimeoutMs' };
-  if (outcome.class === 'connect-timeout') return { ms: limits.connectTimeoutMs, key: 'limits.connectTimeoutMs' };
-  if (!isTimeout(outcome.class) || question.kind !== 'http') return undefined;
-  const { headersTimeoutMs, bodyTimeoutMs, requestTimeoutMs } = timeoutsOf(ctx, question);
-  if (outcome.class === 'body-timeout') return durationMs >= requestTimeoutMs.ms ? requestTimeoutMs : bodyTimeoutMs;
-  return requestTimeoutMs.ms < headersTimeoutMs.ms ? requestTimeoutMs : headersTimeoutMs;
-}
 
 /** The evidence of test cases is not enough: it lacks the first chats with a provider. */
 function callsOfSuspects({ seen }: RunView, { finding }: Claim): readonly Observation[] {
@@ -31,7 +19,7 @@ function callsOfSuspects({ seen }: RunView, { finding }: Claim): readonly Observ
 export function timeoutFacts(view: RunView, claim: Claim): readonly string[] {
   const evidence = casesWithIds(view, claim.explains).flatMap((testCase) => observationsOf(testCase, view.seen));
   const exceeded = [...evidence, ...callsOfSuspects(view, claim)].flatMap((observation) => {
-    const timeout = exceededTimeout(view, observation);
+    const timeout = exceededTimeout(view.ctx, observation);
     return timeout === undefined ? [] : { ...timeout, waitedFully: observation.durationMs >= MIN_SHARE_OF_LIMIT * timeout.ms };
   });
   if (exceeded.length === 0) return [];
@@ -39,5 +27,6 @@ export function timeoutFacts(view: RunView, claim: Claim): readonly string[] {
   const reported = fullWaits.length > 0 ? fullWaits : exceeded;
   const limits = unique(reported.map(({ ms, key }) => `${ms / 1000} s (${key})`)).toSorted();
   const remark = fullWaits.length > 0 ? '' : '; the run shortened it after an earlier timeout';
-  return [`time limit: ${limits.join(', ')}${remark}`];
+  const streams = evidence.some(({ outcome }) => wasStillStreaming(outcome)) ? '; it ended a stream that was still running' : '';
+  return [`time limit: ${limits.join(', ')}${remark}${streams}`];
 }

@@ -57,6 +57,12 @@ export const CLUE_ADVICE = {
     firstCheck:
       "Raise max_tokens of the request. If the application sends none, look for max_tokens and default_max_tokens in the nodes' providers.json, rotations.json and autoselect.json.",
   },
+  'still-streaming': {
+    layer: null,
+    fix: null,
+    firstCheck:
+      'If the reply may be this long, raise the time limit. If not, cap it with max_tokens in the request, or with limits.maxAnswerTokens in the cluster file.',
+  },
   filtered: { firstCheck: 'Compare the prompt with the content filter of the account at {answerers}.' },
   spare: {
     likely: [

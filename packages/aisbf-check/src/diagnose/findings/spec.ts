@@ -24,6 +24,7 @@ export const specFails = {
     split: { ...CLUE_ADVICE.split, title: failsWith('after nodes split its request') },
     'cut-off': { ...CLUE_ADVICE['cut-off'], title: failsWith('with a cut-off reply') },
     'cut-off-with-limit': { ...CLUE_ADVICE['cut-off-with-limit'], title: failsWith('with a cut-off reply') },
+    'still-streaming': { ...CLUE_ADVICE['still-streaming'], title: failsWith('with a stream that was still running') },
     filtered: { ...CLUE_ADVICE.filtered, title: failsWith('with a filtered reply') },
     spare: { ...CLUE_ADVICE.spare, title: failsWith('after a failover from "{provider}"') },
     'spare-after-error': { ...CLUE_ADVICE['spare-after-error'], title: failsWith('after an error with "{provider}"') },

@@ -10,6 +10,7 @@ import { FINISH_REASONS_AT_LIMIT, textOf } from '../../contracts/useful-completi
 import { dataObject, plural } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { classifyError } from '../../model/error-classes.js';
+import { wasStillStreaming } from '../../model/lost-connection.js';
 import type { Expected } from '../../model/spec.js';
 import { chatsOf, modelOfChat } from '../facts/answerers.js';
 import { memberName, passedOverMembers } from '../facts/chat-members.js';
@@ -198,6 +199,8 @@ const CLUES_IN_REQUEST = [droppedPart, droppedField];
 
 /** Returns the clues that all these failures have. What the response says of itself comes first. */
 export function cluesOf(view: RunView, failures: readonly JudgedCase[], failsOnEveryNode: boolean): readonly Clue[] {
+  if (failures.length > 0 && failures.every(({ verdict }) => wasStillStreaming(view.seen.get(verdict.evidence[0] ?? '')?.outcome)))
+    return [{ variant: 'still-streaming', facts: [] }];
   // Only one test of a spec is sent to the members of its route.
   const memberErrors = new Map(failures.flatMap((failure) => Object.entries(dataObject(failure, 'memberErrors'))));
   const chats = failures.flatMap((failure): readonly FailedChat[] => {

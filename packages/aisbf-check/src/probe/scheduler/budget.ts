@@ -3,7 +3,7 @@ import type { Cost } from '../../engine/check.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Spent } from '../../record/events.js';
-import { costOf, tokensReserved, tokensTaken } from '../../record/tokens-of.js';
+import { costOf, tokensOf, tokensReserved } from '../../record/tokens-of.js';
 
 interface Usage {
   readonly requests: number;
@@ -80,12 +80,10 @@ export class BudgetLedger {
     return undefined;
   }
 
-  /** Replaces a chat's reservation with the tokens that it used. If the response reports no usage, the reservation stands. */
+  /** Replaces a chat's reservation with the tokens that it used. */
   settle(request: HttpRequest, outcome: Outcome): void {
     if (!request.chat) return;
-    const usedTokens = tokensTaken(outcome);
-    if (usedTokens === undefined) return;
-    this.#used = add(this.#used, { requests: 0, completions: 0, tokens: usedTokens - tokensReserved(request) });
+    this.#used = add(this.#used, { requests: 0, completions: 0, tokens: tokensOf(request, outcome) - tokensReserved(request) });
   }
 
   get spent(): Spent {

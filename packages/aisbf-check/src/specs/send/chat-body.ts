@@ -9,12 +9,12 @@ import type { StepCall } from '../step-call.js';
 
 export type JsonFields = { readonly [field: string]: Json };
 
-/** Adds the limit of the cluster file, if it sets one, to a chat without a limit of its own. */
+/** Adds the limit of the cluster file, if it sets one, to a chat without `max_tokens`. Nodes drop every other field that sets a limit. */
 export function withTokenLimit(fields: JsonFields, { cluster, legacyChats }: CheckContext): JsonFields {
-  if ('max_tokens' in fields) return fields;
-  if (legacyChats !== undefined) return { ...fields, max_tokens: fields['max_completion_tokens'] ?? LEGACY_MAX_TOKENS.spec };
+  if (fields['max_tokens'] != null) return fields;
+  if (legacyChats !== undefined) return { max_tokens: fields['max_completion_tokens'] ?? LEGACY_MAX_TOKENS.spec, ...fields };
   const limit = cluster.limits.maxAnswerTokens;
-  return limit === undefined || 'max_completion_tokens' in fields ? fields : { ...fields, max_tokens: limit };
+  return limit === undefined ? fields : { ...fields, max_tokens: limit };
 }
 
 function lastTextOf(content: Json | undefined): string {

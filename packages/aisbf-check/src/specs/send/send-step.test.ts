@@ -100,7 +100,7 @@ describe('the body of a chat', () => {
   it.each<[string, object, Settings]>([
     ['', { max_tokens: 40 }, limited],
     ['max_tokens: 5', { max_tokens: 5 }, limited],
-    ['max_completion_tokens: 5', { max_completion_tokens: 5 }, limited],
+    ['max_completion_tokens: 5', { max_completion_tokens: 5, max_tokens: 40 }, limited],
     ['max_completion_tokens: 5', { max_completion_tokens: 5, max_tokens: 5 }, { legacyChats: true }],
   ])('with "%s" has the limits %j', (fields, limits, settings) => {
     expect(lastRequest(chat('alpha/m', fields), settings).body).toEqual({ model: 'alpha/m', messages: expect.any(Array), ...limits });

@@ -155,14 +155,14 @@ export class HttpProbe {
       try {
         const options = this.#dispatchOptions(request, target, headers, timeouts.bodyTimeoutMs.ms);
         const received = await transfer.send(dispatcher, options, headersWithinMs, extension);
-        return { outcome: this.#outcomeOf(request, target, received) };
+        return { outcome: await withPartialReply(this.#outcomeOf(request, target, received), request, transfer) };
       } finally {
         cancelDeadline();
         // undici frees a connection one turn of the event loop after its response. An earlier request would open another one.
         await (request.fresh ? dispatcher.destroy() : setImmediate());
       }
     } catch (thrown) {
-      return { outcome: unanswered(thrown, transfer.headersSeen), thrown };
+      return { outcome: await withPartialReply(unanswered(thrown, transfer.headersSeen), request, transfer), thrown };
     }
   }
 
@@ -256,6 +256,12 @@ export class HttpProbe {
 /** Returns an error if the response came from the forwarding proxy itself and not from the target. */
 const proxyErrorIn = ({ route, origin }: HttpTarget, { status, headers }: Pick<Head, 'status' | 'headers'>): ProxyError | undefined =>
   route?.kind === 'forward' ? refusedForward(route.proxy, origin, status, readHeaders(headers)) : undefined;
+
+/** The provider charges for a reply that the run gave up on. */
+async function withPartialReply(outcome: Outcome, { chat }: HttpRequest, transfer: Transfer): Promise<Outcome> {
+  if (outcome.kind !== 'unanswered' || chat === undefined || chat.isOtherInference || outcome.class === 'proxy') return outcome;
+  return { ...outcome, ...omitUndefined({ partial: await transfer.partialReply() }) };
+}
 
 function unanswered(thrown: unknown, headersSeen: boolean): Outcome {
   if (!(thrown instanceof RequestAborted)) return { kind: 'unanswered', ...classifyHttpError(thrown) };

@@ -1,5 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { type Dispatcher, errors } from 'undici';
+import { estimateTokens, usedTokensIn } from '../../../contracts/used-tokens.js';
+import type { PartialReply } from '../../../model/observation.js';
 import { type BodyDigest, BodyReader } from './body-reader.js';
 import { classifyHttpError } from './classify-http.js';
 import type { RequestAborted } from './deadline.js';
@@ -50,6 +52,9 @@ export interface Received extends Head {
 const isPlainJson = ({ 'content-type': type, 'content-encoding': encoding }: Head['headers']): boolean =>
   typeof type === 'string' && /[/+]json\b/i.test(type) && (encoding === undefined || encoding === 'identity');
 
+/** A stream has stalled if it was silent for more than this share of its time. */
+const MAX_SILENT_SHARE = 0.25;
+
 /** With these errors the server ended the body early. */
 const EARLY_END_ERRORS = new Set(['reset', 'closed', 'protocol']);
 
@@ -85,6 +90,19 @@ export class Transfer implements Dispatcher.DispatchHandler {
 
   get headersSeen(): boolean {
     return this.#head !== undefined;
+  }
+
+  /** Measures the reply of a chat that was not read to its end. Returns undefined if no text of the model has arrived. */
+  async partialReply(): Promise<PartialReply | undefined> {
+    const elapsedMs = performance.now() - this.#sentAt;
+    const lastMs = this.#encodedChunks.at(-1)?.arrivalMs ?? this.#arrivals.timesMs.at(-1);
+    if (lastMs === undefined) return undefined;
+    const body = this.#encodedChunks.length > 0 ? await this.#decode('broken-off') : { text: this.#body.buffer.toString('utf8') };
+    const text = 'text' in body ? body.text : '';
+    const isStream = this.#firstToken !== undefined;
+    const tokens = isStream ? usedTokensIn(text, true).generated : estimateTokens(text.trim());
+    if (tokens === 0) return undefined;
+    return isStream && elapsedMs - lastMs <= MAX_SILENT_SHARE * elapsedMs ? { tokens, wasStreaming: true } : { tokens };
   }
 
   /**
