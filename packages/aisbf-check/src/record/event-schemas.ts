@@ -72,7 +72,12 @@ const response = z.discriminatedUnion('kind', [
 
 const outcome = z.discriminatedUnion('kind', [
   z.looseObject({ kind: z.literal('answered'), answer: response }),
-  z.looseObject({ kind: z.literal('unanswered'), class: z.string(), message: z.string(), partial: z.looseObject({ tokens: z.number() }).exactOptional() }),
+  z.looseObject({
+    kind: z.literal('unanswered'),
+    class: z.string(),
+    message: z.string(),
+    partial: z.looseObject({ tokens: z.number() }).exactOptional(),
+  }),
   z.looseObject({ kind: z.literal('withheld'), because: z.string(), detail: z.string() }),
 ]);
 

@@ -2,6 +2,8 @@ import type { Secret } from '../model/secret.js';
 import { encodedFormsOf } from './secret-forms.js';
 import { ForeignSecrets, type RedactedRun } from './secrets/foreign-secrets.js';
 import type { Secrecy } from './secrets/secret-names.js';
+import { matchFrom } from './secrets/span.js';
+import { type Occurrence, TextSet } from './secrets/text-set.js';
 
 /** A secret of at least this length is replaced everywhere. Replacing a shorter one everywhere would damage ordinary words. */
 const MIN_LENGTH_TO_REPLACE_ANYWHERE = 8;
@@ -19,17 +21,22 @@ export const DROPPED_HEADERS: ReadonlySet<string> = new Set([
   'x-auth-token',
 ]);
 
-const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+const AFTER_BEARER = /(?<=[Bb]earer )/y;
+const END_OF_TOKEN = /$|[\s"',;]/y;
+
+/** A short secret is replaced only after `Bearer`, or as the password of a URL. */
+const isCredential = (text: string, { start, end }: Occurrence): boolean =>
+  (text[start - 1] === ':' && text[end] === '@') ||
+  (matchFrom(AFTER_BEARER, text, start) !== null && matchFrom(END_OF_TOKEN, text, end) !== null);
 
 /**
  * Removes secrets from whatever is about to be recorded. The run's own secrets are replaced with their names. Foreign secrets, such as a
  * password in a provider's URL, are recognised by their form and replaced with a marker, `[redacted:HASH]`.
  */
 export class Redactor {
-  readonly #longReplacements = new Map<string, string>();
-  readonly #shortReplacements = new Map<string, string>();
-  #longSecretsPattern: RegExp | undefined;
-  #shortSecretsPattern: RegExp | undefined;
+  readonly #replacements = new Map<string, string>();
+  readonly #longSecrets = new TextSet();
+  readonly #shortSecrets = new TextSet();
   readonly #foreign: ForeignSecrets;
 
   /** @param run makes all redactors of that run give a secret the same marker; without a run, the markers are unique to this instance */
@@ -54,28 +61,22 @@ export class Redactor {
   }
 
   /** Like {@link Redactor.hide}, but other texts keep the value, which may be an ordinary word there. */
-  markerFor(value: string): string {
+  markerFor(value: string | number): string {
     return this.#foreign.hide(value);
   }
 
   /** @param secrecy what the name of the text's field suggests */
   secretsIn(text: string, secrecy: Secrecy): readonly string[] {
-    const own = [this.#longSecretsPattern, this.#shortSecretsPattern].flatMap((pattern) => (pattern && text.match(pattern)) ?? []);
+    const short = this.#shortSecrets.findIn(text, (occurrence) => isCredential(text, occurrence));
+    const own = [...this.#longSecrets.findIn(text), ...short].map(({ member }) => member);
     return [...own, ...this.#foreign.find(text, secrecy)];
   }
 
   #registerReplacement(value: string, replacement: string, minLongLength = MIN_LENGTH_TO_REPLACE_ANYWHERE): void {
     for (const form of encodedFormsOf(value)) {
-      const replacements = form.length < minLongLength ? this.#shortReplacements : this.#longReplacements;
-      if (!replacements.has(form)) replacements.set(form, replacement);
+      (form.length < minLongLength ? this.#shortSecrets : this.#longSecrets).add(form);
+      if (!this.#replacements.has(form)) this.#replacements.set(form, replacement);
     }
-    this.#longSecretsPattern = alternation(this.#longReplacements, (forms) => `(?:${forms})`);
-    // A short secret is replaced only after `Bearer`, or as the password of a URL.
-    this.#shortSecretsPattern = alternation(this.#shortReplacements, (forms) => {
-      const asBearerToken = `(?<=[Bb]earer )(?:${forms})(?=$|[\\s"',;])`;
-      const asUrlPassword = `(?<=:)(?:${forms})(?=@)`;
-      return `${asBearerToken}|${asUrlPassword}`;
-    });
   }
 
   /** Returns the text with every secret replaced. */
@@ -93,11 +94,15 @@ export class Redactor {
     return this.#foreign.restore(text);
   }
 
+  /** Like {@link Redactor.restore}, for a value of a JSON body. A number that {@link Redactor.markerFor} hid becomes a number again. */
+  restoreValue(text: string): string | number {
+    return this.#foreign.restoreValue(text);
+  }
+
   #withoutOwnSecrets(text: string): string {
-    let clean = text;
-    if (this.#longSecretsPattern) clean = clean.replace(this.#longSecretsPattern, (form) => this.#longReplacements.get(form) ?? '***');
-    if (this.#shortSecretsPattern) clean = clean.replace(this.#shortSecretsPattern, (form) => this.#shortReplacements.get(form) ?? '***');
-    return clean;
+    const replacementOf = ({ member }: Occurrence): string => this.#replacements.get(member) ?? '***';
+    const clean = this.#longSecrets.replaceIn(text, replacementOf);
+    return this.#shortSecrets.replaceIn(clean, replacementOf, (occurrence) => isCredential(clean, occurrence));
   }
 
   /** Redacts the values of headers, and drops the headers that carry credentials. */
@@ -109,10 +114,4 @@ export class Redactor {
     }
     return kept;
   }
-}
-
-function alternation(replacements: ReadonlyMap<string, string>, wrap: (forms: string) => string): RegExp | undefined {
-  if (replacements.size === 0) return undefined;
-  const longestFirst = [...replacements.keys()].sort((a, b) => b.length - a.length);
-  return new RegExp(wrap(longestFirst.map(escapeRegExp).join('|')), 'g');
 }

@@ -1,13 +1,12 @@
 import { uniq } from 'es-toolkit';
+import { SPEC_KEY } from '../cluster-file/timeouts.js';
 import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../contracts/exchange.js';
 import { droppedForOllama } from '../contracts/release-limits.js';
 import { isReleasedPath } from '../contracts/released-paths.js';
 import { sendAndJudgeChat } from '../engine/chat/chat-result.js';
 import { attempt, type Judging, observe } from '../engine/judging.js';
-import { SPEC_KEY } from '../cluster-file/timeouts.js';
 import { pass } from '../engine/results.js';
 import { withoutResponse } from '../engine/without-response.js';
-import { describeTimeout, missingResponse } from './missing-response.js';
 import { isTimeout } from '../model/lost-connection.js';
 import type { Observation, Response } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
@@ -23,6 +22,7 @@ import { unassembledStream } from './expect/stream.js';
 import { evaluateCallIds, evaluateUnexpectedCalls } from './expect/tool-calls.js';
 import { evaluateErrorInBody } from './expect/unexpected-errors.js';
 import { judgeRejection } from './judge-rejection.js';
+import { describeTimeout, missingResponse } from './missing-response.js';
 import { dashboardAccountOf, logInAndReturnFailure } from './send/login.js';
 import { sendStep } from './send/send-step.js';
 import { isStoreAction } from './send/store-request.js';
@@ -37,7 +37,10 @@ function resultWithoutResponse(call: StepCall, request: ProbeRequest, observatio
   const { outcome } = observation;
   if (outcome.kind === 'unanswered' && isStatementTimeout(outcome.errorNumber)) {
     const { timeoutMs } = call.options;
-    const timeout = timeoutMs === undefined ? { ms: call.ctx.cluster.limits.storeTimeoutMs, key: 'limits.storeTimeoutMs' } : { ms: timeoutMs, key: SPEC_KEY };
+    const timeout =
+      timeoutMs === undefined
+        ? { ms: call.ctx.cluster.limits.storeTimeoutMs, key: 'limits.storeTimeoutMs' }
+        : { ms: timeoutMs, key: SPEC_KEY };
     return withEvaluation(pass(NO_REASON, [request.key]), mismatch('rows', `none in time (${describeTimeout(timeout, call.step)})`));
   }
   if (result?.code !== 'no-answer') return result;

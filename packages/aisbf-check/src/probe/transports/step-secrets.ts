@@ -13,9 +13,10 @@ import type { Redactor } from '../../record/redact.js';
 const ENCODED_MARKER = /%5Bredacted%3A\w{1,16}%5D/g;
 
 function restoreJson(value: unknown, redactor: Redactor): unknown {
-  if (typeof value === 'string') return redactor.restore(value);
+  if (typeof value === 'string') return redactor.restoreValue(value);
   if (Array.isArray(value)) return value.map((item) => restoreJson(item, redactor));
-  return isPlainObject(value) ? mapValues(value, (item) => restoreJson(item, redactor)) : value;
+  if (!isPlainObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [redactor.restore(key), restoreJson(item, redactor)]));
 }
 
 /** Returns the request with the real values in place of the markers. The result must not be recorded. */

@@ -1,4 +1,4 @@
-import { escapeRegExp, mapValues } from 'es-toolkit';
+import { mapValues } from 'es-toolkit';
 import { responseView } from '../../contracts/http-response.js';
 import { isEventStream } from '../../contracts/stream-events.js';
 import { mapScalars } from '../../model/json-value.js';
@@ -7,31 +7,45 @@ import { REDACTED } from '../../model/redacted.js';
 import type { Json } from '../../model/test-result.js';
 import { encodedFormsOf } from '../secret-forms.js';
 import { removeJsonEscapes } from './foreign-secrets.js';
+import { type Occurrence, TextSet } from './text-set.js';
 
 /** A shorter secret is replaced only as a whole word. */
 const MIN_LENGTH_INSIDE_WORDS = 4;
 const JSON_STRING_OR_NUMBER = /("[^"\\\n]*(?:\\.[^"\\\n]*)*")(\s*:)?|-?\d[\d.eE+-]*/g;
+const MARKER = new RegExp(`(${REDACTED})`);
+
+const mayReplace = (text: string, { start, end }: Occurrence): boolean =>
+  end - start >= MIN_LENGTH_INSIDE_WORDS || !/[a-zA-Z\d]/.test(text.charAt(start - 1) + text.charAt(end));
 
 /** Replaces the values that specs captured as secrets. Unlike `Redactor`, it replaces short ones too, and keeps JSON valid around a number. */
 export class CapturedSecrets {
   readonly #markers = new Map<string, string>();
-  #pattern: RegExp | undefined;
+  readonly #forms = new TextSet();
 
   get isEmpty(): boolean {
     return this.#markers.size === 0;
   }
 
   add(secret: string, marker: string): void {
-    for (const form of encodedFormsOf(secret.toWellFormed())) this.#markers.set(form, marker);
-    const forms = [...this.#markers.keys()]
-      .sort((left, right) => right.length - left.length)
-      .map((form) => (form.length < MIN_LENGTH_INSIDE_WORDS ? `(?<![a-zA-Z\\d])${escapeRegExp(form)}(?![a-zA-Z\\d])` : escapeRegExp(form)));
-    // Markers match too, so that nothing is replaced inside one.
-    this.#pattern = new RegExp([REDACTED, ...forms].join('|'), 'g');
+    for (const form of encodedFormsOf(secret.toWellFormed())) {
+      this.#markers.set(form, marker);
+      this.#forms.add(form);
+    }
   }
 
   text(text: string): string {
-    return this.#pattern === undefined ? text : text.replace(this.#pattern, (form) => this.#markers.get(form) ?? form);
+    if (this.isEmpty) return text;
+    const replace = (part: string): string =>
+      this.#forms.replaceIn(
+        part,
+        ({ member }) => this.#markers.get(member) ?? member,
+        (occurrence) => mayReplace(part, occurrence),
+      );
+    // Nothing is replaced inside a marker.
+    return text
+      .split(MARKER)
+      .map((part, index) => (index % 2 === 0 ? replace(part) : part))
+      .join('');
   }
 
   #scalar(value: string | number): string | number {

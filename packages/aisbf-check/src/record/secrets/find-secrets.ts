@@ -35,7 +35,7 @@ export function findSecrets(text: string): readonly Span[] {
   for (const span of found.sort((a, b) => a.start - b.start)) {
     const last = merged.at(-1);
     if (last === undefined || span.start >= last.end) merged.push(span);
-    else merged[merged.length - 1] = { start: last.start, end: Math.max(last.end, span.end) };
+    else merged[merged.length - 1] = { ...last, end: Math.max(last.end, span.end) };
   }
   return merged;
 }

@@ -51,6 +51,7 @@ export class ForeignSecrets {
   readonly #key: Buffer;
   readonly #expected: ReadonlySet<string>;
   readonly #secretsByMarker = new Map<string, string>();
+  readonly #numbersByMarker = new Map<string, number>();
 
   /** Within one process, all instances for the same run give the same digests. */
   constructor(run?: RedactedRun) {
@@ -64,9 +65,10 @@ export class ForeignSecrets {
   redact(text: string): string {
     let redacted = '';
     let position = 0;
-    for (const { start, end } of findSecrets(text)) {
+    for (const { start, end, quote = '' } of findSecrets(text)) {
       const original = text.slice(start, end);
-      const replacement = this.#markerUnlessExpected(removeJsonEscapes(original)) ?? original;
+      const marker = this.#markerUnlessExpected(removeJsonEscapes(original));
+      const replacement = marker === undefined ? original : quote + marker + quote;
       redacted += text.slice(position, start) + replacement;
       position = end;
     }
@@ -90,10 +92,16 @@ export class ForeignSecrets {
   }
 
   /** The secret is always kept for `restore`, regardless of the limits. */
-  hide(secret: string): string {
-    const marker = this.#computeMarker(secret);
-    this.#secretsByMarker.set(marker, secret);
+  hide(secret: string | number): string {
+    const marker = this.#computeMarker(typeof secret === 'number' ? `the number ${secret}` : secret);
+    this.#secretsByMarker.set(marker, String(secret));
+    if (typeof secret === 'number') this.#numbersByMarker.set(marker, secret);
     return marker;
+  }
+
+  /** Like {@link ForeignSecrets.restore}, but a hidden number becomes a number again. */
+  restoreValue(text: string): string | number {
+    return this.#numbersByMarker.get(text) ?? this.restore(text);
   }
 
   #computeMarker(secret: string): string {

@@ -1,6 +1,7 @@
+import { omit } from 'es-toolkit';
 import { QUOTE, readQuotedText } from './quoted-text.js';
 import { findInCollection } from './secret-collection.js';
-import { isHarmless, isSecretValue, looksGenerated, SECRET_WORDS, type Secrecy, secrecyOf } from './secret-names.js';
+import { isHarmless, isSecretNumber, isSecretValue, looksGenerated, SECRET_WORDS, type Secrecy, secrecyOf } from './secret-names.js';
 import { END_OF_CACHED_ENDPOINT, ENDING_ESCAPE, indexFrom, matchFrom, PLACEHOLDER, type Span } from './span.js';
 
 /*
@@ -24,13 +25,19 @@ const REST_OF_ESCAPE = /(?<=\\)(?:u[\da-f]{4}|[nrt])|(?<=%)[\da-f]{2}/iy;
 const IN_QUERY = /(?<=[?&#]|&amp;|\\u0026|%3f|%26)/iy;
 
 /** In a form or a list of name-value pairs, the word `value` follows the quoted name: `name="token" value="X"`. */
-const VALUE_LABEL = `(?<=["';]),? ?${QUOTE}?value${QUOTE}?`;
+const VALUE_LABEL = `(?<=["';]),? ?${QUOTE}?[vV]alue${QUOTE}?`;
 /** `=>`, `:` or `=`. The last two may be percent-encoded. */
 const SIGN = '(?:=>|[:=]|%3[aAdD])';
 /** White space, an escaped line break or a percent-encoded space. */
 const SPACE = String.raw`(?:\s|\\{1,8}n|%20)`;
 /** Matches the text between a name and its value, such as `": ` or `=`. */
 const ASSIGNMENT = new RegExp(String.raw`(?<nameQuote>${QUOTE})?(?:${VALUE_LABEL})?(?<sign>[ \t]{0,8}${SIGN}${SPACE}{0,40})`, 'y');
+/** Matches before a name that begins a tuple, or a list within a list, as raw headers do: `[["x-api-key", "X"]]`. */
+const START_OF_PAIR = new RegExp(String.raw`(?<=(?:\(|(?:\[|\],)${SPACE}{0,40}\[)${SPACE}{0,40}b?${QUOTE})`, 'y');
+const COMMA_OF_PAIR = new RegExp(`(${QUOTE}),${SPACE}{0,40}`, 'y');
+/** Matches after the name of an XML element that holds only one word. */
+const ELEMENT_WITH_WORD = />(?=[^\s<>]{1,400}<\\{0,8}\/)/y;
+const WHOLE_NUMBER = /\d+(?![\w.])/y;
 /** Sentences that quote a credential: `Bearer X`, `Incorrect API key provided: X`. */
 const SENTENCE = /(?<=bearer|api[ _-]?key)(?: provided:| is)? /iy;
 /** Python prints a `b` before the quote of a byte string. */
@@ -65,15 +72,25 @@ function nameAround(text: string, index: number): Span {
   return { start: Math.min(start + escapeLength, index), end: indexFrom(END_OF_NAME, text, index) };
 }
 
+/** Recognises a field that has no `:` or `=` between its name and its value. */
+function fieldWithoutSign(text: string, { start, end }: Span): Field | undefined {
+  const name = text.slice(start, end);
+  const field = { name, secrecy: secrecyOf(name), nameQuote: undefined, valueStart: end + 1 };
+  const comma = matchFrom(COMMA_OF_PAIR, text, end);
+  if (comma !== null && matchFrom(START_OF_PAIR, text, start) !== null)
+    return { ...field, syntax: 'data', nameQuote: comma[1], valueStart: end + comma[0].length };
+  if (text[start - 1] === '<' && matchFrom(ELEMENT_WITH_WORD, text, end) !== null) return { ...field, syntax: 'assignment' };
+  const sentence = matchFrom(SENTENCE, text, end)?.[0];
+  if (sentence !== undefined) return { ...field, secrecy: 'possible', syntax: 'prose', valueStart: end + sentence.length };
+  const isOption = name.startsWith('--') && text[end] === ' ' && field.secrecy !== 'none';
+  return isOption ? { ...field, secrecy: 'possible', syntax: 'prose' } : undefined;
+}
+
 function fieldAt(text: string, { start, end }: Span): Field | undefined {
   if (end - start > MAX_NAME_LENGTH) return undefined;
   const name = text.slice(start, end);
   const assignment = matchFrom(ASSIGNMENT, text, end);
-  if (assignment === null) {
-    const sentence = matchFrom(SENTENCE, text, end)?.[0];
-    if (sentence === undefined) return undefined;
-    return { name, secrecy: 'possible', syntax: 'prose', nameQuote: undefined, valueStart: end + sentence.length };
-  }
+  if (assignment === null) return fieldWithoutSign(text, { start, end });
   const { nameQuote, sign = '' } = assignment.groups ?? {};
   const field = { name, secrecy: secrecyOf(name), nameQuote, valueStart: end + assignment[0].length };
   if (nameQuote !== undefined) return { ...field, syntax: 'data' };
@@ -116,8 +133,10 @@ function readValue(text: string, field: Field): (Span & { readonly isSecret: boo
     const { end } = readQuotedText(text, start, quote);
     return { start, end, isSecret: isSecretIn(field, text.slice(start, end)) };
   }
-  // An unquoted value in JSON, such as a number or null, is no secret.
-  if (syntax === 'data') return undefined;
+  if (syntax === 'data') {
+    const digits = matchFrom(WHOLE_NUMBER, text, valueStart)?.[0] ?? '';
+    return { start: valueStart, end: valueStart + digits.length, quote: nameQuote ?? '', isSecret: isSecretNumber(field.secrecy, digits) };
+  }
   const scheme = matchFrom(SCHEME, text, valueStart)?.[0] ?? '';
   if (matchFrom(NOT_A_VALUE, text, valueStart + scheme.length) !== null) return undefined;
   const { start, end } = unquotedValue(text, valueStart + scheme.length, field);
@@ -148,7 +167,7 @@ export function findNamedSecrets(text: string): Span[] {
     }
     const value = readValue(text, field);
     if (value?.isSecret !== true) continue;
-    spans.push({ start: value.start, end: value.end });
+    spans.push(omit(value, ['isSecret']));
     position = value.end;
   }
   return spans;

@@ -5,32 +5,37 @@ import { mapSourceLines } from '../../model/source-lines.js';
 import { type Action, CREDENTIAL_HEADERS, type RequestBody, type Spec, type SpecStep } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import type { Redactor } from '../redact.js';
-import { looksGenerated, type Secrecy, secrecyOf } from './secret-names.js';
+import { createLineMask } from './line-mask.js';
+import { isSecretNumber, looksGenerated, type Secrecy, secrecyOf } from './secret-names.js';
+import { TextSet } from './text-set.js';
 
 const VARIABLE_OR_MARKER = new RegExp(String.raw`(\{\{\s*\w+\s*\}\}|${REDACTED})`);
 /** A shorter secret, such as the password `wrong`, may be an ordinary word elsewhere. */
 const MIN_DISTINCT_LENGTH = 12;
 /** No name of a model or route has this, so such a secret can be replaced in any field. */
 const RANDOM_PART = /[a-z\d]{16}/i;
-const MIN_MASKED_LENGTH = 4;
-/** Tools and response formats describe a password, and hold none. */
+/** A number of this length does not occur elsewhere by chance. */
+const LONG_NUMBER = /^\d{8,}$/;
+/** The fields below these keys are JSON Schemas. One that describes a password holds it only as a default, constant or example. */
 const SCHEMA_KEYS = ['properties', '$defs', 'definitions'];
+const VALUES_IN_SCHEMA = ['default', 'const', 'example', 'examples'];
+const NESTED_SCHEMAS = ['items', 'anyOf', 'oneOf', 'allOf'];
+const LISTS_OF_NAMES = ['required', 'enum'];
+/** HAR files, cloud APIs and OpenTelemetry write a field as an object with a name and a value. */
+const NAME_OF_PAIR = /^(?:name|key|header|field)$/i;
+const VALUE_OF_PAIR = /^values?$/i;
 
 type Fields = Readonly<Record<string, Json>>;
 
-const longestFirst = (texts: Iterable<string>): readonly string[] => [...new Set(texts)].sort((a, b) => b.length - a.length);
+const atMostPossible = (secrecy: Secrecy): Secrecy => (secrecy === 'none' ? 'none' : 'possible');
 
-const replaceOutsideVariables = (text: string, secret: string, marker: string): string =>
-  text
-    .split(VARIABLE_OR_MARKER)
-    .map((part, index) => (index % 2 === 0 ? part.replaceAll(secret, marker) : part))
-    .join('');
+const secrecyOfName = (name: Json | undefined): Secrecy =>
+  typeof name === 'string' && /^[\w.-]{1,80}$/.test(name) ? secrecyOf(name) : 'none';
 
-/** The mask has the length of the secret, so that the caret of a code frame stays in its column. A long line may end within the secret. */
-function masked(line: string, secret: string): string {
-  const cutAt = line.lastIndexOf(secret.slice(0, MIN_MASKED_LENGTH));
-  const isCut = cutAt !== -1 && secret.startsWith(line.slice(cutAt));
-  return (isCut ? line.slice(0, cutAt).padEnd(line.length, '*') : line).replaceAll(secret, '*'.repeat(secret.length));
+function secrecyOfField(fields: Fields, key: string): Secrecy {
+  if (!VALUE_OF_PAIR.test(key)) return secrecyOf(key);
+  const names = Object.entries(fields).filter(([other]) => NAME_OF_PAIR.test(other));
+  return names.map(([, name]) => secrecyOfName(name)).find((secrecy) => secrecy !== 'none') ?? 'none';
 }
 
 /**
@@ -39,6 +44,7 @@ function masked(line: string, secret: string): string {
  */
 export class RequestSecrets {
   readonly #found = new Set<string>();
+  readonly #random = new TextSet();
 
   /** @param keepsUrls is for a stored record, whose responses are looked up by the URL of their request */
   constructor(
@@ -52,7 +58,7 @@ export class RequestSecrets {
 
   /** The secrets that can be recognised without their field, for example in a response that echoes the request. */
   get distinct(): readonly string[] {
-    return [...this.#found].filter((secret) => secret.length >= MIN_DISTINCT_LENGTH || looksGenerated(secret));
+    return [...this.#found].filter((secret) => secret.length >= MIN_DISTINCT_LENGTH || looksGenerated(secret) || LONG_NUMBER.test(secret));
   }
 
   specs(specs: readonly Spec[]): readonly Spec[] {
@@ -62,38 +68,77 @@ export class RequestSecrets {
     for (const spec of specs) redact(spec);
     if (this.isEmpty) return specs;
     const redacted = specs.map(redact);
-    const spellings = [...this.#found].flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1), secret.replaceAll("'", "''")]);
-    const secrets = longestFirst(spellings).filter(({ length }) => length >= MIN_MASKED_LENGTH);
-    return redacted.map((spec) => mapSourceLines(spec, (line) => secrets.reduce(masked, line)));
+    const mask = createLineMask([...this.#found]);
+    return redacted.map((spec) => mapSourceLines(spec, mask));
   }
 
   text(text: string, secrecy: Secrecy = 'none'): string {
     if (/^data:[\w/+.-]+;base64,/.test(text)) return text;
-    const repeated = [...this.#found].filter((secret) => RANDOM_PART.test(secret) && text.includes(secret));
-    const secrets = longestFirst([...repeated, ...this.redactor.secretsIn(text, secrecy)]).filter(
+    const repeated = this.#random.findIn(text).map(({ member }) => member);
+    const secrets = [...repeated, ...this.redactor.secretsIn(text, secrecy)].filter(
       (secret) => !secret.includes('{{') && !holdsRedacted(secret),
     );
-    for (const secret of secrets) this.#found.add(secret);
-    return secrets.reduce((redacted, secret) => replaceOutsideVariables(redacted, secret, this.redactor.markerFor(secret)), text);
+    if (secrets.length === 0) return text;
+    for (const secret of secrets) this.#remember(secret);
+    const inText = new TextSet(secrets);
+    return text
+      .split(VARIABLE_OR_MARKER)
+      .map((part, index) => (index % 2 === 0 ? inText.replaceIn(part, ({ member }) => this.redactor.markerFor(member)) : part))
+      .join('');
   }
 
   json(value: Json, secrecy: Secrecy = 'none'): Json {
     if (typeof value === 'string') return this.text(value, secrecy);
-    if (isJsonList(value)) return value.map((item) => this.json(item, secrecy));
-    return isJsonObject(value) ? this.#fields(value, secrecy === 'none' ? 'none' : 'possible') : value;
+    if (typeof value === 'number') return this.#number(value, secrecy);
+    if (isJsonList(value)) return this.#list(value, secrecy);
+    return isJsonObject(value) ? this.#fields(value, atMostPossible(secrecy)) : value;
   }
 
   headers(headers: Readonly<Record<string, string>>): Record<string, string> {
     return mapValues(headers, (value, name) => (CREDENTIAL_HEADERS.includes(name) ? value : this.text(value, secrecyOf(name))));
   }
 
+  #remember(secret: string): void {
+    this.#found.add(secret);
+    if (RANDOM_PART.test(secret)) this.#random.add(secret);
+  }
+
+  #number(value: number, secrecy: Secrecy): Json {
+    if (!isSecretNumber(secrecy, String(value))) return value;
+    this.#remember(String(value));
+    return this.redactor.markerFor(value);
+  }
+
+  /** In a pair, a list of raw headers or a command line, a value follows its name. */
+  #list(items: readonly Json[], inherited: Secrecy): Json {
+    return items.map((item, index) => {
+      const named = secrecyOfName(items[index - 1]);
+      if (inherited === 'secret' || named === 'none') return this.json(item, inherited);
+      return this.json(item, items.length === 2 ? named : 'possible');
+    });
+  }
+
   #fields(fields: Fields, inherited: Secrecy = 'none'): Fields {
-    return mapValues(fields, (value, key) => {
-      if (SCHEMA_KEYS.includes(key) && isJsonObject(value))
-        return mapValues(value, (item, name) => this.json(item, isJsonObject(item) ? 'none' : secrecyOf(String(name))));
-      // A HAR file lists headers as `{ name, value }`.
-      const secrecy = secrecyOf(key === 'value' && typeof fields['name'] === 'string' ? fields['name'] : key);
-      return this.json(value, secrecy === 'none' ? inherited : secrecy);
+    const entries = Object.entries(fields).map(([key, value]) => {
+      const secrecy = secrecyOfField(fields, key);
+      return [this.text(key, inherited), this.#field(key, value, secrecy === 'none' ? inherited : secrecy)];
+    });
+    return Object.fromEntries(entries);
+  }
+
+  #field(key: string, value: Json, secrecy: Secrecy): Json {
+    if (LISTS_OF_NAMES.includes(key) && isJsonList(value)) return value.map((item) => this.json(item, secrecy));
+    if (!SCHEMA_KEYS.includes(key) || !isJsonObject(value)) return this.json(value, secrecy);
+    return mapValues(value, (item, name) => this.#schema(item, secrecyOf(String(name))));
+  }
+
+  #schema(schema: Json, secrecy: Secrecy): Json {
+    if (secrecy === 'none' || !isJsonObject(schema)) return this.json(schema, secrecy);
+    return mapValues(schema, (value, key) => {
+      const keyword = String(key);
+      if (VALUES_IN_SCHEMA.includes(keyword)) return this.json(value, secrecy);
+      if (!NESTED_SCHEMAS.includes(keyword)) return this.#field(keyword, value, keyword === 'enum' ? 'possible' : secrecyOf(keyword));
+      return isJsonList(value) ? value.map((item) => this.#schema(item, secrecy)) : this.#schema(value, secrecy);
     });
   }
 

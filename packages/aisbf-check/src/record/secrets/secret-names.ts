@@ -53,3 +53,6 @@ export function isSecretValue(secrecy: Secrecy, value: string): boolean {
   if (secrecy === 'none' || isHarmless(value)) return false;
   return secrecy === 'secret' || looksGenerated(value);
 }
+
+/** Counts have many names, so a number is a secret only under a name that says so. */
+export const isSecretNumber = (secrecy: Secrecy, digits: string): boolean => secrecy === 'secret' && /^\d{4,}$/.test(digits);

@@ -4,6 +4,8 @@ import { REDACTED } from '../../model/redacted.js';
 export interface Span {
   readonly start: number;
   readonly end: number;
+  /** Set for a number in JSON. Its marker needs this quote around it. */
+  readonly quote?: string;
 }
 
 export const PLACEHOLDER = String.raw`(?:${REDACTED}|\$\{[^{}"]{1,200}\})`;
