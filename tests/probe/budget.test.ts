@@ -62,3 +62,43 @@ test('concurrent chats stay within the budget and do not count on refunds', asyn
   expect(server.requests).toHaveLength(3);
   expect(outcomes.filter((outcome) => outcome.kind === 'withheld' && outcome.because === 'budget')).toHaveLength(5);
 });
+
+const event = (delta: object, more: object = {}): string => `data: ${JSON.stringify({ choices: [{ delta }], ...more })}\n\n`;
+const WORDS = 'word '.repeat(4000);
+
+test.each([
+  ['its usage', event({ content: WORDS }) + event({}, { usage: { total_tokens: 4010 } }), 4010],
+  ['the parts of its usage', event({}, { usage: { prompt_tokens: 10, completion_tokens: 4000 } }), 4010],
+  ['its text if the usage is 0', event({ content: WORDS }, { usage: { total_tokens: 0 } }), 5000],
+  [
+    'its reasoning and tool calls',
+    event({ reasoning_content: WORDS }) + event({ tool_calls: [{ function: { arguments: WORDS } }] }),
+    10_000,
+  ],
+  ['its characters outside ASCII', event({ content: '字'.repeat(3000) }), 3000],
+])('a stream counts by %s', async (_, body, tokens) => {
+  await using server = await httpServer((_request, response) => response.writeHead(200, { 'content-type': 'text/event-stream' }).end(body));
+  const [outcome] = (await outcomesOf(clusterOf([server.url], { allow: ['spends'] }), [one])).values();
+  const ledger = new BudgetLedger();
+  ledger.charge(one);
+  if (outcome !== undefined) ledger.settle(one, outcome);
+  // An estimate includes the prompt.
+  expect((ledger.spent.tokens ?? 0) - tokens).toSatisfy((surplus: number) => surplus >= 0 && surplus < 50);
+});
+
+test('a stream that timed out counts by what arrived', () => {
+  const ledger = new BudgetLedger({ tokens: 1000 });
+  ledger.charge(one);
+  ledger.settle(one, { kind: 'unanswered', class: 'body-timeout', message: '', partial: { tokens: 5000 } });
+  expect(ledger.spent.tokens).toBeGreaterThanOrEqual(5000);
+  expect(ledger.charge(one)).toContain('tokens is not enough');
+});
+
+test('the run keeps the size of an endless stream that it stopped reading', async () => {
+  await using server = await httpServer((_request, response) => {
+    response.writeHead(200, { 'content-type': 'text/event-stream' }).write(event({ content: WORDS }).repeat(10));
+  });
+  const cluster = clusterOf([server.url], { allow: ['spends'] });
+  const [outcome] = (await outcomesOf({ ...cluster, limits: { ...cluster.limits, maxBodyBytes: 50_000 } }, [one])).values();
+  expect(outcome).toMatchObject({ class: 'too-large', partial: { tokens: expect.toSatisfy((tokens: number) => tokens >= 10_000) } });
+});

@@ -19,7 +19,10 @@ export function targetOf(request: ProbeRequest): Suspect | undefined {
 export const isRedisMonitor = ({ question }: Observation): boolean =>
   question.kind === 'redis' && ['watch', 'watched'].includes(question.op.name);
 
-export const exchangesOf = memoizePerObject((view: RunView) => httpExchanges(view.record.observations));
+/** Alerts quote changes, so no text is read from the response to a spec. */
+export const exchangesOf = memoizePerObject((view: RunView) =>
+  httpExchanges(view.record.observations.filter(({ question }) => question.step === undefined)),
+);
 
 export function groupProbesByComponent(view: RunView, componentOf: (request: ProbeRequest) => Suspect | undefined) {
   const groups = new Map<string, { readonly component: Suspect; readonly probes: Observation[] }>();

@@ -194,7 +194,7 @@ export interface Limits {
   readonly observeMs: number;
   /** A certificate that expires in fewer days causes a warning. */
   readonly minCertificateDays: number;
-  /** Sent as `max_tokens` with every chat that has no limit of its own. */
+  /** Sent as `max_tokens` with every chat that has no `max_tokens` of its own. */
   readonly maxAnswerTokens?: number;
 }
 

@@ -88,3 +88,8 @@ export function lookUpPath(path: string): { readonly isKnown: boolean; readonly 
 
 export const isReleasedPath = (path: string): boolean =>
   lookUpPath(path).isKnown || wordsOf(DASHBOARD_SECTIONS).some((section) => `${path}/`.startsWith(`/dashboard/${section}/`));
+
+const releasedWords = once(() => new Set([...templates().flat(), 'dashboard', ...wordsOf(DASHBOARD_SECTIONS)]));
+
+/** Whether a path of a supported release has this segment. */
+export const isReleasedWord = (segment: string): boolean => releasedWords().has(segment);

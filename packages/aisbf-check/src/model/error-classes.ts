@@ -215,11 +215,15 @@ function classOfStoreError({ text, errorNumber, sqlState = '' }: ErrorFields): Q
   );
 }
 
+/** An error whose text was removed for another service states its class with this code. */
+export const codeOfClass = (id: QuotedErrorClass): string => `kind: ${id}`;
+
 /** The most specific sign decides: a code, then the message, then a status, which many causes share. */
 export function classifyError(error: ErrorFields): QuotedErrorClass | undefined {
   if (error.store !== undefined) return classOfStoreError(error);
   const { text, status = 0, codes = [], param } = error;
   return (
+    classWith(({ id }) => id !== undefined && codes.includes(codeOfClass(id))) ??
     classWith(({ openAi }) => openAi?.some((code) => codes.includes(code))) ??
     classWith(({ words }) => words?.test(text)) ??
     classWith(({ http }) => http?.includes(status)) ??

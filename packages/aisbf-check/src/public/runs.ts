@@ -14,6 +14,7 @@ export { clusterHere } from '../cli/inputs/local-cluster.js';
 export { type LocalNotify, notifyHere } from '../cli/inputs/local-notify.js';
 export { readNamedRecord } from '../cli/inputs/named-record.js';
 export { assessmentFor } from '../cli/privacy/assessment-for.js';
+export { listedMistakes } from '../cli/privacy/listed-mistakes.js';
 export { isConfigurationError } from '../cli/process/failure.js';
 export { addressesOf, type ClusterPlaces, isSameCluster } from '../cluster-file/addresses.js';
 export { type ConfigurationFile, parseConfiguration, type SharedLeaves, sharedLeaves } from '../cluster-file/configuration-file.js';

@@ -1,3 +1,4 @@
+import type { ChosenWording } from '../diagnose/rule.js';
 import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
@@ -16,4 +17,8 @@ export interface Assessment {
   readonly explained?: ReadonlySet<CaseId>;
   /** The standing of each test, from which the exit code follows. */
   readonly standings?: ReadonlyMap<CaseId, Standing>;
+  /** The definition, variants and values from which each finding was worded, by its fingerprint. */
+  readonly wordings?: ReadonlyMap<string, ChosenWording>;
+  /** Diagnoses another form of the same run, with the same date, rules and baseline. */
+  readonly assessAgain?: (view: RunView) => Assessment;
 }

@@ -11,6 +11,7 @@ import { type Settlement, type SettleOptions, settle } from '../diagnose/policy/
 import type { Rule } from '../diagnose/rule.js';
 import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
+import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
@@ -69,7 +70,11 @@ export function assessWith(
   options: AssessOptions,
   knownResults: ReadonlyMap<CaseId, TestResult>,
 ): Assessment {
-  const view = { ...judgeRecord(record, checks, contractOf, knownResults), checks };
+  return assessView({ ...judgeRecord(record, checks, contractOf, knownResults), checks }, options);
+}
+
+export function assessView(view: RunView, options: AssessOptions): Assessment {
+  const { record, checks = [] } = view;
   const baseDiagnosis = keepCertainFindings(diagnoseFully(view, options.now, options.rules), record.ended?.certain);
   const withSpecs = withExplainedSpecs(baseDiagnosis, view);
   const { baseline } = options;
@@ -83,7 +88,15 @@ export function assessWith(
   const settlement = settle({ ...diagnosis, findings, view, checks, comparison, failOn: options.failOn });
   const document = buildDocument(view, { ...diagnosis, findings }, { checks, record: options.recordPath ?? null, comparison }, settlement);
   const standings = new Map(settlement.tests.map(({ testCase, standing }) => [testCase.id, standing]));
-  return { view, document, causes: findingsByCase(diagnosis.causes), explained: diagnosis.explained, standings };
+  return {
+    view,
+    document,
+    causes: findingsByCase(diagnosis.causes),
+    explained: diagnosis.explained,
+    standings,
+    wordings: new Map(diagnosis.causes.flatMap(({ finding, claim }) => (claim?.wording ? [[fingerprintOf(finding), claim.wording]] : []))),
+    assessAgain: (other) => assessView(other, options),
+  };
 }
 
 /** Returns the verdict of an assessed run for an entry point with options of its own. */

@@ -1,7 +1,7 @@
 import { basename, relative, resolve } from 'node:path';
 import type { Document } from 'aisbf-check';
-import { type Io, messageOf, type RunCommandOptions } from 'aisbf-check/commands';
-import { headlineOf, type LocalNotify, notifySecrets, Redactor, type TimeLimit } from 'aisbf-check/runs';
+import type { Io, RunCommandOptions } from 'aisbf-check/commands';
+import { headlineOf, type LocalNotify, listedMistakes, notifySecrets, Redactor, type TimeLimit } from 'aisbf-check/runs';
 import { coversPermissions } from '../history/episodes.js';
 import type { TestingGap } from '../history/gap-table.js';
 import type { HistoryStore } from '../history/store.js';
@@ -20,7 +20,7 @@ const FILTERS = ['check', 'skip', 'node', 'route', 'identity', 'spec', 'tag', 'v
 
 export const obstacleOfError = (error: unknown): Obstacle => ({
   title: 'Could not test, because the specs and checks did not run',
-  firstCheck: messageOf(error),
+  firstCheck: listedMistakes(error),
 });
 
 export function obstacleOfRun(document: Document): Obstacle | undefined {

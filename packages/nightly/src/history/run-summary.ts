@@ -52,14 +52,16 @@ export function summariseRun(run: Assessment, checks: readonly Check[]): RunSumm
     isWhole: !isIncomplete && document.verdict !== 'unknown',
     allowed: started.cluster.allow,
     testedSpecs: testedSpecs(run),
-    findings: document.findings.map((finding, index) => ({
-      ...pick(finding, ['id', 'severity', 'failedChecks', 'replaces']),
-      // Alerts take their titles from the history.
-      title: assessmentFor('service', run).document.findings[index]?.title ?? finding.id,
-      fingerprint: fingerprintOf(finding),
-      isWaived: finding.waived !== null,
-      failedSpecs: specsThatShow(finding, run),
-    })),
+    findings: document.findings.map((finding, index) => {
+      // Alerts take their titles and fingerprints from the history.
+      const listed = assessmentFor('service', run).document.findings[index] ?? finding;
+      return {
+        ...pick(listed, ['id', 'title', 'severity', 'failedChecks', 'replaces']),
+        fingerprint: fingerprintOf(listed),
+        isWaived: finding.waived !== null,
+        failedSpecs: specsThatShow(finding, run),
+      };
+    }),
     results,
   };
 }

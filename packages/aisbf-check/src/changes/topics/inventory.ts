@@ -1,6 +1,7 @@
 import { groupBy, mapValues } from 'es-toolkit';
+import { httpExchanges } from '../../contracts/exchange.js';
 import { autoselectsSchema, rootSchema, versionSchema } from '../../contracts/schemas.js';
-import { exchangesOf, listingsOf } from '../sources.js';
+import { listingsOf } from '../sources.js';
 import {
   type ChangedEntry,
   compareFields,
@@ -148,7 +149,7 @@ const TEXT_BY_CHAT_RESULT: Readonly<Record<string, string>> = {
 const providerUse: Topic = {
   id: 'provider-use',
   read: (view) =>
-    exchangesOf(view).flatMap(({ request, reading }) => {
+    httpExchanges(view.record.observations).flatMap(({ request, reading }) => {
       const { to, chat } = request;
       const providerId = request.factors.provider;
       if (to.kind !== 'node' || chat?.kind !== 'direct' || providerId === undefined) return [];

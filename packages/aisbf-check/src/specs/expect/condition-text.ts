@@ -1,0 +1,60 @@
+import type { Capture, Expected, ExpectedCall, Matcher } from '../../model/spec.js';
+import { testMatcher } from './matchers.js';
+
+const wordingOf = (matcher: Matcher): string => testMatcher(matcher, { value: '', exists: true }).wording;
+
+function callText({ name, arguments: matchers = {} }: ExpectedCall): string {
+  const conditions = Object.entries(matchers).map(([expression, matcher]) => `${expression} ${wordingOf(matcher)}`);
+  return `call of ${name}${conditions.length === 0 ? '' : `, with ${conditions.join(' and ')}`}`;
+}
+
+/** Completes "expected ..." from the spec alone. Variables stay unfilled, because a response may have set them. */
+export function conditionText(expected: Expected | Capture): string {
+  if (!('kind' in expected)) return `a value to capture as ${expected.name}`;
+  switch (expected.kind) {
+    case 'status':
+      return `status ${expected.accepted.join(' or ')}`;
+    case 'refused':
+      return 'a refusal';
+    case 'header':
+      return `header ${expected.name} ${wordingOf(expected.matcher)}`;
+    case 'json':
+      return `${expected.expression} ${wordingOf(expected.matcher)}`;
+    case 'contentJson':
+      return `${expected.expression} of the content ${wordingOf(expected.matcher)}`;
+    case 'finishReason':
+      return `the finish reason ${wordingOf(expected.matcher)}`;
+    case 'body':
+    case 'content':
+    case 'rows':
+    case 'keys':
+    case 'ttl':
+      return `the ${expected.kind} ${wordingOf(expected.matcher)}`;
+    case 'shippedSchema':
+      return `a body that fits the schema ${expected.name}`;
+    case 'schema':
+      return 'a body that fits the schema';
+    case 'contentSchema':
+      return 'content that fits the schema';
+    case 'sameOnAllNodes':
+      return `${expected.expression} to be the same on all nodes`;
+    case 'toolCall':
+      return `a ${callText(expected)}`;
+    case 'forbiddenToolCall':
+      return `no ${callText(expected)}`;
+    case 'noOtherToolCall':
+      return `no call other than ${expected.names.join(', ')}`;
+    case 'noToolCall':
+      return 'no tool call';
+    case 'servedBy':
+      return `a route and a response of only ${expected.providers.join(' or ')}`;
+    case 'answeredBy':
+      return `a response from ${expected.providers.join(' or ')}`;
+    case 'maxLatencyMs':
+      return `a response within ${expected.limit} ms`;
+    case 'maxFirstTokenMs':
+      return `the first token within ${expected.limit} ms`;
+    case 'maxTokens':
+      return `at most ${expected.limit} tokens`;
+  }
+}
