@@ -60,6 +60,7 @@ export interface NodeDatabase {
   /** Unix seconds until which a usage limit disables the provider. */
   usageDisabledUntil(userId: number | null, providerId: string): Promise<number | undefined>;
   recordUsage(row: UsageRow): Promise<void>;
+  recordVisit(visit: { readonly method: string; readonly path: string; readonly query: Record<string, string> }): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -138,6 +139,13 @@ export function nodeDatabase(sql: Sql): NodeDatabase {
       const statement = `SELECT disabled_until FROM provider_disabled_state WHERE provider_id = ? AND ${ownerCondition(userId)}`;
       const until = (await firstRow(statement, providerAndOwner(userId, providerId)))?.['disabled_until'];
       return until === undefined || until === null ? undefined : num(until);
+    },
+    async recordVisit({ method, path, query }) {
+      await sql.query("INSERT INTO dashboard_events (event_type, path, method, metadata) VALUES ('dashboard_visit', ?, ?, ?)", [
+        path,
+        method,
+        JSON.stringify({ query }),
+      ]);
     },
     async recordUsage(row) {
       await sql.query(

@@ -85,6 +85,15 @@ async function enableProvider(node: FakeNode, id: string, session: SessionData |
   return Response.json({ success: true, manual_disabled: false });
 }
 
+/** Real AISBF logs every dashboard request, and hides a failure to do so. The fake logs only the page that shows its database. */
+async function logVisit(node: FakeNode, { req }: NodeContext): Promise<void> {
+  try {
+    await node.database.recordVisit({ method: req.method, path: req.path, query: req.query() });
+  } catch (error) {
+    node.log(`Failed to record dashboard visit event: ${error instanceof Error ? error.message : String(error)}`);
+  }
+}
+
 /** Adds the dashboard routes that the fake node supports: login, sessions, ending a cooldown and saving a user's configuration. They use cookies, not tokens. */
 export function dashboardRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   const behindLogin = (c: NodeContext, response: (session: SessionData) => Response): Response => {
@@ -96,7 +105,10 @@ export function dashboardRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   app.get(LOGIN_PATH, page);
   app.post(LOGIN_PATH, (c) => login(node, c));
   app.get('/dashboard', (c) => behindLogin(c, page));
-  app.get('/dashboard/api/auth-check', (c) => json({ authenticated: typeof sessionOf(node, c)?.['user_id'] === 'number' }));
+  app.get('/dashboard/api/auth-check', async (c) => {
+    await logVisit(node, c);
+    return json({ authenticated: typeof sessionOf(node, c)?.['user_id'] === 'number' });
+  });
   app.get('/dashboard/response-cache/stats', (c) => behindLogin(c, (session) => json(statistics(node, session))));
   // A 405 response lists this route's methods in its Allow header. Each real process has its own order, which `methodOrder` imitates.
   const studioMethods = [...methodOrder(STUDIO_ROUTE.methods, node.options.port)];
