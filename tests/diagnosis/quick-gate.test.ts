@@ -44,8 +44,6 @@ test('a required check of a later stage still runs', async ({ lab }) => {
 
 test.for([
   ['every-other-request-fails', 'node-errors', 'aisbf-2'],
-  ['change-not-visible', 'node-on-sqlite', 'aisbf-2'],
-  ['stale-or-cross-environment-cache', 'shared-prefix', 'staging'],
   ['token-works-here-not-there', 'token-scope-mcp', 'alice'],
 ] as const)('%s is found: %s at %s', async ([symptom, fault, on], { lab }) => {
   await lab.inject(fault, { on });

@@ -1,11 +1,16 @@
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer, request } from 'node:http';
 import { join } from 'node:path';
 import { pick } from 'es-toolkit';
 import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { parse } from 'yaml';
+import { z } from 'zod';
 import { headlineOf } from '../../packages/aisbf-check/src/report/headline.js';
 import type { RunChecksOptions } from '../../packages/aisbf-check/src/run/run-checks.js';
 import { runSpecs } from '../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
+import type { AisbfJson } from '../../packages/lab/src/files/node-files.js';
+import type { LabNode } from '../../packages/lab/src/lab-parts.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { runAndReplay } from '../support/live-and-replay.js';
 import { SPELLINGS, spelledWith, suspectsIn } from './spellings.js';
@@ -43,12 +48,14 @@ describe("README's file on a healthy cluster", () => {
   const { neighbours } = parse(lab.clusterFile);
   const prefixes = { neighbours: [pick(neighbours[0], ['name', 'cachePrefix', 'responsePrefix'])] };
 
-  test("tests the cache without repeating the spec's prompt, and says why MySQL is not proven", async () => {
+  test("proves both stores, and sends the spec's own text once", async () => {
     const { document, view } = await gate(readmeFile(prefixes));
     expect(document).toMatchObject({ exitCode: 0, findings: [] });
-    expect(document.checks.find(({ id }) => id === 'shared-cache')?.cells.pass).toBe(6);
-    expect(view.record.observations.filter(({ question }) => JSON.stringify(question).includes('order 4711'))).toHaveLength(3);
-    expect(headlineOf(document)?.text).toContain('Nothing tested that the nodes use MySQL, because reading cannot tell');
+    expect(document.checks.find(({ id }) => id === 'shared-cache')?.cells.pass).toBe(7);
+    const sent = (text: string) => view.record.observations.filter(({ question }) => JSON.stringify(question).includes(text));
+    expect([sent('order 4711?').length, sent('order 4711?"').length]).toEqual([4, 1]);
+    const ofNodes = view.cells.filter(({ cell }) => cell.check === 'shared-database' && cell.node !== undefined);
+    expect(ofNodes.map(({ verdict }) => verdict.status)).toEqual(['pass', 'pass', 'pass']);
   });
 
   test('passes with a budget for the spec alone, and says what that left out', async () => {
@@ -72,7 +79,7 @@ describe("README's file on a healthy cluster", () => {
 
 test.each([
   ['every other request fails', 'node-errors', { on: 'aisbf-2' }, /node-2 .*completion/],
-  ['a dashboard change is not visible', 'node-on-sqlite', { on: 'aisbf-2' }, /node-2 does not use the shared database/],
+  ['a dashboard change is not visible', 'node-on-other-database-server', { on: 'aisbf-2' }, /node-2 uses a copy/],
   ['the cache returns data of another environment', 'shared-prefix', {}, /staging .*prefix/i],
   ['a token works on one endpoint but not another', 'token-scope-mcp', { on: 'admin' }, /admin.*scope|scope.*admin/],
 ] as const)("the plugin finds with README's file that %s", async (_symptom, fault, target, title) => {
@@ -92,6 +99,130 @@ test.each([
   );
   const failed = testsOf(cluster).findings.filter(({ outcome }) => outcome.state === 'failed');
   expect(failed.map(({ name }) => name)).toEqual([expect.stringMatching(title)]);
+});
+
+const summaryOf = ({ document }: Awaited<ReturnType<typeof gate>>) =>
+  document.findings.map(({ severity, title }) => `${severity}: ${title}`);
+const reference = (variable: string): string => `\${${variable}}`;
+const withNeighbour = (keys: object = {}) => readmeFile({ ...pick(parse(lab.clusterFile), ['neighbours']), ...keys });
+const { schema, cachePrefix, responsePrefix } = lab.spec.environments.production;
+
+/** Restarts nodes with other cache settings, until the test ends. */
+async function configure(
+  nodes: readonly LabNode[],
+  cache: Partial<AisbfJson['cache']>,
+  responses: Partial<AisbfJson['response_cache']> = {},
+) {
+  const restart = () => Promise.all(nodes.map((node) => node.restart()));
+  for (const { setup } of nodes)
+    setup.put('test', ({ aisbf, ...files }) => ({
+      ...files,
+      aisbf: { ...aisbf, cache: { ...aisbf.cache, ...cache }, response_cache: { ...aisbf.response_cache, ...responses } },
+    }));
+  onTestFinished(async () => {
+    for (const { setup } of nodes) setup.drop('test');
+    await restart();
+  });
+  await restart();
+}
+
+describe('a dashboard change', () => {
+  // The spare of this route cannot call tools, so README's spec would fail without beta.
+  const specs = [{ name: 'the bot responds', as: 'admin', chat: { model: 'autoselect/coding-default', prompt: 'ping' } }];
+
+  /** Writes what the dashboard of a node with the shared cache writes. */
+  async function disableBeta() {
+    const key = `${cachePrefix}aisbf:provider_manual_disabled:global:beta`;
+    await lab.mysql.root(`INSERT INTO ${schema}.provider_manual_disabled (user_id, provider_id) VALUES (NULL, 'beta')`);
+    await lab.redis.command('DEL', key);
+    onTestFinished(async () => {
+      await lab.mysql.root(`DELETE FROM ${schema}.provider_manual_disabled`);
+      await lab.redis.command('DEL', key);
+    });
+  }
+
+  test('is at risk if no node shares provider state, and is lost on the nodes that have cached the old state', async () => {
+    await configure(lab.nodes, { type: 'sqlite' });
+    await lab.redis.command('FLUSHDB');
+    expect(summaryOf(await gate(withNeighbour()))).toEqual(['warning: No node keeps provider state in the declared Redis']);
+    await disableBeta();
+    await lab.node('aisbf-1').restart();
+    const identities = parse(lab.clusterFile).identities.filter(({ id }: { id: string }) => id === 'ops' || id === 'admin');
+    for (const keys of [{}, { identities }])
+      expect(summaryOf(await gate(withNeighbour({ specs, ...keys })))).toEqual([
+        'error: node-2 and node-3 ignore that provider beta is disabled',
+      ]);
+  });
+
+  test('that every node obeys is no finding', async () => {
+    await disableBeta();
+    expect(summaryOf(await gate(withNeighbour({ specs })))).toEqual([]);
+  });
+
+  test('is lost if the balancer sends the dashboard to an instance with another database', async () => {
+    const balancer = createServer((incoming, outgoing) => {
+      const { url = '', method, headers } = incoming;
+      const upstream = url.startsWith('/dashboard') ? lab.staging : lab.node('aisbf-1');
+      incoming.pipe(
+        request(upstream.url + url, { method, headers }, (got) => got.pipe(outgoing.writeHead(got.statusCode ?? 502, got.headers))),
+      );
+    });
+    await once(balancer.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void balancer.close().closeAllConnections());
+    const entry = { url: `http://127.0.0.1:${z.object({ port: z.number() }).parse(balancer.address()).port}` };
+    const desk = parse(lab.clusterFile).identities.find(({ kind }: { kind: string }) => kind === 'dashboard');
+    const identities = [{ username: 'admin', token: reference('AISBF_TOKEN_ADMIN') }, desk];
+    const run = await gate(withNeighbour({ entry, identities, require: ['specs', 'dashboard-session'] }));
+    expect(summaryOf(run)).toEqual(['error: The dashboard behind the balancer does not use the shared database']);
+    expect(run.view.cells.find(({ cell }) => cell.part === 'browser')?.verdict.status).toBe('fail');
+  });
+
+  test('is proven by a usage row if the account may not read the request log', async () => {
+    const tables = await lab.mysql.root('SELECT table_name AS name FROM information_schema.tables WHERE table_schema = ?', [schema]);
+    const grants = tables.map(
+      ({ name }) => `GRANT ${name === 'dashboard_events' ? 'REFERENCES' : 'SELECT'} ON ${schema}.${name} TO narrow`,
+    );
+    await lab.mysql.script(["CREATE USER narrow IDENTIFIED BY 'narrow-password'", ...grants].join(';\n'));
+    const url = Object.assign(new URL(lab.env['AISBF_MYSQL_URL'] ?? ''), { username: 'narrow', password: 'narrow-password' }).href;
+    const support = [{ name: 'support responds', as: 'admin', chat: { model: 'rotation/support-private-rotation', prompt: 'ping' } }];
+    const run = await gate(withNeighbour({ mysql: { url: reference('NARROW') }, specs: support }), { env: { ...lab.env, NARROW: url } });
+    const ofNodes = run.view.cells.filter(({ cell }) => cell.check === 'shared-database' && cell.node !== undefined);
+    expect(ofNodes.map(({ verdict }) => verdict)).toMatchObject(Array(3).fill({ status: 'pass', data: { rung: 'spends' } }));
+    expect(summaryOf(run)).toEqual([]);
+  });
+});
+
+describe('the response cache', () => {
+  test("is named if it holds a former answer to the spec's own text", async () => {
+    const spec = { name: 'the bot greets', as: 'admin', chat: { model: 'rotation/coding-quick', prompt: 'Hello?' } };
+    const specs = [{ ...spec, expect: { content: { contains: 'hello from' } } }];
+    await lab.redis.command('FLUSHDB');
+    expect(summaryOf(await gate(withNeighbour({ specs })))).toEqual([]);
+    for (const key of z.array(z.string()).parse(await lab.redis.command('KEYS', `${responsePrefix}*`))) {
+      const entry = JSON.parse(String(await lab.redis.command('GET', key)).replace('hello from', 'goodbye from'));
+      await lab.redis.command('SET', key, JSON.stringify({ ...entry, created: entry.created - 3 * 3600 }), 'KEEPTTL');
+    }
+    for (const cache of [{}, { cache: 'allow' }]) {
+      const { document } = await gate(withNeighbour({ specs: specs.map((one) => ({ ...one, ...cache })) }));
+      expect(document.findings).toMatchObject([{ severity: 'error', layer: 'cache', firstCheck: expect.stringMatching(/^Clear the/) }]);
+      expect(document.findings[0]?.evidence.facts.join()).toContain('3 hours old');
+    }
+  });
+
+  test("may be apart while staging writes its providers' state under our prefix", async () => {
+    await configure([lab.staging], { redis_key_prefix: cachePrefix });
+    await lab.redis.command('FLUSHDB');
+    expect(summaryOf(await gate(withNeighbour()))).toEqual(['error: Environment staging keeps provider state under our key prefix']);
+  });
+
+  test('with equal prefixes in another Redis database is a warning', async () => {
+    await configure([lab.staging], { redis_key_prefix: cachePrefix, redis_db: 1 }, { redis_key_prefix: responsePrefix, redis_db: 1 });
+    await lab.redis.command('FLUSHDB');
+    const neighbours = [{ ...parse(lab.clusterFile).neighbours[0], cachePrefix, responsePrefix }];
+    const run = await gate(readmeFile({ neighbours }));
+    expect(summaryOf(run)).toEqual(['warning: Declared key prefixes of this environment and staging overlap']);
+    expect(run.document.exitCode).toBe(0);
+  });
 });
 
 test('a direct chat finds a node with a cache of its own, even without a global token', async () => {

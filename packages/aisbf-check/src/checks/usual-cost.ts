@@ -16,6 +16,7 @@ import { toNode } from '../engine/probes/http.js';
 import { testsSpecStreams } from '../engine/streaming-specs.js';
 import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
+import { SESSION_CONNECTIONS } from './audit/dashboard-session/sticky.js';
 import { concurrentClients } from './audit/isolation/clients.js';
 import { CHATS_PER_CLIENT } from './audit/isolation/marked-chats.js';
 import { protectedPaths } from './audit/private-responses/protected-paths.js';
@@ -24,8 +25,11 @@ import { CONNECTIONS } from './audit/separate-processes/workers.js';
 import { needsSpecRoute } from './spec-route-cases.js';
 import { cacheWritingChats } from './verify/shared-cache/writers.js';
 import { mayInsertCanary } from './verify/shared-database/canary-row.js';
+import { entryVisitCount } from './verify/shared-database/entry-dashboard.js';
 import { usageProbe } from './verify/shared-database/usage-probe.js';
+import { mayVisit } from './verify/shared-database/visits.js';
 import { usualSpecCost } from './verify/specs/check.js';
+import { specsByPart } from './verify/specs/own-text.js';
 import { specThatCalls } from './verify/specs/route-call.js';
 import { clientChats } from './watch/balancer-parity/client-headers.js';
 import { deliveryRequests } from './watch/delivery.js';
@@ -94,16 +98,18 @@ const routeChat: Estimate = (testCase, ctx) => {
   return [usualRouteChatCost(testCase), ...(needsControls ? usualControlChatsCost(ctx, node) : [])];
 };
 
-const sharedDatabase: Estimate = ({ node }, ctx) => {
+const sharedDatabase: Estimate = ({ node, part }, ctx) => {
+  if (part === 'dashboard') return [costOfReads(entryVisitCount(ctx))];
   if (node === undefined) return [];
   const needsChat = !mayInsertCanary(ctx) && usageProbe(ctx, node) !== undefined;
   if (needsChat) return [chatsFor('a usage row shows that each node uses the shared database', 1)];
-  return mayWrite(ctx) ? [costOfReads(1)] : [];
+  return mayWrite(ctx) || mayVisit(ctx) ? [costOfReads(1)] : [];
 };
 
 /** The chat that writes an entry is counted under `route-matrix`, unless a spec stands for that route. */
 const sharedCache: Estimate = (testCase, ctx) => {
   if (testCase.part === 'read') return [chatsFor('each node reads the cached response of another; no provider is called', 1)];
+  if (specsByPart(ctx).has(testCase.part ?? '')) return [chatsFor("each spec's own text, which the response cache may answer", 1)];
   const [writer] = cacheWritingChats(ctx);
   const route = writer && (declaredRouteOf(ctx, writer) ?? specRouteTo(ctx, writer.model));
   const call = writer && route && { ...testCase, identity: writer.identity.id, route: route.id };
@@ -151,7 +157,10 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   // A test token is changed 4 times, and is tried after each change.
   revocation: readsIfChangesAllowed(4),
   // The part `login` sends 1 request. The part `honoured` sends a node the sessions that up to 3 nodes created.
-  'dashboard-session': ({ part }, { cluster }) => [costOfReads(part === 'honoured' ? Math.min(3, probedNodes(cluster).length) : 1)],
+  'dashboard-session': ({ part, entry }, { cluster }) => {
+    if (entry === 'balancer') return [costOfReads(1 + SESSION_CONNECTIONS, 'dashboard through the balancer')];
+    return [costOfReads(part === 'honoured' ? Math.min(3, probedNodes(cluster).length) : 1)];
+  },
   'same-inventory': endpointRead,
   'same-version': endpointRead,
   consistency: () => [costOfReads(1)],

@@ -14,6 +14,8 @@ export interface DashboardSurface {
   readonly manyMethods: { readonly path: string; readonly methods: number };
   /** The path of a small read-only page that needs a session. Checks request it to test a session. */
   readonly probe: string;
+  /** The path of a small page that needs no session. As with every dashboard page, a node logs the request in `dashboard_events`. */
+  readonly openPage: string;
   /** The path for saving and deleting a user's rotation, and the names of the JSON fields for its id and configuration. */
   readonly rotation: { readonly path: string; readonly id: string; readonly config: string };
   /** The path that makes a node drop the cached configuration of the logged-in user, and read it from the database again. */
@@ -28,6 +30,7 @@ export const releasedDashboard: DashboardSurface = {
   lockout: { failures: 10, windowSeconds: 300 },
   manyMethods: { path: '/dashboard/api/studio/aisbf-check', methods: 5 },
   probe: '/dashboard/response-cache/stats',
+  openPage: '/dashboard/api/auth-check',
   rotation: { path: '/dashboard/api/rotation', id: 'rotation_id', config: 'config' },
   reload: '/dashboard/user/reload-config',
   citation: 'docs/internals/aisbf 6, 1.9, 12.D row 23',
@@ -81,6 +84,10 @@ export function classifySessionResponse(response: ResponseView, location: string
   if (response.status === 200) return cacheStatsSchema.safeParse(response.json).success ? 'honoured' : 'unknown';
   return response.status === 303 && parseLocation(location)?.pathname === releasedDashboard.login.path ? 'refused' : 'unknown';
 }
+
+const openPageSchema = z.looseObject({ authenticated: z.boolean() });
+
+export const isVisitResponse = ({ status, json }: ResponseView): boolean => status === 200 && openPageSchema.safeParse(json).success;
 
 const saveResultSchema = z.looseObject({ success: z.boolean() });
 

@@ -27,6 +27,8 @@ export interface CheckContext {
   readonly legacyStreams?: true;
   /** Set for the record of an older version, which limited every chat, and streamed every direct route. */
   readonly legacyChats?: true;
+  /** Set for the record of an older version, which used no dashboard log rows, did not test provider state, and marked every spec's chat. */
+  readonly legacyStores?: true;
   /** Set in a quick run. With `legacyChats`, a built-in chat then has a lower limit, unless its answer is judged. */
   readonly briefChats?: true;
   /**

@@ -91,6 +91,16 @@ export function* afterAll(): Judging<Responses> {
   return generalEvidenceIn(yield []);
 }
 
+/** Like {@link afterAll}, but also waits for the probes that other test cases send after their own `afterAll`. */
+export function* afterEverything(): Judging<Responses> {
+  for (let countBefore = -1; ; ) {
+    const responses: Responses = yield [];
+    const count = [...responses.all()].length;
+    if (count === countBefore) return responses;
+    countBefore = count;
+  }
+}
+
 export const canResume = (responses: Responses, awaited: readonly ProbeRequest[]): boolean =>
   awaited.some(({ key }) => responses.get(key) !== undefined);
 

@@ -222,6 +222,8 @@ export interface Spec {
   readonly survives?: readonly OutageKind[];
   /** Set by a drill: chats are sent as an application sends them, without the listings and control chats that protect providers. */
   readonly isUnguarded?: true;
+  /** Set by the check `shared-cache`: the chat is sent without the marker that bypasses the response cache. */
+  readonly isUnmarked?: true;
 }
 
 /** An entry of `routes` or `consistency` in the cluster file. Such an entry is shorthand for a spec. Reports call it `route ID` or `consistency ID`. */

@@ -29,8 +29,15 @@ function cacheObstacle(ctx: CheckContext): Obstacle | undefined {
   return isEffectAllowed(ctx, 'spends') ? undefined : NEEDS_SPENDS;
 }
 
+const VISIT_OBSTACLES: ReadonlyMap<unknown, Obstacle> = new Map([
+  ['unreadable', { why: "mysql.url may not read the nodes' request log", advice: 'grant it SELECT (id, metadata) on dashboard_events' }],
+  ['unserved', { why: 'their dashboards do not respond', advice: 'let this machine reach /dashboard/api/auth-check on each node' }],
+]);
+
 function databaseObstacle(ctx: CheckContext): Obstacle | undefined {
   const canChat = chatThatWritesUsage(ctx) !== undefined;
+  if (!canChat && ctx.legacyStores === undefined && settingMissingForCanary(ctx) !== undefined)
+    return isEffectAllowed(ctx, 'spends') ? undefined : { why: 'that leaves a log row', advice: NEEDS_SPENDS.advice };
   if (canChat && isEffectAllowed(ctx, 'spends')) return undefined;
   if (settingMissingForCanary(ctx) === undefined)
     return isEffectAllowed(ctx, 'mutates') ? undefined : { why: 'that takes a test row', advice: 'add --allow mutates' };
@@ -92,6 +99,8 @@ export function isStoreUntested(view: RunView, check: string): boolean {
 function obstacleOf(view: RunView, check: string, store: Store): Obstacle {
   const cases = nodeCases(view, check);
   if (cases.length === 0) return { why: `this run skipped the check ${check}`, advice: 'run all checks' };
+  const ofVisit = cases.map(({ verdict }) => VISIT_OBSTACLES.get(verdict.data['visit'])).find(Boolean);
+  if (ofVisit !== undefined) return ofVisit;
   const inClusterFile = store.obstacleIn(view.ctx);
   if (inClusterFile !== undefined) return inClusterFile;
   if (cases.some((testCase) => isOverBudget(view, testCase)))

@@ -48,7 +48,8 @@ export class TestRun {
 
   constructor(test: SpecTest, nth: number) {
     const { ctx, spec, identity, origin } = test;
-    const attempt = ctx.specRound === undefined ? nth : `${nth} of round ${ctx.specRound}`;
+    const round = spec.isUnmarked ? 'unmarked' : ctx.specRound;
+    const attempt = round === undefined ? nth : `${nth} of round ${round}`;
     const testId = `${spec.name} as ${identity} on ${destinationName(origin)}, attempt ${attempt}`;
     const { redis } = ctx.cluster;
     const usesUnique = allStepsOf(spec).some((step) => variablesOf(step).includes('unique'));

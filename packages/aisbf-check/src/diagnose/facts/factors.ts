@@ -1,4 +1,4 @@
-import { dataString, dataStrings, providersOf, servingNodeOf } from '../../judge/result-queries.js';
+import { dataString, dataStrings, hasDataField, providersOf, servingNodeOf } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
@@ -24,6 +24,7 @@ export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly str
   const toList = (level: string | undefined): readonly string[] => (level === undefined ? [] : [level]);
   switch (factor) {
     case 'node':
+      if (hasDataField(testCase, 'faultyNodes')) return dataStrings(testCase, 'faultyNodes');
       return toList(dataString(testCase, 'faultyNode') ?? onlyFailingNode(testCase) ?? servingNodeOf(testCase));
     case 'identity':
       return toList(testCase.cell.identity);

@@ -8,6 +8,8 @@ export * from './balancer/interference.js';
 export * from './balancer/upstreams.js';
 export * from './cache/availability.js';
 export * from './cache/isolation.js';
+export * from './cache/outdated.js';
+export * from './cache/provider-state.js';
 export * from './cache/responses.js';
 export * from './cache/storage.js';
 export * from './correlation.js';

@@ -1,8 +1,8 @@
-import { directChats } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses } from '../facts/controls.js';
+import { disabledInMysql } from '../facts/disabled-in-mysql.js';
 import { brokenNodes, nodesFailingEveryChat } from '../facts/node-states.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { nodeSuspect } from '../facts/suspects.js';
@@ -58,9 +58,11 @@ export const providerDisabled: Rule = {
   id: 'provider-disabled',
   propose(view) {
     const faultyNodes = brokenNodes(view);
-    if (directChats(view).length === 0) return [];
     const statuses = providerStatuses(providerControlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
-    const partlyDisabled = statuses.filter(({ working, cooling }) => working.length > 0 && cooling.length > 0);
+    // A node that refuses a provider which MySQL lists as disabled is right.
+    const partlyDisabled = statuses.filter(
+      ({ provider, working, cooling }) => working.length > 0 && cooling.length > 0 && !disabledInMysql(view).includes(provider),
+    );
     return partlyDisabled.flatMap((status) => {
       const mayBeSharedCooldown = status.failing.length > 0 || failedOnBrokenNode(view, status.provider);
       return status.cooling

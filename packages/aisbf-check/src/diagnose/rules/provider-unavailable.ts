@@ -3,6 +3,8 @@ import type { Exchange } from '../../contracts/exchange.js';
 import { optionalPartsOf } from '../../contracts/release-limits.js';
 import { saysDisabled, whyDisabled } from '../../engine/chat/disabled-providers.js';
 import {
+  casesOfCheck,
+  dataFieldIs,
   dataString,
   dataStrings,
   directChats,
@@ -47,6 +49,10 @@ function failoverBeforeRefusals(view: RunView, provider: string, refusals: reado
   };
 }
 
+/** Returns a neighbour whose chat read no provider state under a prefix of its own. */
+const neighbourThatMayShareState = (view: RunView): string | undefined =>
+  casesOfCheck(view, 'prefix-isolation').find((testCase) => dataFieldIs(testCase, 'state', 'unknown'))?.cell.part;
+
 /** @param broken all providers that complete no chat through any node */
 function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
   const refusals = directCallsToProvider(view, provider).filter(({ reading }) => saysDisabled(reading.meaning));
@@ -59,8 +65,13 @@ function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: 
     dataString(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(isPassedCase);
   const affectedCases = casesExplainedByProvider(view, provider).filter((testCase) => !wasSkippedForOtherProvider(testCase));
   const failover = by === undefined || by === 'cooldown' ? failoverBeforeRefusals(view, provider, refusals) : undefined;
+  const neighbour = by === 'hand' || by === 'usage-limit' ? undefined : neighbourThatMayShareState(view);
   const claim = makeClaim('provider-unavailable', {
-    finding: { id: 'provider-unavailable', variants: [by, failover?.variant], values: failover?.values ?? {} },
+    finding: {
+      id: 'provider-unavailable',
+      variants: [by, neighbour === undefined ? undefined : 'neighbour', failover?.variant],
+      values: { ...failover?.values, neighbour: neighbour ?? '' },
+    },
     isHarmless: routesSurviveWithout(view, provider, broken),
     suspects: [{ factor: 'provider', level: provider }],
     facts: [

@@ -6,6 +6,7 @@ import { clientRefused } from './client-refused.js';
 import { credentials } from './credentials.js';
 import { defaultResponsePrefix } from './default-response-prefix.js';
 import { definitionRules } from './definition-rules.js';
+import { disabledIgnored } from './disabled-ignored.js';
 import { emptyRoutes } from './empty-routes.js';
 import { everyChatFails } from './every-chat-fails.js';
 import { inventory } from './inventory.js';
@@ -44,6 +45,7 @@ export const allRules: readonly Rule[] = [
   credentials,
   emptyRoutes,
   unknownMembers,
+  disabledIgnored,
   providerIntermittent,
   provider,
   providerUnavailable,

@@ -1,6 +1,7 @@
 import { dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { casesBySpec, isComposedByNode, specOfCase } from '../facts/spec-cases.js';
+import { ageText } from '../phrases/cache-text.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import { cachedResponseOf } from './cached-responses.js';
 import { answersTo, areOfOneEach, hasWrongAnswer, possibleAnswerers } from './equal-requests.js';
@@ -36,9 +37,10 @@ export function answerFacts(view: RunView, failures: readonly JudgedCase[]): rea
 }
 
 export function cacheFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
-  const id = failures[0] && cachedResponseOf(view, failures[0])?.id;
+  const { id, ageMs } = (failures[0] && cachedResponseOf(view, failures[0])) ?? {};
   const nodes = unique(failures.flatMap((failure) => dataStrings(failure, 'failedOn'))).filter((target) => target !== 'balancer');
   const where = nodes.length === 0 ? 'seen only through the balancer' : `also without the balancer, on ${joinNamesShort(nodes)}`;
+  if (ageMs !== undefined) return [`the answer is ${ageText(ageMs)} old, so it came from a cache and not from the provider, ${where}`];
   return [`the response repeats the id (${id}) and the answer of another request's response, ${where}`];
 }
 

@@ -1,9 +1,12 @@
 import { isEqual, isPlainObject, omit } from 'es-toolkit';
+import { storedAnswerAgeMs } from '../../contracts/answer-age.js';
 import { completionDetails } from '../../contracts/completion-details.js';
 import { type ExchangeWithResponse, hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import { differOnlyInAttachments } from '../../contracts/release-limits.js';
-import { groupedBy, hasCode, isFailedCase } from '../../judge/result-queries.js';
+import { failsWith, groupedBy, hasCode, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { MARKER_IN_JSON } from '../../model/cache-marker.js';
+import type { Observation } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { specCases } from '../facts/spec-cases.js';
@@ -46,12 +49,31 @@ export interface CachedResponse {
   readonly id: string;
   /** The two requests differ only in what the release leaves out of its cache key. */
   readonly isKnownLimit: boolean;
+  /** Set if the answer was written before the run. */
+  readonly ageMs?: number;
 }
 
-/** Tells whether a test failed because it got the id and the answer of the response to another request. */
+const isUnique = ({ question }: Observation): boolean =>
+  question.kind === 'http' &&
+  question.chat !== undefined &&
+  (question.step === undefined || MARKER_IN_JSON.test(JSON.stringify(question.body)));
+
+const uniqueChats = memoizePerObject((view: RunView) => [...view.seen.all()].filter(isUnique));
+
+/** An answer of another environment is not outdated, and has a finding of its own. */
+function ageIfFromBeforeRun(view: RunView, { request, fromMs }: ExchangeWithResponse): number | undefined {
+  const answer = view.seen.get(request.key);
+  if (answer === undefined || isUnique(answer) || request.chat?.stream || view.cells.some(failsWith('writes-into-ours'))) return undefined;
+  const ageMs = storedAnswerAgeMs(answer, uniqueChats(view));
+  return ageMs !== undefined && ageMs > fromMs ? ageMs : undefined;
+}
+
+/** Tells whether a test failed because it got the id and the answer of the response to another request, or an answer from before the run. */
 export function cachedResponseOf(view: RunView, failure: JudgedCase): CachedResponse | undefined {
   const copy = hasCode(failure, 'unmet-expectation', 'garbage') ? decisiveExchange(view, failure) : undefined;
   const id = copy?.request.chat && copy.reading.meaning.completionId;
+  const ageMs = copy && ageIfFromBeforeRun(view, copy);
+  if (ageMs !== undefined) return { id: id ?? '', isKnownLimit: false, ageMs };
   if (copy === undefined || id === undefined || !GENERATED_ID.test(id.replace(ID_PREFIX, ''))) return undefined;
   const withSameId = completionsById(view).get(id) ?? [];
   const withSameAnswer = withSameId.filter((other) => isEqual(answerOf(other), answerOf(copy)));

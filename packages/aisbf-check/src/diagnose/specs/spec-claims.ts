@@ -30,6 +30,7 @@ const MIN_NAME_LENGTH = 26;
 function answerVariantOf(view: RunView, failures: readonly JudgedCase[], kind: FailureScope['kind']) {
   const isEmptyAnswer = (failure: JudgedCase): boolean => decisiveExchange(view, failure)?.reading.meaning.isEmpty === true;
   if (kind === 'cache' && failures.every((failure) => cachedResponseOf(view, failure)?.isKnownLimit)) return 'cache-key';
+  if (kind === 'cache' && failures.every((failure) => cachedResponseOf(view, failure)?.ageMs !== undefined)) return 'old-answer';
   if (kind === 'provider-error' && failures.every(isEmptyAnswer)) return 'empty-answer';
   return kind === 'node' && failures.every((failure) => hasWrongAnswer(view, failure)) ? 'completions' : undefined;
 }

@@ -1,6 +1,8 @@
-import { compact } from 'es-toolkit';
+import { compact, uniq } from 'es-toolkit';
 import type { ChatMeaning } from '../../contracts/contract.js';
-import type { Destination, HttpRequest, ReadRequest } from '../../model/probe-request.js';
+import type { Row } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
+import type { Destination, HttpRequest, ReadRequest, SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
 import { type Judging, observeAll, type Responses } from '../judging.js';
 import { identityOf } from '../nodes.js';
@@ -22,12 +24,22 @@ export interface DisabledProvider {
 /** The Redis key of a cooldown expires this much later than the cooldown itself. */
 const KEY_OUTLIVES_SECONDS = 60;
 
-function readsFor({ cluster: { mysql, redis }, contract }: CheckContext, provider: string) {
-  const inventory = mysql === undefined ? undefined : contract.inventoryQueries.find(({ id }) => id === 'disabled-providers');
+export function disabledByHandRequest({ cluster, contract }: CheckContext, nth?: string): SqlRequest | undefined {
+  const inventory = cluster.mysql && contract.inventoryQueries.find(({ id }) => id === 'disabled-providers');
+  return inventory && sqlRequest({ title: `inventory ${inventory.id}`, sql: inventory.sql, ...omitUndefined({ nth }) });
+}
+
+/** The row of a global provider has no user. */
+export const globallyDisabledIn = (rows: readonly Row[]): readonly string[] =>
+  uniq(rows.filter((row) => row['user_id'] === null).map((row) => String(row['provider_id'])));
+
+function readsFor(ctx: CheckContext, provider: string) {
+  const { redis } = ctx.cluster;
+  const switches = disabledByHandRequest(ctx);
   const sql = 'SELECT user_id, provider_id, disabled_until FROM provider_disabled_state WHERE disabled_until > UNIX_TIMESTAMP() LIMIT 500';
   return {
-    switches: inventory && sqlRequest({ title: `inventory ${inventory.id}`, sql: inventory.sql }),
-    limits: inventory && sqlRequest({ title: 'providers disabled by a usage limit', sql }),
+    switches,
+    limits: switches && sqlRequest({ title: 'providers disabled by a usage limit', sql }),
     cooldown: redis && redisRequest({ name: 'ttl', key: `${redis.cachePrefix}aisbf:provider_disabled:${provider}` }),
   };
 }

@@ -39,9 +39,9 @@ const messageToMark = (messages: readonly JsonFields[]): JsonFields | undefined 
   messages.findLast(({ role }) => role === 'user') ?? messages[0];
 
 /** Nodes share a response cache, so without the marker the same chat on a second node would never reach the provider. Streams are not cached. */
-export function withUniqueMarker(fields: JsonFields, { ctx, id, to, identity }: StepCall): JsonFields {
+export function withUniqueMarker(fields: JsonFields, { ctx, spec, id, to, identity }: StepCall): JsonFields {
   const { messages, stream } = fields;
-  if (!isJsonList(messages) || stream === true) return fields;
+  if (!isJsonList(messages) || stream === true || spec.isUnmarked) return fields;
   const message = messageToMark(messages.filter(isJsonObject).filter((one) => ctx.legacyChats !== undefined || acceptsMarker(one)));
   if (message === undefined) return fields;
   const content = withSuffix(message['content'], cacheMarker([saltedSeed(ctx), id, destinationName(to), identity]));

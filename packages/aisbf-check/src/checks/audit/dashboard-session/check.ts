@@ -3,6 +3,7 @@ import { hasStickySessions } from '../../../engine/choices.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { needMissing } from '../../../engine/results.js';
+import { judgeAsBrowser } from './browser.js';
 import { judgeSessionAccepted } from './honoured.js';
 import type { DashboardSessionKind } from './kind.js';
 import { judgeLogin } from './login.js';
@@ -11,15 +12,17 @@ import { judgeSticky, SESSION_CONNECTIONS } from './sticky.js';
 
 const CHECK = 'dashboard-session';
 const STICKY = 'sticky';
+const BROWSER = 'browser';
 
 /** Each node gets 1 login and the sessions of the anchors. A node that is no anchor also gets its own session if it rejects theirs. */
 const maxSessionRequests = (nodeCount: number): number => nodeCount * (1 + MAX_ANCHORS) + Math.max(0, nodeCount - MAX_ANCHORS);
 
 /**
- * Tests dashboard logins. The `part` of a test case selects one of 3 tests for an account:
+ * Tests dashboard logins. The `part` of a test case selects one of 4 tests for an account:
  * - `login`: the account can log in on a node.
  * - `honoured`: the node accepts the sessions that other nodes issued.
  * - `sticky`: a session stays valid through the balancer. This is tested only if the cluster file declares sticky sessions.
+ * - `browser`: the dashboard works through the balancer. This is tested with the first account.
  */
 export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
   id: CHECK,
@@ -32,26 +35,30 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
     return probedNodes(ctx.cluster).length < 2 ? 'it needs two nodes, and only one is probed' : undefined;
   },
   needs: () => [[]],
-  cells({ cluster }) {
+  cells({ cluster, legacyStores }) {
     const accounts = (cluster.dashboards ?? []).map(({ id }) => ({ check: CHECK, identity: id }));
     const nodeCases = probedNodes(cluster).flatMap(({ id: node }) =>
       accounts.flatMap((account) => ['login', 'honoured'].map((part) => ({ ...account, node, part }))),
     );
-    if (!hasStickySessions(cluster)) return nodeCases;
-    const stickyCases = accounts.map((account) => ({ ...account, entry: 'balancer' as const, part: STICKY }));
-    return [...nodeCases, ...stickyCases];
+    const throughBalancer = (part: string) => accounts.map((account) => ({ ...account, entry: 'balancer' as const, part }));
+    return [
+      ...nodeCases,
+      ...(hasStickySessions(cluster) ? throughBalancer(STICKY) : []),
+      ...(cluster.entry === undefined || legacyStores ? [] : throughBalancer(BROWSER).slice(0, 1)),
+    ];
   },
   // The test cases of one account share their logins and session requests.
-  sharesCost: ({ identity, part }) => (part === STICKY ? undefined : identity),
-  // The sticky test sends 1 login, and then 1 request on each new connection.
-  worstCase: ({ part }, ctx) => ({
-    requests: part === STICKY ? 1 + SESSION_CONNECTIONS : maxSessionRequests(probedNodes(ctx.cluster).length),
+  sharesCost: ({ identity, entry }) => (entry === 'balancer' ? undefined : identity),
+  // A test through the balancer sends 1 login, and then 1 request on each new connection.
+  worstCase: ({ entry }, ctx) => ({
+    requests: entry === 'balancer' ? 1 + SESSION_CONNECTIONS : maxSessionRequests(probedNodes(ctx.cluster).length),
     completions: 0,
   }),
   *judge({ node = '', identity, part }, ctx) {
     const account = ctx.cluster.dashboards?.find(({ id }) => id === identity);
     if (account === undefined) return needMissing('a dashboard identity', `${identity} is not declared`);
     if (part === STICKY) return yield* judgeSticky(ctx, account);
+    if (part === BROWSER) return yield* judgeAsBrowser(ctx, account);
     const login = yield* judgeLogin(ctx, node, account);
     if (part === 'login' || login.status === 'not-applicable') return login;
     return yield* judgeSessionAccepted(ctx, node, account);

@@ -1,5 +1,5 @@
 export interface DashboardSessionKind {
-  readonly code: 'login-failed' | 'session-refused' | 'session-lost' | 'differs-no-majority';
+  readonly code: 'login-failed' | 'session-refused' | 'session-lost' | 'entry-login-fails' | 'redirects-to-node' | 'differs-no-majority';
   readonly data: {
     /** The nodes whose session cookies the check presented to the tested node. */
     readonly anchors: readonly string[];

@@ -11,6 +11,7 @@ import { hasPrefixes, judgeDeclaredPrefixes } from './declared.js';
 import { redisWithDefaultPrefix } from './default-prefix.js';
 import type { PrefixIsolationKind } from './kind.js';
 import { judgeNeighbour } from './neighbour.js';
+import { MAX_STATE_REQUESTS } from './neighbour-state.js';
 import { strayReaderCost } from './stray-reader.js';
 import { judgeStrayKeys } from './strays.js';
 
@@ -37,6 +38,13 @@ function* judgeNeighbourIfPossible(ctx: CheckContext, neighbour: Neighbour | und
   if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('where a neighbour writes is proven by a completion');
   if (neighbour === undefined || redis === undefined) return needMissing('redis', 'no Redis is declared');
   return yield* judgeNeighbour(ctx, redis, neighbour);
+}
+
+function* isMeasuredApart(ctx: CheckContext, name: string): Judging<boolean> {
+  const neighbour = probedNeighbours(ctx).find((candidate) => candidate.name === name);
+  if (ctx.legacyStores || neighbour === undefined) return false;
+  const measured = yield* attempt(judgeNeighbourIfPossible(ctx, neighbour));
+  return measured.kind === 'value' && measured.value.status === 'pass';
 }
 
 /**
@@ -72,10 +80,10 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
     const model = ctx.contract.parseModel(neighbour.probe?.model ?? '');
     const isSingleProvider = model?.kind === 'provider' || model?.kind === 'user-provider';
     const memberChats = isSingleProvider ? 0 : MAX_MEMBERS;
-    return { requests: MAX_NEIGHBOUR_REQUESTS + memberChats, completions: 1 + memberChats };
+    return { requests: MAX_NEIGHBOUR_REQUESTS + MAX_STATE_REQUESTS + memberChats, completions: 1 + memberChats };
   },
   *judge(testCase, ctx) {
-    if (testCase.part === 'declared') return judgeDeclaredPrefixes(ctx);
+    if (testCase.part === 'declared') return yield* judgeDeclaredPrefixes(ctx, (name) => isMeasuredApart(ctx, name));
     if (testCase.part === 'strays') return yield* judgeStrayKeys(ctx);
     const neighbour = neighbourOf(ctx, testCase);
     const outcome = yield* attempt(judgeNeighbourIfPossible(ctx, neighbour));

@@ -1,5 +1,7 @@
+import { uniq } from 'es-toolkit';
 import type { Neighbour } from '../../../cluster-file/cluster.js';
 import type { CheckContext } from '../../../engine/check.js';
+import { type Judging, together } from '../../../engine/judging.js';
 import { fail, pass } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
 import type { PrefixIsolationKind } from './kind.js';
@@ -27,10 +29,16 @@ function findOverlaps(ctx: CheckContext): readonly Overlap[] {
   );
 }
 
-export function judgeDeclaredPrefixes(ctx: CheckContext): TestResult<PrefixIsolationKind> {
+/** @param isApart whether the run has measured that a neighbour writes nothing under our prefixes */
+export function* judgeDeclaredPrefixes(
+  ctx: CheckContext,
+  isApart: (environment: string) => Judging<boolean>,
+): Judging<TestResult<PrefixIsolationKind>> {
   const prefixOverlaps = findOverlaps(ctx);
   const [first] = prefixOverlaps;
   if (first === undefined) return pass('no prefix of this environment overlaps with a prefix of a neighbour', []);
   const description = prefixOverlaps.map(({ ours, theirs, environment }) => `${ours} and ${environment}'s ${theirs}`).join(', ');
-  return fail('prefixes-overlap', `prefixes of different environments overlap: ${description}`, [], { ...first });
+  const measured = yield* together(uniq(prefixOverlaps.map(({ environment }) => environment)).map(isApart));
+  const separation = measured.every(Boolean) && { isSeparated: true };
+  return fail('prefixes-overlap', `prefixes of different environments overlap: ${description}`, [], { ...first, ...separation });
 }

@@ -1,9 +1,14 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
+import type { StateLocation } from './neighbour-state.js';
 
 export interface PrefixIsolationKind {
-  readonly code: 'prefixes-overlap' | 'stray-keys' | 'writes-into-ours' | ChatKind['code'];
+  readonly code: 'prefixes-overlap' | 'stray-keys' | 'writes-into-ours' | 'state-in-ours' | 'no-provider-state' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
     readonly environment: string;
+    /** Where the neighbour keeps the state of its providers. */
+    readonly state: StateLocation;
+    /** True if the prefixes overlap, but the neighbour's chat left nothing under ours. */
+    readonly isSeparated: boolean;
     /** Our declared prefix and the neighbour's, of which one starts with the other. */
     readonly ours: string;
     readonly theirs: string;

@@ -2,7 +2,7 @@ import type { Neighbour, RedisTarget } from '../../../cluster-file/cluster.js';
 import { sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
 import type { Chat } from '../../../engine/chat/identity-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
-import { attempt, end, type Judging } from '../../../engine/judging.js';
+import { attempt, end, type Judging, observe } from '../../../engine/judging.js';
 import { cacheKeyOf } from '../../../engine/probes/chat.js';
 import { fail, needMissing, pass, unknown, withData } from '../../../engine/results.js';
 import { withoutResponse } from '../../../engine/without-response.js';
@@ -19,6 +19,7 @@ import {
 } from '../shared-cache/cached-chat.js';
 import { queryRedis } from '../shared-cache/redis.js';
 import type { PrefixIsolationKind } from './kind.js';
+import { locateState } from './neighbour-state.js';
 
 interface SentChat extends CachedChat {
   /** The cache key without its prefix. */
@@ -104,7 +105,7 @@ const asNeighbourProblem = (environment: string, result: TestResult<PrefixIsolat
       })
     : result;
 
-export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour: Neighbour): Judging<TestResult<PrefixIsolationKind>> {
+function* judgeResponses(ctx: CheckContext, redis: RedisTarget, neighbour: Neighbour): Judging<TestResult<PrefixIsolationKind>> {
   const environment = neighbour.name;
   const chatAttempt = yield* attempt(chatThrough(ctx, redis, neighbour));
   if (chatAttempt.kind === 'ended') return asNeighbourProblem(environment, chatAttempt.verdict);
@@ -129,4 +130,22 @@ export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour
       prefix: neighbour.responsePrefix ?? '',
     });
   return yield* judgeByScanningRedis(redis, neighbour, sent);
+}
+
+/** Tests both caches of a neighbour: that of its responses, and that of its providers' state. */
+export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour: Neighbour): Judging<TestResult<PrefixIsolationKind>> {
+  const ofResponses = yield* judgeResponses(ctx, redis, neighbour);
+  const isNowhere = ofResponses.data.because === 'nowhere';
+  const hasChatted = ofResponses.status === 'pass' || isNowhere || ofResponses.data.because === 'elsewhere';
+  if (ctx.legacyStores || !hasChatted) return ofResponses;
+  const { chat } = yield* chatThrough(ctx, redis, neighbour);
+  const state = yield* locateState(ctx, redis, neighbour, yield* observe(chat));
+  const { name: environment } = neighbour;
+  const { evidence } = ofResponses;
+  if (state === 'ours') {
+    const reason = `${environment} keeps the state of its providers under our prefix ${redis.cachePrefix}`;
+    return fail('state-in-ours', reason, evidence, { environment, prefix: redis.cachePrefix, state });
+  }
+  if (isNowhere) return pass(`a chat through ${environment} left no response in our Redis database`, evidence, { environment, state });
+  return withData(ofResponses, { state });
 }

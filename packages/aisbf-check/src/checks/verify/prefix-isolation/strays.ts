@@ -1,5 +1,8 @@
+import { httpExchanges } from '../../../contracts/exchange.js';
 import type { CheckContext } from '../../../engine/check.js';
+import { isResponseCacheInMysql } from '../../../engine/choices.js';
 import { afterAll, type Judging, observe, type Responses } from '../../../engine/judging.js';
+import { probedNodes } from '../../../engine/nodes.js';
 import { redisRequest } from '../../../engine/probes/redis.js';
 import { fail, pass, skippedForMissingSetting, unknown } from '../../../engine/results.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
@@ -31,6 +34,18 @@ function hasChatted(responses: Responses): boolean {
     if (question.kind === 'http' && question.chat !== undefined && outcome.kind === 'answered') return true;
   }
   return false;
+}
+
+/** A node writes a key for each provider that it calls. If the responses are missing too, the nodes use another Redis altogether. */
+function lacksProviderState(ctx: CheckContext, counts: Readonly<Record<string, number>>, responses: Responses): boolean {
+  const { redis } = ctx.cluster;
+  if (ctx.legacyStores || redis === undefined || probedNodes(ctx.cluster).length < 2) return false;
+  const hasCompleted = httpExchanges(responses.all()).some(
+    ({ request, reading }) => request.chat !== undefined && request.to.kind === 'node' && reading.meaning.code === 'completed',
+  );
+  const expectsResponses = redis.responseCache !== false && !isResponseCacheInMysql(ctx.cluster);
+  const hasKeys = (prefix: string): boolean => (counts[prefix] ?? 0) > 0;
+  return hasCompleted && !hasKeys(redis.cachePrefix) && (hasKeys(redis.responsePrefix) || !expectsResponses);
 }
 
 /** Returns the AISBF default prefix that a stray prefix starts with. A default that the cluster file declares does not count. */
@@ -82,5 +97,12 @@ export function* judgeStrayKeys(ctx: CheckContext): Judging<TestResult<PrefixIso
     const reason = `Redis holds more keys than the ${maxScannedKeys} that were looked at, so undeclared prefixes are not covered${otherKeysNote}`;
     return skippedForMissingSetting('maxScannedKeys', reason, evidence, { because: 'sweep-truncated', ...sharers });
   }
+  if (lacksProviderState(ctx, counts, responses))
+    return fail(
+      'no-provider-state',
+      `after chats through the nodes, Redis has no key under ${ctx.cluster.redis?.cachePrefix}`,
+      evidence,
+      sharers,
+    );
   return pass(`every key of a node lies under a declared prefix${otherKeysNote}`, evidence, sharers);
 }

@@ -5,6 +5,7 @@ import { missingSettingReason } from '../../../engine/declare.js';
 import { routesOf } from '../../../engine/declared-routes.js';
 import { globalIdentities, isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { spendsNotAllowed } from '../../../engine/results.js';
+import { judgeOwnText, specsByPart } from '../specs/own-text.js';
 import { judgeReadAndWriter } from './faulty-node.js';
 import { judgeCacheInMysql } from './in-mysql.js';
 import type { SharedCacheKind } from './kind.js';
@@ -26,6 +27,9 @@ const REQUESTS_PER_WRITER = 2;
 
 /** The requests that search Redis for an entry which is not under its expected key. */
 const SEARCH_REQUESTS = 2;
+
+/** A node may reject the first path under which a spec's model is tried. */
+const OWN_TEXT_COST: Cost = { requests: 2, completions: 2 };
 
 /** Returns the maximum cost of the write test on one node, including the token probes of `nodesProbed` nodes. */
 function writeCost(ctx: CheckContext, nodesProbed: number): Cost {
@@ -52,16 +56,21 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   },
   untested: (ctx) => (partsOf(ctx).includes('read') ? undefined : 'reading a shared entry takes a second node'),
   needs: () => [['spends']],
-  cells: (ctx) => probedNodes(ctx.cluster).flatMap(({ id }) => partsOf(ctx).map((part) => ({ check: CHECK, node: id, part }))),
+  cells: (ctx) => [
+    ...probedNodes(ctx.cluster).flatMap(({ id }) => partsOf(ctx).map((part) => ({ check: CHECK, node: id, part }))),
+    ...[...specsByPart(ctx).keys()].map((part) => ({ check: CHECK, part })),
+  ],
   worstCase(testCase, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
+    if (testCase.node === undefined) return OWN_TEXT_COST;
     const nodes = probedNodes(ctx.cluster).length;
     const write = writeCost(ctx, nodes);
     // A read test is one chat, but it needs the write tests of all nodes first.
     return testCase.part === 'read' ? { requests: 1 + write.requests * nodes, completions: 1 + write.completions * nodes } : write;
   },
-  worstCaseParts({ part }, ctx) {
+  worstCaseParts({ node, part }, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return [];
+    if (node === undefined) return [OWN_TEXT_COST];
     const nodes = probedNodes(ctx.cluster).length;
     const { requests, completions } = writeCost(ctx, 1);
     const writes = { requests: requests * nodes, completions: completions * nodes, sharedAs: 'cache writes of all nodes' };
@@ -70,6 +79,8 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   },
   *judge({ node = '', part }, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing the cache takes a completion');
+    const spec = specsByPart(ctx).get(part ?? '');
+    if (spec !== undefined) return yield* judgeOwnText(ctx, spec);
     if (isResponseCacheInMysql(ctx.cluster)) return yield* judgeCacheInMysql(ctx, node);
     if (part === 'read') return yield* judgeReadAndWriter(ctx, node);
     const writeResult = (yield* judgeCacheWrite(ctx, node)).verdict;

@@ -9,6 +9,7 @@ export interface SharedCacheKind {
     | 'ttl-too-long'
     | 'ttl-too-short'
     | 'not-served-from-cache'
+    | 'outdated-answer'
     | ChatKind['code'];
   readonly data: ChatKind['data'] & {
     /** The TTL of the cache entry and the highest accepted TTL, in seconds. */
@@ -31,6 +32,9 @@ export interface SharedCacheKind {
     readonly faultyNode: string;
     /** The evidence against `faultyNode`, as a sentence: for example, "node-2 takes part in every miss". */
     readonly otherPairs: string;
+    /** The spec that a cached answer fails, and the age of that answer. */
+    readonly spec: string;
+    readonly ageMs: number;
     /** The result code of the chat, if it did not complete. */
     readonly chat: string;
   };

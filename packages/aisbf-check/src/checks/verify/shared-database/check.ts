@@ -11,14 +11,18 @@ import { encodePermissionSets } from '../../../model/permission-sets.js';
 import type { ProbeResult, TestResult } from '../../../model/test-result.js';
 import { proveByCanaryRow } from './canary-proof.js';
 import { mayInsertCanary, settingMissingForCanary } from './canary-row.js';
+import { disabledProvidersCost, judgeDisabledProviders } from './disabled-providers.js';
+import { entryVisitCount, judgeEntryDashboard, testsEntryDashboard } from './entry-dashboard.js';
 import type { SharedDatabaseKind } from './kind.js';
 import { knowsActiveToken } from './known-token.js';
 import { maxLateRowRequests, proveByLateRow } from './late-row.js';
+import { chatWithMember, userChatOnGlobalRoute } from './member-chat.js';
 import { judgeSchema } from './schema.js';
 import { usageProbe } from './usage-probe.js';
 import { proveByUsageRow } from './usage-proof.js';
 import { chatThatWritesUsage } from './usage-rows.js';
 import { judgeVisibleSchemas } from './visible.js';
+import { mayVisit, proveByVisit } from './visits.js';
 
 const CHECK = 'shared-database';
 
@@ -26,11 +30,15 @@ const CHECK = 'shared-database';
 const SQL_STATEMENTS_PER_CANARY = 4;
 /** The usage rows are counted, the chat is sent, and the rows are counted again. */
 const REQUESTS_PER_USAGE_CHAT = 3;
+/** A dashboard page is requested, and its log row is looked up. */
+const REQUESTS_PER_VISIT = 2;
+/** A chat on the route shows which model answers it. That model then gets a direct chat. */
+const CHATS_WITH_MEMBER = 2;
 
 /** Returns the permissions that would each allow a proof with this cluster file. A read-only test cannot tell a database from its copy. */
 const provingEffects = (ctx: CheckContext): readonly Effect[] => [
   ...(settingMissingForCanary(ctx) === undefined ? ['mutates' as const] : []),
-  ...(chatThatWritesUsage(ctx) === undefined ? [] : ['spends' as const]),
+  ...(ctx.legacyStores && chatThatWritesUsage(ctx) === undefined ? [] : ['spends' as const]),
 ];
 
 function failureByReading(existingTokenTest: Attempt<Reading<boolean>>, node: string): TestResult<SharedDatabaseKind> | undefined {
@@ -55,11 +63,28 @@ function unprovenResult(ctx: CheckContext, node: string): ProbeResult {
 const isConnectionDropped = ({ code, data }: TestResult): boolean =>
   code === 'store-unreachable' && /ECONNRESET|Connection lost/.test(String(data['message']));
 
+/** Looks for a row that the node writes itself. Returns undefined if the run may not cause one. */
+function* proveByOwnRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
+  const usage = yield* proveByUsageRow(ctx, node);
+  if (!mayVisit(ctx) || usage?.status === 'pass' || usage?.status === 'fail') return usage;
+  const visited = yield* proveByVisit(ctx, node);
+  if (visited.data.visit === undefined) return visited;
+  if (usage !== undefined) return usage;
+  const member = yield* attempt(chatWithMember(ctx, node));
+  const ofMember = member.kind === 'value' && member.value ? yield* proveByUsageRow(ctx, node, member.value) : undefined;
+  return ofMember?.status === 'pass' || ofMember?.status === 'fail' ? ofMember : visited;
+}
+
+function maxUsageChats(ctx: CheckContext, node: string): number {
+  if (usageProbe(ctx, node) !== undefined) return 1;
+  return mayVisit(ctx) && userChatOnGlobalRoute(ctx) !== undefined ? CHATS_WITH_MEMBER : 0;
+}
+
 /**
  * Tests a node in up to 3 steps:
  * 1. The node must know an existing token. This test is read-only.
  * 2. The node must know a newly inserted canary row.
- * 3. If no canary row can be inserted, a chat through the node must write a usage row.
+ * 3. If no canary row can be inserted, a request to the node must leave a row.
  */
 function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind>> {
   if (isAuthenticationOff(ctx.cluster))
@@ -79,7 +104,7 @@ function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SharedD
   const readFailure = failureByReading(existingTokenTest, node);
   if (readFailure?.status === 'fail') return readFailure;
   const needsUsage = canary === undefined || canary.code === 'query-failed' || canary.code.startsWith('store-');
-  const usage = needsUsage ? yield* proveByUsageRow(ctx, node) : undefined;
+  const usage = needsUsage ? yield* proveByOwnRow(ctx, node) : undefined;
   // A database that has just dropped this run's write may have dropped the node's write as well.
   if (usage?.code === 'usage-not-written' && canary !== undefined && isConnectionDropped(canary)) return canary;
   // A usage row must not hide that the database denied the permission to insert the canary row.
@@ -105,9 +130,14 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
     ...probedNodes(ctx.cluster).map((node) => ({ check: CHECK, node: node.id })),
     { check: CHECK, part: 'schema' },
     ...(ctx.cluster.mysql?.nodesAccount === undefined ? [] : [{ check: CHECK, part: 'visible' }]),
+    ...(ctx.legacyStores ? [] : [{ check: CHECK, part: 'disabled-providers' }]),
+    ...(testsEntryDashboard(ctx) ? [{ check: CHECK, entry: 'balancer' as const, part: 'dashboard' }] : []),
   ],
   worstCase(testCase, ctx) {
     if (testCase.part === 'visible') return { requests: 1, completions: 0 };
+    if (testCase.part === 'disabled-providers') return disabledProvidersCost(ctx);
+    if (testCase.part === 'dashboard')
+      return { requests: REQUESTS_PER_VISIT * (entryVisitCount(ctx) + probedNodes(ctx.cluster).length), completions: 0 };
     if (testCase.node === undefined) {
       const tables = Object.keys(ctx.contract.requiredColumns).length;
       return { requests: 1 + tables + ctx.contract.inventoryQueries.length, completions: 0 };
@@ -115,9 +145,10 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
     // Each user's token is looked up in the database, and one token is sent to the node.
     const readOnlyRequests = userIdentities(ctx.cluster).length + 1;
     const requestsPerCanary = SQL_STATEMENTS_PER_CANARY + probedNodes(ctx.cluster).length;
-    const usageChats = usageProbe(ctx, testCase.node) === undefined ? 0 : 1;
+    const usageChats = maxUsageChats(ctx, testCase.node);
+    const visitRequests = mayVisit(ctx) ? REQUESTS_PER_VISIT : 0;
     const canaryRequests = mayInsertCanary(ctx) ? writableUsers(ctx).length * requestsPerCanary + maxLateRowRequests(ctx) : 0;
-    return { requests: readOnlyRequests + canaryRequests + usageChats * REQUESTS_PER_USAGE_CHAT, completions: usageChats };
+    return { requests: readOnlyRequests + canaryRequests + visitRequests + usageChats * REQUESTS_PER_USAGE_CHAT, completions: usageChats };
   },
   worstCaseParts(testCase, ctx) {
     const { requests, completions } = sharedDatabase.worstCase(testCase, ctx);
@@ -130,6 +161,8 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
   },
   *judge({ node, part }, ctx) {
     if (node !== undefined) return yield* judgeNode(ctx, node);
+    if (part === 'disabled-providers') return yield* judgeDisabledProviders(ctx);
+    if (part === 'dashboard') return yield* judgeEntryDashboard(ctx);
     return part === 'visible' ? yield* judgeVisibleSchemas(ctx) : yield* judgeSchema(ctx);
   },
 });

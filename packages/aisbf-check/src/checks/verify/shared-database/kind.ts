@@ -6,12 +6,20 @@ export interface SharedDatabaseKind {
     | 'row-not-seen'
     | 'row-vanished'
     | 'usage-not-written'
+    | 'dashboard-elsewhere'
+    | 'disabled-ignored'
     | 'schema-incomplete'
     | 'schema-visible-twice'
     | ChatKind['code'];
   readonly data: ChatKind['data'] & {
-    /** Which test decided: an existing token (`read`), a newly inserted token (`mutates`), or the usage row of a chat (`spends`). */
-    readonly rung: 'read' | 'mutates' | 'spends';
+    /** Which test decided: an existing token (`read`), a newly inserted token (`mutates`), the usage row of a chat (`spends`), or the log row of a dashboard request (`visit`). */
+    readonly rung: 'read' | 'mutates' | 'spends' | 'visit';
+    /** Why a dashboard request proved nothing. */
+    readonly visit: 'unreadable' | 'unserved';
+    /** The nodes that would call any disabled provider. */
+    readonly faultyNodes: readonly string[];
+    /** For each disabled provider, the nodes that would still call it. */
+    readonly ignoredBy: Readonly<Record<string, readonly string[]>>;
     /** Whether the node knows an existing token. A node on a copy of the database does, and a node on an empty SQLite file does not. */
     readonly knowsDeclaredToken: boolean;
     /** How long the node took to know a new row. It is set if the node lagged, as it does when it reads from a replica. */

@@ -18,9 +18,12 @@ export interface UsageProbe {
  * for each chat. Returns undefined if no suitable chat may be sent.
  * The label `nth` keeps other checks from sharing the chat, because a chat that was already sent would write no new row.
  */
-export function usageProbe(ctx: CheckContext, node: string, { nth = 'usage', withinMs = 5000 } = {}): UsageProbe | undefined {
-  const countedChat = isEffectAllowed(ctx, 'spends') ? chatThatWritesUsage(ctx) : undefined;
-  if (countedChat === undefined) return undefined;
+export function usageProbe(
+  ctx: CheckContext,
+  node: string,
+  { nth = 'usage', withinMs = 5000, countedChat = chatThatWritesUsage(ctx) } = {},
+): UsageProbe | undefined {
+  if (countedChat === undefined || !isEffectAllowed(ctx, 'spends')) return undefined;
   const { identity, model } = countedChat;
   const chat = chatRequest(ctx, { to: toNode(node), identity, model, providers: directProvidersOf(model, identity), nth });
   if (chat === undefined) return undefined;

@@ -6,10 +6,15 @@ import { withoutResponse } from '../../../engine/without-response.js';
 import type { TestResult } from '../../../model/test-result.js';
 import type { SharedDatabaseKind } from './kind.js';
 import { usageProbe, usageRowsAdded } from './usage-probe.js';
+import type { CountedChat } from './usage-rows.js';
 
 /** Returns undefined if no user's chat may be sent. */
-export function* proveByUsageRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
-  const probe = usageProbe(ctx, node);
+export function* proveByUsageRow(
+  ctx: CheckContext,
+  node: string,
+  countedChat?: CountedChat,
+): Judging<TestResult<SharedDatabaseKind> | undefined> {
+  const probe = usageProbe(ctx, node, countedChat && { countedChat });
   if (probe === undefined) return undefined;
   const { chat, bracket } = probe;
   const { outcome } = yield* observe(bracket);

@@ -61,6 +61,28 @@ export const balancerLosesSessions = {
   firstCheck:
     "The cluster file says entry.stickySessions: true. Check the balancer's session affinity, or give all nodes one session_secret.key.",
   detect: { component: 'balancer', codes: ['session-lost'] },
+  variants: {
+    'shared-by-nodes': {
+      when: ({ failures }) => failures.every(({ cell }) => cell.part === 'browser'),
+      firstCheck:
+        "The nodes accept each other's sessions. Check whether the balancer removes Cookie or Set-Cookie, and whether it sends /dashboard to an instance with another session_secret.key.",
+    },
+    login: {
+      title: 'Dashboard logins fail through the balancer, but not on the nodes',
+      symptom: 'change-not-visible',
+      firstCheck:
+        "Find the instance to which the balancer sends /dashboard: is it running, and does it use the nodes' database and admin account?",
+      detect: { component: 'balancer', codes: ['entry-login-fails'] },
+    },
+    redirect: {
+      title: "The dashboard sends browsers to a node's private address",
+      severity: 'warning',
+      symptom: null,
+      firstCheck:
+        'Make the balancer set X-Forwarded-Host and X-Forwarded-Proto. Without them, a node redirects to the address of its own socket.',
+      detect: { component: 'balancer', codes: ['redirects-to-node'] },
+    },
+  },
 } as const satisfies FindingDefinition;
 
 export const balancerMisdeliversResponses = {

@@ -1,10 +1,20 @@
 import { dataFlag, dataObject, dataString, failsWith } from '../../../judge/result-queries.js';
+import type { RunView } from '../../../judge/run-view.js';
+import { providerControlsOf, providerStatuses } from '../../facts/controls.js';
+import { disabledInMysql } from '../../facts/disabled-in-mysql.js';
+import { casesExplainedByProvider } from '../../facts/provider-effects.js';
 import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures } from '../../phrases/fact-text.js';
 import { scanKeysCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 const strayPrefixes = ({ failures }: Match): readonly string[] =>
   distinctValues(failures, (testCase) => Object.keys(dataObject(testCase, 'prefixes')));
+
+/** Returns the providers that nodes refuse to call, without a failed call in this run or a row in our MySQL as the reason. */
+const refusedProviders = (view: RunView): readonly string[] =>
+  providerStatuses(providerControlsOf(view))
+    .filter(({ provider, cooling, failing }) => cooling.length > 0 && failing.length === 0 && !disabledInMysql(view).includes(provider))
+    .map(({ provider }) => provider);
 
 export const prefixSharedWithEnvironment = {
   id: 'prefix-shared-with-environment',
@@ -15,15 +25,37 @@ export const prefixSharedWithEnvironment = {
   fix: 'infrastructure',
   firstCheck:
     "Give {suspect} key prefixes of its own (cache.redis_key_prefix and response_cache.redis_key_prefix in its nodes' aisbf.json).",
+  outranks: ['provider-unavailable', 'cached-answer-outdated'],
   detect: {
     component: 'environment',
     codes: ['writes-into-ours'],
-    explains: ({ cases }) => cases.filter(failsWith('prefixes-overlap')),
+    explains: ({ view, cases }) => [...cases.filter(failsWith('prefixes-overlap')), ...view.cells.filter(failsWith('outdated-answer'))],
     facts({ failures }) {
       const environment = joinDistinct(failures, (testCase) => dataString(testCase, 'environment') ?? testCase.cell.part);
       return [
         factIfDefined`an entry written through ${environment} appeared under ${joinDistinct(failures, 'prefix')}, which is our prefix`,
       ];
+    },
+  },
+  variants: {
+    'provider-state': {
+      title: 'Environment {suspect} keeps provider state under our key prefix',
+      firstCheck:
+        "Give {suspect} its own cache.redis_key_prefix in its nodes' aisbf.json, and restart them. Then enable the refused providers in our dashboard. Do not change any route.",
+      detect: {
+        component: 'environment',
+        codes: ['state-in-ours'],
+        explains: ({ view, cases }) => [
+          ...cases.filter(failsWith('prefixes-overlap')),
+          ...refusedProviders(view).flatMap((provider) => casesExplainedByProvider(view, provider)),
+        ],
+        facts: ({ view, failures }) => [
+          factIfDefined`two requests to ${joinDistinct(failures, 'environment')} each read a key under ${joinDistinct(failures, 'prefix')}, which was idle before`,
+          'so its cooldowns, and the providers that it disables, apply to our nodes too',
+          factIfDefined`our nodes refuse ${refusedProviders(view).join(', ') || undefined}, although no call of this run failed there`,
+        ],
+        next: ({ view, failures }) => scanKeysCommand(view, `${joinDistinct(failures, 'prefix') ?? ''}*provider*disabled*`),
+      },
     },
   },
 } as const satisfies FindingDefinition;
@@ -42,6 +74,14 @@ export const prefixesOverlap = {
     facts: ({ failures }) => [
       factIfDefined`ours is "${joinDistinct(failures, 'ours')}" and theirs is "${joinDistinct(failures, 'theirs')}", so one contains the other`,
     ],
+  },
+  variants: {
+    separated: {
+      when: ({ failures }) => failures.every((failure) => dataFlag(failure, 'isSeparated')),
+      severity: 'warning',
+      firstCheck:
+        'Nothing of {suspect} was seen under our prefixes, so another Redis database or server keeps it apart. Give it its own prefixes too, so that one wrong setting cannot mix them.',
+    },
   },
 } as const satisfies FindingDefinition;
 

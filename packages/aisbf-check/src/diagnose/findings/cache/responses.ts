@@ -51,8 +51,8 @@ function lifetimeFacts({ failures }: Match): readonly (string | undefined)[] {
   const tooLong = failures.filter(failsWith('ttl-too-long'));
   const endless = failures.filter(failsWith('ttl-missing'));
   return [
-    factIfDefined`entries expire after ${joinDistinct(tooLong, 'ttl')} s; the declared limit is ${joinDistinct(tooLong, 'max')} s`,
-    factIfDefined`entries never expire; the declared limit is ${joinDistinct(endless, 'max')} s`,
+    factIfDefined`entries expire after ${joinDistinct(tooLong, 'ttl')} s; redis.maxTtlSeconds allows ${joinDistinct(tooLong, 'max')} s`,
+    factIfDefined`entries never expire; redis.maxTtlSeconds allows ${joinDistinct(endless, 'max')} s`,
   ];
 }
 
@@ -143,7 +143,7 @@ export const nodeUsesAnotherCache = {
         where: (testCase) => hasDataField(testCase, 'faultyNode'),
         suspects: faultyNode,
         facts: ({ failures }) => [
-          factIfDefined`two chats through ${joinDistinct(failures, 'faultyNode')} each read a key under ${joinDistinct(failures, 'prefix')}, which was idle before`,
+          factIfDefined`two requests to ${joinDistinct(failures, 'faultyNode')} each read a key under ${joinDistinct(failures, 'prefix')}, which was idle before`,
           reasonsOf(failures).join(', '),
         ],
         next: ({ view, failures }) => scanKeysCommand(view, factIfDefined`${joinDistinct(failures, 'prefix')}*` ?? ''),
@@ -223,7 +223,7 @@ export const responsePrefixIsDefault = {
 
 export const cacheTtlTooLong = {
   id: 'cache-ttl-too-long',
-  title: 'Response-cache entries outlive the declared limit on every node',
+  title: 'Response-cache entries live too long on every node',
   severity: 'error',
   layer: 'cache',
   symptom: 'stale-or-cross-environment-cache',

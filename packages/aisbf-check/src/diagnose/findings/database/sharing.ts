@@ -1,19 +1,24 @@
+import { partition } from 'es-toolkit';
 import {
   casesOfCheck,
+  dataFieldIs,
   dataFlag,
+  dataString,
   failsWith,
   isConclusive,
   isFailedCase,
   isPassedCase,
   type ResultCode,
+  tokenAcceptanceCases,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { hasNode, isTokenProbe, userTokenProbes } from '../../facts/case-kinds.js';
+import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { passesOnMostNodes } from '../../facts/node-comparisons.js';
 import { hasOneNode, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
 import { isEffectOfOtherDatabase, isUserTokenUnknown, probesIfAllUsersUnknown } from '../../facts/other-database.js';
-import { nodesAccountSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
-import { countText, factIf, factIfDefined, nodeNames } from '../../phrases/fact-text.js';
+import { nodesAccountSuspect, settingSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
+import { countText, factIf, factIfDefined, identityNames, nodeNames, reasonsOf } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads } from '../effects.js';
 import { areAllAmongFailures } from '../match-queries.js';
@@ -46,10 +51,14 @@ function rejectedTokensFact({ view, cases }: Match): string | undefined {
 
 function missingRowFacts(match: Match): readonly (string | undefined)[] {
   const nodesWith = (code: ResultCode) => nodeNames(match.cases.filter(failsWith(code)));
+  const [visits, chats] = partition(match.cases.filter(failsWith('usage-not-written')), (testCase) =>
+    dataFieldIs(testCase, 'rung', 'visit'),
+  );
   return [
     factIfDefined`the canary row in the declared database is unknown to ${nodesWith('row-not-seen')}`,
     factIfDefined`a token that the declared database holds as active is unknown to ${nodesWith('token-unknown')}`,
-    factIfDefined`a completion through ${nodesWith('usage-not-written')} wrote no usage row there`,
+    factIfDefined`a completion through ${nodeNames(chats)} wrote no usage row there`,
+    factIfDefined`a request to ${nodeNames(visits)} left no log row in the declared database`,
     factIf(match.cases.filter(isFailedCase).some(knowsOldTokens), 'older tokens are still accepted'),
     rejectedTokensFact(match),
   ];
@@ -63,6 +72,18 @@ const effectsOfOtherDatabase = (match: Match): readonly JudgedCase[] => [
 
 const isShownOnlyByTokens = ({ view, failures }: Match): boolean =>
   failures.some((testCase) => probesIfAllUsersUnknown(view).has(testCase));
+
+/** A token that was created in a dashboard with another database is unknown to every node. */
+function isEffectOfOtherDashboard(view: RunView, testCase: JudgedCase): boolean {
+  const isUnknownEverywhere = (identity: string | undefined): boolean => {
+    const probes = tokenAcceptanceCases(view).filter(({ cell }) => cell.identity === identity);
+    return probes.length > 0 && probes.every((probe) => isUserTokenUnknown(view, probe));
+  };
+  const { identity, check, entry } = testCase.cell;
+  if (check === 'dashboard-session') return entry === 'balancer';
+  if (identity !== undefined) return isUnknownEverywhere(identity);
+  return dataString(testCase, 'chat') === 'refused' || (isBlockedByOtherFailure(testCase) && check === 'shared-cache');
+}
 
 export const nodeOnAnotherDatabase = {
   id: 'node-on-another-database',
@@ -176,5 +197,28 @@ export const noNodeUsesTheDatabase = {
       firstCheck:
         'Run again with `--allow mutates`, which tries a new token and so tells these causes apart. Or read user_api_tokens, then the startup log of a node.',
     },
+  },
+} as const satisfies FindingDefinition;
+
+export const dashboardOnAnotherDatabase = {
+  id: 'dashboard-on-another-database',
+  title: 'The dashboard behind the balancer does not use the shared database',
+  severity: 'error',
+  layer: 'database',
+  symptom: 'change-not-visible',
+  fix: 'infrastructure',
+  firstCheck:
+    "Find the instance to which the balancer sends /dashboard, and compare the database section of its aisbf.json with a node's. Tokens and routes that were saved there are not in MySQL.",
+  outranks: ['token-unknown-everywhere'],
+  detect: {
+    component: 'cluster',
+    codes: ['dashboard-elsewhere'],
+    suspects: () => [settingSuspect('database of the dashboard')],
+    explains: ({ view }) => view.cells.filter((testCase) => isEffectOfOtherDashboard(view, testCase)),
+    facts: ({ view, failures }) => [
+      ...reasonsOf(failures),
+      'the same request to a node leaves its row there, so another instance serves the dashboard',
+      factIfDefined`the nodes do not know the token of ${identityNames(view.cells.filter((testCase) => isRejectedUserToken(view, testCase)))}, as if it was created in that dashboard`,
+    ],
   },
 } as const satisfies FindingDefinition;

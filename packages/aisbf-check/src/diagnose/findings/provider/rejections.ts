@@ -139,6 +139,11 @@ export const providerUnavailable = {
       title: 'Provider {suspect} is in cooldown on every node',
       firstCheck: "Search the nodes' logs for what began the cooldown of {suspect}, such as failed calls or a token limit.",
     },
+    neighbour: {
+      fix: null,
+      firstCheck:
+        'Compare cache.redis_key_prefix in the aisbf.json of {neighbour} with ours: it keeps no provider state under a prefix of its own, so its failures may disable {suspect} here.',
+    },
     'after-spec': AFTER_SPEC,
     'after-optional-parts': { ...AFTER_SPEC, title: 'Provider {suspect} did not serve {request}' },
   },

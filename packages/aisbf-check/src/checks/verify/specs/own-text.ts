@@ -1,0 +1,62 @@
+import { omit } from 'es-toolkit';
+import { storedAnswerAgeMs } from '../../../contracts/answer-age.js';
+import { destinationOf } from '../../../engine/chat/route-chat.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { afterAll, afterEverything, type Judging, valueOrEarlyResult } from '../../../engine/judging.js';
+import { isEffectAllowed } from '../../../engine/nodes.js';
+import { fail, notApplicable, pass } from '../../../engine/results.js';
+import { specCalls } from '../../../engine/spec-calls.js';
+import { fromExistingResponses } from '../../../engine/without-sending.js';
+import { memoizePerObject } from '../../../model/once.js';
+import { NOBODY, type Spec } from '../../../model/spec.js';
+import type { TestResult } from '../../../model/test-result.js';
+import { whyNotRun } from '../../../specs/permissions.js';
+import { runTest } from '../../../specs/run-test.js';
+import type { SpecTest } from '../../../specs/step-call.js';
+import { testCasesOf } from '../../../specs/targets.js';
+import { isSingleStepReadSpec } from '../../../specs/test-run.js';
+import type { SharedCacheKind } from '../shared-cache/kind.js';
+
+// A spec's chat carries a marker that bypasses the response cache. An application sends the same text without it.
+
+/** Returns the specs whose text an application may find in the cache, by the `part` of their test case. */
+export const specsByPart = memoizePerObject((ctx: CheckContext): ReadonlyMap<string, Spec> => {
+  if (ctx.legacyStores !== undefined || !isEffectAllowed(ctx, 'spends')) return new Map();
+  const marked = specCalls(ctx.cluster).filter(
+    ({ step: { action }, isChat, isStream }) => isChat && !isStream && !(action.kind === 'chat' && action.allowsCache),
+  );
+  // A spec with `passes` accepts some wrong answers, and the cache may hold one of those.
+  const specs = marked.map(({ spec }) => spec).filter((spec) => isSingleStepReadSpec(spec) && spec.passes === undefined);
+  return new Map(specs.map((spec) => [`spec ${spec.name}`, spec]));
+});
+
+function* firstPassedTest(ctx: CheckContext, spec: Spec): Judging<{ test: SpecTest; evidence: readonly string[] } | undefined> {
+  for (const testCase of testCasesOf(ctx, spec)) {
+    const test = { ctx, spec, identity: testCase.identity ?? NOBODY, origin: destinationOf(testCase) };
+    const { status, evidence } = whyNotRun(ctx, spec, test.identity) ?? (yield* valueOrEarlyResult(runTest(test)));
+    if (status === 'pass') return { test, evidence };
+  }
+  return undefined;
+}
+
+/** The chat is sent once, so it is neither polled nor compared between nodes. */
+const withoutMarker = (spec: Spec): Spec => ({
+  ...spec,
+  isUnmarked: true,
+  steps: spec.steps.map((step) => ({ ...omit(step, ['withinMs']), expect: step.expect.filter(({ kind }) => kind !== 'sameOnAllNodes') })),
+});
+
+/** Sends the text of a spec that has passed once more, without the marker, and fails if the cache returns an old answer that fails the spec. */
+export function* judgeOwnText(ctx: CheckContext, spec: Spec): Judging<TestResult<SharedCacheKind>> {
+  const passed = yield* fromExistingResponses(ctx, (snapshot) => firstPassedTest(snapshot, spec));
+  if (passed === undefined) return notApplicable('inconclusive', 'the spec has not passed in this run, so its text was not sent again');
+  // This chat must not use up the budget of another.
+  const responses = yield* afterEverything();
+  const { status, code, reason, evidence } = yield* valueOrEarlyResult(runTest({ ...passed.test, ctx, spec: withoutMarker(spec) }));
+  if (status === 'pass') return pass("the spec's own text gets an answer that meets the spec", evidence);
+  const answer = code === 'unmet-expectation' ? (yield* afterAll()).get(evidence[0] ?? '') : undefined;
+  const fresh = passed.evidence.flatMap((key) => responses.get(key) ?? []);
+  const ageMs = answer && storedAnswerAgeMs(answer, fresh);
+  if (ageMs === undefined) return notApplicable('inconclusive', `the spec's own text got no cached answer: ${reason}`, evidence);
+  return fail('outdated-answer', `from the cache: ${reason}`, evidence, { spec: spec.name, ageMs });
+}
