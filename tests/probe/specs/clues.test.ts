@@ -75,8 +75,11 @@ test.each([
   ['Every node refuses to call provider alpha', UNAVAILABLE, TOOLS, 20, /^Open the providers page/],
 ])('refusals that follow a spec give "%s" (%s)', async (title, detail, fields, weightOfBeta, firstCheck) => {
   const others = nodes(() => completion({ content: 'no' }, { model: 'small-v2' }), weightOfBeta);
-  const respond = (request: Received): Reply =>
-    request.body.includes('alpha/large') ? { status: 503, json: { detail } } : others(request);
+  let isRefused = firstCheck !== READ_LOG;
+  const respond = (request: Received): Reply => {
+    isRefused ||= request.body.includes('rotation/r');
+    return isRefused && request.body.includes('alpha/large') ? { status: 503, json: { detail } } : others(request);
+  };
   const { document } = await runSpecs(spec('rotation:r', fields), respond, { allow, quick: true });
   expect(document.findings.filter(({ id }) => id === 'provider-unavailable')).toMatchObject([
     { title, firstCheck: expect.stringMatching(firstCheck) },

@@ -51,12 +51,13 @@ describe('a quick run', () => {
     clusterKeys: `routes: [{ id: main, model: "rotation:support", identities: [ops], ${keys} }]`,
   });
 
-  test("counts a spec's chat as the route's call, and sends one control chat to each provider", async () => {
+  test("counts a spec's chat as the route's call, and sends each provider a control chat through each node", async () => {
     const { exitCode, results, chats } = await run(spec('hi'), withRoute());
     expect({ exitCode, results: results.map(({ status }) => status) }).toEqual({ exitCode: 0, results: Array(6).fill('pass') });
     expect(chats.map(({ model, maxTokens }) => `${model} ${maxTokens}`).sort()).toEqual([
-      'alpha/m undefined',
-      'beta/m undefined',
+      // One more shows that the first member still works, because the answer may have come from the spare.
+      ...Array(4).fill('alpha/m undefined'),
+      ...Array(3).fill('beta/m undefined'),
       ...Array(3).fill('rotation/support undefined'),
     ]);
   });
@@ -94,7 +95,7 @@ describe('a quick run', () => {
       const { exitCode, document, ownChats } = await run(spec('hi'), withRoute(), ({ node }) => node === broken);
       expect(exitCode).toBe(1);
       expect(document.findings[0]?.rivals.flat()).toContainEqual({ factor: 'node', level: broken });
-      expect(ownChats('alpha/m').filter(({ node }) => node !== broken)).toHaveLength(2);
+      expect(new Set(ownChats('alpha/m').map(({ node }) => node))).toEqual(new Set(['n1', 'n2', 'n3']));
     },
   );
 });

@@ -31,10 +31,9 @@ export interface CheckContext {
   readonly legacyStores?: true;
   /** Set in a quick run. With `legacyChats`, a built-in chat then has a lower limit, unless its answer is judged. */
   readonly briefChats?: true;
-  /**
-   * Set in a quick run until a chat fails. One control chat for each provider then serves all nodes, and the chat of one of these specs may
-   * count as the call of a route.
-   */
+  /** Set for the record of an older version, whose quick runs shared one control chat for each provider between all nodes. */
+  readonly legacyControls?: true;
+  /** Set in a quick run until a chat fails. The chat of one of these specs may then count as the call of a route. */
   readonly sharedChats?: { readonly specs: ReadonlySet<string> };
   /** The routes that only specs declare, as a record states them. By default they are worked out from `cluster`. */
   readonly specRoutes?: readonly Route[];

@@ -104,6 +104,13 @@ export function* afterEverything(): Judging<Responses> {
 export const canResume = (responses: Responses, awaited: readonly ProbeRequest[]): boolean =>
   awaited.some(({ key }) => responses.get(key) !== undefined);
 
+/** Runs a generator on the responses that exist. Returns undefined if it needs a further probe. */
+export function valueFrom<T>(generator: Judging<T>, responses: Responses): T | undefined {
+  let step = generator.next();
+  while (step.done !== true && canResume(responses, step.value)) step = generator.next(responses);
+  return step.done === true ? step.value : undefined;
+}
+
 /** Runs generators concurrently, like `Promise.all`. If one of them calls {@link end}, the test case ends with that result. */
 export function* together<T>(generators: Iterable<Judging<T>>): Judging<readonly T[]> {
   const tasks = [...generators].map((generator) => ({ generator, step: generator.next() }));

@@ -5,7 +5,7 @@ import type { CheckContext } from './check.js';
 import { soleCallersIn } from './sole-callers.js';
 
 /** A record states this number. Increase it when the checks send other probes, and keep the former ones for older records. */
-export const PROBE_REVISION = 4;
+export const PROBE_REVISION = 5;
 
 interface Start {
   readonly probes?: number | undefined;
@@ -18,7 +18,10 @@ interface PlannedCases {
   readonly sharesChats?: boolean;
 }
 
-type Choices = Pick<CheckContext, 'soleCallers' | 'legacyStreams' | 'legacyChats' | 'legacyStores' | 'briefChats' | 'sharedChats'>;
+type Choices = Pick<
+  CheckContext,
+  'soleCallers' | 'legacyStreams' | 'legacyChats' | 'legacyStores' | 'legacyControls' | 'briefChats' | 'sharedChats'
+>;
 
 const specNamesIn = ({ cells }: PlannedCases): ReadonlySet<string> =>
   new Set(cells.flatMap(({ check, part }) => (check === SPECS_CHECK ? (part ?? []) : [])));
@@ -30,6 +33,7 @@ export function recordedChoices({ probes = 1, quick }: Start, planned: PlannedCa
     ...(probes < 2 && { legacyStreams: true }),
     ...(probes < 3 && { legacyChats: true }),
     ...(probes < 4 && { legacyStores: true }),
+    ...(probes < 5 && { legacyControls: true }),
     ...(probes >= 2 && quick === true && { briefChats: true }),
     ...(planned?.sharesChats === true && { sharedChats: { specs: specNamesIn(planned) } }),
   };

@@ -44,3 +44,6 @@ export function chatsIfAllAreSlow(exchanges: readonly Exchange[]): readonly Exch
   });
   return chats.every(({ tookMs }) => isSlow(tookMs, 'chat')) ? chats.toSorted((a, b) => a.tookMs - b.tookMs) : [];
 }
+
+/** Without Redis, a released node takes longer than this for every chat. A slow model may too, so this alone proves nothing. */
+export const STALLED_CHAT_MS = 10_000;

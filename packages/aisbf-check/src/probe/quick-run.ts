@@ -8,6 +8,7 @@ import type { Planned, RunRecord } from '../record/events.js';
 import { isInQuickRun } from './plan.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { BALANCER_TESTS } from './spot-check.js';
+import { doAllNodesHang } from './targets/hanging-chats.js';
 import type { Ledger, Ledgers } from './targets/ledger.js';
 import { longestQueueMs } from './targets/time-limits.js';
 
@@ -15,7 +16,7 @@ import { longestQueueMs } from './targets/time-limits.js';
 export interface Doubt {
   /** Tests of the later stages, as `CHECK` or `CHECK/PART`. */
   readonly tests: readonly string[];
-  /** Whether each node needs control chats of its own. */
+  /** Whether each route needs chats of its own, beside those of its specs. */
   readonly needsControls: boolean;
 }
 
@@ -29,6 +30,12 @@ export function doubtAboutStandstill(ledgers: Ledgers): Doubt | undefined {
   };
   return ledgers.nodes.some(stoodStill) ? { tests: ['node-health/steady'], needsControls: false } : undefined;
 }
+
+const STORE_TESTS = ['redis-health', 'database-state/speed'];
+
+/** Nodes that all hang on a chat would keep every further request waiting. Only the stores can still tell why. */
+export const narrowedIfChatsHang = (ledgers: Ledgers, doubt: Doubt | undefined): Doubt | undefined =>
+  doubt && doAllNodesHang(ledgers) ? { tests: STORE_TESTS, needsControls: false } : doubt;
 
 interface QuickPlan {
   readonly cases: readonly PlannedCase[];

@@ -23,7 +23,7 @@ import { type ContractChoice, contractRequests, decidedEvent, declaredContract, 
 import { HeldOutput } from './held-output.js';
 import type { RunSnapshot, RunSnapshotReader } from './interim.js';
 import { isInQuickRun, planRun, type Selection } from './plan.js';
-import { doubtAboutStandstill, type FindDoubt, recordedPartsOf, runQuickly } from './quick-run.js';
+import { doubtAboutStandstill, type FindDoubt, narrowedIfChatsHang, recordedPartsOf, runQuickly } from './quick-run.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { OptionalDepth } from './scheduler/optional-depth.js';
 import { Channel } from './scheduler/recording/channel.js';
@@ -33,6 +33,7 @@ import { sendBatch } from './scheduler/send-batch.js';
 import { Session } from './session.js';
 import type { ShardOf } from './shard.js';
 import { isBalancerFine } from './spot-check.js';
+import { doAllNodesHang } from './targets/hanging-chats.js';
 import { inFlight, waitingFor, waitingOf } from './targets/in-flight.js';
 import type { FailedCall } from './targets/provider-guard.js';
 import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-waiting.js';
@@ -196,13 +197,11 @@ async function executeRun(
     let events = { started: runStarted, decided: contractDecided, planned };
     const contextOfPlan = (): CheckContext => ({ ...planningContext, ...recordedChoices(runStarted, events.planned) });
     const sendPlan = async (next: Planned, cases: readonly PlannedCase[]): Promise<boolean> => {
-      // A spec that has ended learns nothing from the later stages, but its route may need further control chats.
-      const hasSameControls = next.sharesChats === events.planned.sharesChats;
-      const open = cases.filter(({ cell }) => cell.check !== SPECS_CHECK || !hasSameControls || !results.has(caseId(cell)));
+      // A spec that has ended learns nothing from the later stages.
+      const open = cases.filter(({ cell }) => cell.check !== SPECS_CHECK || !results.has(caseId(cell)));
       for (const { cell } of open) results.delete(caseId(cell));
       events = { ...events, planned: next };
       emit(next);
-      session.providerGuard.sharesControls = next.sharesChats === true;
       // Shared generators are cached by context, and must see the responses of the later stages too.
       const context = contextOfPlan();
       stopReason = await sendAll(
@@ -221,9 +220,11 @@ async function executeRun(
             findDoubt() {
               const ended = endedEvent(session, begin, session.loadMonitor.health(), undefined);
               const soFar = { ...events, observations: [...session.seen.all()], ended };
-              return session.loadMonitor.runUnmeasured(() => findDoubt(soFar, results)) ?? doubtAboutStandstill(session.ledgers);
+              const { loadMonitor, ledgers } = session;
+              const doubt = loadMonitor.runUnmeasured(() => findDoubt(soFar, results)) ?? doubtAboutStandstill(ledgers);
+              return narrowedIfChatsHang(ledgers, doubt);
             },
-            isBalancerFine: (leftOut) => isBalancerFine(session, leftOut, contextOfPlan()),
+            isBalancerFine: async (leftOut) => doAllNodesHang(session.ledgers) || isBalancerFine(session, leftOut, contextOfPlan()),
           });
     if (needsRepeats && stopReason === undefined && chooseRepeats !== undefined) {
       const choose = (soFar: RunRecord, maxRequests: number) => chooseRepeats(soFar, results, maxRequests);

@@ -1,8 +1,10 @@
 import { httpExchanges } from '../contracts/exchange.js';
 import { contractOf } from '../contracts/registry.js';
+import { isSkippedForProvider } from '../diagnose/claims/declared-routes.js';
 import { diagnoseFully } from '../diagnose/diagnose.js';
 import type { Cause } from '../diagnose/diagnosis.js';
 import { isTokenProbe, isUnknownToken } from '../diagnose/facts/case-kinds.js';
+import { specsUnsentAfterHang } from '../diagnose/facts/unsent-specs.js';
 import { applyBaseline } from '../diagnose/policy/baseline.js';
 import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { Check } from '../engine/check.js';
@@ -86,7 +88,7 @@ function testsToProve(cause: Cause, view: RunView): readonly string[] | undefine
   return [...(cases.some(isTimingFailure) ? WATCH_TESTS : tests), ...auditsOfRequests(view, cases)];
 }
 
-/** Whether a chat suggests that a provider fails or is slow on some node. Only a control chat on each node can tell. */
+/** Whether a chat suggests that a provider fails or is slow on some node. Only equal built-in chats on each node can tell. */
 function needsControls(view: RunView, doubtful: readonly JudgedCase[]): boolean {
   const chats = httpExchanges(view.seen.all()).filter(({ request }) => request.chat !== undefined && !request.step?.mayFailProvider);
   const late = doubtful.filter((testCase) => isTimingFailure(testCase) || testCase.verdict.flaky === true);
@@ -109,7 +111,9 @@ export const createDoubtFinder =
     const hasTestedNothing = notPassed.length === 0 && !view.cells.some(({ verdict }) => verdict.status === 'pass');
     const doubts: (readonly string[] | undefined)[] = [];
     if (hasTestedNothing) doubts.push(allLeftOut(view));
-    const { causes, explained } = notPassed.length === 0 ? NOTHING_FOUND : diagnoseFully(view, now);
+    // A failed control chat fails no test case. It only keeps others from being sent.
+    const hasSkipped = view.cells.some(isSkippedForProvider) || specsUnsentAfterHang(view).length > 0;
+    const { causes, explained } = notPassed.length === 0 && !hasSkipped ? NOTHING_FOUND : diagnoseFully(view, now);
     const isFailing = ({ finding }: Cause): boolean =>
       (baseline === undefined ? [finding] : applyBaseline([finding], baseline, now, { view, causes })).some((one) => failsRun(one, failOn));
     const ofCauses = causes.filter(isFailing).map((cause) => testsToProve(cause, view));

@@ -13,7 +13,6 @@ import { allStepsOf } from './permissions.js';
 import { maxPolls } from './poll.js';
 import { dashboardAccountOf } from './send/login.js';
 import { planReloadAfter } from './send/reload.js';
-import { MAX_RESET_MEMBERS } from './send/reset-failures.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SpecTest } from './step-call.js';
 import { stepTargets } from './targets.js';
@@ -59,6 +58,9 @@ function preparationCost(test: SpecTest, step: SpecStep, targets: readonly Desti
   return targets.flatMap((to) => nodesReachedThrough(ctx, to)).map((node) => costOnNodes(`node ${node}`, 1));
 }
 
+/** A node tries at most four members in vain, and each needs a reset after every second chat. */
+const RESETS_PER_CHAT = 2;
+
 /** Queries to MySQL or Redis are not counted. */
 function maxCostOfStep(test: SpecTest, step: SpecStep, index: number): readonly CostPart[] {
   const { ctx, spec, identity, origin } = test;
@@ -77,7 +79,7 @@ function maxCostOfStep(test: SpecTest, step: SpecStep, index: number): readonly 
   const sharedAs = isSingleStepReadSpec(spec) ? JSON.stringify(['comparison', spec.name, identity, index]) : undefined;
   const mayFailOver = isPaid && maxControlChats(test, step) === MAX_MEMBERS;
   const reachedNodes = comparesNodes(step) ? probedNodes(ctx.cluster) : targets.flatMap((to) => nodesReachedThrough(ctx, to));
-  const resets = mayFailOver ? reachedNodes.length * maxPolls(step) * attempts * MAX_RESET_MEMBERS : 0;
+  const resets = mayFailOver ? reachedNodes.length * maxPolls(step) * attempts * RESETS_PER_CHAT : 0;
   return [
     costOnTargets(targets.length),
     { requests: resets, completions: resets },

@@ -52,6 +52,7 @@ export function simulate(keys: string, script: Script = () => undefined, setting
   const seen = new Map<string, Observation>();
   const sent: HttpRequest[] = [];
   const test = judgeCase(specs, testCase, ctx);
+  const responses = { get: (key: string) => seen.get(key), all: () => seen.values() };
   let clockMs = 1000;
   let state = test.next();
   while (state.done !== true) {
@@ -67,7 +68,14 @@ export function simulate(keys: string, script: Script = () => undefined, setting
       seen.set(question.key, { question, outcome, attempt: 1, round: 1, at: '2026-05-05T12:00:00Z', atMs: clockMs, durationMs: 10 });
       clockMs += 10;
     }
-    state = test.next({ get: (key) => seen.get(key), all: () => seen.values() });
+    state = test.next(responses);
   }
-  return { result: state.value, sent, steps: sent.filter(isOfStep), probes: [...seen.values()].map(({ question }) => question) };
+  return {
+    ctx,
+    responses,
+    result: state.value,
+    sent,
+    steps: sent.filter(isOfStep),
+    probes: [...seen.values()].map(({ question }) => question),
+  };
 }

@@ -29,7 +29,8 @@ export function passedOverMembers(view: RunView, chat: Exchange, mayHaveAnswered
   const candidates = rotations.flat().filter(mayHaveAnswered);
   // A provider may append a version to the name of the model.
   const reported = chat.http && reportedUsage(chat.http).model;
-  const named = candidates.filter(({ model }) => reported?.includes(model));
+  const equal = candidates.filter(({ model }) => model === reported);
+  const named = equal.length > 0 ? equal : candidates.filter(({ model }) => reported?.includes(model));
   const answerers = named.length > 0 ? named : candidates;
   const passedOver = rotations.flatMap((members) => {
     const weights = intersection(members, answerers).map(({ weight = Number.POSITIVE_INFINITY }) => weight);

@@ -2,6 +2,7 @@ import { directChats, failedWith, hasCode, isPassedCase, plural, probedNodesOf, 
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { type ClaimParts, makeClaim } from '../claims/make-claim.js';
 import { balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
+import { providerControlsOf } from '../facts/controls.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
 import { brokenNodes, timedOut } from '../facts/node-states.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
@@ -44,6 +45,24 @@ function alternativeSuspects(
   return { attribution: 'aliased', rivals: [providers.map((provider) => ({ factor: 'provider', level: provider }))] };
 }
 
+/** The declared chats wait for their control chats, so no test case fails if all of those hang. */
+function claimsForHangingControls(view: RunView, healthyNodes: readonly string[]): readonly Claim[] {
+  const controls = providerControlsOf(view).filter(({ node }) => healthyNodes.includes(node));
+  const providers = unique(controls.map(({ provider }) => provider)).toSorted();
+  const doAllHang = controls.every(({ outcome }) => typeof outcome === 'object' && outcome.code === 'no-answer');
+  if (!doAllHang || providers.length < 2 || unique(controls.map(({ node }) => node)).length < healthyNodes.length) return [];
+  return [
+    makeClaim('every-chat-fails', {
+      finding: { id: 'every-chat-fails', variant: 'hangs' },
+      suspects: [wholeClusterSuspect],
+      facts: [`${plural(controls.length, 'chat')} with ${joinAllNames(providers)} timed out, and none completed on any node`],
+      explains: view.cells.filter((testCase) => timedOut(testCase) || isBlockedByOtherFailure(testCase)),
+      comparedWith: 'same-checks',
+      ...alternativeSuspects('hangs', providers),
+    }),
+  ];
+}
+
 function propose(view: RunView): readonly Claim[] {
   const faultyNodes = brokenNodes(view);
   const healthyNodes = probedNodesOf(view).filter((node) => !faultyNodes.has(node));
@@ -52,11 +71,11 @@ function propose(view: RunView): readonly Claim[] {
   const failuresWithOneProvider = failures.filter((testCase) => providersOf(testCase).length === 1);
   const providers = unique(failuresWithOneProvider.flatMap(providersOf));
   const failsOnEveryNode = healthyNodes.length > 0 && healthyNodes.every((node) => failures.some(({ cell }) => cell.node === node));
-  if (!failsOnEveryNode || providers.length < 2 || chats.some(isPassedCase)) return [];
+  // If this run cannot reach MySQL or Redis either, that already explains the failures.
+  if (chats.some(isPassedCase) || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
+  if (!failsOnEveryNode || providers.length < 2) return claimsForHangingControls(view, healthyNodes);
   // If all chats complete but exceed their latency limit, the finding about slow nodes covers them.
   if (failures.every(exceedsLatencyLimit)) return [];
-  // If this run cannot reach MySQL or Redis either, that already explains the failures.
-  if (view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
   const variant = variantFor(view, failures);
   return [
     makeClaim('every-chat-fails', {

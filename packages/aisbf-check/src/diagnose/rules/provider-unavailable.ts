@@ -20,7 +20,8 @@ import { makeClaim } from '../claims/make-claim.js';
 import { answerersOf, chatsOf, nodeOfChat } from '../facts/answerers.js';
 import { passedOverMembers } from '../facts/chat-members.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses } from '../facts/controls.js';
-import { directCallsToProvider, isCompleted } from '../facts/provider-calls.js';
+import { ownCooldownsOf } from '../facts/own-cooldowns.js';
+import { directCallsToProvider, failedCallsTo, isCompleted } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesCallingDirectly, routesSurviveWithout } from '../facts/rotations.js';
 import { uncachedChatCommand } from '../phrases/follow-up.js';
@@ -29,7 +30,7 @@ import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 /**
- * A spec is sent before the control chats. If its failover is the first sign of trouble, the refusals may be its cause or its effect.
+ * If the failover of a spec is the first sign of trouble, the refusals may be its cause or its effect.
  * @returns undefined if a built-in chat or a refusal came first
  */
 function failoverBeforeRefusals(view: RunView, provider: string, refusals: readonly Exchange[]) {
@@ -90,10 +91,21 @@ function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: 
 export const providerUnavailable: Rule = {
   id: 'provider-unavailable',
   propose(view) {
-    const neverWorking = providerStatuses(providerControlsOf(view)).filter(({ working }) => working.length === 0);
+    const statuses = providerStatuses(providerControlsOf(view));
+    const neverWorking = statuses.filter(({ working }) => working.length === 0);
     const broken = new Set(neverWorking.map(({ provider }) => provider));
     const failedInRoutes = new Set(directChats(view).flatMap((chat) => dataStrings(chat, 'failedProviders')));
     const neverCalled = neverWorking.filter(({ provider, failing }) => failing.length === 0 && !failedInRoutes.has(provider));
-    return neverCalled.flatMap((status) => claimFor(view, status, broken));
+    // Such a provider completed its control chats, and was refused only after a spec.
+    const isOwnCooldown = (provider: string): boolean => ownCooldownsOf(view).some((cooldown) => cooldown.provider === provider);
+    const lost = statuses.filter(
+      ({ provider, working, failing }) =>
+        working.length > 0 &&
+        failing.length === 0 &&
+        isOwnCooldown(provider) &&
+        failedCallsTo(view, provider).every(({ reading }) => saysDisabled(reading.meaning)) &&
+        !failedInRoutes.has(provider),
+    );
+    return [...neverCalled, ...lost].flatMap((status) => claimFor(view, status, broken));
   },
 };

@@ -50,7 +50,7 @@ function callsRoute(view: RunView, testCase: JudgedCase, routes: readonly string
 }
 
 /** True if the test involves the claim's suspects. A test through the balancer may involve any node, if the serving node is unknown. */
-function passesThroughSuspects(view: RunView, testCase: JudgedCase, claim: Claim): boolean {
+export function passesThroughSuspects(view: RunView, testCase: JudgedCase, claim: Claim): boolean {
   const nodes = suspectsOfKind(claim, 'node');
   const providers = suspectsOfKind(claim, 'provider');
   const routes = suspectsOfKind(claim, 'route');

@@ -72,7 +72,7 @@ export const usualRouteChatCost = ({ node, identity, route }: Omit<TestCase, 'ch
  * Returns the estimated cost of the listings and control chats before a rotation. If a provider has a declared route of its own, the chat of
  * that route also serves as the control chat, so both costs get the same label. Only the remaining providers need extra chats.
  */
-export function usualControlChatsCost({ cluster, contract, sharedChats }: CheckContext, node: string): readonly CostPart[] {
+export function usualControlChatsCost({ cluster, contract }: CheckContext, node: string): readonly CostPart[] {
   const singleProviderRoutes = cluster.routes
     .filter(({ model }) => contract.parseModel(model)?.kind === 'provider')
     .slice(0, USUAL_PROVIDERS);
@@ -80,8 +80,6 @@ export function usualControlChatsCost({ cluster, contract, sharedChats }: CheckC
   return [
     ...['rotations', 'autoselects'].map((listing) => costOfReads(1, `${listing} ${node}`)),
     ...singleProviderRoutes.map(({ id, identities: [identity = ''] }) => usualRouteChatCost({ node, identity, route: id })),
-    sharedChats === undefined
-      ? chatsFor(`${CONTROL_PURPOSE} on each node (${USUAL_PROVIDERS} providers assumed)`, otherProviders, `controls ${node}`)
-      : chatsFor(`${CONTROL_PURPOSE} (${USUAL_PROVIDERS} providers assumed)`, otherProviders, 'controls'),
+    chatsFor(`${CONTROL_PURPOSE} on each node (${USUAL_PROVIDERS} providers assumed)`, otherProviders, `controls ${node}`),
   ];
 }

@@ -1,17 +1,16 @@
-import { groupBy, partition, sum, uniq } from 'es-toolkit';
+import { groupBy, partition, sum, uniqBy } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { Member, ModelRef } from '../../contracts/contract.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
-import { attempt, type Judging, observe, observeAll, together } from '../judging.js';
-import { identityOf, nodesReachedThrough, probedNodes, routesExpectedToSucceed } from '../nodes.js';
+import { type Judging, observe, observeAll, together } from '../judging.js';
+import { identityOf, probedNodes, routesExpectedToSucceed } from '../nodes.js';
 import { chatRequest } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { sendAndClassifyChat } from './chat-targets.js';
 import { isIdentityRejected } from './identity-rejected.js';
-import { fetchRouteProviders } from './members.js';
 
 // A control chat calls the provider of one member directly, to show whether that provider works.
 
@@ -51,7 +50,7 @@ function rankedCallers(ctx: CheckContext, to: Destination, member: Member): read
 }
 
 /** Builds the control chat for a member, with the best caller that the destination accepts. The list is empty if nobody can call it. */
-function* controlChatOf(ctx: CheckContext, to: Destination, member: Member, nth?: string): Judging<readonly HttpRequest[]> {
+export function* controlChatOf(ctx: CheckContext, to: Destination, member: Member, nth?: string): Judging<readonly HttpRequest[]> {
   const candidates = rankedCallers(ctx, to, member).filter((caller) => canCall(ctx, caller));
   // If the destination rejects every caller, the best one is used anyway.
   let chosen = candidates[0];
@@ -65,71 +64,40 @@ function* controlChatOf(ctx: CheckContext, to: Destination, member: Member, nth?
   return request === undefined ? [] : [request];
 }
 
-/** The control chat of a provider on one node. If the run shares chats, `shared` is sent in its place. */
-interface Control {
-  readonly own: HttpRequest;
-  readonly shared: HttpRequest | undefined;
-}
-
-/** The provider's name chooses the node, so that all routes share its control chat, and one node does not get the chats of all providers. */
-function sharedControlNode(ctx: CheckContext, provider: string): Destination | undefined {
+/** Older quick runs sent each provider one control chat for all nodes, through the node that the provider's name chose. */
+function* legacySharedControl(ctx: CheckContext, member: Member): Judging<HttpRequest | undefined> {
   const nodes = probedNodes(ctx.cluster);
-  const node = nodes[sum([...Buffer.from(provider)]) % nodes.length];
-  return node && toNode(node.id);
+  const node = nodes[sum([...Buffer.from(member.provider)]) % nodes.length];
+  const [shared] = node === undefined ? [] : yield* controlChatOf(ctx, toNode(node.id), member);
+  return shared !== undefined && (yield* sendAndClassifyChat(shared))?.code === 'completed' ? shared : undefined;
 }
 
-/** One chat for each provider, over a declared direct route if there is one. A provider that no identity can call directly gets none. */
-function* controlsFor(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly Control[]> {
-  // In a Map the last entry for a key wins, so the members are reversed to keep the first one of each provider.
-  const memberByProvider = new Map(members.toReversed().map((member) => [member.provider, member]));
-  const firstMemberPerProvider = [...memberByProvider.values()].toReversed();
-  const controls = yield* together(
-    firstMemberPerProvider.map(function* (member): Judging<readonly Control[]> {
-      const chats = yield* controlChatOf(ctx, to, member);
-      const sharedNode = ctx.sharedChats !== undefined && to.kind === 'node' ? sharedControlNode(ctx, member.provider) : undefined;
-      const [shared] = sharedNode === undefined ? [] : yield* controlChatOf(ctx, sharedNode, member);
-      return chats.map((own) => ({ own, shared }));
-    }),
-  );
-  return controls.flat();
+/** A provider that no identity can call directly gets no control chat. */
+function* sendControl(ctx: CheckContext, to: Destination, member: Member): Judging<readonly HttpRequest[]> {
+  const [own] = yield* controlChatOf(ctx, to, member);
+  if (own === undefined) return [];
+  const isShared = ctx.legacyControls === true && ctx.sharedChats !== undefined && to.kind === 'node';
+  const shared = isShared ? yield* legacySharedControl(ctx, member) : undefined;
+  if (shared !== undefined) return [shared];
+  const wasSent = (yield* observe(own)).outcome.kind !== 'withheld';
+  const meaning = yield* sendAndClassifyChat(own);
+  const hasFailed = wasSent && meaning?.code !== 'completed' && meaning?.reachedProvider !== false;
+  if (!hasFailed || to.kind !== 'node' || ctx.legacyControls) return [own];
+  // Only the other nodes can tell a failing provider from a node that cannot reach it.
+  const onAllNodes = yield* together(probedNodes(ctx.cluster).map(({ id }) => controlChatOf(ctx, toNode(id), member)));
+  const meanings = yield* together(onAllNodes.flat().map(sendAndClassifyChat));
+  // The node may have counted a failure before this run. One more chat through a healthy node shows whether a cooldown has begun.
+  const working = onAllNodes.flat().find((_, index) => meanings[index]?.code === 'completed');
+  if (working !== undefined) yield* observeAll(yield* controlChatOf(ctx, working.to, member, 'after a failure'));
+  return [own];
 }
 
-/** A shared chat that does not complete may have failed because of its node, so each node then needs its own. */
-function* sendControl({ own, shared }: Control): Judging<HttpRequest> {
-  if (shared !== undefined && (yield* sendAndClassifyChat(shared))?.code === 'completed') return shared;
-  yield* observe(own);
-  return own;
-}
-
-/** Sends the control chats of these members, and returns the chat that decided for each provider. */
+/** Sends one control chat for each provider, over a declared direct route if there is one. Returns these chats. */
 export function* sendControlChats(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly HttpRequest[]> {
-  return yield* together((yield* controlsFor(ctx, to, members)).map(sendControl));
-}
-
-/** Sends one more chat to each of these members whose control chat has completed. `nth` tells the repeats apart. */
-export function* repeatControlChats(ctx: CheckContext, to: Destination, members: readonly Member[], nth: string): Judging<void> {
-  for (const member of members) {
-    const [control] = yield* sendControlChats(ctx, to, [member]);
-    if (control === undefined || (yield* sendAndClassifyChat(control))?.code !== 'completed') continue;
-    const repeats = yield* controlChatOf(ctx, to, member, nth);
-    yield* observeAll(repeats.map((repeat) => ({ ...repeat, isOptional: true })));
-  }
-}
-
-/** Hands a declared call to the scheduler together with the control chats of its members, so that the scheduler can send the call first. */
-export function* callWithControls(
-  ctx: CheckContext,
-  to: Destination,
-  { identity, model }: Caller,
-  call: (providers: readonly string[]) => Judging<unknown>,
-): Judging<void> {
-  const listings = yield* together(
-    nodesReachedThrough(ctx, to).map(function* (node) {
-      const listing = yield* attempt(fetchRouteProviders(ctx, toNode(node), model, identity));
-      if (listing.kind === 'ended') return [];
-      return [{ ...listing.value, controls: yield* controlsFor(ctx, toNode(node), listing.value.members) }];
-    }),
-  );
-  const providers = uniq(listings.flat().flatMap((listing) => listing.providers));
-  if (providers.length > 0) yield* together([call(providers), ...listings.flat().flatMap(({ controls }) => controls.map(sendControl))]);
+  const firstMembers = uniqBy(members, ({ provider }) => provider);
+  // Each node begins with another provider, so that the first time-outs show whether one provider hangs or all do.
+  const position = probedNodes(ctx.cluster).findIndex(({ id }) => to.kind === 'node' && id === to.id);
+  const start = Math.max(0, position) % Math.max(1, firstMembers.length);
+  const inOrder = [...firstMembers.slice(start), ...firstMembers.slice(0, start)];
+  return (yield* together(inOrder.map((member) => sendControl(ctx, to, member)))).flat();
 }

@@ -17,6 +17,8 @@ export interface RouteProviders {
   readonly providers: readonly string[];
   /** The providers that may write the response. A provider that serves only as the selector is left out. Defaults to `providers`. */
   readonly responders?: readonly string[];
+  /** The members of those providers. Defaults to `members`. */
+  readonly responding?: readonly Member[];
   /** The responders that get a chat only after a member with a higher weight has failed. */
   readonly spares?: readonly string[];
   /** Every provider that an autoselect's listing names, including its fallback and its selector. Defaults to `providers`. */
@@ -71,7 +73,13 @@ function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Jud
   const listedSelectors = autoselect.selector === undefined ? [] : [autoselect.selector.provider];
   const listed = [...routes.flatMap(providersOf), ...listedSelectors];
   const responders = fromMembers(selectableMembers).providers;
-  return { ...fromMembers([...selectableMembers, ...selectors]), responders, spares: sparesOf(selectable), listed };
+  return {
+    ...fromMembers([...selectableMembers, ...selectors]),
+    responders,
+    responding: selectableMembers,
+    spares: sparesOf(selectable),
+    listed,
+  };
 }
 
 /**

@@ -12,7 +12,7 @@ import { needMissing, skippedForMissingSetting } from '../results.js';
 import { sharedAcrossCases } from '../shared.js';
 import { soleCallerKey } from '../sole-callers.js';
 import { type ChatAttempt, type ChatRequestBuilder, tryChatTargets } from './chat-targets.js';
-import { callWithControls, sendControlChats } from './controls.js';
+import { sendControlChats } from './controls.js';
 import { reachableProviders } from './disabled-providers.js';
 import type { Chat } from './identity-chat.js';
 import { isIdentityRejected } from './identity-rejected.js';
@@ -98,14 +98,6 @@ function* providersReached(ctx: CheckContext, { to, chat }: AddressedChat): Judg
   return providers;
 }
 
-function* sendIfDeclared(ctx: CheckContext, { to, chat }: AddressedChat): Judging<void> {
-  if (isDirect(chat) || to.kind !== 'node' || declaredRouteOf(ctx, chat) === undefined) return;
-  yield* callWithControls(ctx, to, chat, function* (providers) {
-    if (yield* isIdentityRejected(ctx, to, chat.identity)) return;
-    yield* tryChatTargets(to, targetsOf(ctx, chat), requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers));
-  });
-}
-
 export interface PreparedChat {
   readonly buildRequest: ChatRequestBuilder;
   /** The targets to try, most likely first. */
@@ -114,14 +106,13 @@ export interface PreparedChat {
 
 /**
  * Prepares a chat so that it cannot put a failing provider into cooldown. Ends the test case if the chat cannot or must not be sent.
- * - Each provider of a rotation, an autoselect or a stream gets a control chat on the same node. Only a declared call precedes them.
+ * - Each provider of a rotation, an autoselect or a stream gets a control chat on the same node.
  * - If the providers are unknown, a single node gets the chat before all other nodes.
  */
 export const prepareChat = sharedAcrossCases(addressedChatCacheKey, function* (ctx, sending: AddressedChat): Judging<PreparedChat> {
   const { to, chat } = sending;
   const impossibleResult = whyChatIsImpossible(ctx, chat);
   if (impossibleResult !== undefined) end(impossibleResult);
-  yield* sendIfDeclared(ctx, sending);
   const providers = yield* providersReached(ctx, sending);
   const mustWait = providers === undefined && to.kind === 'node';
   const workingTarget = mustWait ? yield* waitForTurn(ctx, sending) : undefined;

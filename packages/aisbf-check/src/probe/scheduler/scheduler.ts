@@ -6,7 +6,6 @@ import type { Session } from '../session.js';
 import { isQuiet } from '../targets/in-flight.js';
 import { type PlannedCase, startTestCases } from './collect-probes.js';
 import { Constraints } from './constraints.js';
-import { declaredCallsFirst } from './declared-calls.js';
 import { PendingProbes } from './pending-probes.js';
 import { SpecOrder } from './spec-order.js';
 import { StageOrder } from './stage-order.js';
@@ -49,7 +48,7 @@ export async function sendAll(
     if (wanted.length === 0 || session.signal.aborted) return wanted;
     const activity = pending.activity();
     const due = specs.due(stages.due(wanted, activity.awaited), activity.awaited);
-    return constraints.startable(declaredCallsFirst(session, due, activity), activity);
+    return constraints.startable(due, activity);
   };
   // False while every probe that was collected so far has been started.
   let mustCollectAll = false;

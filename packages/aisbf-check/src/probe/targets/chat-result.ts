@@ -13,6 +13,8 @@ export type ChatResult =
       readonly late?: boolean;
       /** The route has several providers. The first one failed, and another responded. */
       readonly failedOver?: boolean;
+      /** The members of a failed rotation against which the node has counted failures. */
+      readonly countedProviders?: readonly string[];
       /** The provider rejected a plain chat, and said that its model only streams. */
       readonly needsStream?: boolean;
     }
@@ -43,6 +45,7 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
     status,
     ...(late ? { late } : {}),
     ...(meaning.failedOver === true ? { failedOver: true } : {}),
+    ...(meaning.countedProviders && { countedProviders: meaning.countedProviders }),
     ...(request.chat?.stream !== true && asksForStream(meaning) && { needsStream: true }),
   };
 }

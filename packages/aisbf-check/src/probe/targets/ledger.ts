@@ -88,6 +88,8 @@ export class Ledgers {
   readonly #byTarget = new Map<string, Ledger>();
   #lastResponseMs = 0;
   hasLostChat = false;
+  /** The last failure to reach Redis, or undefined while Redis is reachable. */
+  cacheGone: Outcome | undefined;
   readonly responseTimes = new ResponseTimes();
   /** The requests that wait for their turn, oldest first, each with the function that starts it. */
   readonly waiting = new Map<Visit<HttpRequest>, () => void>();

@@ -1,55 +1,68 @@
-import { describe, expect, it } from 'vitest';
-import { chat, get, node } from '../../../testing/probe/requests.js';
-import type { Outcome } from '../../model/observation.js';
-import type { HttpRequest } from '../../model/probe-request.js';
+import { expect, it } from 'vitest';
+import { chat, node } from '../../../testing/probe/requests.js';
+import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
+import type { ChatResult } from './chat-result.js';
 import { ProviderGuard } from './provider-guard.js';
 
-const GONE: Outcome = { kind: 'unanswered', class: 'store-refused', message: 'connect ECONNREFUSED' };
-const other = chat(node('n1'), 'direct', ['beta'], 2);
+const OK: ChatResult = { kind: 'meaning', code: 'completed', reachedProvider: true, status: 200 };
+const DOWN: ChatResult = { kind: 'meaning', code: 'upstream-failed', reachedProvider: true, status: 500 };
+const NODES = ['n1', 'n2'];
 
-/** A ledger in which a chat over alpha hung on n1. */
-function afterHang(cacheGone: Outcome | undefined, request = chat(node('n1'), 'direct', ['alpha'], 1), places = ['n1']): ProviderGuard {
-  const ledger = new ProviderGuard(false);
-  ledger.cacheGone = cacheGone;
-  ledger.recordNoResponse(request, places, 'headers-timeout');
-  return ledger;
+const direct = (id: string, provider: string, nth = 0): HttpRequest => chat(node(id), 'direct', [provider], nth);
+
+function declared(id: string, more: Partial<ChatHarm> = {}): HttpRequest {
+  const harm: ChatHarm = { kind: 'rotation', providers: ['alpha', 'beta'], declared: { route: 'r', call: 'spec' }, ...more };
+  return { ...chat(node(id), 'rotation', harm.providers), chat: harm };
 }
 
-describe('while the declared Redis is unreachable', () => {
-  it('one chat that hangs on a node stops all other chats to that node', () => {
-    expect(afterHang(GONE).forbids(other, ['n1'])).toBe('Redis is unreachable, and a request that needs it already hung on n1');
-    expect(afterHang(GONE).forbids(chat(node('n2'), 'direct', ['beta'], 2), ['n2'])).toBeUndefined();
-  });
+/** Every control chat has completed, except those of the given links. */
+function guardWith(results: Readonly<Record<string, ChatResult | undefined>> = {}): ProviderGuard {
+  const guard = new ProviderGuard(false);
+  for (const id of NODES) {
+    for (const provider of ['alpha', 'beta']) {
+      const link = `${id}/${provider}`;
+      const result = link in results ? results[link] : OK;
+      if (result !== undefined) guard.record(direct(id, provider), [id], result);
+    }
+  }
+  return guard;
+}
 
-  it('a model listing that hangs has the same effect, and is not sent again', () => {
-    const models: HttpRequest = { ...get(node('n1'), '/api/models'), needsCache: true };
-    const ledger = afterHang(GONE, models);
-    expect(ledger.forbids(other, ['n1'])).toContain('already hung on n1');
-    expect(ledger.forbids(models, ['n1'])).toContain('already hung on n1');
-    expect(ledger.forbids(get(node('n1'), '/version'), ['n1'])).toBeUndefined();
-  });
+function send(guard: ProviderGuard, id: string, request: HttpRequest): boolean {
+  const isAllowed = guard.forbids(request, [id]) === undefined;
+  if (isAllowed) guard.recordSending(request);
+  return isAllowed;
+}
 
-  it('a hanging page that needs no Redis stops nothing', () => {
-    expect(afterHang(GONE, get(node('n1'), '/')).forbids(other, ['n1'])).toBeUndefined();
-  });
-
-  it('a hanging chat through the balancer stops nothing', () => {
-    expect(afterHang(GONE, other, ['n1', 'n2']).forbids(other, ['n1'])).toBeUndefined();
-  });
-
-  it('a node on which nothing hung is still probed', () => {
-    const ledger = new ProviderGuard(false);
-    ledger.cacheGone = GONE;
-    expect(ledger.forbids(other, ['n1'])).toBeUndefined();
-  });
+it.each([
+  ['all members work', {}, ['n1', 'n2']],
+  ['n1 cannot reach a member', { 'n1/alpha': DOWN }, ['n2']],
+  ['n1 has not shown that it reaches a member', { 'n1/beta': undefined }, ['n2']],
+  ['a member fails everywhere', { 'n1/beta': DOWN, 'n2/beta': DOWN }, ['n1']],
+  ['a member fails everywhere, and n1 cannot reach the other', { 'n1/alpha': DOWN, 'n1/beta': DOWN, 'n2/beta': DOWN }, ['n2']],
+  ['each node fails a member that works on the other', { 'n1/alpha': DOWN, 'n2/beta': DOWN }, []],
+])('if %s, a declared route goes to the nodes that work best', (_, results, expected) => {
+  const guard = guardWith(results);
+  expect(NODES.filter((id) => send(guard, id, declared(id)))).toEqual(expected);
 });
 
-it('while Redis is reachable, a hanging chat does not stop other providers', () => {
-  expect(afterHang(undefined).forbids(other, ['n1'])).toBeUndefined();
+it('hidden rejections add up, and a chat that could be the last one waits for a reset', () => {
+  const guard = guardWith();
+  const reset = direct('n1', 'alpha', 1);
+  const failover = { node: 'n1', answeredBy: 'beta', passedOver: [{ provider: 'alpha', failures: 1, reset }] };
+  guard.recordFailover(declared('n1'), failover);
+  expect(guard.takeResets(declared('n1'), ['n1'])).toEqual([]);
+  guard.recordFailover(declared('n1'), failover);
+  expect(guard.takeResets(declared('n1'), ['n1'])).toEqual([reset]);
+  expect(send(guard, 'n1', declared('n1'))).toBe(false);
+  expect(send(guard, 'n1', reset)).toBe(true);
+  guard.record(reset, ['n1'], OK);
+  expect(send(guard, 'n1', declared('n1'))).toBe(true);
 });
 
-it('chats resume when Redis comes back', () => {
-  const ledger = afterHang(GONE);
-  ledger.cacheGone = undefined;
-  expect(ledger.forbids(other, ['n1'])).toBeUndefined();
+it('a late provider gets one more direct chat, and none after a second late one', () => {
+  const guard = guardWith({ 'n1/alpha': { ...OK, late: true } });
+  expect([direct('n1', 'alpha', 1), declared('n1')].map((request) => send(guard, 'n1', request))).toEqual([true, false]);
+  guard.record(direct('n1', 'alpha', 1), ['n1'], { ...OK, late: true });
+  expect(guard.forbids(direct('n1', 'alpha', 2), ['n1'])).toBe('alpha already completed a chat too late on n1');
 });

@@ -1,23 +1,24 @@
+import { COOLDOWN_FAILURES, failuresIfBroken, failuresIfRejected } from '../../contracts/failure-counts.js';
+import type { Failover } from '../../engine/chat/failover.js';
 import { failureText } from '../../model/failure-text.js';
 import { destinationName } from '../../model/key.js';
 import { isTimeout } from '../../model/lost-connection.js';
-import type { ErrorClass, Outcome } from '../../model/observation.js';
-import type { HttpRequest } from '../../model/probe-request.js';
+import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
 import { type ChatResult, isLateCompletion, NEVER_SENT } from './chat-result.js';
+import { LateChats } from './late-chats.js';
 import { UnknownProviderGuard } from './unknown-provider-guard.js';
 
-function describeResult({ chat }: HttpRequest, result: ChatResult): string {
-  const call = chat?.stream ? 'stream' : 'chat';
-  if (result.kind === 'unanswered') return `left a ${call} unanswered (${failureText(result.class)})`;
-  if (result.code === 'completed') return `completed a ${call} too late`;
-  if (result.status !== 200) return `failed a ${call} with status ${result.status}`;
-  return chat?.stream ? 'broke off a stream' : 'returned a malformed response';
+function describeFailure({ stream, providers }: ChatHarm, result: ChatResult): string {
+  const call = stream ? 'stream' : 'chat';
+  const already = providers?.length === 1 ? 'already' : 'is in a route that already';
+  if (result.kind === 'unanswered') return `${already} left a ${call} unanswered (${failureText(result.class)})`;
+  if (result.status !== 200) return `${already} failed a ${call} with status ${result.status}`;
+  return `${already} ${stream ? 'broke off a stream' : 'returned a malformed response'}`;
 }
 
 export function countsAgainstProvider(result: ChatResult): boolean {
   if (result.kind === 'unanswered') return !NEVER_SENT.has(result.class);
-  if (result.code === 'in-cooldown' || result.late) return true;
-  return result.reachedProvider && result.code !== 'completed';
+  return result.code === 'in-cooldown' || (result.reachedProvider && result.code !== 'completed');
 }
 
 /** The balancer made this error itself. No provider is blamed, because each provider of the chat has already completed a direct chat. */
@@ -26,66 +27,67 @@ const isBalancerError = ({ to }: HttpRequest, result: ChatResult): boolean =>
 
 const isCompletion = (result: ChatResult): boolean => result.kind === 'meaning' && result.code === 'completed';
 
-function troubleOf(result: ChatResult): 'cooldown' | 'slow' | 'error' {
-  if (result.kind === 'unanswered') return isTimeout(result.class) ? 'slow' : 'error';
+function troubleOf(result: ChatResult): Failure['trouble'] {
+  if (result.kind === 'unanswered') return isTimeout(result.class) ? 'time-out' : 'error';
   if (result.code === 'in-cooldown') return 'cooldown';
-  return isLateCompletion(result) ? 'slow' : 'error';
+  return result.needsStream ? 'needs-stream' : 'error';
 }
-
-function describeChat({ kind, stream }: NonNullable<HttpRequest['chat']>, throughBalancer: boolean): string {
-  if (throughBalancer) return 'a chat through the balancer';
-  return stream ? 'a stream' : `a ${kind}`;
-}
-
-const needsCache = ({ chat, needsCache }: HttpRequest): boolean => chat !== undefined || needsCache === true;
 
 export interface FailedCall {
   readonly node: string;
   readonly provider: string;
 }
 
-/** Describes a chat that was correct but late. One late chat may be chance, so the block on its provider can be lifted. */
-interface LateChat {
-  readonly requestKey: string;
-  /** The provider's state before the late chat. It is restored if another chat is in time. */
-  readonly previousState: ProviderState | undefined;
-  /** After the provider's first late chat, one more direct chat is allowed. */
-  readonly isFirst: boolean;
+interface Failure {
+  readonly why: string;
+  /** With `needs-stream`, the provider rejects only plain chats. */
+  readonly trouble: 'cooldown' | 'time-out' | 'needs-stream' | 'error' | 'earlier-run';
 }
 
-interface ProviderState {
-  readonly isHealthy: boolean;
-  readonly why?: string;
-  readonly lateChat?: LateChat;
-  /** The provider rejects only plain chats. A stream that it completes resets the node's count of its failures. */
-  readonly needsStream?: boolean;
-  /** A route does not call a provider in `cooldown`, and blocks its node while it waits for a `slow` one. */
-  readonly trouble?: 'cooldown' | 'slow' | 'error' | 'earlier-run';
+/** What the run knows about one provider on one target. A target is a node id or the name of a neighbouring cluster. */
+interface Link {
+  readonly name: string;
+  readonly provider: string;
+  readonly target: string;
+  /** The most failures that the node may have counted for this run since the provider last completed a chat there. */
+  failures: number;
+  /** Set once a direct chat has completed, or was refused without a call of the provider. */
+  control?: 'completed' | 'refused';
+  /** The last failure that a response showed. */
+  failure?: Failure | undefined;
+  /** The chat that clears the failures which a spare has hidden. */
+  reset?: HttpRequest | undefined;
 }
+
+const isWorking = ({ control, failure }: Link): boolean => control === 'completed' && failure === undefined;
+
+/** The failure of such a chat is known to belong to one link. */
+const isPlain = ({ to, chat }: HttpRequest): boolean => to.kind !== 'balancer' && chat?.kind === 'direct' && chat.stream !== true;
+
+const isRouteCall = ({ chat }: HttpRequest): boolean => chat?.declared !== undefined && chat.kind !== 'direct';
 
 /**
- * Protects providers from this tool. After a provider failed or was late on a node, the guard forbids more chats to it on that node.
- * Another failure could put the provider into cooldown, and a late provider can block the node.
- * A target here is a node id or the name of a neighbouring cluster, and targets do not affect each other.
+ * Counts failures for each node and provider, as a release does. A chat goes out if its worst outcome starts no cooldown, or if its node has
+ * shown that it reaches those providers. The one exception is the call that a declared route always gets.
  */
 export class ProviderGuard {
-  readonly #states = new Map<string, ProviderState>();
+  readonly #links = new Map<string, Map<string, Link>>();
   readonly #respondingTargets = new Set<string>();
+  readonly #neighbours = new Set<string>();
   readonly #unknownProviders = new UnknownProviderGuard();
-  /** Targets on which a request that needs Redis timed out. */
-  readonly #hungTargets = new Set<string>();
+  readonly #lateChats = new LateChats();
+  /** The first target of each declared route, and of each of its calls. */
   readonly #firstTargets = new Map<string, string>();
   readonly #failedRoutes = new Set<string>();
-  #cacheGone: Outcome | undefined;
-  /** True while one control chat for each provider serves all nodes. */
-  sharesControls = false;
 
   /** @param harmAllowed true if the user accepts cooldowns; the guard then forbids nothing */
   constructor(readonly harmAllowed: boolean) {}
 
   /** Takes over a failure from an earlier run, so that this run does not add a second one. */
   failedEarlier({ node, provider }: FailedCall): void {
-    this.#setState(provider, node, { isHealthy: false, why: 'failed an earlier attempt', trouble: 'earlier-run' });
+    const link = this.#link(provider, node);
+    link.failures = COOLDOWN_FAILURES;
+    link.failure = { why: 'failed an earlier attempt', trouble: 'earlier-run' };
     this.#unknownProviders.stop(provider, 'a call failed in an earlier attempt');
   }
 
@@ -94,23 +96,11 @@ export class ProviderGuard {
     this.#respondingTargets.add(target);
   }
 
-  /**
-   * The last failure to reach Redis, or undefined while Redis is reachable. Without Redis, a node of an AISBF release keeps every chat
-   * waiting, and may serve no other request meanwhile.
-   */
-  get cacheGone(): Outcome | undefined {
-    return this.#cacheGone;
-  }
-
-  set cacheGone(outcome: Outcome | undefined) {
-    this.#cacheGone = outcome;
-  }
-
-  recordNoResponse(request: HttpRequest, targets: readonly string[], errorClass: ErrorClass): void {
-    const [target] = targets;
-    // With several possible targets it is unknown which node hung.
-    if (target === undefined || targets.length > 1) return;
-    if (needsCache(request) && isTimeout(errorClass)) this.#hungTargets.add(target);
+  recordSending({ chat, to }: HttpRequest): void {
+    if (to.kind === 'neighbour') this.#neighbours.add(destinationName(to));
+    if (chat?.declared === undefined) return;
+    for (const name of [chat.declared.route, chat.declared.call])
+      if (!this.#firstTargets.has(name)) this.#firstTargets.set(name, destinationName(to));
   }
 
   /** Records the result of a chat. @param targets the node that served it, or all candidates if that is unknown */
@@ -118,126 +108,145 @@ export class ProviderGuard {
     const { chat } = request;
     if (chat?.sentinel !== undefined) this.#unknownProviders.record(chat.sentinel, result);
     if (!chat?.providers || isBalancerError(request, result)) return;
-    const failed = countsAgainstProvider(result);
-    if (failed || isCompletion(result)) this.#recordDeclaredCall(request, result);
-    if (chat.confirms !== undefined && isCompletion(result) && !failed) this.#clear(chat.confirms);
-    // Only a direct chat on a known node shows that a provider works. A rotation may have failed over to another provider.
-    const provesHealth = isCompletion(result) && chat.kind === 'direct' && targets.length === 1;
-    if (!failed && !provesHealth) return;
-    for (const target of targets) {
-      for (const provider of chat.providers) {
-        if (failed) this.#recordFailure(provider, target, request, result);
-        else this.#recordSuccess(provider, target);
+    const links = this.#linksOf(request, targets);
+    if (countsAgainstProvider(result)) {
+      if (chat.declared) this.#failedRoutes.add(routeKey(chat.declared.route, request));
+      for (const link of links) {
+        link.failures += failuresIfBroken(chat);
+        link.failure = { why: describeFailure(chat, result), trouble: troubleOf(result) };
       }
+      return;
+    }
+    const isLate = isLateCompletion(result);
+    if (isLate) for (const { name } of links) this.#lateChats.recordLate(name, request);
+    else if (chat.confirms !== undefined && isCompletion(result)) this.#lateChats.withdraw(chat.confirms);
+    // Only a direct chat on a known node shows that a provider works. A rotation may have failed over to another provider.
+    if (chat.kind !== 'direct' || targets.length > 1) return;
+    for (const link of links) {
+      if (isCompletion(result)) this.#recordSuccess(link, isLate);
+      else if (result.kind === 'meaning') link.control ??= 'refused';
     }
   }
 
-  #recordDeclaredCall({ chat, to }: HttpRequest, result: ChatResult): void {
-    if (chat?.declared === undefined) return;
-    const { route, call } = chat.declared;
-    for (const name of [route, call]) if (!this.wasServed(name)) this.#firstTargets.set(name, destinationName(to));
-    if (!isCompletion(result)) this.#failedRoutes.add(stateKey(route, destinationName(to)));
+  #recordSuccess(link: Link, isLate: boolean): void {
+    link.control = 'completed';
+    if (!isLate) this.#lateChats.recordInTime(link.name);
+    // A provider that needs a stream would fail the next plain chat again.
+    if (link.failure?.trouble === 'needs-stream') return;
+    link.failures = 0;
+    link.failure = undefined;
   }
 
-  wasServed(name: string): boolean {
-    return this.#firstTargets.has(name);
+  /** Counts the rejections that a completed route may have hidden. */
+  recordFailover({ chat, to }: HttpRequest, { node, answeredBy, passedOver }: Failover): void {
+    // A member may also have failed so badly that its cooldown has begun. One reset after each declared call shows that.
+    const isFirstInDoubt = answeredBy === undefined && this.#firstTargets.get(chat?.declared?.call ?? '') === destinationName(to);
+    if (answeredBy !== undefined && isWorking(this.#link(answeredBy, node))) this.#link(answeredBy, node).failures = 0;
+    for (const { provider, failures, reset } of passedOver) {
+      const link = this.#link(provider, node);
+      link.failures += isFirstInDoubt ? COOLDOWN_FAILURES - 1 : failures;
+      link.reset = reset;
+    }
+  }
+
+  /** Returns the chats that clear the count of each working provider which would go into cooldown if it rejected this chat. */
+  takeResets(request: HttpRequest, targets: readonly string[]): readonly HttpRequest[] {
+    const due = this.#linksOf(request, targets).filter((link) => isWorking(link) && link.reset && isNearCooldown(link, request));
+    const resets = due.flatMap(({ reset }) => reset ?? []);
+    for (const link of due) link.reset = undefined;
+    return resets;
+  }
+
+  /**
+   * True if a route failed only because the run's control chat had failed before it. The member's cooldown then begins at its first try, and
+   * a release spends all further tries on it. The next call skips that member, as the calls of applications do.
+   */
+  wasSpoiledByControl(request: HttpRequest, targets: readonly string[], result: ChatResult | undefined): boolean {
+    const counted = result?.kind === 'meaning' ? (result.countedProviders ?? []) : [];
+    const links = this.#linksOf(request, targets);
+    const hadFailed = (provider: string): boolean => links.some((link) => link.provider === provider && link.failure?.trouble === 'error');
+    return isRouteCall(request) && counted.length > 0 && counted.every(hadFailed) && links.some(isWorking);
   }
 
   /** A chat that was given up may yet fail at its provider. So it is repeated only if each of its providers is known to work. */
   allowsRepeat({ chat }: HttpRequest): boolean {
-    return this.harmAllowed || (chat?.stream !== true && chat?.providers?.every((provider) => this.#works(provider)) === true);
+    const works = (provider: string): boolean => {
+      const links = this.#linksTo(provider);
+      return links.some(isWorking) && links.every(({ name, failure }) => failure === undefined && !this.#lateChats.has(name));
+    };
+    return this.harmAllowed || (chat?.stream !== true && chat?.providers?.every(works) === true);
   }
 
-  #works(provider: string): boolean {
-    const states = [...this.#respondingTargets].flatMap((target) => this.#stateOf(provider, target) ?? []);
-    return states.length > 0 && states.every(({ isHealthy }) => isHealthy);
+  /** Returns why a chat must not be sent, or undefined. */
+  forbids(request: HttpRequest, targets: readonly string[]): string | undefined {
+    const { chat, to } = request;
+    if (this.harmAllowed || chat === undefined) return undefined;
+    if (chat.sentinel !== undefined) return this.#unknownProviders.forbids(chat.sentinel);
+    if (!chat.providers) return 'the providers that this chat may reach are unknown, so they cannot be protected';
+    const mayServe = ({ target, failure }: Link): boolean =>
+      to.kind !== 'balancer' || failure !== undefined || this.#respondingTargets.has(target);
+    const links = this.#linksOf(request, targets).filter(mayServe);
+    const risky = links.filter((link) => this.#riskOf(link, request) !== undefined);
+    const [first] = risky;
+    return first === undefined || this.#isOneCall(request, risky, links) ? undefined : this.#riskOf(first, request);
   }
 
-  isTested(provider: string, target: string): boolean {
-    return this.#stateOf(provider, target) !== undefined;
+  #riskOf(link: Link, request: HttpRequest): string | undefined {
+    const { provider, target, failure } = link;
+    if (failure === undefined && !this.#lateChats.allows(link.name, request, isPlain(request)))
+      return `${provider} already completed a chat too late on ${target}`;
+    if (isPlain(request) && link.failures + failuresIfBroken({ kind: 'direct' }) < COOLDOWN_FAILURES) return undefined;
+    if (failure !== undefined) {
+      // A route does not call a provider in cooldown.
+      const isHarmless = failure.trouble === 'cooldown' ? isRouteCall(request) : failure.trouble === 'needs-stream' && request.chat?.stream;
+      return isHarmless ? undefined : `${provider} ${failure.why} on ${target}`;
+    }
+    // A reset that is still due is sent before the chat.
+    const lacksReset = isNearCooldown(link, request) && link.reset === undefined;
+    if (isWorking(link)) return lacksReset ? `${provider} may have rejected the last chats on ${target}` : undefined;
+    // A route may have the key or the role that a direct chat lacks, and then only the route can show that its provider works.
+    if (link.control === 'refused' && isRouteCall(request)) return undefined;
+    return `${provider} has not completed a direct chat on ${target}, and one failure of this chat could put it into cooldown`;
   }
 
-  failedMembers({ chat }: HttpRequest, targets: readonly string[]): readonly ProviderState[] {
-    const states = targets.flatMap((target) => (chat?.providers ?? []).flatMap((provider) => this.#stateOf(provider, target) ?? []));
-    return states.filter(({ isHealthy, trouble, needsStream }) => !isHealthy && trouble !== 'cooldown' && !(needsStream && chat?.stream));
-  }
-
-  /** A declared route is what applications call anyway. So one target gets each of its calls even if a member has failed. */
-  #allowsDeclaredRoute(request: HttpRequest, targets: readonly string[]): boolean {
-    const { declared, kind, providers = [] } = request.chat ?? {};
-    if (declared === undefined || kind === 'direct') return false;
-    const troubles = this.failedMembers(request, targets).map(({ trouble }) => trouble);
-    if (troubles.length === 0) return true;
+  /**
+   * A declared route is what applications call anyway, so each of its calls goes to one target even if a member has failed. No other node may
+   * reach that member, so no target works better.
+   */
+  #isOneCall(request: HttpRequest, risky: readonly Link[], links: readonly Link[]): boolean {
+    const declared = request.chat?.declared;
+    if (declared === undefined || !isRouteCall(request) || this.#failedRoutes.has(routeKey(declared.route, request))) return false;
+    const isLate = ({ name }: Link): boolean => this.#lateChats.has(name);
+    const worksElsewhere = ({ provider }: Link): boolean =>
+      this.#linksTo(provider).some((other) => isWorking(other) && !isLate(other) && !this.#neighbours.has(other.target));
+    if (risky.some(worksElsewhere) || links.every(({ failure }) => failure?.trouble === 'earlier-run')) return false;
+    // A slow member would block its node again for each further call.
+    const isSlow = risky.some((link) => link.failure?.trouble === 'time-out' || isLate(link));
+    if (isSlow && this.#firstTargets.has(declared.route)) return false;
     const target = destinationName(request.to);
-    const failedEarlier = troubles.filter((trouble) => trouble === 'earlier-run').length === providers.length * targets.length;
-    if (failedEarlier || troubles.includes('slow') || this.#failedRoutes.has(stateKey(declared.route, target))) return false;
     return (this.#firstTargets.get(declared.call) ?? target) === target;
   }
 
-  #recordFailure(provider: string, target: string, request: HttpRequest, result: ChatResult): void {
-    const previousState = this.#stateOf(provider, target);
-    const why = `${request.chat?.providers?.length === 1 ? '' : 'is in a route that '}already ${describeResult(request, result)}`;
-    const needsStream = result.kind === 'meaning' && result.needsStream === true;
-    const blocked: ProviderState = { isHealthy: false, why, needsStream, trouble: troubleOf(result) };
-    const lateChat: LateChat = { requestKey: request.key, previousState, isFirst: previousState?.lateChat === undefined };
-    this.#setState(provider, target, isLateCompletion(result) ? { ...blocked, lateChat } : blocked);
+  #linksOf({ chat }: HttpRequest, targets: readonly string[]): readonly Link[] {
+    return targets.flatMap((target) => (chat?.providers ?? []).map((provider) => this.#link(provider, target)));
   }
 
-  /** A success lifts the block after a late chat, but not the block after a failure. */
-  #recordSuccess(provider: string, target: string): void {
-    const state = this.#stateOf(provider, target);
-    if (state === undefined) this.#setState(provider, target, { isHealthy: true });
-    else if (state.lateChat !== undefined) this.#setState(provider, target, state.lateChat.previousState ?? { isHealthy: true });
+  #linksTo(provider: string): readonly Link[] {
+    return [...(this.#links.get(provider)?.values() ?? [])];
   }
 
-  /** Returns why the request must not be sent, or undefined. Only chats and requests that need Redis are ever forbidden. */
-  forbids(request: HttpRequest, targets: readonly string[]): string | undefined {
-    const { chat } = request;
-    if (this.harmAllowed || !needsCache(request)) return undefined;
-    const hungTarget = this.#cacheGone !== undefined ? targets.find((target) => this.#hungTargets.has(target)) : undefined;
-    if (hungTarget !== undefined) return `Redis is unreachable, and a request that needs it already hung on ${hungTarget}`;
-    if (!chat) return undefined;
-    if (chat.sentinel !== undefined) return this.#unknownProviders.forbids(chat.sentinel);
-    if (!chat.providers) return 'the providers that this chat may reach are unknown, so they cannot be protected';
-    if (this.#allowsDeclaredRoute(request, targets)) return undefined;
-    const throughBalancer = request.to.kind === 'balancer';
-    // These chats are allowed only after the provider has completed a plain direct chat on the target.
-    const needsDirectSuccess = chat.kind !== 'direct' || throughBalancer || chat.stream === true;
-    for (const target of targets) {
-      for (const provider of chat.providers) {
-        const state = this.#stateOf(provider, target);
-        if (state?.lateChat !== undefined) {
-          const repeatsLateChat = state.lateChat.requestKey === chat.confirms;
-          const isSecondChance = state.lateChat.isFirst && !needsDirectSuccess;
-          if (repeatsLateChat || isSecondChance || chat.timesStore) continue;
-        }
-        if (state?.needsStream && chat.stream) continue;
-        if (state && !state.isHealthy) return `${provider} ${state.why} on ${target}`;
-        const mayReachTarget = !throughBalancer || this.#respondingTargets.has(target);
-        if (needsDirectSuccess && state === undefined && mayReachTarget && !(this.sharesControls && this.#works(provider))) {
-          return `${provider} has not completed a direct chat on ${target}, and a failure within ${describeChat(chat, throughBalancer)} could put it into cooldown`;
-        }
-      }
-    }
-    return undefined;
-  }
-
-  /** Restores the previous state of every provider that a late chat blocked. Call it when the repeat of that chat was in time. */
-  #clear(lateRequestKey: string): void {
-    for (const [key, { lateChat }] of this.#states) {
-      if (lateChat?.requestKey !== lateRequestKey) continue;
-      if (lateChat.previousState === undefined) this.#states.delete(key);
-      else this.#states.set(key, lateChat.previousState);
-    }
-  }
-
-  #setState(provider: string, target: string, state: ProviderState): void {
-    this.#states.set(stateKey(provider, target), state);
-  }
-
-  #stateOf(provider: string, target: string): ProviderState | undefined {
-    return this.#states.get(stateKey(provider, target));
+  #link(provider: string, target: string): Link {
+    const byTarget = this.#links.get(provider) ?? new Map<string, Link>();
+    const link = byTarget.get(target) ?? { name: JSON.stringify([target, provider]), provider, target, failures: 0 };
+    this.#links.set(provider, byTarget.set(target, link));
+    return link;
   }
 }
 
-const stateKey = (provider: string, target: string): string => JSON.stringify([target, provider]);
+/** A provider that completed a control chat accepts the other built-in chats too. It may reject a stream, or what the user wrote. */
+function isNearCooldown({ failures }: Link, { chat, step }: HttpRequest): boolean {
+  const mayBeRejected = chat?.stream === true || step !== undefined || (chat?.declared !== undefined && chat.variant === undefined);
+  return chat !== undefined && mayBeRejected && failures > 0 && failures + failuresIfRejected(chat) >= COOLDOWN_FAILURES;
+}
+
+const routeKey = (route: string, { to }: HttpRequest): string => JSON.stringify([route, destinationName(to)]);

@@ -1,3 +1,5 @@
+import { failoversOf } from '../../engine/chat/failover.js';
+import { valueFrom } from '../../engine/judging.js';
 import { confirmationRequest } from '../../engine/probes/confirmation-request.js';
 import { destinationName } from '../../model/key.js';
 import type { Observation, Outcome } from '../../model/observation.js';
@@ -9,6 +11,7 @@ import { chatLocks, orderLock, possibleTargetsOf } from '../scheduler/required-l
 import { skipIfBudgetUsedUp } from '../scheduler/wait-budget.js';
 import type { SentProbe, Session } from '../session.js';
 import { chatResultOf, isLateCompletion } from '../targets/chat-result.js';
+import { skipIfChatsHang } from '../targets/hanging-chats.js';
 import type { Visit } from '../targets/ledger.js';
 import { hasFailedUnderOwnLoad, hasWaitedAtModel } from '../targets/own-load.js';
 import { noteBacklog, waitForBacklog } from '../targets/side-probe.js';
@@ -55,18 +58,39 @@ export async function sendHttp(session: Session, request: HttpRequest, options: 
   const { holdsTokenLock = false } = options;
   const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, holdsTokenLock));
   try {
-    const { outcome, fromMs, sent, late } = await sendInTurn(session, request, options);
-    // A late chat is repeated once, unless the caller counts completions. Waiting chats start only when that result is known.
-    const repeat = late && !holdsTokenLock ? confirmationRequest(request) : undefined;
-    if (repeat === undefined || session.seen.has(repeat.key)) return session.observe(request, outcome, fromMs, sent);
-    const again = await sendInTurn(session, repeat, {});
-    // A check that saw the first chat alone would ask for the repeat too, and the response cache would answer that copy at once.
-    const observation = session.observe(request, outcome, fromMs, sent);
-    session.observe(repeat, again.outcome, again.fromMs, again.sent);
+    // A further completion would spoil the caller's count.
+    if (!holdsTokenLock) await resetFailures(session, request);
+    const observation = await sendAndConfirm(session, request, options);
+    for (const failover of failoversAfter(session, request)) session.providerGuard.recordFailover(request, failover);
+    if (!holdsTokenLock) await resetFailures(session, request);
     return observation;
   } finally {
     unlock();
   }
+}
+
+const failoversAfter = ({ context, seen }: Session, request: HttpRequest) =>
+  (request.chat && context && valueFrom(failoversOf(context, request), seen)) ?? [];
+
+/** The caller holds the locks of the chat's providers, so no other chat can come between a rejection and its reset. */
+async function resetFailures(session: Session, request: HttpRequest): Promise<void> {
+  if (request.chat === undefined) return;
+  for (const reset of session.providerGuard.takeResets(request, possibleTargetsOf(request, session.cluster))) {
+    const { outcome, fromMs, sent } = await sendInTurn(session, reset, {});
+    session.observe(reset, outcome, fromMs, sent);
+  }
+}
+
+async function sendAndConfirm(session: Session, request: HttpRequest, options: SendOptions): Promise<Observation> {
+  const { outcome, fromMs, sent, late } = await sendInTurn(session, request, options);
+  // A late chat is repeated once, unless the caller counts completions. Waiting chats start only when that result is known.
+  const repeat = late && !options.holdsTokenLock ? confirmationRequest(request) : undefined;
+  if (repeat === undefined || session.seen.has(repeat.key)) return session.observe(request, outcome, fromMs, sent);
+  const again = await sendInTurn(session, repeat, {});
+  // A check that saw the first chat alone would ask for the repeat too, and the response cache would answer that copy at once.
+  const observation = session.observe(request, outcome, fromMs, sent);
+  session.observe(repeat, again.outcome, again.fromMs, again.sent);
+  return observation;
 }
 
 /** Sends a request once without recording it, for callers that poll and record only the last response. */
@@ -122,7 +146,7 @@ const skipIfUnhealthy = (session: Session, request: HttpRequest): Outcome | unde
   skipIfStuck(session.ledgers, request) ?? skipIfSlow(session.ledgers, request) ?? skipIfBudgetUsedUp(session.ledgers, request);
 
 export function skipIfHarmful(session: Session, request: HttpRequest): Outcome | undefined {
-  const unhealthy = request.chat === undefined ? undefined : skipIfUnhealthy(session, request);
+  const unhealthy = skipIfChatsHang(session.ledgers, request) ?? (request.chat && skipIfUnhealthy(session, request));
   if (unhealthy !== undefined) return unhealthy;
   const why = session.providerGuard.forbids(request, possibleTargetsOf(request, session.cluster));
   return why === undefined ? undefined : withheldOutcome('would-trip-cooldown', why);
@@ -147,6 +171,7 @@ async function send(session: Session, visit: Visit<HttpRequest>, options: SendOp
       skipIfHarmful(session, request) ??
       chargeBudget(session, request);
     if (outcomeWithoutSending) return { outcome: outcomeWithoutSending, fromMs: session.now(), sent: { attempt } };
+    session.providerGuard.recordSending(request);
     const traceparent = session.trace.next();
     const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAndResendIfBlocked(session, visit, traceparent, maxWaitMs);
     session.budget.settle(request, outcome);
@@ -154,7 +179,8 @@ async function send(session: Session, visit: Visit<HttpRequest>, options: SendOp
     const retryPauseMs = RETRY_PAUSES_MS[attempt - 1];
     if (retryPauseMs === undefined || !isLocalFailure(thrown) || session.signal.aborted) {
       const isInDoubt = hasFailedUnderOwnLoad(ledgers, visit, outcome, fromMs) && !visit.isAlone;
-      const doubted = isInDoubt ? doubtFailure(session, request, { outcome, fromMs, sent }, options) : undefined;
+      const first = { outcome, fromMs, sent };
+      const doubted = isInDoubt ? doubtFailure(session, request, first, options) : repeatIfSpoiled(session, request, first, options);
       const isLate =
         doubted === undefined && isOverLimit(session, request, fromMs) && isLateCompletion(chatResultOf(request, outcome, true));
       const hasWaited = isLate && hasWaitedAtModel(ledgers, request, fromMs);
@@ -180,6 +206,14 @@ function doubtFailure(session: Session, request: HttpRequest, first: SentRequest
   return { ...first, outcome: withheldOutcome('would-trip-cooldown', why) };
 }
 
+function repeatIfSpoiled(session: Session, request: HttpRequest, first: SentRequest, { isAlone }: SendOptions): SentRequest | undefined {
+  if (request.chat === undefined || isAlone) return undefined;
+  const targets = possibleTargetsOf(request, session.cluster);
+  return session.providerGuard.wasSpoiledByControl(request, targets, chatResultOf(request, first.outcome))
+    ? { ...first, repeat: request }
+    : undefined;
+}
+
 function chargeBudget(session: Session, request: HttpRequest): Outcome | undefined {
   const why = session.budget.charge(request);
   return why === undefined ? undefined : withheldOutcome('budget', why);
@@ -195,8 +229,6 @@ function isOverLimit(session: Session, { chat }: HttpRequest, sentAt: number): b
 function informProviderGuard(session: Session, request: HttpRequest, outcome: Outcome, isLate: boolean): void {
   const target = destinationName(request.to);
   if (outcome.kind === 'answered') session.providerGuard.recordResponse(target);
-  if (outcome.kind === 'unanswered')
-    session.providerGuard.recordNoResponse(request, possibleTargetsOf(request, session.cluster), outcome.class);
   if (!request.chat || !session.context) return;
   const result = chatResultOf(request, outcome, isLate);
   const servingNode = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;

@@ -34,9 +34,8 @@ export async function readInSequence(session: Session, request: ReadRequest): Pr
   const sentMs = session.now();
   const outcome = await session.redis.send(withSecretsRestored(session, request));
   session.ledgers.record(request, outcome, sentMs);
-  // Chats hang while Redis is down, so the provider guard must know of the outage.
-  if (outcome.kind === 'answered') session.providerGuard.cacheGone = undefined;
-  else if (outcome.kind === 'unanswered' && STORE_DOWN.has(outcome.class)) session.providerGuard.cacheGone = outcome;
+  if (outcome.kind === 'answered') session.ledgers.cacheGone = undefined;
+  else if (outcome.kind === 'unanswered' && STORE_DOWN.has(outcome.class)) session.ledgers.cacheGone = outcome;
   return outcome;
 }
 

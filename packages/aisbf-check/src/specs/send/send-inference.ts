@@ -1,6 +1,5 @@
 import type { ModelRef } from '../../contracts/contract.js';
 import { sendAndClassifyChat } from '../../engine/chat/chat-targets.js';
-import { callWithControls } from '../../engine/chat/controls.js';
 import { providerGroupNameOf } from '../../engine/chat/send-chat.js';
 import { whyNoStream, withStreamEnding } from '../../engine/chat/streamable.js';
 import { attempt, end, type Judging, observe, together } from '../../engine/judging.js';
@@ -11,7 +10,6 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
 import type { SentStep, StepCall } from '../step-call.js';
 import { httpRequest, type RequestParts } from './http-request.js';
-import { resetFailuresAfterFailover } from './reset-failures.js';
 import { callerOf, routeMembers } from './route-members.js';
 
 /** A request that may reach a provider. If it fails, the node counts that towards the provider's cooldown. */
@@ -74,19 +72,18 @@ function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm:
   const kind = providerRoutingKind(model);
   let stream: Pick<ChatHarm, 'stream' | 'mayEndEarly'> = {};
   if (isStream) stream = yield* streamFlags(call, model, inference);
-  if (kind !== 'direct' && call.options.mayFailProvider !== true) {
-    const declared = { route: modelName(model), call: `spec ${call.spec.name} as ${call.identity}` };
-    yield* callWithControls(call.ctx, call.to, { identity: callerOf(call), model }, (providers) =>
-      observe(inferenceRequest(call, inference.partsFor(call), { kind, providers, declared, ...stream })),
-    );
-  }
+  const isDeclared = kind !== 'direct' && call.options.mayFailProvider !== true;
+  const declared = isDeclared ? { declared: { route: modelName(model), call: `spec ${call.spec.name} as ${call.identity}` } } : {};
   const { reachable, listed } = yield* routeMembers(call, model, isStream);
   let isHarmless = false;
   if (call.to.kind === 'balancer' && kind === 'direct' && call.ctx.specRound === undefined)
     isHarmless = yield* isRejectedByAllNodes(call, inference);
   const groupIfUnknown = reachable === undefined ? { sentinel: providerGroupNameOf({ identity: callerOf(call), model }) } : {};
   const providersAtRisk = isHarmless ? [] : reachable;
-  return { harm: { kind, providers: providersAtRisk, ...groupIfUnknown, ...stream }, members: listed };
+  return {
+    harm: { kind, providers: providersAtRisk, ...groupIfUnknown, ...(reachable?.length ? declared : {}), ...stream },
+    members: listed,
+  };
 }
 
 /** Sends a request that may reach a provider, under the same safety rules as the chats of the built-in checks. */
@@ -96,6 +93,5 @@ export function* sendInference(call: StepCall, inference: Inference): Judging<Se
   const provider = model !== undefined && providerRoutingKind(model) === 'direct' ? model.id : undefined;
   const request = inferenceRequest(call, inference.partsFor(call), isChat ? harm : { ...harm, isOtherInference: true }, provider);
   yield* observe(request);
-  if (model !== undefined && provider === undefined && members !== undefined) yield* resetFailuresAfterFailover(call, model, request);
   return { request, members };
 }

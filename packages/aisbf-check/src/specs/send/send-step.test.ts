@@ -81,20 +81,6 @@ it.each([
   expect(steps.map((step) => step.chat)).toEqual(Array(count).fill({ kind: 'rotation', sentinel: expect.any(String) }));
 });
 
-it.each<[string, string, string[], string?]>([
-  ['n1', 'alpha-model', []],
-  ['n1', 'unknown', []],
-  ['n1', 'beta-model', ['alpha on n1']],
-  ['n1', 'gamma-model', ['alpha on n1', 'beta on n1']],
-  ['n1', 'beta-model or gamma-model', ['alpha on n1']],
-  ['balancer', 'beta-model', ['alpha on n1', 'alpha on n2', 'alpha on n3']],
-  ['balancer', 'beta-model', ['alpha on n2'], 'n2'],
-])('after %s answered with %s, the failure counts of %j are reset', (target, model, resets, node = undefined) => {
-  const answer = chatAnswer('ok', { model }, node === undefined ? {} : { servedBy: { raw: node, node } });
-  const { sent } = simulate(`${chat('rotation:ranked')}, on: [${target}]`, ({ step }) => step && answer);
-  expect(sent.filter(({ isOptional }) => isOptional).map(({ factors }) => `${factors.provider} on ${factors.node}`)).toEqual(resets);
-});
-
 describe('the body of a chat', () => {
   const limited: Settings = { cluster: { limits: { ...baseCluster.limits, maxAnswerTokens: 40 } } };
   it.each<[string, object, Settings]>([

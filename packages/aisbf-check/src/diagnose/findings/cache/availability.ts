@@ -43,9 +43,17 @@ function isLateEverywhere(view: RunView): boolean {
 const hasUnansweredControl = (view: RunView): boolean =>
   providerControlsOf(view).some(({ outcome }) => typeof outcome === 'object' && outcome.code === 'no-answer');
 
+/** The run sends no further chats once those have stalled that were to precede the declared ones. */
+const haveChatsStalled = (view: RunView): boolean =>
+  view.cells.some((testCase) => isChat(testCase) && dataFieldIs(testCase, 'because', 'waited-too-long'));
+
 function waitingNodesFact(view: RunView): string | undefined {
   const late = casesDelayedByStore(view);
-  return factIf(late.length > 0, `${late.some(isChat) ? 'chats' : 'model listings'} are slow or time out: the nodes are waiting for Redis`);
+  const hasStalled = haveChatsStalled(view);
+  return factIf(
+    late.length > 0 || hasStalled,
+    `${late.some(isChat) || hasStalled ? 'chats' : 'model listings'} are slow or time out: the nodes are waiting for Redis`,
+  );
 }
 
 function stalledChatsFact(failures: readonly JudgedCase[]): string | undefined {
@@ -104,7 +112,7 @@ export const cacheUnreachable = {
       title: 'The shared Redis times out',
     },
     'from-here': {
-      when: ({ view }) => casesDelayedByStore(view).length === 0 && !hasUnansweredControl(view),
+      when: ({ view }) => casesDelayedByStore(view).length === 0 && !hasUnansweredControl(view) && !haveChatsStalled(view),
       title: 'The shared Redis is unreachable from here',
       likely: UNREACHABLE_CAUSES,
     },

@@ -15,6 +15,7 @@ import {
   reachableBy,
 } from '../../facts/answerers.js';
 import { rotationsOfChat } from '../../facts/chat-members.js';
+import { isRefusalOf, type OwnCooldown, ownCooldownsOf } from '../../facts/own-cooldowns.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { isBareServerError } from '../../facts/stated-error.js';
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
@@ -24,6 +25,7 @@ import type { Claim } from '../../rule.js';
 import { failedAssertionOf } from '../../specs/equal-requests.js';
 import { isSpecClaim } from '../../specs/spec-claims.js';
 import { absorbing, type Law, replacing, suspectsOf, withFacts } from './law.js';
+import { attachUnsentSpecs } from './unsent-specs.js';
 
 const hasFailedBefore = (view: RunView, provider: string, chat: Exchange): boolean =>
   chatsOf(view).some((other) => other.toMs <= chat.fromMs && isProviderError(other) && answerersOf(view, other).join() === provider);
@@ -105,8 +107,41 @@ function withCauseOf(view: RunView, claims: readonly Claim[], effect: Claim): re
   return replacing(claims, [cause, effect], withFacts(absorbing(cause, [effect]), ...facts));
 }
 
+const isAboutRefusals = ({ finding }: Claim): boolean => finding.id === 'node-disabled-provider' || finding.id === 'provider-unavailable';
+
+/** Returns the cooldowns of the run's own making that account for all that a claim shows. */
+function ownCooldownsBehind(view: RunView, claim: Claim): readonly OwnCooldown[] {
+  const cooldowns = ownCooldownsOf(view);
+  if (isAboutRefusals(claim)) return cooldowns.filter(({ provider }) => suspectsOf(claim, 'provider').includes(provider));
+  const failures = cooldowns.length === 0 ? [] : casesWithIds(view, claim.explains).filter(isFailedCase);
+  const byFailure = failures.map((failure) => {
+    const chat = decisiveChat(view, failure);
+    if (chat === undefined) return [];
+    return cooldowns.filter(
+      ({ provider, fromMs }) => fromMs < chat.toMs && (isRefusalOf(provider, chat) || wasAnsweredBySpare(view, failure, chat, provider)),
+    );
+  });
+  return byFailure.every(({ length }) => length > 0) ? byFailure.flat() : [];
+}
+
+/** True if the claim is about the node, the provider or the link at which the run's chat failed. */
+function isFirstCause(claim: Claim, { node = '', provider }: OwnCooldown): boolean {
+  const [nodes, providers] = [suspectsOf(claim, 'node'), suspectsOf(claim, 'provider')];
+  if (isAboutRefusals(claim) || isSpecClaim(claim) || nodes.length + providers.length === 0) return false;
+  return (nodes.length === 0 || nodes.includes(node)) && (providers.length === 0 || providers.includes(provider));
+}
+
+/** Nodes share a cooldown, so its effects on any node go under its first cause. */
+function withFirstCauseOf(view: RunView, claims: readonly Claim[], effect: Claim): readonly Claim[] {
+  const cooldowns = claims.includes(effect) ? ownCooldownsBehind(view, effect) : [];
+  const causes = claims.filter((claim) => cooldowns.some((cooldown) => isFirstCause(claim, cooldown)));
+  const [cause] = causes;
+  if (cause === undefined || causes.includes(effect)) return claims;
+  return replacing(claims, [cause, effect], withFacts(absorbing(cause, [effect]), 'later chats met the cooldown that this started'));
+}
+
 /** A claim that only says what fails goes under the claim against the provider that makes it fail. */
-export const absorbEffects: Law = (view, claims) =>
+const absorbProviderEffects: Law = (view, claims) =>
   claims
     .filter(
       (claim) =>
@@ -115,3 +150,11 @@ export const absorbEffects: Law = (view, claims) =>
         (isAttributed(claim) && suspectsOf(claim, 'provider').length === 0),
     )
     .reduce((all, effect) => withCauseOf(view, all, effect), claims);
+
+export const absorbEffects: Law = (view, claims) => {
+  const remaining = absorbProviderEffects(view, claims);
+  return attachUnsentSpecs(
+    view,
+    remaining.reduce((all, effect) => withFirstCauseOf(view, all, effect), remaining),
+  );
+};

@@ -59,7 +59,7 @@ function skipIfForbidden(session: Session, state: BracketState): void {
 }
 
 /** If Redis is down and the bracket's results would all come from Redis, returns the Redis error. The bracket then spends nothing. */
-function skipIfRedisIsDown({ providerGuard: { cacheGone } }: Session, { after }: BracketRequest): Outcome | undefined {
+function skipIfRedisIsDown({ ledgers: { cacheGone } }: Session, { after }: BracketRequest): Outcome | undefined {
   const readsOnlyRedis = after.length > 0 && after.every(({ read }) => read.kind === 'redis');
   return readsOnlyRedis ? cacheGone : undefined;
 }
