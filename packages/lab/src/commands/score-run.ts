@@ -36,6 +36,7 @@ export interface ScoreCommandOptions {
   readonly records?: string;
   /** A folder of stored runs. See {@link scoreStoredRuns}. */
   readonly withoutSignature?: string;
+  readonly harm?: true;
   readonly variations?: true;
   readonly variation: readonly string[];
   readonly pairs?: number;
@@ -90,14 +91,12 @@ async function scoreStoredRuns(folder: string, { json }: ScoreCommandOptions, { 
   return totals.every(({ isEnough }) => isEnough) ? 0 : 1;
 }
 
-/** @returns 1 if more cases were missed than allowed. A miss is a fault that was diagnosed wrongly, or a healthy lab with a finding */
-export async function score(options: ScoreCommandOptions, io: Io): Promise<number> {
-  if (options.withoutSignature !== undefined) return await scoreStoredRuns(options.withoutSignature, options, io);
+export function scorePlanOf(options: ScoreCommandOptions): ScoreOptions {
   const seed = options.seed ?? randomInt(2 ** 31);
   // By default, no healthy labs run if the user asked for specific faults or for faults with random parameters (`--draws`).
   const isFaultsOnly = options.fault.length > 0 || options.draws !== undefined;
   const defaultHealthyLabs = isFaultsOnly ? 0 : DEFAULT_HEALTHY_LABS[options.nodeKind];
-  const plan: ScoreOptions = {
+  return {
     engine: options.engine,
     nodeKind: options.nodeKind,
     repair: options.repair ?? false,
@@ -113,6 +112,13 @@ export async function score(options: ScoreCommandOptions, io: Io): Promise<numbe
     jobs: Math.max(1, options.jobs ?? concurrentLabCount(options)),
     ...omitUndefined({ release: options.release, records: options.records }),
   };
+}
+
+/** @returns 1 if more cases were missed than allowed. A miss is a fault that was diagnosed wrongly, or a healthy lab with a finding */
+export async function score(options: ScoreCommandOptions, io: Io): Promise<number> {
+  if (options.withoutSignature !== undefined) return await scoreStoredRuns(options.withoutSignature, options, io);
+  const plan = scorePlanOf(options);
+  const { seed } = plan;
   io.stderr.write(`score: seed ${seed}, ${plan.jobs} labs at once (${plan.nodeKind} nodes, ${plan.engine})\n`);
   using interrupt = onInterrupt(io.stderr);
   const result = await runScore(plan, createProgressPrinter(io), interrupt.signal);

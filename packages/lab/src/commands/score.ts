@@ -6,17 +6,13 @@ import type { ScoreCommandOptions } from './score-run.js';
 
 const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
 
-const FAULT_ONLY_OPTIONS = [
-  'release',
-  'repair',
-  'oneTarget',
-  'drawnSizes',
-  'healthy',
-  'draws',
-  'otherClients',
-  'completions',
-  'withoutSignature',
-];
+const DIAGNOSIS_ONLY_OPTIONS = ['drawnSizes', 'healthy', 'draws', 'otherClients', 'completions', 'withoutSignature'];
+const FAULT_ONLY_OPTIONS = ['release', 'repair', 'oneTarget', 'harm', ...DIAGNOSIS_ONLY_OPTIONS];
+
+async function scorerFor({ harm, variations }: ScoreCommandOptions) {
+  if (harm) return (await import('./score-harm.js')).scoreHarm;
+  return variations ? (await import('./score-variations.js')).scoreVariations : (await import('./score-run.js')).score;
+}
 
 export function scoreCommand({ Command, InvalidArgumentError, io, Option }: CommandKit): Command {
   const toCount = (text: string): number => {
@@ -49,6 +45,11 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
       'start no lab: diagnose the records in this folder again, each with the finding for its fault switched off',
     )
     .addOption(
+      new Option('--harm', 'count the faults after which a quick gate has taken down a route that worked before it').conflicts(
+        DIAGNOSIS_ONLY_OPTIONS,
+      ),
+    )
+    .addOption(
       variationOption('--variations', 'score unusual but healthy clusters, alone and with random faults; skips those already in --records'),
     )
     .addOption(variationOption('--variation <id>', 'only this variation (repeatable)').argParser(collect).default([]))
@@ -59,7 +60,7 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
     .addOption(variationOption('--repeat-wrong', 'run the variations again whose records are judged wrongly').conflicts('judgeOnly'))
     .option('--json', 'print one JSON document on stdout instead of the table')
     .action(async (options: ScoreCommandOptions) => {
-      const score = options.variations ? (await import('./score-variations.js')).scoreVariations : (await import('./score-run.js')).score;
+      const score = await scorerFor(options);
       process.exitCode = await score(options, io);
     });
 }

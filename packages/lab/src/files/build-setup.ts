@@ -35,7 +35,7 @@ export function providerJson(provider: SpecProvider): ProviderJson {
     api_key_required: false,
     api_key: LAB_PROVIDER_KEY,
     rate_limit: 0,
-    default_error_cooldown: 2,
+    default_error_cooldown: provider.cooldownSeconds ?? 2,
     models: [provider.model, ...(provider.otherModels ?? [])].map((name) => ({ name })),
   };
 }

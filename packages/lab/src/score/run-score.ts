@@ -28,7 +28,7 @@ export async function drainQueue<T>(queue: T[], signal: AbortSignal | undefined,
   }
 }
 
-function labOptions({ engine, nodeKind, release, repair }: ScoreOptions): LabOptions {
+export function labOptions({ engine, nodeKind, release, repair }: ScoreOptions): LabOptions {
   return { engine, nodeKind, repair, ...omitUndefined({ release }) };
 }
 

@@ -26,6 +26,8 @@ export interface SpecEnvironment {
   readonly responsePrefix: string;
 }
 
+export const RELEASE_COOLDOWN_SECONDS = 300;
+
 export interface SpecProvider {
   readonly id: string;
   readonly type: 'ollama' | 'kilo';
@@ -37,6 +39,8 @@ export interface SpecProvider {
   readonly otherModels?: readonly string[];
   /** How long a node waits for this provider if it hangs, for one attempt of a chat. It is absent if the type sets no such limit. */
   readonly timeoutSeconds?: number;
+  /** The default is 2, so that a lab recovers at once. */
+  readonly cooldownSeconds?: number;
 }
 
 /** A provider that does not run as itself, or whose state the files do not show. A chat that can reach it measures an assumption. */

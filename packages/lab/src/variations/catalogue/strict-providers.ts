@@ -2,13 +2,11 @@ import type { Dialect } from 'fake-aisbf/upstreams';
 import { summarizeReply } from '../../faults/observe/chat.js';
 import { mapRecordValues } from '../../faults/setup-edits.js';
 import { send } from '../../send.js';
+import { RELEASE_COOLDOWN_SECONDS } from '../../spec/spec.js';
 import { configureNodes, editClusterFile } from '../changes.js';
 import { uniqueChatBody } from '../proofs/application.js';
 import type { VariationContext, VariationGroup, VariationProof } from '../variation.js';
 import { useDialect } from './providers.js';
-
-/** The lab's own cooldown is so short that it would end before the run does. */
-const RELEASE_COOLDOWN_SECONDS = 300;
 
 async function validateRequests(context: VariationContext, dialect: Dialect): Promise<void> {
   await useDialect(dialect)(context);
