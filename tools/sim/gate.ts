@@ -25,21 +25,23 @@ export interface Gate {
   readonly tookMs: number;
   readonly timeoutMs: number;
   readonly appP95Ms: number;
-  /** True if an application of a healthy cluster no longer reaches the provider that it did before the gate. */
+  /** True if an application no longer reaches the provider that it did before the gate. */
   readonly hasMovedTraffic: boolean;
 }
 
 /** The chats go to a world of their own, so that they change nothing for the gate. */
-function providersBeforeGate(seed: number, shape: Shape): Promise<readonly (string | undefined)[]> {
+function providersBeforeGate(seed: number, shape: Shape, brokenNode?: string): Promise<readonly (string | undefined)[]> {
   resetClock();
   resetStores();
-  return drive(new World(seed, shape, undefined).answeringProviders());
+  return drive(new World(seed, shape, undefined).answeringProviders(brokenNode));
 }
 
 export async function runGate(seed: number, shape: Shape, fault?: Fault, onEvent?: (event: RunEvent) => void): Promise<Gate> {
   const cluster = withPermissions(await clusterOf(shape), ['spends']);
   const timeoutMs = shape.timeoutMs ?? (await plannedTimeout(cluster, { checks: allChecks, quick: shape.quick }));
-  const providersBefore = fault === undefined ? await providersBeforeGate(seed, shape) : undefined;
+  // An application's own call starts the cooldown of a provider that fails on every node, or on its node.
+  const brokenNode = fault?.kind === 'link-down' ? fault.target : undefined;
+  const providersBefore = fault?.kind.startsWith('provider') ? undefined : await providersBeforeGate(seed, shape, brokenNode);
   resetClock();
   resetStores();
   const world = new World(seed, shape, fault);
@@ -58,9 +60,9 @@ export async function runGate(seed: number, shape: Shape, fault?: Fault, onEvent
   const { document, view } = await drive(runChecks(options));
   const appP95Ms = loops.appDurationsMs.length === 0 ? 0 : quantile(loops.appDurationsMs, 0.95);
   const requestsToTarget = (target: string): number => faults.requestsTo.get(target) ?? 0;
-  const tookMs = now();
-  const hasMovedTraffic = providersBefore !== undefined && !isEqual(await drive(world.answeringProviders()), providersBefore);
-  return { shape, fault, hits: faults.hits, requestsToTarget, document, view, reads, tookMs, timeoutMs, appP95Ms, hasMovedTraffic };
+  const [tookMs, { hits }] = [now(), faults];
+  const hasMovedTraffic = providersBefore !== undefined && !isEqual(await drive(world.answeringProviders(brokenNode)), providersBefore);
+  return { shape, fault, hits, requestsToTarget, document, view, reads, tookMs, timeoutMs, appP95Ms, hasMovedTraffic };
 }
 
 /** An even seed stands for a healthy cluster, and the next odd seed for the same cluster with one fault. */

@@ -38,8 +38,9 @@ export function whyPassed(gate: Gate): string | undefined {
 function isGuilty({ factor, level }: Suspect, fault: Fault | undefined): boolean {
   // Every route of the world uses both providers.
   const usesProvider = fault?.kind.startsWith('provider') === true && (factor === 'route' || factor === 'spec');
+  const isOtherEnd = factor === 'provider' && fault?.providers?.includes(level) === true;
   // `everything` names no component.
-  return usesProvider || (fault !== undefined && factor === 'everything') || level === fault?.target;
+  return usesProvider || isOtherEnd || (fault !== undefined && factor === 'everything') || level === fault?.target;
 }
 
 /** True if a finding says that it cannot tell its suspects from others, and the broken component alone is one of those. */

@@ -37,6 +37,7 @@ export type FaultKind =
   | 'node-down'
   | 'node-slow'
   | 'node-pauses'
+  | 'link-down'
   | 'provider-fails'
   | 'provider-hangs'
   | 'mysql-hangs'
@@ -49,6 +50,8 @@ export interface Fault {
   readonly kind: FaultKind;
   /** The id of the node, provider or store, or `balancer`. */
   readonly target: string;
+  /** The providers that the node of a `link-down` cannot reach. */
+  readonly providers?: readonly string[];
   /** The fault begins after this many requests to its target. A negative number counts from the end of the healthy gate. */
   readonly afterRequests: number;
   readonly lastsMs: number;
@@ -107,11 +110,14 @@ export function drawFault(seed: number, shape: Shape): Fault {
   const [component = ''] = kind.split('-');
   const targets: Readonly<Record<string, string>> = { node: `n${1 + Math.floor(random() * shape.nodes)}`, provider: pick('alpha', 'beta') };
   const isOutage = kind === 'node-hangs' || kind === 'node-down';
-  return {
+  const fault: Fault = {
     kind,
     target: targets[component] ?? component,
     afterRequests: isOutage ? pick(0, Math.floor(random() * 25), Math.floor(random() * 80), -1 - Math.floor(random() * 12)) : 0,
     lastsMs: isOutage ? pick(Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY, 90_000, 30_000) : Number.POSITIVE_INFINITY,
     ms: kind === 'node-slow' || kind === 'balancer-slow' ? pick(1000, 3000, 5000) : pick(800, 1500),
   };
+  // This is drawn last, so that the seeds of the other faults keep their meaning.
+  if (kind !== 'provider-fails' || pick(true, false, false)) return fault;
+  return { ...fault, kind: 'link-down', target: targets['node'] ?? '', providers: pick(['alpha'], ['beta'], ['alpha', 'beta']) };
 }

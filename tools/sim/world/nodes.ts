@@ -51,6 +51,8 @@ function providersOf(world: Backends, node: number, cost: Cost): UpstreamClient 
   const { shape, faults, providers } = world;
   const respond = ({ provider, body, timeoutMs }: UpstreamCall, kind: keyof Cost) => {
     if (body === undefined) return { status: 200, pieces: ['{"object":"list","data":[]}'] };
+    if (faults.fault?.providers?.includes(provider) && faults.meet('link-down', `n${node + 1}`))
+      return { status: 502, pieces: ['{"error":{"message":"no route to the provider"}}'] };
     if (faults.meet('provider-fails', provider)) return { status: 500, pieces: ['{"error":{"message":"overloaded"}}'] };
     if (faults.meet('provider-hangs', provider)) cost[kind] += timeoutMs;
     const request = readCompletion(body);

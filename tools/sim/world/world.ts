@@ -85,12 +85,13 @@ export class World implements Backends {
     return startMs + workMs - calledMs;
   }
 
-  /** Sends an application's chats through each node, and returns the provider that answered each one. */
-  async answeringProviders(): Promise<readonly (string | undefined)[]> {
+  /** Sends an application's chats through each node but one, and returns the provider that answered each chat. */
+  async answeringProviders(brokenNode?: string): Promise<readonly (string | undefined)[]> {
     const headers = { authorization: `Bearer ${GLOBAL_TOKEN}`, 'content-type': 'application/json' };
     const providers: (string | undefined)[] = [];
     for (const [index, handle] of this.#nodes.entries()) {
-      for (const model of ['rotation/chat', 'beta/chat-model']) {
+      if (brokenNode === `n${index + 1}`) continue;
+      for (const model of ['rotation/chat', 'autoselect/auto', 'alpha/chat-model', 'beta/chat-model']) {
         const body = JSON.stringify({ model, messages: [{ role: 'user', content: `application ${index}` }] });
         const { text } = await handle({ port: BALANCER_PORT + index + 1, method: 'POST', path: '/api/v1/chat/completions', headers, body });
         providers.push(/hello from (\w+)/.exec(text)?.[1]);
