@@ -172,10 +172,10 @@ test('a run that does not pass gets a failing test, unless another test fails al
   expect(unshownVerdictTests(outcomes, [skipped, { ...skipped, outcome: NOT_IN_RUN }])).toEqual([]);
 });
 
-test('a check passes beside a skipped test case, and takes no error from an unrelated finding', async () => {
+test('a check with a skipped test case is skipped, and takes no error from an unrelated finding', async () => {
   const { outcomes } = await outcomesOf(`${CHAT}\n- { name: b, request: GET /b }`, () => ({}));
   const unrelated = { name: 'a finding', outcome: { state: 'failed', message: '' }, cases: [] } as const;
-  expect(checkTest(specsCheck, outcomes, [unrelated]).outcome.state).toBe('passed');
+  expect(checkTest(specsCheck, outcomes, [unrelated]).outcome.state).toBe('skipped');
 });
 
 test('a test case is sent once for each retry number, until it passes', async () => {

@@ -68,7 +68,7 @@ test('two parallel files share one run, list its finding first, and give Allure 
   const allure = await Promise.all(names.map(async (name): Promise<unknown> => JSON.parse(await readFile(join(results, name), 'utf8'))));
   const historyId = 'identities/n3/ops/-/-/accepted';
   const labels = expect.arrayContaining([{ name: 'finding', value: 'node-lacks-global-token' }]);
-  for (const name of [expect.stringContaining(' > on n3 as ops (accepted)'), expect.stringContaining('as ops on n3')])
+  for (const name of [expect.stringContaining(' > on n3 as ops (token)'), expect.stringContaining('as ops on n3')])
     expect(allure).toContainEqual(
       expect.objectContaining({ name, historyId, status: 'failed', labels, description: expect.stringContaining('**Cause:**') }),
     );
