@@ -79,7 +79,8 @@ function testsToProve(cause: Cause, view: RunView): readonly string[] | undefine
   if (cause.isGeneral === true || SYMPTOMS.includes(id)) return WATCH_TESTS;
   const hasLostEntries = layer === 'cache' && !cases.some((testCase) => hasCode(testCase, 'store-unreachable'));
   // One failed call cannot tell a node's link from a provider that fails some calls.
-  const isLink = ['node', 'provider'].every((kind) => culprits.some(({ factor }) => factor === kind));
+  const suspects = [...culprits, ...cause.finding.rivals.flat()];
+  const isLink = ['node', 'provider'].every((kind) => suspects.some(({ factor }) => factor === kind));
   if (isLink || cases.some((testCase) => isRejectedOnlySometimes(view, testCase))) return [...NODE_TESTS, ...auditsOfRequests(view, cases)];
   if (hasClearSuspect(cause) && likely === undefined && !hasLostEntries) return undefined;
   const ofLayer = layer === null ? [] : TESTS_OF_LAYER[layer];

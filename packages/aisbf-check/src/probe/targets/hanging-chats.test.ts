@@ -50,7 +50,7 @@ describe('otherwise', () => {
     ['different providers', [[direct('n1', 'alpha')], [direct('n2', 'beta')]]],
   ] as const)('no chat follows once every node has left one hanging, over %s', (_, requests) => {
     expect(skipIfChatsHang(ledgersAfter(requests), direct('n1', 'gamma'))).toMatchObject({ because: 'waited-too-long' });
-    expect(isSent(ledgersAfter(requests), get(node('n1'), '/version'))).toBe(true);
+    expect([models, get(node('n1'), '/version')].map((read) => isSent(ledgersAfter(requests), read))).toEqual([false, true]);
   });
 
   it("chats go on after they have missed their route's own short time-out", () => {

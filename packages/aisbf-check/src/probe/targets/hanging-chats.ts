@@ -45,7 +45,8 @@ export function doAllNodesHang(ledgers: Ledgers): boolean {
 
 /** A chat that may reach another provider than those which hang is still sent, because it is their control. */
 function wouldHang(ledgers: Ledgers, request: HttpRequest): boolean {
-  const hung = request.chat === undefined ? [] : hungChatsOfAll(ledgers);
+  if (request.chat === undefined) return doAllNodesHang(ledgers);
+  const hung = hungChatsOfAll(ledgers);
   if (hung.length === 0) return false;
   const providers = hangingProviders(ledgers, hung);
   return providers === undefined || (request.chat?.providers !== undefined && isSubset(providers, request.chat.providers));
@@ -53,7 +54,7 @@ function wouldHang(ledgers: Ledgers, request: HttpRequest): boolean {
 
 function waitsForRedis(node: Ledger): boolean {
   const chat = chatsOf(node).at(-1);
-  const hasStalled = chat !== undefined && chat.unstarvedShare * chat.waitedMs >= STALLED_CHAT_MS;
+  const hasStalled = chat !== undefined && chat.waitedMs >= STALLED_CHAT_MS;
   return hasStalled || [chat, node.seen.findLast(isListing)].some((seen) => seen !== undefined && isTimedOut(seen));
 }
 
