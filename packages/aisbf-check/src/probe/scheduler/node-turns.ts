@@ -29,14 +29,23 @@ function mayShareNode(first: HttpRequest, second: HttpRequest): boolean {
 export const mayShareProvider = (first: HttpRequest, second: HttpRequest): boolean =>
   first.chat?.providers?.some((provider) => second.chat?.providers?.includes(provider)) === true;
 
+/** The first call of a route with a latency limit has its models to itself, because they may serve one call at a time. */
+const isFirstTimedCall = ({ endedChatKinds }: Ledgers, request: HttpRequest): boolean =>
+  request.chat?.lateAfterMs !== undefined && request.chat.kind !== 'direct' && !endedChatKinds.has(chatKindOf(request));
+
+/** A control chat that hangs beside another would not show which provider is the cause. */
+const isControl = ({ chat, step, factors }: HttpRequest): boolean =>
+  chat?.kind === 'direct' && factors.provider !== undefined && (step ?? chat.declared ?? chat.variant) === undefined;
+
 function disturb(ledgers: Ledgers, first: Turn, second: Turn): boolean {
   if (first.request.chat?.atOnce && second.request.chat?.atOnce) return false;
   const either = (holds: (turn: Turn) => boolean | undefined): boolean => holds(first) === true || holds(second) === true;
   if (mayShareProvider(first.request, second.request) && either(({ request }) => ledgers.needsModelAlone.get(chatKindOf(request))))
     return true;
+  if (mayShareProvider(first.request, second.request) && either(({ request }) => isFirstTimedCall(ledgers, request))) return true;
   if (!mayShareNode(first.request, second.request)) return false;
   if (either(({ isAlone }) => isAlone)) return true;
-  if (allowsOverlap(ledgers) && !either(({ request }) => request.health)) return false;
+  if (allowsOverlap(ledgers) && !either(({ request }) => request.health || isControl(request))) return false;
   return either(({ request }) => isExpensive(request));
 }
 
@@ -77,6 +86,7 @@ export function takeTurn(ledgers: Ledgers, request: HttpRequest, isAlone: boolea
       const timer = visit.isExclusive ? undefined : setTimeout(yieldTurn, MAX_CHEAP_TURN_MS);
       const end = (): void => {
         clearTimeout(timer);
+        if (request.chat !== undefined) ledgers.endedChatKinds.add(chatKindOf(request));
         visits.delete(visit);
         ledgers.holders.delete(visit);
         admitAfter(ledgers, request);

@@ -97,6 +97,7 @@ export class Ledgers {
   readonly holders = new Set<Visit<HttpRequest>>();
   /** For each kind of chat, whether its model is so slow that the nodes must take turns to call it. */
   readonly needsModelAlone = new Map<string, boolean>();
+  readonly endedChatKinds = new Set<string>();
   /** The keys of the probes that specs and declared routes need. */
   readonly specProbes = new Set<string>();
 
