@@ -72,9 +72,12 @@ test('spec files run beside the tests of the project, and every reporter shows w
   expect(allure).toContainEqual(
     expect.objectContaining({ name: 'the colours are listed > on n3', status: 'failed', parameters: expect.arrayContaining(parameters) }),
   );
-  expect(allure).toContainEqual(
-    expect.objectContaining({ steps: [expect.objectContaining({ name: 'GET /colours on n1: 200', status: 'passed' })] }),
-  );
+  for (const step of [
+    { name: 'GET /colours on n1: 200', status: 'passed' },
+    { name: 'GET /colours on n3: 200', status: 'failed' },
+  ])
+    expect(allure).toContainEqual(expect.objectContaining({ steps: expect.arrayContaining([expect.objectContaining(step)]) }));
+  expect(JSON.stringify(allure)).not.toContain('toBe(\\"passed');
 });
 
 test('a failure of every node is told once, and the list names the spec of each test', async () => {
