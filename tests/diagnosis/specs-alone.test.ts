@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { join } from 'node:path';
-import { pick } from 'es-toolkit';
+import { omit, pick } from 'es-toolkit';
 import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
@@ -163,8 +163,11 @@ describe('a dashboard change', () => {
     const balancer = createServer((incoming, outgoing) => {
       const { url = '', method, headers } = incoming;
       const upstream = url.startsWith('/dashboard') ? lab.staging : lab.node('aisbf-1');
+      // It also loses the cookies, which only a login through it shows.
       incoming.pipe(
-        request(upstream.url + url, { method, headers }, (got) => got.pipe(outgoing.writeHead(got.statusCode ?? 502, got.headers))),
+        request(upstream.url + url, { method, headers }, (got) =>
+          got.pipe(outgoing.writeHead(got.statusCode ?? 502, omit(got.headers, ['set-cookie']))),
+        ),
       );
     });
     await once(balancer.listen(0, '127.0.0.1'), 'listening');

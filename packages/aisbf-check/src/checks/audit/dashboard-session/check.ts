@@ -35,6 +35,7 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
     return probedNodes(ctx.cluster).length < 2 ? 'it needs two nodes, and only one is probed' : undefined;
   },
   needs: () => [[]],
+  isBeyondTitle: ({ part }) => part === BROWSER,
   cells({ cluster, legacyStores }) {
     const accounts = (cluster.dashboards ?? []).map(({ id }) => ({ check: CHECK, identity: id }));
     const nodeCases = probedNodes(cluster).flatMap(({ id: node }) =>

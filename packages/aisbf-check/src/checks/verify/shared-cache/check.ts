@@ -54,6 +54,7 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
     if (redis === undefined) return missingSettingReason('redis');
     return redis.responseCache === false ? 'redis.responseCache is false: there is no shared response cache' : undefined;
   },
+  isBeyondTitle: ({ node }) => node === undefined,
   untested: (ctx) => (partsOf(ctx).includes('read') ? undefined : 'reading a shared entry takes a second node'),
   needs: () => [['spends']],
   cells: (ctx) => [

@@ -126,6 +126,7 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
     // If the cluster file allows no proof, no permission would help. The remaining schema test needs none.
     return effectSets.length === 0 || isAuthenticationOff(ctx.cluster) ? [[]] : effectSets;
   },
+  isBeyondTitle: ({ part }) => part === 'dashboard' || part === 'disabled-providers',
   cells: (ctx) => [
     ...probedNodes(ctx.cluster).map((node) => ({ check: CHECK, node: node.id })),
     { check: CHECK, part: 'schema' },
