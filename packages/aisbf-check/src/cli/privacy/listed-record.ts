@@ -16,7 +16,10 @@ function listedAction(action: Action, facts: PublicFacts): Action {
   const marker = redactedAs(`text${facts.numberOf(JSON.stringify(action))}`);
   switch (action.kind) {
     case 'chat':
-      return { ...pick(action, ['kind', 'model', 'allowsCache', 'forceStream']), fields: listedChat(action.fields, facts) };
+      return {
+        ...pick(action, ['kind', 'model', 'allowsCache', 'forceStream', 'isModelLogged']),
+        fields: listedChat(action.fields, facts),
+      };
     case 'request':
       return { kind: 'request', method: action.method, path: listedPath(action.path, facts), headers: { 'x-removed': marker } };
     case 'sql':
