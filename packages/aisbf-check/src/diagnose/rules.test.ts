@@ -110,7 +110,7 @@ describe('the scenarios and the corpus', () => {
     // those of `gate --against` in changes/against, that of a DNS name in tests/cli/dns-nodes.test.ts,
     // and those of the dashboard and the two caches in tests/diagnosis/specs-alone.test.ts.
     const general =
-      /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails|spec-fails.*|spec-unclear|configuration-differs|environments-share-store|comparison-incomplete|nodes-missing|cached-answer-outdated|disabled-provider-ignored|provider-state-not-shared|dashboard-on-another-database)$/;
+      /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails|spec-fails.*|spec-unclear|configuration-differs|environments-share-store|comparison-incomplete|nodes-missing|cached-response-outdated|disabled-provider-ignored|provider-state-not-shared|dashboard-on-another-database)$/;
     // `npm run corpus` asserts that each record gives the findings that are listed beside it.
     const inCorpus = readPacks(CORPUS).flatMap(({ expected }) => [...expected.values()].flatMap(({ says }) => says));
     const shown = new Set([...scenarios.map(({ says }) => says), ...inCorpus].map((text) => text.split(/[:,]/)[0]));

@@ -83,7 +83,7 @@ export const specFailsOnComponent = {
       firstCheck:
         'Find the cache whose key ignores how the two requests differ. If the spec still fails with `response_cache` switched off in aisbf.json, it is a proxy or the provider.',
     },
-    'old-answer': { title: '{specsFail} with an old cached answer', fix: 'infrastructure', firstCheck: CLEAR_RESPONSE_CACHE },
+    'old-answer': { title: '{specsFail} with an old cached response', fix: 'infrastructure', firstCheck: CLEAR_RESPONSE_CACHE },
     'cache-key': {
       firstCheck:
         "The key of the nodes' response cache holds only the text of messages, and ignores images. Switch `response_cache` off in aisbf.json, or name each image in the text.",

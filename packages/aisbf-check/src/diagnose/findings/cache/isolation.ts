@@ -25,7 +25,7 @@ export const prefixSharedWithEnvironment = {
   fix: 'infrastructure',
   firstCheck:
     "Give {suspect} key prefixes of its own (cache.redis_key_prefix and response_cache.redis_key_prefix in its nodes' aisbf.json).",
-  outranks: ['provider-unavailable', 'cached-answer-outdated'],
+  outranks: ['provider-unavailable', 'cached-response-outdated'],
   detect: {
     component: 'environment',
     codes: ['writes-into-ours'],

@@ -7,9 +7,9 @@ import type { FindingDefinition } from '../definition.js';
 
 const MAX_SPECS = 3;
 
-export const cachedAnswerOutdated = {
-  id: 'cached-answer-outdated',
-  title: 'The response cache returns an old answer that fails a spec',
+export const cachedResponseOutdated = {
+  id: 'cached-response-outdated',
+  title: 'The cache returns an old response that fails a spec',
   severity: 'error',
   layer: 'cache',
   symptom: 'stale-or-cross-environment-cache',
@@ -23,7 +23,7 @@ export const cachedAnswerOutdated = {
       failures
         .slice(0, MAX_SPECS)
         .flatMap((failure) => [
-          `"${dataString(failure, 'spec')}" passes past the cache, but its own text gets an answer that is ${ageText(dataNumber(failure, 'ageMs'))} old`,
+          `"${dataString(failure, 'spec')}" passes past the cache, but its own text gets a response that is ${ageText(dataNumber(failure, 'ageMs'))} old`,
           ...reasonsOf([failure]),
         ]),
     next: ({ view }) => scanKeysCommand(view, `${view.ctx.cluster.redis?.responsePrefix ?? ''}*`),
