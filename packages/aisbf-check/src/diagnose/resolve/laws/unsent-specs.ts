@@ -11,7 +11,8 @@ import { type Law, suspectsOf, withFacts } from './law.js';
 
 const mayHangChats = (view: RunView, { finding, explains }: Claim): boolean =>
   finding.severity !== 'warning' &&
-  (finding.culprits.some(({ factor, level }) => ['everything', 'provider'].includes(factor) || (factor === 'store' && level === 'redis')) ||
+  (finding.id === 'every-chat-fails' ||
+    finding.culprits.some(({ factor, level }) => factor === 'provider' || (factor === 'store' && level === 'redis')) ||
     casesWithIds(view, explains).some(timedOut));
 
 function redisHint(view: RunView, claim: Claim): readonly string[] {
