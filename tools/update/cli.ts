@@ -5,8 +5,8 @@ const VITEST = ['node_modules/vitest/vitest.mjs', 'run'];
 /** Each task rewrites committed files from what the code, or a released node, does today. */
 const UPDATES: Tasks = {
   snapshots: {
-    description: 'the expected findings of the corpus and of the unit scenarios',
-    steps: [toolStep('corpus', '--accept'), [...VITEST, '--project', 'unit', 'diagnose/rules.test.ts', '-t', 'snapshot', '-u']],
+    description: 'the expected findings of the corpus and of the edited scenarios',
+    steps: [toolStep('corpus', '--accept'), [...VITEST, 'tests/diagnosis/corpus/rules.test.ts', '-t', 'snapshot', '-u']],
   },
   outputs: {
     description: 'the command outputs that README.md and docs/reference/playbook.md show',

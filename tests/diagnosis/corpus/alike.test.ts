@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { answered, unanswered } from '../../testing/checks/outcomes.js';
-import { checksNamed } from '../../testing/stored/checks-named.js';
-import { diagnosedRerun, named } from '../../testing/stored/diagnosed.js';
-import { type Edit, http, httpOf, instead, patched, taking, type Where } from '../../testing/stored/edits.js';
-import { stored } from '../../testing/stored/records.js';
-import type { Cluster } from '../cluster-file/cluster.js';
-import type { Outcome } from '../model/observation.js';
-import type { HttpRequest } from '../model/probe-request.js';
+import type { Cluster } from '../../../packages/aisbf-check/src/cluster-file/cluster.js';
+import type { Outcome } from '../../../packages/aisbf-check/src/model/observation.js';
+import type { HttpRequest } from '../../../packages/aisbf-check/src/model/probe-request.js';
+import { answered, unanswered } from '../../../packages/aisbf-check/testing/checks/outcomes.js';
+import { checksNamed } from '../../../packages/aisbf-check/testing/stored/checks-named.js';
+import { diagnosedRerun, named } from '../../../packages/aisbf-check/testing/stored/diagnosed.js';
+import { type Edit, http, httpOf, instead, patched, taking, type Where } from '../../../packages/aisbf-check/testing/stored/edits.js';
+import { stored } from '../../../packages/aisbf-check/testing/stored/records.js';
 
 /** The corpus's lab of five nodes. Its last two keep their own cache, which only `shared-cache` sees. */
 const record = stored('node-memory-cache@aisbf-3~node-memory-cache@aisbf-4');

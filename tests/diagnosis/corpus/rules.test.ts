@@ -1,19 +1,25 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { snapshotOf } from '../../../../tools/corpus/snapshot.js';
-import { readPacks } from '../../../../tools/corpus/store.js';
-import { diagnosed, named } from '../../testing/stored/diagnosed.js';
-import { http, instead } from '../../testing/stored/edits.js';
-import { healthy } from '../../testing/stored/records.js';
-import { ofEdits, scenarios } from '../../testing/stored/scenarios/all.js';
-import { lost } from '../../testing/stored/scenarios/parts.js';
-import { diagnosedWith } from '../../testing/stored/scenarios/scenario.js';
-import { across, findingsOf, reversed, underOtherNames, withOtherNames } from '../../testing/stored/scenarios/views.js';
-import { isFailedCase } from '../judge/result-queries.js';
-import type { Finding } from '../model/finding.js';
-import { catalogue } from './findings/catalogue.js';
+import { catalogue } from '../../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
+import { isFailedCase } from '../../../packages/aisbf-check/src/judge/result-queries.js';
+import type { Finding } from '../../../packages/aisbf-check/src/model/finding.js';
+import { diagnosed, named } from '../../../packages/aisbf-check/testing/stored/diagnosed.js';
+import { http, instead } from '../../../packages/aisbf-check/testing/stored/edits.js';
+import { healthy } from '../../../packages/aisbf-check/testing/stored/records.js';
+import { ofEdits, scenarios } from '../../../packages/aisbf-check/testing/stored/scenarios/all.js';
+import { lost } from '../../../packages/aisbf-check/testing/stored/scenarios/parts.js';
+import { diagnosedWith } from '../../../packages/aisbf-check/testing/stored/scenarios/scenario.js';
+import {
+  across,
+  findingsOf,
+  reversed,
+  underOtherNames,
+  withOtherNames,
+} from '../../../packages/aisbf-check/testing/stored/scenarios/views.js';
+import { snapshotOf } from '../../../tools/corpus/snapshot.js';
+import { readPacks } from '../../../tools/corpus/store.js';
 
-const CORPUS = join(import.meta.dirname, '../../../../fixtures/corpus');
+const CORPUS = join(import.meta.dirname, '../../../fixtures/corpus');
 
 const shapeOf = (findings: readonly Finding[], translate = (name: string) => name) =>
   findings.map(({ id, culprits, evidence: { inside, outside }, attribution, checks }) => ({
@@ -94,7 +100,7 @@ it('the edited scenarios give the findings of their snapshot', async () => {
     const lines = findings.flatMap((finding) => snapshotOf(finding, causes.find((cause) => cause.finding === finding)?.cells ?? []));
     return `#= ${title}\n${lines.join('\n')}\n`;
   });
-  await expect(sections.join('\n')).toMatchFileSnapshot('../../testing/stored/scenarios/findings.txt');
+  await expect(sections.join('\n')).toMatchFileSnapshot('../../../packages/aisbf-check/testing/stored/scenarios/findings.txt');
 });
 
 it('suggests a DNS lookup for a node whose name does not resolve', () => {
