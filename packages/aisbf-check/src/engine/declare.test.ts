@@ -88,9 +88,10 @@ describe('shared-database', () => {
   const without = (allow: Cluster['allow'], more: Partial<Cluster> = {}) =>
     context({ mysql: { url: ops.token }, routes: [], allow, ...more });
 
-  it('requires only its schema test if nothing is declared that could prove more', () => {
-    expect(sharedDatabase.needs(without([]))).toEqual([[]]);
-    expect(canPass(sharedDatabase, without([]))).toBe(true);
+  it('needs only spends, even without a route', () => {
+    expect(sharedDatabase.needs(without([]))).toEqual([['spends']]);
+    expect(canPass(sharedDatabase, without([]))).toBe(false);
+    expect(canPass(sharedDatabase, without(['spends']))).toBe(true);
   });
 
   it('needs a permission if one would help', () => {
