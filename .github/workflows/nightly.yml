@@ -57,7 +57,7 @@ jobs:
       - run: |
           first=$(( $(date +%s) / 86400 % 40000 * 2000 + ${{ matrix.offset }} ))
           npm run bench -- sim --allow-misses 8 "$first-$(( first + 999 ))"
-  # CI runs the contract of the default release. No difference is allowed.
+  # CI runs the contract only on fake nodes of the default release. No difference is allowed.
   contract:
     runs-on: ubuntu-latest
     timeout-minutes: 60

@@ -1,6 +1,7 @@
 import {
   allOf,
   casesOfCheck,
+  dataFieldIs,
   failedWith,
   failsWith,
   hasCode,
@@ -66,6 +67,16 @@ const isMadeUpTokenProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase
 /** True if the node was sent both user tokens and made-up tokens, and served none of these requests. */
 const failsEveryTokenLookUp = ({ view, cases }: Match): boolean =>
   [userTokenProbes(view, cases), cases.filter(isMadeUpTokenProbe)].every((probes) => probes.length > 0 && probes.every(failsOrHangs));
+
+/**
+ * A node that is slow to fail may get no made-up token, because the run has waited long enough. The global token is then the control: it
+ * needs no lookup.
+ */
+function failsOnlyUserTokens({ view, cases }: Match): boolean {
+  const users = userTokenProbes(view, cases);
+  const acceptsGlobalToken = cases.some((testCase) => isTokenProbe(testCase) && !users.includes(testCase) && isPassedCase(testCase));
+  return acceptsGlobalToken && users.length > 0 && users.every(failsOrHangs);
+}
 
 const isUnreachableFromHere = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'shared-database') && hasCode(testCase, 'store-unreachable');
@@ -239,8 +250,9 @@ export const noNodeReachesDatabase = {
     where: isFailedTokenLookUp,
     when(match) {
       const { view } = match;
-      if (!failsEveryTokenLookUp(match)) return false;
-      const lookUps = [...userTokenProbes(view, view.cells), ...view.cells.filter(isMadeUpTokenProbe)];
+      if (!failsEveryTokenLookUp(match) && !failsOnlyUserTokens(match)) return false;
+      const madeUp = view.cells.filter((testCase) => isMadeUpTokenProbe(testCase) && !dataFieldIs(testCase, 'because', 'waited-too-long'));
+      const lookUps = [...userTokenProbes(view, view.cells), ...madeUp];
       const respondsFromHere = casesOfCheck(view, 'shared-database').some(isPassedCase) && !view.cells.some(isUnreachableFromHere);
       return respondsFromHere && lookUps.every((lookUp) => failsOrHangs(lookUp) || isOnUnreachableNode(view, lookUp));
     },
