@@ -100,7 +100,7 @@ it(`${NIGHTS.length} nights: one message for each cause and change, an issue tha
     2: ['New aisbf-2'],
     4: ['New aisbf-3', 'Resolved aisbf-2'],
     5: ['Resolved aisbf-3'],
-    6: ['New aisbf-3'],
+    6: ['Reopened aisbf-3'],
     7: ['New aisbf-1', 'Resolved aisbf-3'],
     8: ['Resolved aisbf-1'],
   });

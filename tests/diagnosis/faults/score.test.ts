@@ -42,16 +42,13 @@ describe('aisbf-check score', () => {
     expect(unforeseen.exitCode).toBe(0);
   });
 
-  it('prints a table, and exits 1 if a fault could not be injected', async () => {
-    const { stdout, stderr, exitCode } = await score('--fault', 'token-scope-mcp:bob', '--release', '0.99.92', '--jobs', '1');
+  it('prints a table, and exits 1 if a fault could not be injected, unless that miss is allowed', async () => {
+    const words = ['--fault', 'token-scope-mcp:bob', '--release', '0.99.92', '--jobs', '1'];
+    expect(await score(...words, '--allow-misses', '1')).toMatchObject({ exitCode: 0 });
+    const { stdout, stderr, exitCode } = await score(...words);
     expect(stdout).toMatch(/token-scope-mcp .* bob/);
     expect(stdout).toContain('faults: 0 of 1 right');
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 1 });
-  });
-
-  it('exits 0 if the misses stay within the allowance, and still prints them', async () => {
-    const { stdout, exitCode } = await score('--fault', 'token-scope-mcp:bob', '--release', '0.99.92', '--allow-misses', '1');
-    expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: expect.stringContaining('faults: 0 of 1 right') });
   });
 
   it('exits 64 with empty stdout for an unknown fault', async () => {

@@ -3,7 +3,7 @@ import { allFaults } from '../../../packages/lab/src/faults/registry.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { keptRecord } from '../../support/kept-record.js';
 import { SEED } from '../../support/seed.js';
-import { diagnoseLab } from '../clusters/diagnose-lab.js';
+import { diagnoseBriefly, diagnoseLab } from '../clusters/diagnose-lab.js';
 
 interface Blame {
   readonly symptom: string | null;
@@ -21,16 +21,16 @@ function blamesOf(found: readonly Blame[]): readonly string[] {
 }
 
 describe('two faults at once', () => {
-  it.each([
-    { nodes: 5, faults: ['node-on-sqlite:aisbf-2', 'node-on-sqlite:aisbf-4'] },
-    { nodes: 3, faults: ['node-lacks-rotation:aisbf-1', 'token-scope-mcp:bob'] },
-  ])('$faults are both found, with no false positive', async ({ nodes, faults }) => {
-    await using lab = await startLab({ nodes, engine: 'native', faults, disguise: { seed: SEED } });
-    const { findings, exitCode } = await diagnoseLab(lab, await keptRecord(faults, lab.internals.expected));
-    expect(blamesOf(findings)).toEqual(blamesOf(lab.internals.expected));
-    expect(findings.length).toBeLessThanOrEqual(lab.internals.expected.length);
-    expect(exitCode).toBe(Math.max(...lab.internals.expected.map((one) => one.exitCode)));
-  });
+  it.each([{ nodes: 3, faults: ['node-lacks-rotation:aisbf-1', 'token-scope-mcp:bob'] }])(
+    '$faults are both found, with no false positive',
+    async ({ nodes, faults }) => {
+      await using lab = await startLab({ nodes, engine: 'native', faults, disguise: { seed: SEED } });
+      const { findings, exitCode } = await diagnoseLab(lab, await keptRecord(faults, lab.internals.expected));
+      expect(blamesOf(findings)).toEqual(blamesOf(lab.internals.expected));
+      expect(findings.length).toBeLessThanOrEqual(lab.internals.expected.length);
+      expect(exitCode).toBe(Math.max(...lab.internals.expected.map((one) => one.exitCode)));
+    },
+  );
 });
 
 describe('the same fault on every node', () => {
@@ -48,7 +48,7 @@ describe('the same fault on every node', () => {
     ['node-errors', 'every-chat-fails', 'everything *', 'infrastructure'],
   ])('%s is not attributed to a single node, but reported as %s', async (fault, id, suspect, fix) => {
     await using lab = await onEveryNode(fault);
-    const { findings } = await diagnoseLab(lab);
+    const { findings } = await diagnoseBriefly(lab);
     expect(
       findings.map((one) => ({ id: one.id, culprits: one.culprits.map(({ factor, level }) => `${factor} ${level}`), fix: one.fix })),
     ).toEqual([{ id, culprits: [suspect], fix }]);

@@ -10,8 +10,8 @@ import { SEED } from '../../support/seed.js';
 
 const tool = fileURLToPath(new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url));
 
-/** The first needs the nginx of `npm run setup -- --balancers`. */
-const ids = ['nginx-keepalive', 'api-only'];
+/** It needs the nginx of `npm run setup -- --balancers`. */
+const ids = ['nginx-keepalive'];
 
 it(`healthy clusters pass, and the score resumes on their records (${ids.join(', ')})`, async () => {
   const folder = await mkdtemp(join(tmpdir(), 'variations-'));

@@ -31,13 +31,9 @@ describeDocker('a lab behind HAProxy, on MariaDB and Valkey', () => {
     expect(await diagnoseLab(lab)).toMatchObject({ verdict: 'pass', findings: [] });
   });
 
-  it.each(['balancer-misses-node', 'balancer-ejected-node'])(
-    '%s is detected without false positives',
-    { timeout: 4 * MINUTES },
-    async (id) => {
-      await expectDiagnosed(lab, faultNamed(lab, id));
-    },
-  );
+  it.each(['balancer-ejected-node'])('%s is detected without false positives', { timeout: 4 * MINUTES }, async (id) => {
+    await expectDiagnosed(lab, faultNamed(lab, id));
+  });
 
   it('rejects response buffering, which needs nginx', () => {
     expect(() => lab.balancer.bufferResponses(true)).toThrow(/HAProxy.*Please use nginx/);

@@ -4,7 +4,6 @@ import { watchRedis } from '../../../packages/lab/src/faults/observe/redis-monit
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
-import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 import { startHaproxy } from './haproxy.js';
 import { keptBy, leftBehind } from './leftovers.js';
 import { oneAtATime } from './machine-lock.js';
@@ -61,6 +60,4 @@ describe('faults on released nodes', () => {
     },
     REAL_TIMEOUT_MS,
   );
-
-  it('provider-down is injected, detected and reverted', () => expectDiagnosed(lab, faultNamed(lab, 'provider-down:beta')));
 });

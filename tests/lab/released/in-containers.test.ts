@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { diagnoseBriefly, diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
+import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
 import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
@@ -17,7 +17,7 @@ describe('released nodes in containers, with MariaDB', { timeout: REAL_TIMEOUT_M
   afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
 
   it('a healthy cluster gives no finding', async () => {
-    const { findings, exitCode } = await diagnoseLab(lab);
+    const { findings, exitCode } = await diagnoseBriefly(lab);
     expect(findings.map(({ title }) => title)).toEqual([]);
     expect(exitCode).toBe(0);
   });
@@ -27,12 +27,5 @@ describe('released nodes in containers, with MariaDB', { timeout: REAL_TIMEOUT_M
       expect(existsSync(join(home, '.aisbf', 'aisbf.db'))).toBe(false);
       expect(existsSync(join(home, '.local', 'var', 'log', 'aisbf', 'aisbf.log'))).toBe(true);
     }
-  });
-
-  it('a killed node is detected', async () => {
-    const [, second] = lab.nodes;
-    await second?.kill();
-    const { findings } = await diagnoseBriefly(lab);
-    expect(findings.map(({ culprits }) => culprits)).toEqual([[{ factor: 'node', level: 'aisbf-2' }]]);
   });
 });

@@ -3,7 +3,7 @@ import type { Document } from '../../../packages/aisbf-check/src/report/document
 import { DEFAULT_RELEASE, releaseBefore } from '../../../packages/fake-aisbf/src/releases.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
+import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
 import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
@@ -35,11 +35,11 @@ describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }
     const node = lab.node(id);
     node.setup.put('upgrade', (setup) => ({ ...setup, release: NEW }));
     await node.restart();
-    return diagnoseLab(lab);
+    return diagnoseBriefly(lab);
   };
 
   it('gives no finding before the upgrade', async () => {
-    expect(summarize(await diagnoseLab(lab))).toEqual({ findings: [], exitCode: 0 });
+    expect(summarize(await diagnoseBriefly(lab))).toEqual({ findings: [], exitCode: 0 });
   });
 
   it('reports the first upgraded node for its different version', async () => {
