@@ -20,6 +20,8 @@ const NIGHTS: readonly (readonly string[])[] = [
   ['node-other-version:aisbf-1'],
   [],
 ];
+/** The other checks see none of these faults, and would take four fifths of the time. */
+const CHECKS = ['node-health', 'same-version', 'same-inventory'];
 const home = process.cwd();
 const dateOf = (night: number): string => `2026-12-${String(night).padStart(2, '0')}`;
 /** The other version is tolerated until the sixth night. */
@@ -91,7 +93,7 @@ it(`${NIGHTS.length} nights: one message for each cause and change, an issue tha
     const waiver = faults.length === 0 ? '' : WAIVER;
     const file = join(folder, 'aisbf-check.yaml');
     await writeFile(file, `${lab.clusterFile.replace(/^allow: .*$/m, 'allow: []')}${notify()}${waiver}`);
-    const { exitCode, stderr } = await at(threeOClock(night), (io) => nightly({ cluster: file, failOn: 'error' }, io));
+    const { exitCode, stderr } = await at(threeOClock(night), (io) => nightly({ cluster: file, failOn: 'error', check: CHECKS }, io));
     expect(stderr).not.toContain('Failed');
     exitCodes.push(exitCode);
     if (messages().length > before) told[night] = messages().slice(before).toSorted();

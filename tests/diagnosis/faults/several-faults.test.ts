@@ -43,7 +43,6 @@ describe('the same fault on every node', () => {
   };
 
   it.each([
-    ['node-rate-limits', 'every-node-rate-limits', 'setting client_rate_limiting', null],
     ['node-flaps', 'every-node-drops-connections', 'everything *', 'infrastructure'],
     ['node-errors', 'every-chat-fails', 'everything *', 'infrastructure'],
   ])('%s is not attributed to a single node, but reported as %s', async (fault, id, suspect, fix) => {

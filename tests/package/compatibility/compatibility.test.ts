@@ -1,9 +1,9 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { inThisProcess } from '../../cli/command-line.js';
 import { compareCommands } from './compare/compare-commands.js';
 import { comparePackages } from './compare/compare-packages.js';
 import { compareSchemas, type Way } from './compare/compare-schemas.js';
@@ -77,15 +77,15 @@ describe.each(commits)('the public interface of %s', (commit) => {
     ).toEqual([]);
   });
 
-  test('every id still exists or resolves to a current id', () => {
+  test('every id still exists or resolves to a current id', async () => {
     const before: Readonly<Record<string, readonly string[]>> = parse(read(commit, 'surface', 'ids.yaml'));
     const renamed = Object.values(before)
       .flat()
       .filter((id) => !ids.includes(id));
-    const pages = renamed.map(
-      (id) => execFileSync(process.execPath, [programOf(root), 'explain', id.split(':')[0] ?? id], { encoding: 'utf8' }).split('\n')[0],
-    );
-    for (const page of pages) expect(ids).toContain(page);
+    for (const id of renamed) {
+      const { stdout } = await inThisProcess(['explain', id.split(':')[0] ?? id], root, {});
+      expect(ids).toContain(stdout.split('\n')[0]);
+    }
   });
 
   test('commands keep their exit codes', () => {
