@@ -117,6 +117,6 @@ it(`${NIGHTS.length} nights: one message for each cause and change, an issue tha
   expect(page).toMatch(/<td><div>2026-12-\d\d: aisbf-3 no longer responds</);
   expect(receivers.received.find(({ path }) => path === '/slack')?.body).toContain('aisbf-2 no longer has rotation');
   const { stdout } = await at(threeOClock(NIGHTS.length), (io) => history('reports', { since: 30 }, io));
-  expect(stdout).toContain(`example: ${NIGHTS.length} runs from 2026-12-01 to ${dateOf(NIGHTS.length)}`);
+  expect(stdout).toContain(`: ${NIGHTS.length} runs from 2026-12-01 to ${dateOf(NIGHTS.length)}`);
   expect(stdout).toMatch(/changes in the cluster:\n {2}aisbf-\d .*\(between /);
 });
