@@ -26,7 +26,7 @@ test('builds one page per results folder, and adds each run to its history once'
   await workspace.run('judge', record('0.99.92-as-released.ndjson'), '--allure', 'allure-results/other');
   expect(await makePages(workspace.folder)).toMatchObject({ exitCode: 0, stderr: '' });
   const again = await makePages(workspace.folder);
-  expect(again.stdout).toMatch(/^allure-report\/shop\/index\.html: 100 passed, 13 failed$/m);
+  expect(again.stdout).toMatch(/^allure-report\/shop\/index\.html: 100 passed, 13 failed, 1 skipped$/m);
   expect(historyOf(workspace, 'shop')).toHaveLength(1);
 
   await workspace.run('judge', record('0.99.87-healthy.ndjson'), '--allure', 'allure-results/shop');

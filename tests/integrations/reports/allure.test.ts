@@ -52,8 +52,10 @@ describe('Allure results of a stored run on a faulty cluster', () => {
   });
   afterAll(() => workspace[Symbol.asyncDispose]());
 
-  test('have one result per test case, and the same counts as the JSON document', () => {
-    expect(countsOf(results)).toEqual(countsIn(document));
+  test('have one result per test case as the JSON document counts them, and a skipped one for a title that was not proved', () => {
+    expect(resultOf('prefix-isolation')).toMatchObject({ status: 'skipped' });
+    const ofTestCases = new Map([...results].filter(([id]) => id !== 'prefix-isolation'));
+    expect(countsOf(ofTestCases)).toEqual(countsIn(document));
     expect(results.size).toBeGreaterThan(100);
   });
 

@@ -157,6 +157,7 @@ export function allureGap(check: Check, view: RunView): AllureCase | undefined {
       ['parentSuite', cluster.name],
       ['suite', check.id],
       ['layer', check.layer],
+      ['id', check.id],
     ]),
     parameters: [],
     steps: [],
