@@ -95,7 +95,8 @@ test("the guide's test is red and then green: a wrong weight, one node's file, a
   const reproduced = await run([...command('aisbf-check reproduce'), '--config', 'aisbf-2=second-node', '--node-kind', 'real']);
   expect(reproduced.exitCode, reproduced.all).toBe(0);
   for (const text of block('text').split(/\n| {2,}|\.{3}/)) expect(reproduced.stdout).toContain(text);
-  expect(reproduced.stdout).toContain('"cloud/chat" fails this request');
+  // The failure is replayed if a chat of the run showed it, and inferred if the spare hid it.
+  expect(reproduced.stdout).toMatch(/"cloud\/chat" (returns the recorded 503|fails this request)/);
 
   const red = await run(command('vitest run'));
   expect(red.all).toMatch(/Tests +3 failed \(3\)/);
