@@ -7,7 +7,7 @@ jobs:
   # Together these parts are `.ci/run`.
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
