@@ -10,7 +10,7 @@ import { SEED } from '../../support/seed.js';
 
 const tool = fileURLToPath(new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url));
 
-/** It needs the nginx of `npm run setup -- --balancers`. */
+/** This variation needs the nginx that `npm run setup -- --balancers` unpacks. */
 const ids = ['nginx-keepalive'];
 
 it(`healthy clusters pass, and the score resumes on their records (${ids.join(', ')})`, async () => {
