@@ -1,7 +1,11 @@
 export const RECORDS_FOLDER = 'reports';
 
+const prefixOf = (clusterName: string): string => `${clusterName.replace(/[^A-Za-z0-9._-]+/g, '-')}-`;
+
 /** Returns the name of a new record in that folder. */
-export function recordFileName(clusterName: string, now: Date): string {
-  const safeName = clusterName.replace(/[^A-Za-z0-9._-]+/g, '-');
-  return `${safeName}-${now.toISOString().replace(/[:.]/g, '-')}.ndjson`;
-}
+export const recordFileName = (clusterName: string, now: Date): string =>
+  `${prefixOf(clusterName)}${now.toISOString().replace(/[:.]/g, '-')}.ndjson`;
+
+/** Returns false for a name that a user chose, for example by renaming a record or with `--record`. */
+export const isRecordFileName = (clusterName: string, name: string): boolean =>
+  name.replace(/\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-\d{3}Z\.ndjson$/, '') === prefixOf(clusterName);

@@ -1,13 +1,10 @@
 import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
+import { daysParser } from './days-option.js';
 import type { HistoryOptions } from './history-run.js';
 
 export function historyCommand({ Command, InvalidArgumentError, io }: CommandKit): Command {
-  const toDays = (text: string): number => {
-    const days = Number(text.replace(/d$/, ''));
-    if (!Number.isInteger(days) || days < 1) throw new InvalidArgumentError('enter a number of days, such as 30d.');
-    return days;
-  };
+  const toDays = daysParser({ InvalidArgumentError });
   return new Command('history')
     .description('findings over many runs: new, ongoing, reopened, resolved; and flaky test cases')
     .argument('[place]', 'folder with run records (its history is kept in history.sqlite), or a history file', 'reports')

@@ -25,6 +25,7 @@ import { historySection } from '../history/history-section.js';
 import { CLUSTER_PAGE, htmlReportPathFor } from '../history/page-of-run.js';
 import { clusterAndFilterOf } from '../history/series.js';
 import { HistoryStore } from '../history/store.js';
+import { pruneRecords } from '../storage/prune-records.js';
 import { openBucket } from '../storage/s3-bucket.js';
 import { uploadRecords } from '../storage/upload-records.js';
 import { bestEffort } from './best-effort.js';
@@ -71,7 +72,7 @@ async function addToHistory({ recordFile, checks, result }: FinishedRun, options
   return [await historySection(store.runs(id, since), flaky, HISTORY_DAYS)];
 }
 
-async function runAndNotify({ upload, ...options }: NightlyOptions, io: Io): Promise<void> {
+async function runAndNotify({ upload, keepRecords, ...options }: NightlyOptions, io: Io): Promise<void> {
   // The bucket is opened first, so that a missing AWS SDK is reported before the run starts.
   using bucket = upload === undefined ? undefined : await openBucket(upload, 'nightly --upload', io.env);
   const { cluster, checks } = await subjectOf({ cluster: options.cluster, env: io.env });
@@ -79,6 +80,10 @@ async function runAndNotify({ upload, ...options }: NightlyOptions, io: Io): Pro
   const selection = select(checks, cluster, options);
   const scope = scopeOf(narrowedBy(selection, options.vantage), checks);
   const clusterAndFilter = { name: cluster.name, addresses: addressesOf(cluster), scope };
+  if (keepRecords !== undefined && !options.plan) {
+    const pruning = { clusterName: cluster.name, checks, days: keepRecords, baseline: options.baseline };
+    await bestEffort(io, () => pruneRecords(pruning, io), undefined);
+  }
   // `--plan` only lists the probes, so there is no record.
   const recordFile = options.plan ? undefined : recordPath(options.record, cluster, io);
   if (recordFile !== undefined) noteOtherHistory(recordFile, io);

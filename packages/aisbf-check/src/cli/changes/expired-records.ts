@@ -1,0 +1,32 @@
+import { basename } from 'node:path';
+import { uniqBy } from 'es-toolkit';
+import { addressesOf } from '../../cluster-file/addresses.js';
+import type { Check } from '../../engine/check.js';
+import { isRecordFileName, RECORDS_FOLDER } from '../../record/file-name.js';
+import { scopeOf } from '../../record/scope-of-run.js';
+import { lastGreenBefore } from './last-green.js';
+import { runsIn } from './stored-runs.js';
+
+export interface Retention {
+  readonly clusterName: string;
+  readonly checks: readonly Check[];
+  /** Runs that started before this time (ISO 8601) have expired. */
+  readonly before: string;
+}
+
+/**
+ * Returns the paths of a cluster's expired records, relative to `cwd`. It leaves out the last green run of each filter, because later runs
+ * are compared with it, and every file that a user has named.
+ */
+export async function expiredRecords({ clusterName, checks, before }: Retention, cwd: string, now: Date): Promise<readonly string[]> {
+  const archive = { folder: RECORDS_FOLDER, cwd, checks };
+  const expired = (await runsIn(archive.folder, cwd)).filter(
+    ({ path, start }) => start.cluster.name === clusterName && start.at < before && isRecordFileName(clusterName, basename(path)),
+  );
+  const lastGreenPaths = new Set<string | null | undefined>();
+  for (const { start } of uniqBy(expired, ({ start }) => `${addressesOf(start.cluster)} ${scopeOf(start, checks)}`)) {
+    const lastGreen = await lastGreenBefore({ ...start, at: now.toISOString() }, archive, Number.POSITIVE_INFINITY);
+    lastGreenPaths.add(lastGreen?.document.record);
+  }
+  return expired.map(({ path }) => path).filter((path) => !lastGreenPaths.has(path));
+}
