@@ -9,8 +9,8 @@ const UPDATES: Tasks = {
     steps: [toolStep('corpus', '--accept'), [...VITEST, 'tests/diagnosis/corpus/rules.test.ts', '-t', 'snapshot', '-u']],
   },
   outputs: {
-    description: 'the command outputs that README.md and docs/reference/playbook.md show',
-    steps: [BUILD_STEP, [...VITEST, 'tests/docs/shown-commands.test.ts']],
+    description: 'the command outputs that README.md, the guides and the pages of findings show',
+    steps: [BUILD_STEP, [...VITEST, 'tests/docs/shown-commands.test.ts', 'tests/docs/finding-pages.test.ts']],
     env: { AISBF_CHECK_WRITE_DOCS: '1' },
   },
   picture: {

@@ -33,29 +33,32 @@ function valuesOf<Field extends Exclude<keyof Wording, 'likely' | 'adviceFits'>>
 
 const symptomWords = (symptom: Symptom | null): string => (symptom === null ? NO_SYMPTOM : SYMPTOM_WORDS[symptom]);
 
-/** Renders the symptom, layer, fix, severity and first checks from the definition of a finding. */
-function renderFacts(entry: CatalogueEntry): string {
-  // A text may have a singular and a plural form. The page shows the first form.
-  const firstForms = valuesOf(entry, 'firstCheck').map((text) => formsOf(text)[0] ?? '');
-  const checks = [...new Set(firstForms.map(withoutPlaceholders))];
-  const facts = [
+const renderFacts = (entry: CatalogueEntry): string =>
+  [
     `Symptom: ${symptomWords(entry.symptom)}`,
     `layer: ${valuesOf(entry, 'layer').join(' or ') || 'none'}`,
     `fix: ${valuesOf(entry, 'fix').join(' or ') || 'none'}`,
     `severity: ${entry.severity}`,
-  ];
+  ].join(' · ');
+
+/** Renders the first checks and likely causes from the definition of a finding. */
+function renderAdvice(entry: CatalogueEntry): string {
+  // A text may have a singular and a plural form. The page shows the first form.
+  const firstForms = valuesOf(entry, 'firstCheck').map((text) => formsOf(text)[0] ?? '');
+  const checks = [...new Set(firstForms.map(withoutPlaceholders))];
   const causes = compact(entry.likely ?? []).map(({ cause, check }) => `- ${withoutPlaceholders(`${cause}: ${check}`)}`);
   return [
-    facts.join(' · '),
     '## First check',
     checks.length === 1 ? checks[0] : checks.map((check) => `- ${check}`).join('\n'),
     ...(causes.length === 0 ? [] : ['## Likely causes', causes.join('\n')]),
   ].join('\n\n');
 }
 
-/** Builds the `explain` page of a finding: the facts from its definition are inserted below the title of its Markdown body. */
+/** Builds the `explain` page of a finding from its definition and its Markdown body. */
 export function findingPage(id: string, body: string): Page {
   const entry = definitionOf(id);
+  // The advice of all variants can fill a screen, and a page with steps of its own does not need it.
+  const inserted = body.includes('\n## Confirm\n') ? renderFacts(entry) : `${renderFacts(entry)}\n\n${renderAdvice(entry)}`;
   return {
     id,
     kind: 'finding',
@@ -63,6 +66,6 @@ export function findingPage(id: string, body: string): Page {
     symptom: symptomWords(entry.symptom),
     layer: entry.layer ?? 'none',
     // The first blank line is the one after the title.
-    text: body.replace('\n\n', () => `\n\n${renderFacts(entry)}\n\n`),
+    text: body.replace('\n\n', () => `\n\n${inserted}\n\n`),
   };
 }

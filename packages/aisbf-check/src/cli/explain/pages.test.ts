@@ -76,6 +76,10 @@ describe('symptom and layer', () => {
   });
 });
 
+test('a page with steps of its own gets no first checks from its definition', () => {
+  expect(page('node-unreachable').match(/^## .*/gm)).toEqual(['## What happened', '## Confirm', '## Fix', '## How it is detected']);
+});
+
 test('no page of a finding or symptom prints a placeholder', () => {
   const shown = pages.filter(({ kind }) => kind === 'finding' || kind === 'symptom');
   expect(shown.flatMap(({ text }) => text.match(/(?<![$%])\{\w+\}/g) ?? [])).toEqual([]);

@@ -11,11 +11,16 @@ it('each finding has one definition and one page', () => {
   expect(catalogue.map(({ id }) => `${id}.md`).toSorted()).toEqual(pages.toSorted());
 });
 
-it.each(catalogue.map(({ id }) => id))('the page of %s says what it means, the evidence and the fix', (id) => {
+const LAYOUTS = [
+  ['What happened', 'Confirm', 'Fix', 'How it is detected'],
+  ['What it means', 'Evidence', 'Fix'],
+];
+
+it.each(catalogue.map(({ id }) => id))('the page of %s has every section of one layout', (id) => {
   const page = readFileSync(join(folder, `${id}.md`), 'utf8');
   expect(page.startsWith(`# ${id}\n`)).toBe(true);
   const sections = page.split(/^## /m).slice(1);
-  expect(sections.map((section) => section.split('\n')[0])).toEqual(['What it means', 'Evidence', 'Fix']);
+  expect(LAYOUTS).toContainEqual(sections.map((section) => section.split('\n')[0]));
   for (const section of sections) expect(section.split('\n').slice(1).join('').trim().length).toBeGreaterThan(20);
 });
 
