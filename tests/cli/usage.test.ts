@@ -10,7 +10,7 @@ describe('a usage error exits 64 with a suggestion and empty stdout', () => {
     [['explain', 'node-helth'], 'did you mean node-health?'],
     [['judge', 'nowhere.ndjson'], 'Failed to read the run record'],
     [['judge'], "missing required argument 'record'"],
-    [[], 'Commands to start with:\n  init '],
+    [[], 'Commands to gate a deployment:\n  init '],
     [['diagnose', 'a.yaml', '--cluster', 'b.yaml'], 'two cluster files are named'],
   ])('%j', async (words, said) => {
     await using place = await aWorkspace();
@@ -85,6 +85,21 @@ test('version, help and pages go to stdout and exit 0', async () => {
     stdout: expect.stringMatching(/^# /),
     stderr: '',
   });
+});
+
+test('the help lists the commands of the three jobs first, and all others in its last group', async () => {
+  await using place = await aWorkspace();
+  const { stdout } = await place.run('--help');
+  const groups = stdout
+    .split(/^Commands .*:$/m)
+    .slice(1)
+    .map((group) => [...group.matchAll(/^ {2}([a-z]+)/gm)].map(([, name]) => name).join(' '));
+  expect(groups).toEqual([
+    'init doctor gate',
+    'nightly history',
+    'diagnose explain reproduce lab',
+    'changes compare completion contract drill export fleet judge merge replay score watch help',
+  ]);
 });
 
 test('doctor without a cluster file checks this machine', async () => {
