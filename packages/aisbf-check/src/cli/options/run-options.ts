@@ -1,3 +1,4 @@
+import { devNull } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Cluster } from '../../cluster-file/cluster.js';
@@ -146,10 +147,11 @@ export const stopAtFirstOption = (flag: '--first' | '--bail'): Option =>
 
 /**
  * Returns the path for the run record: the value of `--record`, or a new file in `reports`. If that folder is not writable, it prints a
- * warning and returns undefined.
+ * warning and returns undefined. The null device keeps no record either, so no report may refer to it.
  * @throws {OutputError} if the file of `--record` cannot be written
  */
 export function recordPath(option: string | undefined, cluster: Pick<Cluster, 'name'>, { cwd, now, stderr }: Io): string | undefined {
+  if (option === devNull) return undefined;
   if (option !== undefined) {
     const requestedPath = resolve(cwd, option);
     checkWritable('run record', '--record FILE', requestedPath);
