@@ -62,6 +62,11 @@ describeDocker('the image of aisbf-check', () => {
     expect(stdout).toMatch(/^1000\n\d+\.\d+\.\d+$/);
   });
 
+  it('can write to its working folder if nothing is mounted there', async () => {
+    const { stdout } = await execa('docker', ['run', '--rm', '--entrypoint', 'sh', IMAGE, '-c', ': > junit.xml && echo "$PWD"/*']);
+    expect(stdout).toBe('/work/junit.xml');
+  });
+
   it('gates a lab with a read-only file system, and writes the record and JUnit report to the mounted folder', async () => {
     await using lab = await startLab({ nodes: 2, engine: 'native', faults: ['node-down:aisbf-2'] });
     const projectFolder = await project('gate', { 'aisbf-check.yaml': lab.clusterFile });
