@@ -1,6 +1,6 @@
 apiVersion: v2
 name: aisbf-check
-description: Nightly synthetic tests and failure diagnosis for a cluster of AISBF nodes, and a gate before each upgrade
+description: Nightly synthetic tests and failure diagnosis for a cluster of AISBF nodes, and a gate for each upgrade
 type: application
 # Of the chart itself. A change of values or templates raises it.
 version: 0.1.0

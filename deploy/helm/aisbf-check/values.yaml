@@ -27,15 +27,20 @@ nightly:
   # As in the tz database: Europe/Vienna. Empty: that of the Kubernetes controller, mostly UTC.
   timeZone: ""
   suspend: false
-  # More options of the command: [--allow, "spends,mutates"]. Without any it only reads.
+  # More options of the command: [--allow, "spends,mutates", --keep-records, 90d]. Without any it only reads, and deletes no record.
   args: []
 
-# A run before each `helm upgrade` of the release that has this chart: if it finds an error, the upgrade does not happen.
+# A run that fails the `helm upgrade` of the release that has this chart if it finds an error.
 gate:
   enabled: false
-  # Also: post-upgrade, post-install, test (`helm test`).
+  # post-upgrade tests the new nodes, and pre-upgrade the old ones. Also: post-install, test (`helm test`).
   hooks: [pre-upgrade]
+  # More options of the command: [--quick, --allow, spends, --wait, 5m]. Without --allow spends it sends no chat.
   args: []
+  # A PersistentVolumeClaim that keeps the records and the JUnit report. Without one, only the log remains.
+  existingClaim: ""
+  # The number of pods that share the tests. More than 1 needs existingClaim.
+  shards: 1
   # Seconds after which it counts as failed. Raise the --timeout of helm too: its default is 5 minutes.
   activeDeadlineSeconds: 900
 

@@ -9,9 +9,9 @@ import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { plainManifest } from '../../../scripts/plain-manifest.mjs';
 import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
-import { chart, MIN, podOf, resourcesIn, root, template } from './support/chart.js';
+import { chart, MIN, podOf, resourcesIn, root, template, workload } from './support/chart.js';
 import { runProgram } from './support/programs.js';
-import { runPod } from './support/run-pod.js';
+import { mountVolumes, runPod, startContainer } from './support/run-pod.js';
 
 const validate = (manifest: string) => runProgram('kubernetes-validate', ['--strict', '--kubernetes-version', '1.33', '-'], manifest);
 
@@ -52,7 +52,8 @@ test('helm lint reports no problem', async () => {
 
 test.each([
   ['the minimum values', MIN, 3],
-  ['all values', MAX, 8],
+  ['all values', MAX, 7],
+  ['shards', { ...MAX, gate: { ...MAX.gate, shards: 4, existingClaim: 'gate-reports' } }, 9],
 ])('with %s, every object matches the Kubernetes schemas', async (_name, values, count) => {
   const { stdout, stderr } = await template(values);
   expect(stderr).toBe('');
@@ -74,6 +75,8 @@ test.each([
   [{ ...MIN, image: { repository: 'registry.example/aisbf-check:1.2' } }, 'does not match pattern'],
   [{ ...MIN, files: { 'specs/../../a.json': '{}' } }, 'is outside the folder of the cluster file'],
   [{ ...MIN, existingConfigMap: 'cluster', files: { 'a.yaml': '[]' } }, 'files cannot be added to existingConfigMap'],
+  [{ ...MIN, gate: { enabled: true, shards: 2 } }, 'Please name a PersistentVolumeClaim with gate.existingClaim.'],
+  [{ ...MIN, gate: { enabled: true, shards: 2, existingClaim: 'a', args: ['--quick'] } }, '--quick needs the whole run in one pod'],
 ])('rejects invalid values with the reason: %#', async (values, message) => {
   expect(await template(values)).toMatchObject({ exitCode: 1, stdout: '', stderr: expect.stringContaining(message) });
 });
@@ -93,7 +96,7 @@ describe('files', () => {
 
   test.each([
     [380, { enabled: false }],
-    [253, { enabled: true }],
+    [253, { enabled: true, hooks: ['pre-upgrade', 'test'] }],
     [190, { enabled: true, hooks: ['pre-upgrade', 'post-upgrade'] }],
   ])('of up to %i kB fit into the Secret of a release with the gate %j, and more are refused', async (maxKb, gate) => {
     const { stdout, exitCode } = await install({ gate }, 'a.png', incompressible(maxKb - 1));
@@ -109,6 +112,9 @@ describe('files', () => {
   test.each([
     ['a.png', 1, incompressible(1)],
     ['utf-16.yaml', 1, Buffer.from('\ufeff[]', 'utf16le')],
+    ['image.txt', 1, Buffer.from('\x89PNG\r\n\x1a\n', 'latin1')],
+    ['a.pdf', 1, Buffer.from('%PDF-1.4\n%\xe2\xe3\xcf\xd3\n', 'latin1')],
+    ['ticket.prompt', 0, Buffer.from('\ufffd\ufffd\tGr\ufffd\ufffde \x1b[0m\r\n')],
     ['utf-8.yaml', 0, Buffer.from('not: { contains: \ufffd }')],
   ])('that Helm has stored are refused only if that corrupted them: %s', async (name, exitCode, content) => {
     const { stdout } = await install({}, name, content);
@@ -189,6 +195,37 @@ describe('the pod command, against a lab', () => {
       const result = await runPod(resourcesIn(stdout), job, pod, { OPS_TOKEN: lab.token('ops') });
       expect(result).toEqual({ exitCode, output: expect.stringContaining(says) });
       expect(existsSync(join(pod, 'data/reports', writes))).toBe(true);
+      // Only the nightly run has a volume here, so only its log may refer to a record.
+      expect(result.output.includes('.ndjson')).toBe(job === 'shop-aisbf-check');
     },
   );
+
+  test('shards that see a failure exit with 0, and their merge fails, names it and keeps the reports', async () => {
+    await using workspace = await aWorkspace(inChildProcess);
+    const identities = [{ id: 'ops', kind: 'global', token: `\${OPS_TOKEN}` }];
+    const specs = [{ name: 'the root is gone', request: 'GET /', expect: { status: 410 } }];
+    const clusterFile = stringify({ nodes: lab.nodes.map(({ url }) => url), identities, routes: ['alpha/chat-model'], specs });
+    const args = ['--allow', 'spends', '--check', 'specs', 'route-matrix', '--summary', 'summary.md'];
+    const gate = { enabled: true, shards: 2, existingClaim: 'gate-reports', args };
+    const resources = resourcesIn((await template({ ...MIN, clusterFile, gate })).stdout);
+    const shards = workload(resources, 'shop-aisbf-check-gate-shard');
+    const provided = { OPS_TOKEN: lab.token('ops'), RUN_ID: 'uid' };
+    await mountVolumes(resources, shards, workspace.folder);
+    const runs = await Promise.all(
+      ['0', '1'].map((index) => startContainer(shards, workspace.folder, { ...provided, JOB_COMPLETION_INDEX: index })),
+    );
+    expect(runs.map(({ exitCode }) => exitCode)).toEqual([0, 0]);
+    const merged = await startContainer(workload(resources, 'shop-aisbf-check-gate'), workspace.folder, provided);
+    expect(merged).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('reproduce reports/merged-uid.ndjson') });
+    for (const file of ['reports/junit.xml', 'reports/merged-uid.ndjson', 'summary.md'])
+      expect(readFileSync(join(workspace.folder, 'data', file), 'utf8')).toContain('the root is gone');
+  });
+
+  test('a shard fails its Job if it cannot run', async () => {
+    await using workspace = await aWorkspace(inChildProcess);
+    const gate = { enabled: true, shards: 2, existingClaim: 'gate-reports' };
+    const resources = resourcesIn((await template({ ...MIN, clusterFile: 'nodes: 3', gate })).stdout);
+    const result = await runPod(resources, 'shop-aisbf-check-gate-shard', workspace.folder, { RUN_ID: 'uid', JOB_COMPLETION_INDEX: '0' });
+    expect(result).toEqual({ exitCode: 1, output: expect.stringContaining('nodes') });
+  });
 });

@@ -51,11 +51,12 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 
 {{- /*
 Helm stores values as JSON, which turns each byte that is not UTF-8 into U+FFFD. A file that survives JSON unchanged and has that character
-has been through it, unless it is a text that uses the character on purpose. Takes: path, content.
+has been through it, unless it is a text that uses the character on purpose. Control characters show that a file is binary, but a PDF
+may have none. Takes: path, content.
 */ -}}
 {{- define "aisbf-check.refuse-corrupted" -}}
 {{- if and (contains "\ufffd" .content) (eq .content (list .content | toJson | fromJsonArray | first)) -}}
-{{- if or (contains "\x00" .content) (not (regexMatch `(?i)\.(ya?ml|jsonl?|txt|md|csv|html|[cm]?[jt]s)$` .path)) -}}
+{{- if regexMatch `^%PDF-|[\x00-\x06\x0e-\x1a\x1c-\x1f]` .content -}}
 {{- fail (printf "Failed to render the chart: the binary file %q is corrupted, which happens when Helm reuses the values of an earlier revision. Please pass it again with --set-file." .path) -}}
 {{- end -}}
 {{- end -}}
@@ -63,10 +64,10 @@ has been through it, unless it is a text that uses the character on purpose. Tak
 
 {{- /*
 Helm stores a release in one Secret of 1 MiB, as base64 of gzip. Beside the chart, that holds 760 kB of data that does not compress.
-Each file is in it once as a value, once in the ConfigMap, and once more for each gate.
+Each file is in it once as a value, once in the ConfigMap, and once more for each gate except that of `helm test`.
 */ -}}
 {{- define "aisbf-check.refuse-too-large" -}}
-{{- $gates := ternary (include "aisbf-check.gates" . | fromJson | len) 0 .Values.gate.enabled -}}
+{{- $gates := omit (include "aisbf-check.gates" . | fromJson) (print (include "aisbf-check.fullname" .) "-test") | len -}}
 {{- $maxKb := .Values.maxFilesKb | default (div 760 (add 2 $gates)) | int64 -}}
 {{- $bytes := len .Values.clusterFile -}}
 {{- range include "aisbf-check.files" (dict "files" .Values.files "prefix" "") | fromYamlArray -}}
@@ -95,14 +96,40 @@ binaryData:
 {{- define "aisbf-check.gates" -}}
 {{- $name := include "aisbf-check.fullname" . -}}
 {{- $hooks := .Values.gate.hooks -}}
-{{- if and (has "pre-upgrade" $hooks) (gt (len $hooks) 1) -}}
-{{- dict (print $name "-pre-gate") (list "pre-upgrade") (print $name "-gate") (without $hooks "pre-upgrade") | toJson -}}
-{{- else -}}
-{{- dict (print $name "-gate") $hooks | toJson -}}
+{{- $gates := dict -}}
+{{- range ternary $hooks list .Values.gate.enabled -}}
+{{- $gate := print $name "-gate" -}}
+{{- if eq . "test" -}}
+{{- $gate = print $name "-test" -}}
+{{- else if and (eq . "pre-upgrade") (gt (len $hooks) 1) -}}
+{{- $gate = print $name "-pre-gate" -}}
 {{- end -}}
+{{- $_ := set $gates $gate (append (get $gates $gate | default list) .) -}}
+{{- end -}}
+{{- toJson $gates -}}
 {{- end -}}
 
-{{- /* The pod of a run. Takes: context, args (a list), configMap (a name), data (a volume, without its name). */ -}}
+{{- /*
+Gives a list of options as JSON. Both --set and YAML's brackets split `spends,mutates` into two items, so the words after the value of
+an option that takes a list are joined again. Only a cluster file may stand alone.
+*/ -}}
+{{- define "aisbf-check.args" -}}
+{{- $args := list -}}
+{{- $inList := false -}}
+{{- $listOption := `^--(allow|check|skip|node|route|identity|tag|report)` -}}
+{{- range . -}}
+{{- $previous := last $args | default "" -}}
+{{- if and $inList (not (regexMatch `^[-/]|^[^=]*\.(ya?ml|json)$` .)) -}}
+{{- $args = append (initial $args) (print $previous "," .) -}}
+{{- else -}}
+{{- $inList = or (regexMatch (print $listOption "$") $previous) (regexMatch (print $listOption "=") .) -}}
+{{- $args = append $args . -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $args -}}
+{{- end -}}
+
+{{- /* The pod of a run. Takes: context, args (a list), configMap (a name), claim (a name, or none), and optionally command and env (lists). */ -}}
 {{- define "aisbf-check.pod" -}}
 {{- $values := .context.Values -}}
 metadata:
@@ -140,12 +167,16 @@ spec:
     - name: aisbf-check
       image: {{ printf "%s:%s" (required "Failed to render the chart: no image is named. Please add --set image.repository=REGISTRY/aisbf-check." $values.image.repository) ($values.image.tag | default .context.Chart.AppVersion) | quote }}
       imagePullPolicy: {{ $values.image.pullPolicy }}
+      {{- with .command }}
+      command:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       args:
         {{- toYaml .args | nindent 8 }}
       workingDir: /data
       env:
         - { name: AISBF_CHECK_CLUSTER, value: /etc/aisbf-check/aisbf-check.yaml }
-        {{- with $values.env }}
+        {{- with concat (.env | default list) ($values.env | default list) }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       {{- with $values.existingSecret }}
@@ -180,7 +211,12 @@ spec:
           {{- end }}
         {{- end }}
     - name: data
-      {{- toYaml .data | nindent 6 }}
+      {{- with .claim }}
+      persistentVolumeClaim:
+        claimName: {{ . }}
+      {{- else }}
+      emptyDir: {}
+      {{- end }}
     - name: tmp
       emptyDir: {}
     {{- with $values.volumes }}

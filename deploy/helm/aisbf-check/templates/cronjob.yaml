@@ -1,6 +1,6 @@
 {{- if .Values.nightly.enabled }}
 {{- $name := include "aisbf-check.fullname" . }}
-{{- $args := concat (list "nightly") .Values.nightly.args }}
+{{- $args := concat (list "nightly") (include "aisbf-check.args" .Values.nightly.args | fromJsonArray) }}
 {{- with .Values.metrics }}
 {{- if .pushgateway }}
 {{- $format := ternary "openmetrics" "openmetrics-summary" .testCases }}
@@ -9,10 +9,7 @@
 {{- $args = concat $args (list "--report" (printf "%s=%s%s" $format (trimSuffix "/" .pushgateway) $group)) }}
 {{- end }}
 {{- end }}
-{{- $data := dict "emptyDir" dict }}
-{{- if .Values.persistence.enabled }}
-{{- $data = dict "persistentVolumeClaim" (dict "claimName" (.Values.persistence.existingClaim | default $name)) }}
-{{- end }}
+{{- $claim := ternary (.Values.persistence.existingClaim | default $name) "" .Values.persistence.enabled }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -36,5 +33,5 @@ spec:
       # A run ends by itself (--timeout). This is for one whose node is lost, because the next run waits for it.
       activeDeadlineSeconds: 14400
       template:
-        {{- include "aisbf-check.pod" (dict "context" . "args" $args "configMap" $name "data" $data) | nindent 8 }}
+        {{- include "aisbf-check.pod" (dict "context" . "args" $args "configMap" $name "claim" $claim) | nindent 8 }}
 {{- end }}

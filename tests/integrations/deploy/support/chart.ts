@@ -14,12 +14,13 @@ export const template = (values: object, ...options: readonly string[]) =>
   runProgram('helm', ['template', 'shop', chart, '--values', '-', ...options], JSON.stringify(values));
 
 const configMapVolume = z.object({ name: z.string(), items: z.array(z.object({ key: z.string(), path: z.string() })).optional() });
-const podSpec = z.object({
+const podSpec = z.looseObject({
   containers: z.tuple([
-    z.object({
+    z.looseObject({
+      command: z.array(z.string()).optional(),
       args: z.array(z.string()),
       workingDir: z.string(),
-      env: z.array(z.object({ name: z.string(), value: z.string() })),
+      env: z.array(z.object({ name: z.string(), value: z.string().optional() })),
       volumeMounts: z.array(z.object({ name: z.string(), mountPath: z.string() })),
     }),
   ]),
@@ -41,9 +42,17 @@ export type Resource = z.infer<typeof resource>;
 export const resourcesIn = (manifest: string): readonly Resource[] =>
   parseAllDocuments(manifest).map((document) => resource.parse(document.toJS()));
 
-/** Returns the pod spec of a CronJob or a Job. */
+/** Returns the pod spec of a CronJob, a Job or a Pod. */
 export function podOf({ kind, spec }: Resource): z.infer<typeof podSpec> {
+  if (kind === 'Pod') return podSpec.parse(spec);
   const job =
     kind === 'CronJob' ? z.object({ jobTemplate: z.object({ spec: jobSpec }) }).parse(spec).jobTemplate.spec : jobSpec.parse(spec);
   return job.template.spec;
+}
+
+/** Returns the CronJob, Job or Pod of this name. */
+export function workload(resources: readonly Resource[], name: string): Resource {
+  const found = resources.find(({ kind, metadata }) => /Job$|^Pod$/.test(kind) && metadata.name === name);
+  if (found === undefined) throw new Error(`Failed to find ${name}: the chart has no such job. Please correct the test.`);
+  return found;
 }

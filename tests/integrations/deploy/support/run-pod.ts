@@ -1,7 +1,7 @@
 import { mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { podOf, type Resource, root } from './chart.js';
+import { podOf, type Resource, root, workload } from './chart.js';
 
 /** Like the kubelet, this writes the files into a hidden folder and links to its entries. */
 async function mountConfigMap(resources: readonly Resource[], job: Resource, folder: string): Promise<void> {
@@ -17,21 +17,34 @@ async function mountConfigMap(resources: readonly Resource[], job: Resource, fol
   for (const name of await readdir(hidden)) await symlink(join('..data', name), join(folder, name));
 }
 
-/** Runs the command of a Job or CronJob. A new folder stands in for the pod's file system. */
-export async function runPod(resources: readonly Resource[], jobName: string, folder: string, secret: Readonly<Record<string, string>>) {
-  const job = resources.find(({ kind, metadata }) => kind.endsWith('Job') && metadata.name === jobName);
-  if (job === undefined) throw new Error(`Failed to run ${jobName}: the chart has no such job. Please correct the test.`);
-  const [{ args, env, workingDir, volumeMounts }] = podOf(job).containers;
-  for (const { name, mountPath } of volumeMounts) {
+/** Creates the pod's file system in a folder. Pods that are given the same folder share their volumes. */
+export async function mountVolumes(resources: readonly Resource[], job: Resource, folder: string): Promise<void> {
+  for (const { name, mountPath } of podOf(job).containers[0].volumeMounts) {
     await mkdir(join(folder, mountPath), { recursive: true });
     if (name === 'cluster-file') await mountConfigMap(resources, job, join(folder, mountPath));
   }
-  const variables = Object.fromEntries(env.map(({ name, value }) => [name, join(folder, value)]));
-  const { exitCode, stdout, stderr } = await execa(process.execPath, [join(root, 'packages/aisbf-check/bin/aisbf-check.js'), ...args], {
+  await mkdir(join(folder, 'bin'));
+  await symlink(join(root, 'packages/aisbf-check/bin/aisbf-check.js'), join(folder, 'bin/aisbf-check'));
+}
+
+/** Starts the container of a pod in a folder from `mountVolumes`. `provided` has the variables that Kubernetes would add. */
+export function startContainer(job: Resource, folder: string, provided: Readonly<Record<string, string>>) {
+  const [{ command = ['aisbf-check'], args, env, workingDir }] = podOf(job).containers;
+  const paths = Object.fromEntries(env.flatMap(({ name, value }) => (value === undefined ? [] : [[name, join(folder, value)]])));
+  const expand = (word: string): string => word.replace(/\$\((\w+)\)/g, (reference, name: string) => provided[name] ?? reference);
+  const [program = '', ...words] = [...command, ...args].map(expand);
+  return execa(program, words, {
     cwd: join(folder, workingDir),
-    env: { ...variables, ...secret, PATH: process.env['PATH'] ?? '', HOME: '/nonexistent' },
+    env: { ...paths, ...provided, PATH: [join(folder, 'bin'), process.env['PATH']].join(delimiter), HOME: '/nonexistent' },
     extendEnv: false,
     reject: false,
   });
+}
+
+/** Runs the command of a Job, CronJob or Pod. A new folder stands in for the pod's file system. */
+export async function runPod(resources: readonly Resource[], jobName: string, folder: string, secret: Readonly<Record<string, string>>) {
+  const job = workload(resources, jobName);
+  await mountVolumes(resources, job, folder);
+  const { exitCode, stdout, stderr } = await startContainer(job, folder, secret);
   return { exitCode, output: `${stdout}\n${stderr}` };
 }
