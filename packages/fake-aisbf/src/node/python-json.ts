@@ -14,7 +14,7 @@ class ScanError extends Error {
   }
 }
 
-const WHITESPACE = /[ \t\n\r]/;
+const WHITESPACE = /[ \t\n\r]*/y;
 const NUMBER_PATTERN = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 
 /** Checks JSON syntax without building values. Each method takes a start offset and returns the offset after the text that it consumed. */
@@ -22,9 +22,8 @@ class Scanner {
   constructor(private readonly text: string) {}
 
   skipWhitespace(from: number): number {
-    let offset = from;
-    while (offset < this.text.length && WHITESPACE.test(this.text.charAt(offset))) offset += 1;
-    return offset;
+    WHITESPACE.lastIndex = from;
+    return WHITESPACE.test(this.text) ? WHITESPACE.lastIndex : from;
   }
 
   value(offset: number): number {
