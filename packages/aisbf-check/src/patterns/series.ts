@@ -1,5 +1,6 @@
 import type { Cluster } from '../cluster-file/cluster.js';
 import { type Exchange, httpExchanges } from '../contracts/exchange.js';
+import { wasStillStreaming } from '../model/lost-connection.js';
 import type { Observation } from '../model/observation.js';
 import type { Component } from '../model/path.js';
 import type { HttpRequest } from '../model/probe-request.js';
@@ -92,10 +93,11 @@ function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSampl
   return [...balancerSamples, { site: [node], sample: nodeSample }, ...dependencySamples];
 }
 
-/** A request appears in the series of every site that it passed through. */
+/** A request appears in the series of every site that it passed through. A stream that the run cut short failed at none. */
 export function groupRequestsBySite(observations: readonly Observation[], cluster: Cluster): readonly RequestSeries[] {
+  const ended = observations.filter(({ outcome }) => !wasStillStreaming(outcome));
   const siteSamples = [
-    ...httpExchanges(observations).flatMap((exchange) => samplesBySite(exchange, cluster)),
+    ...httpExchanges(ended).flatMap((exchange) => samplesBySite(exchange, cluster)),
     ...storeSamples(observations).map((sample): SiteSample => ({ site: [{ kind: 'store', id: sample.store }], sample })),
   ];
   const seriesBySite = new Map<string, { site: Site; samples: Sample[] }>();

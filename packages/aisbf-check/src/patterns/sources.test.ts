@@ -51,3 +51,13 @@ it('finds no source for only two failures, or if another node fails as often', (
   expect(found(['n2'], (nth) => nth < 2)).toEqual([]);
   expect(found(['n1', 'n2'], (nth) => nth > 10)).toEqual([]);
 });
+
+it.each([
+  [{ tokens: 9 }, ['n1']],
+  [{ tokens: 9, wasStreaming: true }, []],
+] as const)('a response that timed out with %j is a failure of %j', (partial, sites) => {
+  const question = getRequest(ctx, { to: toNode('n1'), bearer: asNobody, path: '/' });
+  const outcome: Outcome = { kind: 'unanswered', class: 'body-timeout', message: '', partial };
+  const series = groupRequestsBySite([{ question, outcome, attempt: 1, round: 1, at: '', atMs: 0, durationMs: 5 }], ctx.cluster);
+  expect(series.filter(({ samples }) => samples.some(({ failed }) => failed)).map(({ site }) => site[0].id)).toEqual(sites);
+});
