@@ -9,9 +9,11 @@ import { z } from 'zod';
 import { headlineOf } from '../../packages/aisbf-check/src/report/headline.js';
 import type { RunChecksOptions } from '../../packages/aisbf-check/src/run/run-checks.js';
 import { runSpecs } from '../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
+import { startReplication } from '../../packages/lab/src/faults/node-on-lagging-replica.js';
 import type { AisbfJson } from '../../packages/lab/src/files/node-files.js';
 import type { LabNode } from '../../packages/lab/src/lab-parts.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
+import { startMariadb } from '../../packages/lab/src/stores/mariadb.js';
 import { runAndReplay } from '../support/live-and-replay.js';
 import { SPELLINGS, spelledWith, suspectsIn } from './spellings.js';
 
@@ -241,4 +243,29 @@ test('a node with another Redis prefix is the suspect with routes and with specs
     const { document } = await gate(spelledWith(spelling, lab.clusterFile));
     expect([spelling, document.exitCode, suspectsIn(document, lab.clusterFile)]).toEqual([spelling, 1, ['node aisbf-2']]);
   }
+});
+
+test('a node on a second primary passes, and is named once that server has stopped replicating', async () => {
+  const node = lab.node('aisbf-3');
+  const second = await startMariadb(lab.internals.warden, { name: 'second', args: ['--log-bin=binlog', '--server-id=2'] });
+  onTestFinished(async () => {
+    await lab.mysql.script('STOP SLAVE; RESET SLAVE ALL');
+    node.setup.drop('test');
+    await node.restart();
+    await second.stop();
+  });
+  await startReplication(second, lab.mysql);
+  await startReplication(lab.mysql, second);
+  node.setup.put('test', ({ aisbf, ...files }) => ({
+    ...files,
+    aisbf: { ...aisbf, database: { ...aisbf.database, mysql_port: second.endpoint.port } },
+  }));
+  await node.restart();
+  const { document, view } = await gate(withNeighbour());
+  expect(document).toMatchObject({ exitCode: 0, findings: [] });
+  expect(view.cells.find(({ cell }) => cell.check === 'shared-database' && cell.node === 'node-3')?.verdict.status).toBe('pass');
+
+  await lab.mysql.script('STOP SLAVE');
+  await second.script('STOP SLAVE; SET GLOBAL read_only = 1');
+  expect(summaryOf(await gate(withNeighbour()))).toEqual([expect.stringMatching(/^error: node-3 .*database/)]);
 });

@@ -14,7 +14,8 @@ import {
 
 const CATCH_UP_SECONDS = 20;
 
-async function startReplication(replica: Mariadb, primary: Mariadb): Promise<void> {
+/** Resolves when the replica has caught up. The two servers need different server ids. */
+export async function startReplication(replica: Mariadb, primary: Mariadb): Promise<void> {
   const account = 'replica';
   const password = randomBytes(16).toString('hex');
   await primary.script(
@@ -22,7 +23,7 @@ async function startReplication(replica: Mariadb, primary: Mariadb): Promise<voi
   );
   const { host, port } = primary.endpoint;
   const source = `MASTER_HOST=${sqlStringLiteral(host)}, MASTER_PORT=${port}, MASTER_USER=${sqlStringLiteral(account)}, MASTER_PASSWORD=${sqlStringLiteral(password)}`;
-  await replica.script(`SET GLOBAL server_id = 2; CHANGE MASTER TO ${source}, MASTER_USE_GTID = slave_pos; START SLAVE`);
+  await replica.script(`CHANGE MASTER TO ${source}, MASTER_USE_GTID = slave_pos; START SLAVE`);
   const [binlog] = await primary.root('SELECT @@gtid_binlog_pos AS position');
   // MASTER_GTID_WAIT returns 0 once the replica has reached the primary's position.
   const [waitResult] = await replica.root(`SELECT MASTER_GTID_WAIT(?, ${CATCH_UP_SECONDS}) AS ended`, [String(binlog?.['position'] ?? '')]);
@@ -43,6 +44,7 @@ export const nodeOnLaggingReplica = defineFault<SecondMysql>({
   nodesToRestart: onlyTargetNode,
   async injectBeforeNodesStart({ lab, target }) {
     const replica = await lab.internals.secondMysql(lab.node(target), `replica-${target}`);
+    await replica.server.script('SET GLOBAL server_id = 2');
     await startReplication(replica.server, lab.mysql);
     return replica;
   },
