@@ -10,6 +10,9 @@ const FOLDERS = {
 };
 const testsIn = (folders: readonly string[]): string[] => folders.map((folder) => `${folder}/**/*.test.ts`);
 
+/** A lab uses no engine on another machine, so `auto` starts local processes whether Docker runs here or not. */
+const WITHOUT_DOCKER = { DOCKER_HOST: 'ssh://nowhere.invalid' };
+
 const ALLURE = ['allure-vitest/reporter', { resultsDir: 'reports/allure-results/suites', reportMatchers: false }] as const;
 
 export default defineConfig({
@@ -41,7 +44,7 @@ export default defineConfig({
     projects: [
       { name: 'unit', include: testsIn(['packages/*/src', 'tools']), setupFiles: ['tests/support/pure.mjs'] },
       { name: 'quick', include: testsIn(FOLDERS.quick) },
-      { name: 'labs', include: testsIn(['tests', 'examples/lab']), exclude: testsIn(Object.values(FOLDERS).flat()) },
+      { name: 'labs', include: testsIn(['tests', 'examples/lab']), exclude: testsIn(Object.values(FOLDERS).flat()), env: WITHOUT_DOCKER },
       { name: 'deploy', include: testsIn(FOLDERS.deploy) },
       { name: 'containers', include: testsIn(FOLDERS.containers) },
       // Beside other tests, released nodes exceed their latency limits, so they run last and one file at a time.

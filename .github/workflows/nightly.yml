@@ -57,6 +57,11 @@ jobs:
       - run: |
           first=$(( $(date +%s) / 86400 % 40000 * 2000 + ${{ matrix.offset }} ))
           npm run bench -- sim --allow-misses 8 "$first-$(( first + 999 ))"
+      # Each of these seeds once had a wrong result, so no miss is allowed.
+      - if: ${{ !cancelled() && matrix.offset == 0 }}
+        run: >
+          npm run bench -- sim 5 47 73 122 124 183 271 363 383 857 879 4938 10015 10081 10217 10411 10516 10729
+          11169 11191 11211 11243 11327 11363 12487 12845 13099 13784 13821 880202 7731653 7731939
   # CI runs the contract only on fake nodes of the default release. No difference is allowed.
   contract:
     runs-on: ubuntu-latest

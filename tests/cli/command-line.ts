@@ -58,7 +58,7 @@ export async function aWorkspace(runner = inThisProcess): Promise<Workspace> {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-cli-'));
   // The lab finds unpacked programs and released nodes in the cache of the real home folder.
   const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
-  const env = { PATH: process.env['PATH'] ?? '', HOME: folder, XDG_CACHE_HOME: cache, TINY_TOKEN };
+  const env = { PATH: process.env['PATH'] ?? '', HOME: folder, XDG_CACHE_HOME: cache, DOCKER_HOST: process.env['DOCKER_HOST'], TINY_TOKEN };
   const runWith: Workspace['runWith'] = (extraEnv, ...words) => runner(words, folder, { ...env, ...extraEnv });
   return {
     folder,

@@ -143,7 +143,7 @@ describe('failures before COMMAND runs', () => {
   });
 
   // This image name is invalid, so nothing is pulled and the local images make no difference.
-  const noImage = { AISBF_CHECK_IMAGE_NODE: 'no name of an image' };
+  const noImage = { DOCKER_HOST: '', AISBF_CHECK_IMAGE_NODE: 'no name of an image' };
 
   it('exits 70 with the reason if the lab cannot start', async () => {
     const { code, stdout, stderr } = await runWith(noImage, '--engine', 'docker', ...node("console.log('ran')"));

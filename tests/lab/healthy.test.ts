@@ -3,8 +3,11 @@ import { send } from '../../packages/lab/src/send.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { chatAs, modelsOf } from './client.js';
 
-describe.each(['aisbf-0.99', 'playbook'] as const)('a healthy lab under %s', (contract) => {
-  it.each([1, 3])('of %i nodes serves every route for every identity, directly and through the round-robin balancer', async (nodes) => {
+describe.each([
+  ['aisbf-0.99', 1],
+  ['playbook', 3],
+] as const)('a healthy lab under %s with %i nodes', (contract, nodes) => {
+  it('serves every route for every identity, directly and through the round-robin balancer', async () => {
     await using lab = await startLab({ nodes, contract, engine: 'native' });
     expect(lab.internals.expected).toEqual([]);
     for (const { identity, model } of modelsOf(lab)) {
@@ -31,6 +34,7 @@ it('the balancer sends no upstream header if upstreamHeader is false', async () 
 
 it('an unusable engine is rejected with the reason and advice', async () => {
   // Without Docker no engine responds. With Docker, this image does not exist.
+  vi.stubEnv('DOCKER_HOST', undefined);
   vi.stubEnv('AISBF_CHECK_IMAGE_NODE', 'aisbf-check/no-such-image:0');
   await expect(startLab({ engine: 'docker' })).rejects.toThrow(/no engine can be used here\.\n {2}docker: .+Please/s);
   vi.unstubAllEnvs();

@@ -1,4 +1,4 @@
-// These tests run each command that starts a lab once. commands.test.ts covers the other commands.
+// commands.test.ts covers the commands that start no lab, and tests/diagnosis/faults covers `score`.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { aWorkspace, inChildProcess } from '../cli/command-line.js';
@@ -15,13 +15,6 @@ test('lab runs a diagnosis against a fault, and reproduce finds that fault from 
   const reproduced = await workspace.run('reproduce', 'run.ndjson', '--engine', 'native', '--json');
   expect(reproduced.exitCode, reproduced.stderr).toBe(0);
   expect(JSON.parse(reproduced.stdout)).toMatchObject({ best: { faults: [FAULT], findsTheSame: true } });
-});
-
-test('score injects a fault and counts its diagnosis as correct', async () => {
-  await using workspace = await aWorkspace(inChildProcess);
-  const { exitCode, stdout, stderr } = await workspace.run('score', '--engine', 'native', '--fault', FAULT, '--seed', '5', '--json');
-  expect(exitCode, stderr).toBe(0);
-  expect(JSON.parse(stdout)).toMatchObject({ totals: { faults: 1, right: 1 } });
 });
 
 test('lab runs a command of another package, which takes the cluster file as its argument', async () => {

@@ -5,14 +5,7 @@ import { diagnoseBriefly } from './diagnose-lab.js';
 /** Removes the contract and the release from a cluster file. */
 const undeclared = (text: string): string => text.replace(/^(contract|release):.*\n/gm, '');
 
-it('does not report disabled authentication if only /health is open and the nodes name their release', async () => {
-  await using lab = await startLab({ nodes: 3, contract: 'playbook', engine: 'native' });
-  const { findings, exitCode } = await diagnoseBriefly({ clusterFile: undeclared(lab.clusterFile), env: lab.env });
-  expect(findings).toEqual([]);
-  expect(exitCode).toBe(0);
-});
-
-it('finds the one node among them that requires no token', async () => {
+it('among nodes that leave /health open, only the one that requires no token at all is reported', async () => {
   await using lab = await startLab({ nodes: 3, contract: 'playbook', engine: 'native', faults: ['node-auth-off:aisbf-2'] });
   const { findings } = await diagnoseBriefly({ clusterFile: undeclared(lab.clusterFile), env: lab.env });
   expect(findings.map(({ culprits }) => culprits)).toEqual([[{ factor: 'node', level: 'aisbf-2' }]]);

@@ -31,9 +31,3 @@ it('reports repeated chats as not covered if the response cache serves the repea
   expect(coverage.notCovered.map(({ area }) => area)).toEqual(['chat contents', 'repeated chats']);
   expect(exitCode).toBe(0);
 });
-
-it('a healthy cluster covers repeated chats', async () => {
-  await using lab = await startLab({ nodes: 3, engine: 'native' });
-  const { coverage } = await diagnoseBriefly(lab);
-  expect(coverage.notCovered.map(({ area }) => area)).toEqual(['chat contents']);
-});

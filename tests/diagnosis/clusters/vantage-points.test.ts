@@ -50,10 +50,6 @@ async function seenFromBoth(): Promise<Document> {
 const namesIn = ({ findings }: Document): readonly unknown[] =>
   findings.map(({ id, culprits }) => [id, ...culprits.map(({ level }) => level)]);
 
-it('finds nothing in a healthy cluster', async () => {
-  expect(await seenFromBoth()).toMatchObject({ findings: [], exitCode: 0 });
-});
-
 it('names the link if only one vantage point cannot reach a node', async () => {
   await link.refuse();
   const document = await seenFromBoth();

@@ -18,7 +18,8 @@ const diagnoseIn = (fault: readonly string[]) =>
 describe('aisbf-check lab --fault ID -- aisbf-check diagnose --json', () => {
   it('exits 0 with no finding without a fault', async () => {
     const { stdout, exitCode } = await diagnoseIn([]);
-    expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ verdict: 'pass', exitCode: 0, findings: [] });
+    const coverage = { notCovered: [{ area: 'chat contents' }] };
+    expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ verdict: 'pass', exitCode: 0, findings: [], coverage });
     expect(exitCode).toBe(0);
   });
 

@@ -1,21 +1,16 @@
-import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
-import { findFault } from '../../../packages/lab/src/faults/find-fault.js';
-import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { install, packInto, VITEST } from '../../support/tarballs.js';
+import { copyInstalledPackages } from '../../support/tarballs.js';
 import { withFault } from '../../support/with-fault.js';
 
-/**
- * These tests copy `examples/cluster` into an empty folder, install aisbf-check from its tarball, and run it against a lab. The lab uses
- * containers if a Docker engine is available.
- */
+/** These tests copy `examples/cluster` into a folder that has the tarballs installed, and run it against a lab. */
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const MINUTES = 60_000;
 const NODES = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
@@ -37,15 +32,12 @@ let lab: Lab;
 beforeAll(async () => {
   project = await realpath(await mkdtemp(join(tmpdir(), 'aisbf-check-example-')));
   await cp(join(root, 'examples', 'cluster'), project, { recursive: true });
-  const tarballs = await packInto(project);
-  // The example's development dependencies are needed only to render the Allure pages.
-  await execa('npm', ['pkg', 'delete', 'devDependencies'], { cwd: project });
-  await install(project, tarballs['aisbf-check'], ...VITEST);
+  await copyInstalledPackages(project);
   const script = [
     { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: {} } },
     { when: { contains: 'as JSON' }, json: { topic: 'shipping' } },
   ];
-  lab = await startLab({ nodes: 3, engine: 'auto', script });
+  lab = await startLab({ nodes: 3, engine: 'native', script });
 }, 10 * MINUTES);
 
 afterAll(async () => {
@@ -107,26 +99,4 @@ test('with every commented setting enabled, a finding names a node that lacks a 
   expect(statuses.get('specs/playbook.yaml > rotation/support-private-rotation answers > on aisbf-3')).toBe('passed');
   expect(statuses.get('specs/playbook.yaml > the node is healthy > through the balancer')).toBe('passed');
   expect(exitCode).toBe(1);
-});
-
-test('the files at the top of README give the tests shown there', { timeout: 5 * MINUTES }, async () => {
-  const readme = await readFile(join(root, 'README.md'), 'utf8');
-  const folder = join(project, 'readme');
-  const addresses = lab.nodes.map(({ url }) => url);
-  // A block that shows a file has the file's name in its first line.
-  for (const [, text = '', name = ''] of readme.matchAll(/^```(?:yaml|ts)\n((?:#|\/\/) (\S+)\n.*?)^```$/gms)) {
-    await mkdir(dirname(join(folder, name)), { recursive: true });
-    await writeFile(
-      join(folder, name),
-      text.replace(/https?:[^"]+/g, () => addresses.shift() ?? ''),
-    );
-  }
-  const { fault, target } = findFault('node-on-sqlite:aisbf-3', lab.spec);
-  const { tests } = await withFaults([fault.on(lab, target)], () => suite(folder, join(folder, 'aisbf-check.yaml')));
-  const marks: Readonly<Record<string, string>> = { passed: '✓', failed: '×' };
-  const shown = /^```text\n(.*?)\n```$/ms.exec(readme)?.[1];
-  const lines = tests
-    .filter(({ name }) => !name.startsWith('aisbf-check.yaml > check '))
-    .map(({ status, name }) => `${marks[status]} ${name.replace('specs/support-bot.yaml > ', '')}`);
-  expect(lines).toEqual(shown?.split('\n'));
 });

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { documentSchema } from '../../../packages/aisbf-check/src/report/document-schema.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { observedBriefly } from '../../support/observed-briefly.js';
 import { npmEnv, packInto } from '../../support/tarballs.js';
 import { withFault } from '../../support/with-fault.js';
 import { type Receivers, startReceivers } from '../nightly/receivers.js';
@@ -43,8 +43,9 @@ beforeAll(async () => {
   };
   // The user's repository has only a cluster file. The action's checkout is this repository, which is already built.
   await execa('git', ['init', '--quiet', job.workspace]);
+  const { name, nodes, identities } = parse(lab.clusterFile);
   const notify = `notify:\n  github: { repository: ops/cluster, token: "\${GITHUB_TOKEN}", api: "${receivers.url}" }\n`;
-  await writeFile(inWorkspace('aisbf-check.yaml'), `${observedBriefly(lab.clusterFile)}\n${notify}`);
+  await writeFile(inWorkspace('aisbf-check.yaml'), `${stringify({ name, nodes, identities, limits: { observeMs: 0 } })}${notify}`);
 });
 
 afterAll(async () => {

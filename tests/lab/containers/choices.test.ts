@@ -3,16 +3,16 @@ import { connectDocker } from '../../../packages/lab/src/docker/connect.js';
 import { LAB_LABEL, PART_LABEL } from '../../../packages/lab/src/docker/labels.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
+import { expectEnough } from '../../probe/support/documented-grants.js';
 import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 import { describeDocker } from './support/when-docker.js';
 
 const MINUTES = 60_000;
 
-describeDocker('a lab behind HAProxy, on MariaDB and Valkey', () => {
+describeDocker('a lab behind HAProxy, on MySQL and Valkey', () => {
   let lab: Lab;
   beforeAll(async () => {
-    lab = await startLab({ nodes: 3, engine: 'docker', containers: { balancer: 'haproxy', database: 'mariadb', cache: 'valkey' } });
+    lab = await startLab({ nodes: 3, engine: 'docker', containers: { balancer: 'haproxy', database: 'mysql', cache: 'valkey' } });
   }, 2 * MINUTES);
   afterAll(() => lab?.stop(), MINUTES);
 
@@ -22,14 +22,12 @@ describeDocker('a lab behind HAProxy, on MariaDB and Valkey', () => {
     const images = Object.fromEntries(containers.map(({ Image, Labels }) => [Labels[PART_LABEL], Image]));
     expect(images).toMatchObject({
       balancer: expect.stringContaining('haproxy'),
-      mysql: expect.stringContaining('mariadb'),
+      mysql: expect.stringContaining('mysql'),
       redis: expect.stringContaining('valkey'),
     });
   });
 
-  it('gives no finding', { timeout: 2 * MINUTES }, async () => {
-    expect(await diagnoseLab(lab)).toMatchObject({ verdict: 'pass', findings: [] });
-  });
+  it('gives no finding with the grants of docs/reference/grants.md', () => expectEnough(lab));
 
   it.each(['balancer-ejected-node'])('%s is detected without false positives', { timeout: 4 * MINUTES }, async (id) => {
     await expectDiagnosed(lab, faultNamed(lab, id));

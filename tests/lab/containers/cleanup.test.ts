@@ -13,6 +13,8 @@ import { describeDocker } from './support/when-docker.js';
 
 const MINUTES = 60_000;
 const BIN = join(import.meta.dirname, '../../../packages/aisbf-check/bin/aisbf-check.js');
+/** MariaDB starts faster than MySQL. */
+const containers = { database: 'mariadb' } as const;
 
 /** Returns the labs of one process, whose pid is in their folder name. Other test files start and stop labs at the same time. */
 const labsOf = async (docker: Docker, pid: number | undefined): Promise<readonly string[]> =>
@@ -35,12 +37,14 @@ describeDocker('cleanup of a container lab', () => {
   let neighbour: Lab;
   beforeAll(async () => {
     docker = await connectDocker();
-    neighbour = await startLab({ nodes: 1, engine: 'docker' });
+    neighbour = await startLab({ nodes: 1, engine: 'docker', containers });
   }, 2 * MINUTES);
   afterAll(() => neighbour?.stop(), MINUTES);
 
   it('leaves nothing behind when the lab is stopped, and a second stop does nothing', { timeout: 2 * MINUTES }, async () => {
-    const lab = await startLab({ nodes: 1, engine: 'docker', faults: ['node-on-other-database-server'] });
+    // One fault adds a container. The other adds a proxy in front of a node, whose address is known only when it runs.
+    const lab = await startLab({ nodes: 2, engine: 'docker', containers, faults: ['node-on-other-database-server', 'node-cuts-streams'] });
+    expect(lab.internals.expected).toHaveLength(2);
     expect(await listLabFoldersInDocker(docker)).toContain(lab.internals.warden.dir);
     await lab.stop();
     await lab.stop();
@@ -49,7 +53,7 @@ describeDocker('cleanup of a container lab', () => {
   });
 
   it('leaves nothing behind when the process is killed, and other labs keep running', { timeout: 3 * MINUTES }, async () => {
-    const child = spawn(process.execPath, [BIN, 'lab', '--engine', 'docker', '--nodes', '1'], { stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(process.execPath, [BIN, 'lab', '--engine', 'docker', '--database', 'mariadb', '--nodes', '1'], { stdio: ['ignore', 'ignore', 'pipe'] });
     await waitUntilReady(child);
     const [folder = ''] = await labsOf(docker, child.pid);
     expect(existsSync(folder)).toBe(true);
@@ -97,7 +101,7 @@ describeDocker('a container lab that fails to start', () => {
     const tags = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
     // The balancer gets a Redis image instead of nginx, so it exits with an error message.
     const wrongImage = tags.find((tag) => /(^|\/)redis:/.test(tag)) ?? '';
-    await expect(startLab({ nodes: 1, engine: 'docker', containers: { images: { nginx: wrongImage } } })).rejects.toThrow(
+    await expect(startLab({ nodes: 1, engine: 'docker', containers: { ...containers, images: { nginx: wrongImage } } })).rejects.toThrow(
       /Failed to start balancer .*(ended with code|nginx)/s,
     );
     expect(await labsOf(docker, process.pid)).toEqual(before);

@@ -70,7 +70,7 @@ describeDocker('the image of aisbf-check', () => {
   it('gates a lab with a read-only file system, and writes the record and JUnit report to the mounted folder', async () => {
     await using lab = await startLab({ nodes: 2, engine: 'native', faults: ['node-down:aisbf-2'] });
     const projectFolder = await project('gate', { 'aisbf-check.yaml': lab.clusterFile });
-    const { exitCode, stdout, stderr } = await runImage(projectFolder, lab.env, 'gate', '--record', 'reports/run.ndjson');
+    const { exitCode, stdout, stderr } = await runImage(projectFolder, lab.env, 'gate', '--quick', '--record', 'reports/run.ndjson');
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/\d+ tests, JUnit report/) });
     expect(stdout).toMatch(/^(ERROR|CRITICAL) +aisbf-2/);
     expect(await readFile(join(projectFolder, 'reports/junit.xml'), 'utf8')).toContain('aisbf-2');

@@ -1,17 +1,19 @@
 import { basename } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connectDocker } from '../../../packages/lab/src/docker/connect.js';
+import { labContainers } from '../../../packages/lab/src/docker/faults/lab-containers.js';
 import { LAB_LABEL } from '../../../packages/lab/src/docker/labels.js';
+import { acceptsConnections } from '../../../packages/lab/src/faults/observe/tcp.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { send } from '../../../packages/lab/src/send.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
+import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 import { chatAs, modelsOf, streamAs } from '../client.js';
 import { describeDocker } from './support/when-docker.js';
 
 const MINUTES = 60_000;
 
-describeDocker('a healthy lab in containers', () => {
+describeDocker('a lab in containers', () => {
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ nodes: 3, engine: 'docker' });
@@ -102,13 +104,25 @@ describeDocker('a healthy lab in containers', () => {
     MINUTES,
   );
 
-  it(
-    'gives no finding',
-    async () => {
-      const document = await diagnoseLab(lab);
-      expect(document.findings).toEqual([]);
-      expect(document).toMatchObject({ verdict: 'pass', exitCode: 0 });
-    },
-    2 * MINUTES,
-  );
+  // `aisbf-check score --engine docker` runs the whole catalogue.
+  it('has no finding but that of a fault which only containers can have', () =>
+    expectDiagnosed(lab, faultNamed(lab, 'node-clock-differs:aisbf-3')));
+
+  it('reports a node that exits right after its start as stopped, keeps its log and closes its port, after every restart', async () => {
+    const [node] = lab.nodes;
+    if (node === undefined) throw new Error('Failed to find the node: the lab has none. Please report this.');
+    const { extras } = labContainers(lab).node(node.spec.id).docker;
+    // Node.js rejects this option at startup, usually before the engine reports the container's address.
+    Object.assign(extras, { ends: true, env: { NODE_OPTIONS: '--no-such-option' } });
+    for (let turn = 0; turn < 4; turn += 1) {
+      await node.restart();
+      expect(node.running()).toBe(false);
+      expect(node.log()).toContain('--no-such-option');
+      expect(await acceptsConnections(node.own)).toBe(false);
+    }
+    delete extras.ends;
+    delete extras.env;
+    await node.restart();
+    expect(await acceptsConnections(node.own)).toBe(true);
+  });
 });

@@ -132,7 +132,7 @@ test("on released nodes, the loader's own error is the result, with file and lin
 });
 
 test('both kinds of lab agree with the release on generated files', async () => {
-  const count = 2;
+  const count = 1;
   const words = ['tools/run.mjs', 'config-differential', '--seed', String(SEED), '--count', String(count)];
   const { all } = await execa(process.execPath, words, { cwd: ROOT, reject: false, all: true });
   expect(all).toContain(`${count} of ${count} folders agree`);

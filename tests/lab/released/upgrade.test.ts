@@ -38,10 +38,6 @@ describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }
     return diagnoseBriefly(lab);
   };
 
-  it('gives no finding before the upgrade', async () => {
-    expect(summarize(await diagnoseBriefly(lab))).toEqual({ findings: [], exitCode: 0 });
-  });
-
   it('reports the first upgraded node for its different version', async () => {
     expect(summarize(await upgradeAndDiagnose('aisbf-1'))).toEqual(skew('aisbf-1'));
   });

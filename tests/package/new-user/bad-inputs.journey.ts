@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { inThisProcess } from '../../cli/command-line.js';
 import { BAD_INPUTS, type BadInput } from './support/bad-inputs.js';
 import type { GetWorld } from './support/world.js';
 
@@ -18,7 +19,7 @@ export function badInputs(get: GetWorld): void {
     async function runAndDescribe({ name, files, words }: BadInput, index: number): Promise<string> {
       const { project } = get();
       const folder = await project.folder(`bad-${index}`, files);
-      const { exitCode, stdout, stderr } = await project.run(folder, words);
+      const { exitCode, stdout, stderr } = await inThisProcess(words, folder, { PATH: process.env['PATH'], HOME: folder, NO_COLOR: '1' });
       expect({ name, stdout }).toEqual({ name, stdout: '' });
       expect({ name, stack: /^\s+at .*:\d+:\d+\)?$/m.test(stderr) }).toEqual({ name, stack: false });
       return [`## ${name}`, '', `    $ aisbf-check ${words.join(' ')}`, `    exit ${exitCode}`, '', normalize(stderr, folder)].join('\n');

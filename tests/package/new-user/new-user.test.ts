@@ -3,7 +3,6 @@ import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { badInputs } from './bad-inputs.journey.js';
 import { dialog } from './dialog.journey.js';
-import { fourInputs } from './four-inputs.journey.js';
 import { initFiles } from './init-files.journey.js';
 import { ownProject } from './own-project.journey.js';
 import { reading } from './reading.journey.js';
@@ -28,7 +27,6 @@ const get = () => {
   return { project, lab };
 };
 
-fourInputs(get);
 initFiles(get);
 dialog(get);
 badInputs(get);

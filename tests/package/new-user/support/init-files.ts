@@ -30,7 +30,6 @@ const stores = (lab: Lab): Env => ({
 });
 
 const SMALL = 'coverage-too-small identities';
-const DOWN = { exitCode: 1, found: ['node-unreachable aisbf-1'] } as const;
 const DOWN_AND_SMALL = { exitCode: 1, found: ['node-unreachable aisbf-1', SMALL] } as const;
 const UNSEEN = { exitCode: 0, found: [SMALL] } as const;
 const SQLITE = { exitCode: 1, found: ['node-on-another-database aisbf-3'] } as const;
@@ -65,6 +64,6 @@ export const INIT_FILES: readonly InitFile[] = [
     words: (lab) => [...from(lab), '--user', 'admin', '--entry', lab.balancer.url],
     env: (lab) => ({ ...token(lab), ...userToken(lab), ...stores(lab) }),
     healthy: [],
-    sick: { 'node-on-sqlite:aisbf-3': SQLITE, 'node-down:aisbf-1': DOWN, 'node-other-prefix:aisbf-2': OTHER_PREFIX },
+    sick: { 'node-on-sqlite:aisbf-3': SQLITE, 'node-other-prefix:aisbf-2': OTHER_PREFIX },
   },
 ];

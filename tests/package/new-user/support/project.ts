@@ -35,7 +35,7 @@ export async function installTarball(): Promise<Project> {
     words: readonly string[],
     env: Readonly<Record<string, string>> = {},
   ): Promise<Ended> => {
-    const isolatedEnv = { PATH: process.env['PATH'] ?? '', HOME: project, NO_COLOR: '1', ...env };
+    const isolatedEnv = { PATH: process.env['PATH'] ?? '', HOME: project, DOCKER_HOST: process.env['DOCKER_HOST'], NO_COLOR: '1', ...env };
     const { exitCode, stdout, stderr } = await execa(command, words, { cwd, env: isolatedEnv, extendEnv: false, reject: false });
     return { exitCode, stdout, stderr };
   };
