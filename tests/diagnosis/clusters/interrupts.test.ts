@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { parseDocument } from 'yaml';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { httpServer, type TestServer } from '../../probe/support/servers.js';
@@ -163,4 +164,17 @@ test.each([
   const { child } = await startUntilSaved([...DIAGNOSE, '--json']);
   saves.emit('release');
   await expectStatementRemovesRow((await child).stderr);
+});
+
+test('a rotation is removed through another node if its node is gone after the save', async () => {
+  const { url } = lab.node('aisbf-1');
+  await using mortal = await startProxy(url);
+  const clusterFile = parseDocument(lab.clusterFile.replace(url, mortal.url));
+  clusterFile.addIn(['nodes'], { id: 'aisbf-2', url });
+  await writeFile(join(folder, 'two-nodes.yaml'), String(clusterFile));
+  const { child } = await startUntilSaved([...DIAGNOSE, '--cluster', 'two-nodes.yaml']);
+  for (const { socket } of mortal.requests) socket.destroy();
+  deleteStatus = 502;
+  expect((await child).stderr).not.toContain('Failed to clean up');
+  expect(await countRotations()).toBe(0);
 });

@@ -64,6 +64,22 @@ test.each([
 });
 
 test.each([
+  ['removes the data', { n1: 502, n2: 404, n3: 200 }, ['n1', 'n2', 'n3'], undefined],
+  ['finds nothing, so the data counts as left', { n1: 503, n2: 404, n3: 404 }, ['n1', 'n2', 'n3'], [expect.stringContaining('status 503')]],
+  ['is not asked if the first one refuses', { n1: 403, n2: 200, n3: 200 }, ['n1'], [expect.stringContaining('status 403')]],
+])('after a failed cleanup, another node %s', async (_, statuses, asked, problems) => {
+  const statusOf = new Map(Object.entries(statuses));
+  const { view, received, exitCode } = await runSpecs(
+    WRITE.replace('on: nodes', 'on: n1'),
+    ({ method, node }) => ({ status: (method === 'DELETE' && statusOf.get(node)) || 200, json: { id: 7 } }),
+    { allow: ['mutates'] },
+  );
+  expect(received.filter(({ method, url }) => `${method} ${url}` === 'DELETE /things/7').map(({ node }) => node)).toEqual(asked);
+  expect(view.record.ended?.problems).toEqual(problems);
+  expect(exitCode).toBe(1);
+});
+
+test.each([
   ['without the permissions they are skipped', {}, 0],
   ['require makes that inconclusive', { clusterKeys: 'require: [specs]' }, 2],
   ['production is not changed', { environment: 'prod', allow: ['mutates'] as const }, 2],

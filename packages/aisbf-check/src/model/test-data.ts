@@ -13,7 +13,16 @@ export interface TestData {
  */
 export type TestDataState = { readonly state: 'written' | 'removed' } | { readonly state: 'left'; readonly why: string };
 
-export type TestDataEvent = TestData & TestDataState;
+export type TestDataEvent = TestData &
+  TestDataState & {
+    /** Set if a spec wrote the data. `removal` and `why` may then quote its request. */
+    readonly isFromSpec?: true;
+  };
+
+function messageAbout(event: TestDataEvent): string {
+  const why = event.state === 'left' ? event.why : 'the process was ended first';
+  return `Failed to clean up ${event.what}: ${why}. Please run:\n${event.removal}`;
+}
 
 /** The test data that has not been removed so far. */
 export class Leftovers {
@@ -27,10 +36,14 @@ export class Leftovers {
 
   /** One message for each leftover. The removal command is alone on the last line, so that it is easy to copy. */
   get messages(): readonly string[] {
-    return [...this.#events.values()].map((event) => {
-      const why = event.state === 'left' ? event.why : 'the process was ended first';
-      return `Failed to clean up ${event.what}: ${why}. Please run:\n${event.removal}`;
-    });
+    return [...this.#events.values()].map(messageAbout);
+  }
+
+  /** The messages for another service, which must not get the request of a spec. */
+  get listedMessages(): readonly string[] {
+    return [...this.#events.values()].map((event) =>
+      event.isFromSpec ? `Failed to clean up ${event.what}. Please send the request that the run's log shows.` : messageAbout(event),
+    );
   }
 
   clear(): void {

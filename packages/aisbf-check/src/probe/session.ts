@@ -96,7 +96,9 @@ export class Session {
   /** Keys of requests that an interruption does not abort once they are sent. */
   readonly uninterruptible = new Set<string>();
   onTestData: ((event: TestDataEvent) => void) | undefined;
-  readonly specWrites = new SpecWrites((event) => this.trackTestData(event));
+  readonly specWrites = new SpecWrites((event) => this.trackTestData({ ...event, isFromSpec: true }));
+  /** Whether the logins for cleanups through another node succeeded, by cookie jar. */
+  readonly cleanupLogins = new Map<string, Promise<boolean>>();
   /** Test data that this run wrote and has not removed. */
   readonly #leftovers = new Leftovers();
   readonly #workToFinishBeforeClose = new Set<Promise<unknown>>();

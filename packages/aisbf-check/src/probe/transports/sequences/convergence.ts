@@ -11,6 +11,7 @@ import { safeOutcome } from '../safe-outcome.js';
 import { sendCleanupRequest } from '../send-cleanup.js';
 import { type SentRequest, sendUnrecorded, skipIfInterrupted } from '../send-http.js';
 import { readInSequence, runStatement } from '../send-store.js';
+import { cleanUpThroughOtherNodes } from './other-nodes.js';
 import { mayHaveArrived, succeeded, Teardown } from './teardown.js';
 
 /** The teardown runs even after an interruption. */
@@ -35,7 +36,7 @@ export async function runConvergence(session: Session, request: ConvergenceReque
     if (changes.some(({ made }) => mayHaveArrived(made))) {
       const send = (step: Step) =>
         step.kind === 'sql' ? safeOutcome(() => runStatement(session, step)) : sendCleanupRequest(session, step);
-      problems.push(...(await teardown.run(send, whyStillStored(request, changes))));
+      problems.push(...(await teardown.run(send, whyStillStored(request, changes), (step) => removeElsewhere(session, request, step))));
       await sendAfterwards(session, request);
     }
     session.observe(request, setupFailure ?? { kind: 'answered', answer: { kind: 'convergence', changes, problems } }, fromMs);
@@ -127,6 +128,18 @@ async function sendPoll(session: Session, step: Step): Promise<SentRequest> {
   if (step.kind === 'http') return sendUnrecorded(session, step);
   const fromMs = session.now();
   return { outcome: skipIfInterrupted(session) ?? (await safeOutcome(() => readInSequence(session, step))), fromMs, sent: { attempt: 1 } };
+}
+
+/** The database decides whether the row is gone, because a node that uses another database confirms the removal too. */
+async function removeElsewhere(session: Session, { changes }: ConvergenceRequest, step: Step): Promise<boolean> {
+  if (step.kind !== 'http') return false;
+  const watcher = changes.find(({ make }) => make.key === step.key)?.watchers.find(({ node }) => node === undefined);
+  return cleanUpThroughOtherNodes(session, step, async (outcome) => {
+    if (watcher?.ask.kind !== 'sql') return succeeded(outcome);
+    const { ask, until } = watcher;
+    const stored = await safeOutcome(() => runStatement(session, ask));
+    return stored.kind === 'answered' ? meetsResponseCondition(ask, stored, until) : succeeded(outcome);
+  });
 }
 
 /** Returns a message if a node confirmed the removal of a row, but the database still held the row when the time was up. */

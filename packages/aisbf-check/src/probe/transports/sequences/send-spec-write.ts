@@ -6,6 +6,7 @@ import { skipIfEffectForbidden } from '../../scheduler/permissions.js';
 import type { Session } from '../../session.js';
 import { sendCleanupUnrecorded } from '../send-cleanup.js';
 import { sendHttp } from '../send-http.js';
+import { cleanUpThroughOtherNodes } from './other-nodes.js';
 import { CONNECTION_LOST, describeFailure } from './teardown.js';
 
 type Cleanup = NonNullable<StepOptions['cleanup']>;
@@ -13,9 +14,22 @@ type Cleanup = NonNullable<StepOptions['cleanup']>;
 export const isSpecWrite = ({ step, effect, chat }: HttpRequest): boolean =>
   step !== undefined && chat === undefined && (effect === 'mutates' || step.cleanup !== undefined);
 
-function isGone(outcome: Outcome, { acceptedStatuses }: Cleanup): boolean {
-  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return false;
-  return matchesStatus(outcome.answer.status, ['2xx', 404, ...acceptedStatuses]);
+/** A proxy in front of a node returns these statuses when the node is gone. */
+const GATEWAY_STATUSES = [502, 503, 504];
+
+const statusOf = (outcome: Outcome): number | undefined =>
+  outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.status : undefined;
+
+const isGone = (status: number | undefined, { acceptedStatuses }: Cleanup): boolean =>
+  status !== undefined && matchesStatus(status, ['2xx', 404, ...acceptedStatuses]);
+
+async function isRemoved(session: Session, request: HttpRequest, outcome: Outcome, cleanup: Cleanup): Promise<boolean> {
+  const status = statusOf(outcome);
+  if (isGone(status, cleanup)) return true;
+  const isTargetGone = status === undefined || GATEWAY_STATUSES.includes(status);
+  if (!isTargetGone) return false;
+  // A 404 of another node proves nothing, because that node may not see the data.
+  return cleanUpThroughOtherNodes(session, request, (other) => isGone(statusOf(other), cleanup) && statusOf(other) !== 404);
 }
 
 /** Sends a cleanup step, once more if the connection was lost, and records whether the test data is gone. */
@@ -23,9 +37,12 @@ async function sendCleanup(session: Session, request: HttpRequest, cleanup: Clea
   const first = await sendCleanupUnrecorded(session, request);
   const isConnectionLost = first.outcome.kind === 'unanswered' && CONNECTION_LOST.has(first.outcome.class);
   const { outcome, fromMs, traceparent } = isConnectionLost ? await sendCleanupUnrecorded(session, request) : first;
-  const failure = isGone(outcome, cleanup) ? undefined : { why: describeFailure(outcome), removal: `${request.method} ${request.path}` };
-  if (cleanup.removes !== undefined) session.specWrites.cleanedUp(cleanup.removes, failure);
-  session.observe(request, outcome, fromMs, { attempt: isConnectionLost ? 2 : 1, traceparent });
+  const doneMs = session.now();
+  if (cleanup.removes !== undefined && session.specWrites.has(cleanup.removes)) {
+    const failure = { why: describeFailure(outcome), removal: `${request.method} ${request.path}` };
+    session.specWrites.cleanedUp(cleanup.removes, (await isRemoved(session, request, outcome, cleanup)) ? undefined : failure);
+  }
+  session.observe(request, outcome, fromMs, { attempt: isConnectionLost ? 2 : 1, traceparent, doneMs });
 }
 
 export async function sendSpecWrite(session: Session, request: HttpRequest): Promise<void> {

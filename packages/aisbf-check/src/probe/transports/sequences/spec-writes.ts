@@ -14,6 +14,10 @@ export class SpecWrites {
     return this.#written.size > 0 || this.#writesInFlight > 0;
   }
 
+  has(data: TestData): boolean {
+    return this.#written.has(keyOf(data));
+  }
+
   /** Sends a write. The data is reported as written beforehand, because this process may be killed while it waits for the response. */
   async write(data: readonly TestData[], send: () => Promise<Outcome>): Promise<void> {
     for (const item of data) this.report({ ...item, state: 'written' });
@@ -31,7 +35,7 @@ export class SpecWrites {
 
   /** The data is always reported as removed, which cancels its report as written. After a failure it is then reported as left behind. */
   cleanedUp(data: TestData, failure: { readonly why: string; readonly removal: string } | undefined): void {
-    if (!this.#written.delete(keyOf(data))) return;
+    this.#written.delete(keyOf(data));
     this.report({ ...data, state: 'removed' });
     if (failure !== undefined) this.report({ ...data, ...failure, state: 'left' });
   }

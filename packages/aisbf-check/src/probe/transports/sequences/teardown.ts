@@ -101,14 +101,19 @@ export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
 
   /**
    * Returns a message for each step that left data behind. `send` must work after an interruption too. `knownFailure` says that the data
-   * stays even if the steps succeed.
+   * stays even if the steps succeed. `removeElsewhere` is the last resort after a failed step, and returns whether the data is gone.
    */
-  async run(send: (step: Request['teardown'][number]) => Promise<Outcome>, knownFailure?: string): Promise<readonly string[]> {
+  async run(
+    send: (step: Request['teardown'][number]) => Promise<Outcome>,
+    knownFailure?: string,
+    removeElsewhere?: (step: Step) => Promise<boolean>,
+  ): Promise<readonly string[]> {
     const problems: string[] = [];
     for (const step of this.request.teardown) {
       const first = await send(step);
       const outcome = first.kind === 'unanswered' && CONNECTION_LOST.has(first.class) ? await send(step) : first;
-      const whyLeft = this.#isDirty && !succeeded(outcome) ? describeFailure(outcome) : knownFailure;
+      const isLeft = this.#isDirty && !succeeded(outcome) && !(await removeElsewhere?.(step));
+      const whyLeft = isLeft ? describeFailure(outcome) : knownFailure;
       const data = this.#dataOf(step);
       this.session.trackTestData(whyLeft === undefined ? { ...data, state: 'removed' } : { ...data, state: 'left', why: whyLeft });
       if (whyLeft !== undefined) problems.push(`Failed to clean up ${data.what} (${step.key}): ${whyLeft}.`);
