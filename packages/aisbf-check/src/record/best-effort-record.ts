@@ -1,3 +1,4 @@
+import { lstatSync, rmSync } from 'node:fs';
 import type { RunEvent } from './events.js';
 import { RecordError } from './record-error.js';
 import { RecordWriter } from './writer.js';
@@ -7,6 +8,16 @@ export interface BestEffortRecordOptions {
   readonly record?: string | undefined;
   /** Receives the error if the record cannot be written. Without it, the error is thrown and ends the run. */
   readonly onRecordLost?: ((error: Error) => void) | undefined;
+}
+
+/** A disk that was full from the start leaves an empty file, which later commands would report as a damaged record. */
+function removeIfEmpty(path: string): void {
+  try {
+    const file = lstatSync(path);
+    if (file.isFile() && file.size === 0) rmSync(path);
+  } catch {
+    // The failed write is reported anyway.
+  }
 }
 
 /** Writes a run record, and stops writing after the first failure. A full disk is no reason to abort a diagnosis. */
@@ -45,6 +56,7 @@ export class BestEffortRecord implements Disposable {
     } catch (error) {
       if (this.#onRecordLost === undefined || !(error instanceof RecordError)) throw error;
       this[Symbol.dispose]();
+      if (this.#path !== undefined) removeIfEmpty(this.#path);
       this.#path = undefined;
       this.#onRecordLost(error);
     }

@@ -19,6 +19,10 @@ export const alertSchema = z.object({
     .array(z.object({ name: z.string(), file: z.string(), line: z.int(), reason: z.string() }))
     .exactOptional()
     .describe('The specs that it fails, each with the line and the condition that failed.'),
+  problems: z
+    .array(z.string())
+    .exactOptional()
+    .describe('Problems of the run itself: test data that it could not remove, and files that it could not write.'),
   firstCheck: z.string().optional().describe('What to check first. Absent if it is resolved.'),
   next: z.string().optional().describe('The next command. Absent if it is resolved.'),
 });

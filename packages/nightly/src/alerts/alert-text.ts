@@ -26,6 +26,13 @@ function specLines(specs: Alert['specs'] = []): readonly string[] {
     : [...lines.slice(0, MAX_SPECS), `The report has ${plural(lines.length - MAX_SPECS, 'more failure')}.`];
 }
 
+const MAX_PROBLEMS = 5;
+
+const problemLines = (problems: Alert['problems'] = []): readonly string[] =>
+  problems.length <= MAX_PROBLEMS
+    ? problems
+    : [...problems.slice(0, MAX_PROBLEMS), `The log has ${plural(problems.length - MAX_PROBLEMS, 'more problem')}.`];
+
 export function alertDetailLines({
   severity,
   since,
@@ -33,6 +40,7 @@ export function alertDetailLines({
   specs,
   clusters = [],
   changed = [],
+  problems,
   firstCheck,
   next,
 }: Alert): readonly string[] {
@@ -41,6 +49,7 @@ export function alertDetailLines({
     ...(clusters.length === 0 ? [] : [`Clusters: ${clusters.join(', ')}`]),
     ...specLines(specs),
     ...(changed.length === 0 ? [] : [`Changed ${changed.join('; ')}`]),
+    ...problemLines(problems),
     ...(firstCheck === undefined ? [] : [runnable(`First check: ${firstCheck}`)]),
     ...(next === undefined ? [] : [runnable(`Next: ${next}`)]),
   ];

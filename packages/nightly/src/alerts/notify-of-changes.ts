@@ -6,6 +6,7 @@ import type { ClusterAndFilter } from '../history/series.js';
 import { ALL_TIME, type HistoryStore } from '../history/store.js';
 import { dueAlerts } from './due-alerts.js';
 import { failedSpecsOf } from './failed-specs.js';
+import type { RunProblems } from './run-problems.js';
 import { type FindDueAlerts, sendAlertsToAllChannels } from './send-through-all.js';
 
 export interface LatestRun {
@@ -15,13 +16,14 @@ export interface LatestRun {
   readonly document: Document;
   /** Findings of a lower severity cause no alert. */
   readonly failOn: 'error' | 'warning';
+  readonly problems: RunProblems;
 }
 
 /** Returns the FINDING_ID of a fingerprint `waiver-expired: FINDING_ID`. */
 const findingIdOfExpiredWaiver = (fingerprint: string): string | undefined => /^waiver-expired: (\S+)/.exec(fingerprint)?.[1];
 
 export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: Io, limit?: TimeLimit): Promise<void> {
-  const { cluster, document, failOn } = run;
+  const { cluster, document, failOn, problems } = run;
   const { notify } = cluster;
   if (notify === undefined) return;
   // The history keeps a separate series of runs for each filter (such as `--node`), so a filtered run has its own alerts.
@@ -43,5 +45,11 @@ export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: I
   const { remindAfterHours } = notify;
   const findDueAlerts: FindDueAlerts = (sent) =>
     dueAlerts(seriesId, episodes, sent, { now: io.now(), remindAfterHours, findings: findingsByFingerprint });
-  await sendAlertsToAllChannels({ name: seriesId, notify, redactor: new Redactor(secretsOf(cluster)) }, findDueAlerts, store, io, limit);
+  await sendAlertsToAllChannels(
+    { name: seriesId, notify, redactor: new Redactor(secretsOf(cluster)), problems },
+    findDueAlerts,
+    store,
+    io,
+    limit,
+  );
 }

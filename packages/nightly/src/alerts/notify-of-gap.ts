@@ -8,6 +8,7 @@ import type { HistoryStore } from '../history/store.js';
 import { shorten } from './channels/shorten.js';
 import { dueAlerts } from './due-alerts.js';
 import { withUsableChannels } from './require-notify-values.js';
+import type { RunProblems } from './run-problems.js';
 import { sendAlertsToAllChannels } from './send-through-all.js';
 
 export interface Obstacle {
@@ -46,6 +47,7 @@ interface JobRun {
   readonly settings: LocalNotify;
   readonly options: RunCommandOptions;
   readonly obstacle: Obstacle | undefined;
+  readonly problems: RunProblems;
 }
 
 function gapAfter(
@@ -61,7 +63,7 @@ function gapAfter(
 
 /** Sends one alert when a job can no longer test, and one when it can again. */
 export async function notifyOfGap(run: JobRun, store: HistoryStore, io: Io, limit?: TimeLimit): Promise<void> {
-  const { settings, options, obstacle } = run;
+  const { settings, options, obstacle, problems } = run;
   const job = jobOf(settings, options, io);
   const now = io.now();
   const gap = gapAfter(run, store.gaps.get(job), now.toISOString());
@@ -76,7 +78,7 @@ export async function notifyOfGap(run: JobRun, store: HistoryStore, io: Io, limi
   const firstCheck = shorten(redactor.text(obstacle?.firstCheck ?? ''), MAX_REASON_LENGTH);
   const rules = { now, remindAfterHours: Number.POSITIVE_INFINITY, findings: new Map([[fingerprint, { firstCheck }]]) };
   await sendAlertsToAllChannels(
-    { name: gap.cluster, notify, redactor },
+    { name: gap.cluster, notify, redactor, problems },
     (sent) => dueAlerts(gap.cluster, [episode], sent, rules),
     store,
     io,

@@ -4,7 +4,7 @@ import type { HistoryStore } from '../history/store.js';
 import type { Alert } from './alert-schema.js';
 import type { SentAlert } from './sent-alert.js';
 
-export type FindDueAlerts = (sent: readonly SentAlert[]) => readonly Alert[];
+export type FindDueAlerts = (sent: readonly SentAlert[], channel: string) => readonly Alert[];
 
 export interface Outbox {
   /** Sorted with the most urgent first, because time may run out. */
@@ -37,8 +37,8 @@ export function openOutbox(
   const undeliveredChannel = `${channel} (failed)`;
   const sent = store.alerts(series, channel);
   const undelivered = store.alerts(series, undeliveredChannel).filter(({ kind }) => kind !== SUPERSEDED);
-  const regularAlerts = findDueAlerts(sent);
-  const resolutionsOfUndelivered = findDueAlerts(undelivered).filter(isResolution);
+  const regularAlerts = findDueAlerts(sent, channel);
+  const resolutionsOfUndelivered = findDueAlerts(undelivered, channel).filter(isResolution);
   const due = uniqBy([...regularAlerts, ...resolutionsOfUndelivered], ({ fingerprint }) => fingerprint);
   const sameFindingAs = (alert: Alert) => (one: SentAlert) => one.fingerprint === alert.fingerprint;
   return {

@@ -5,6 +5,7 @@ import type { HistoryStore } from '../history/store.js';
 import { configuredChannels } from './channels/registry.js';
 import { deliver } from './deliver.js';
 import { type FindDueAlerts, openOutbox } from './outbox.js';
+import type { RunProblems } from './run-problems.js';
 
 export type { FindDueAlerts };
 
@@ -13,10 +14,11 @@ export interface NotifyTarget {
   readonly name: string;
   readonly notify: NonNullable<Cluster['notify']>;
   readonly redactor: Redactor;
+  readonly problems?: RunProblems;
 }
 
 export async function sendAlertsToAllChannels(
-  { name, notify, redactor }: NotifyTarget,
+  { name, notify, redactor, problems }: NotifyTarget,
   findDueAlerts: FindDueAlerts,
   store: HistoryStore,
   io: Pick<Io, 'env' | 'stderr' | 'now'>,
@@ -25,7 +27,11 @@ export async function sendAlertsToAllChannels(
   const at = io.now().toISOString();
   const deliveries = configuredChannels(notify).map(async (channel) => {
     const outbox = openOutbox(store, { series: name, channel: channel.name, at }, findDueAlerts);
-    const { sent, failures } = await deliver(outbox, channel, { env: io.env, limit, redactor });
+    const { sent, failures } = await deliver(problems?.addTo(outbox, channel.name, redactor) ?? outbox, channel, {
+      env: io.env,
+      limit,
+      redactor,
+    });
     for (const failure of failures) io.stderr.write(terminalText(`${failure}\n`));
     if (sent > 0) io.stderr.write(`${plural(sent, 'message')} sent to ${channel.name}\n`);
   });

@@ -1,8 +1,22 @@
 import { writeFile } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
-import { checkWritable, type Io, onInterrupt, runnable, shortPath, styleOf, takesColor, UsageError } from 'aisbf-check/commands';
-import { causeAndAdvice, NO_PROXY_AT_ALL, saidProxy } from 'aisbf-check/runs';
+import {
+  checkWritable,
+  EXIT,
+  type Io,
+  messageOf,
+  onInterrupt,
+  runnable,
+  shortPath,
+  styleOf,
+  type TestDataEvent,
+  takesColor,
+  UsageError,
+} from 'aisbf-check/commands';
+import { causeAndAdvice, NO_PROXY_AT_ALL, notifySecrets, Redactor, saidProxy } from 'aisbf-check/runs';
+import { notifyOfProblems } from '../alerts/notify-of-problems.js';
 import { requireNotifyValues } from '../alerts/require-notify-values.js';
+import { RunProblems } from '../alerts/run-problems.js';
 import type { ClusterOutcome } from '../fleet/cluster-outcome.js';
 import { fleetDocument } from '../fleet/fleet-document.js';
 import { fleetPage } from '../fleet/fleet-page.js';
@@ -12,7 +26,8 @@ import { type Fleet, loadFleet } from '../fleet/load-fleet.js';
 import { type FleetRun, notifyOfCauses } from '../fleet/notify-of-causes.js';
 import { runFleet } from '../fleet/run-fleet.js';
 import { backfillAddresses } from '../history/backfill-addresses.js';
-import { HistoryStore } from '../history/store.js';
+import { BestEffortHistory } from '../history/best-effort-history.js';
+import { nameWithoutRecord } from '../history/run-summary.js';
 import { downloadLatestRecords } from '../storage/download-records.js';
 import { openBucket, type S3Bucket } from '../storage/s3-bucket.js';
 import { parseS3Location } from '../storage/s3-location.js';
@@ -25,18 +40,22 @@ const REPORTS_FOLDER = 'reports';
 
 async function saveAndNotify(fleetRun: FleetRun, { failOn, upload }: FleetOptions, bucket: S3Bucket | undefined, io: Io): Promise<void> {
   const folder = resolve(io.cwd, REPORTS_FOLDER);
-  using store = new HistoryStore(join(folder, 'history.sqlite'));
-  const savedRuns = fleetRun.outcomes.flatMap(({ run }) => {
-    if (run === undefined) return [];
-    const recordPath = run.document.record;
-    return recordPath === null ? [] : [{ file: basename(recordPath), summary: run.summary }];
+  const { fleet, outcomes, problems } = fleetRun;
+  const history = new BestEffortHistory(join(folder, 'history.sqlite'), problems.storageFailed);
+  const runs = outcomes.flatMap(({ run }) => run ?? []);
+  await history.use(async (store) => {
+    // A history from an earlier version lacks the addresses that distinguish clusters with the same name.
+    await backfillAddresses(store, folder);
+    store.add(
+      runs.map(({ document: { record }, summary }) => ({ file: record === null ? nameWithoutRecord(summary) : basename(record), summary })),
+    );
+    await notifyOfCauses(fleetRun, failOn, store, io);
   });
-  // A history from an earlier version lacks the addresses that distinguish clusters with the same name.
-  await backfillAddresses(store, folder);
-  store.add(savedRuns);
-  await notifyOfCauses(fleetRun, failOn, store, io);
-  if (upload !== undefined && bucket !== undefined)
-    await uploadRecords({ folder, files: savedRuns.map(({ file }) => file), location: upload }, bucket, store, io);
+  const { name, notify } = fleet;
+  if (notify !== undefined) await notifyOfProblems({ name, notify, redactor: new Redactor(notifySecrets(notify)), problems }, io);
+  if (upload === undefined || bucket === undefined) return;
+  const files = runs.flatMap(({ document: { record } }) => (record === null ? [] : basename(record)));
+  await history.use((store) => uploadRecords({ folder, files, location: upload }, bucket, store, io));
 }
 
 /** Records from a bucket are downloaded to this folder, so that other commands can read them later. */
@@ -57,7 +76,12 @@ async function localRecordsFolder(from: string, io: Io): Promise<string> {
   return folder;
 }
 
-async function outcomesOf(fleet: Fleet | undefined, options: FleetOptions, io: Io): Promise<readonly ClusterOutcome[]> {
+async function outcomesOf(
+  fleet: Fleet | undefined,
+  options: FleetOptions,
+  problems: RunProblems,
+  io: Io,
+): Promise<readonly ClusterOutcome[]> {
   if (options.from !== undefined)
     return evaluateLatestRecords(await localRecordsFolder(options.from, io), fleet?.members, options.failOn, io);
   if (fleet === undefined)
@@ -65,8 +89,12 @@ async function outcomesOf(fleet: Fleet | undefined, options: FleetOptions, io: I
       'Failed to find the clusters: no fleet file is named. Please name one, or a folder with run records (--from FOLDER).',
     );
   using interrupt = onInterrupt(io.stderr);
+  const onTestData = (event: TestDataEvent): void => {
+    interrupt.onTestData(event);
+    problems.leftovers.track(event);
+  };
   // Without `await`, the signal handlers would be disposed of before the run ends.
-  return await runFleet(fleet.members, options, interrupt, io);
+  return await runFleet(fleet.members, options, { signal: interrupt.signal, onTestData, onRecordLost: problems.storageFailed }, io);
 }
 
 export async function fleet(file: string | undefined, options: FleetOptions, io: Io): Promise<void> {
@@ -78,17 +106,24 @@ export async function fleet(file: string | undefined, options: FleetOptions, io:
   if (options.proxy !== undefined && options.proxy !== NO_PROXY_AT_ALL) saidProxy(options.proxy, io.env);
   const loadedFleet = file === undefined ? undefined : await loadFleet(file, io);
   if (options.from === undefined) requireNotifyValues(loadedFleet?.notify, file);
-  const outcomes = await outcomesOf(loadedFleet, options, io);
+  const problems = new RunProblems(io.stderr);
+  const outcomes = await outcomesOf(loadedFleet, options, problems, io);
   const document = fleetDocument(loadedFleet?.name ?? 'fleet', outcomes);
-  if (loadedFleet !== undefined && options.from === undefined)
-    await bestEffort(io, () => saveAndNotify({ fleet: loadedFleet, outcomes, document }, options, bucket, io), undefined);
   const json = `${JSON.stringify(document, null, 2)}\n`;
+  let exitCode: number = document.exitCode;
   for (const { format, path } of reports) {
-    await writeFile(path, runnable(format === 'json' ? json : await fleetPage(document)));
-    io.stderr.write(`${format} report ${shortPath(path, io.cwd)}\n`);
+    try {
+      await writeFile(path, runnable(format === 'json' ? json : await fleetPage(document)));
+      io.stderr.write(`${format} report ${shortPath(path, io.cwd)}\n`);
+    } catch (cause) {
+      problems.storageFailed(`Failed to write the report ${path}: ${messageOf(cause)}. Please free some disk space.`);
+      if (exitCode === EXIT.ok) exitCode = EXIT.output;
+    }
   }
+  if (loadedFleet !== undefined && options.from === undefined)
+    await bestEffort(io, () => saveAndNotify({ fleet: loadedFleet, outcomes, document, problems }, options, bucket, io), undefined);
   const style = styleOf(takesColor(io.stdout, io.env));
   const text = options.json ? json : fleetText(document, style, io.stdout.columns ?? DEFAULT_COLUMNS);
   io.stdout.write(text);
-  io.end(document.exitCode);
+  io.end(exitCode);
 }

@@ -1,41 +1,44 @@
 import { existsSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type Check, type Document, type RunChecksResult, subjectOf } from 'aisbf-check';
-import { type Io, type RunCommandOptions, recordPath, shortPath } from 'aisbf-check/commands';
+import { type Check, type RunChecksResult, type RunRecord, subjectOf } from 'aisbf-check';
+import { EXIT, type Io, RECORDS_FOLDER, type RunCommandOptions, recordFileName, shortPath } from 'aisbf-check/commands';
 import {
   addressesOf,
   assessmentFor,
-  checksHere,
   diagnose,
   isConfigurationError,
   narrowedBy,
   notifyHere,
+  Redactor,
   scopeOf,
+  secretsOf,
   select,
   startTimeLimit,
 } from 'aisbf-check/runs';
 import { notifyOfChanges } from '../alerts/notify-of-changes.js';
 import { notifyOfGap, obstacleOfError, obstacleOfRun } from '../alerts/notify-of-gap.js';
+import { notifyOfProblems } from '../alerts/notify-of-problems.js';
 import { requireNotifyValues } from '../alerts/require-notify-values.js';
-import { addRecords } from '../history/add-records.js';
+import { RunProblems } from '../alerts/run-problems.js';
+import { addRecords, addRunIfMissing } from '../history/add-records.js';
+import { BestEffortHistory } from '../history/best-effort-history.js';
 import { daysBefore } from '../history/days.js';
 import { isFlaky } from '../history/flakiness.js';
 import { historySection } from '../history/history-section.js';
 import { CLUSTER_PAGE, htmlReportPathFor } from '../history/page-of-run.js';
 import { clusterAndFilterOf } from '../history/series.js';
-import { HistoryStore } from '../history/store.js';
+import type { HistoryStore } from '../history/store.js';
 import { pruneRecords } from '../storage/prune-records.js';
 import { openBucket } from '../storage/s3-bucket.js';
 import { uploadRecords } from '../storage/upload-records.js';
 import { bestEffort } from './best-effort.js';
 import type { NightlyOptions } from './nightly-options.js';
 
-const historyFile = (recordFile: string): string => join(dirname(recordFile), 'history.sqlite');
+const HISTORY_FILE = 'history.sqlite';
 
 /** The history lies beside the record. A run with `--record` would otherwise lose the cluster's open alerts in silence. */
-function noteOtherHistory(recordFile: string, { cwd, stderr }: Io): void {
-  const [used, usual] = [historyFile(recordFile), join(cwd, 'reports', 'history.sqlite')];
+function noteOtherHistory(used: string, { cwd, stderr }: Io): void {
+  const usual = join(cwd, RECORDS_FOLDER, HISTORY_FILE);
   const isNew = !existsSync(used);
   if (used === usual || !(isNew || existsSync(usual))) return;
   stderr.write(
@@ -57,85 +60,103 @@ function withHtmlReport({ report: requestedReports = [], ...options }: RunComman
 
 const HISTORY_DAYS = 30;
 
-interface FinishedRun {
-  readonly recordFile: string;
-  readonly checks: readonly Check[];
-  readonly result: RunChecksResult;
-}
-
-async function addToHistory({ recordFile, checks, result }: FinishedRun, options: RunCommandOptions, io: Io): Promise<readonly string[]> {
-  using store = new HistoryStore(historyFile(recordFile));
-  await addRecords(store, dirname(recordFile), await checksHere(options.cluster, io));
+/** Returns the section of the HTML report that shows the history. */
+async function addToHistory(record: RunRecord, checks: readonly Check[], store: HistoryStore, io: Io): Promise<readonly string[]> {
+  if (store.isInMemory) return [];
+  await addRecords(store, dirname(store.file), checks);
+  addRunIfMissing(store, record, checks);
   const since = daysBefore(io.now(), HISTORY_DAYS);
-  const { id } = store.seriesOf(clusterAndFilterOf(result.view.record, checks));
+  const { id } = store.seriesOf(clusterAndFilterOf(record, checks));
   const flaky = store.failedCases(id, since).filter(isFlaky);
   return [await historySection(store.runs(id, since), flaky, HISTORY_DAYS)];
 }
 
-async function runAndNotify({ upload, keepRecords, ...options }: NightlyOptions, io: Io): Promise<void> {
+/** The state of one invocation. It outlives a mistake in the cluster file, which is notified too. */
+interface Night {
+  readonly problems: RunProblems;
+  readonly history: BestEffortHistory;
+}
+
+/** Runs `diagnose`, and returns its result. A file that cannot be written becomes a problem of the run. */
+async function run(options: RunCommandOptions, checks: readonly Check[], { problems, history }: Night, io: Io) {
+  const lostReports = new Set<string>();
+  let result: RunChecksResult | undefined;
+  const afterRun = (finished: RunChecksResult) => {
+    result = finished;
+    return history.use((store) => addToHistory(finished.view.record, checks, store, io));
+  };
+  await diagnose(options, io, afterRun, {
+    onRecordLost: problems.storageFailed,
+    onReportLost(error, path) {
+      lostReports.add(path);
+      problems.storageFailed(error);
+    },
+    onTestData: (event) => problems.leftovers.track(event),
+  });
+  if (result === undefined) return undefined;
+  for (const { format, target } of options.report ?? []) {
+    if (format !== HTML_REPORT.format || target === undefined || target === STDOUT_TARGET || /^https?:/i.test(target)) continue;
+    const page = resolve(io.cwd, target);
+    if (!lostReports.has(page)) io.stderr.write(`page ${shortPath(page, io.cwd)}\n`);
+  }
+  if (lostReports.size > 0 && result.document.exitCode === EXIT.ok) io.end(EXIT.output);
+  return result;
+}
+
+async function runAndNotify({ upload, keepRecords, ...options }: NightlyOptions, night: Night, io: Io): Promise<void> {
+  const { problems, history } = night;
   // The bucket is opened first, so that a missing AWS SDK is reported before the run starts.
   using bucket = upload === undefined ? undefined : await openBucket(upload, 'nightly --upload', io.env);
   const { cluster, checks } = await subjectOf({ cluster: options.cluster, env: io.env });
   requireNotifyValues(cluster.notify, cluster.file);
+  if (options.plan) return diagnose(options, io);
+  problems.mayQuoteSpecs = cluster.shareChatTexts === true;
   const selection = select(checks, cluster, options);
-  const scope = scopeOf(narrowedBy(selection, options.vantage), checks);
-  const clusterAndFilter = { name: cluster.name, addresses: addressesOf(cluster), scope };
-  if (keepRecords !== undefined && !options.plan) {
-    const pruning = { clusterName: cluster.name, checks, days: keepRecords, baseline: options.baseline };
-    await bestEffort(io, () => pruneRecords(pruning, io), undefined);
-  }
-  // `--plan` only lists the probes, so there is no record.
-  const recordFile = options.plan ? undefined : recordPath(options.record, cluster, io);
-  if (recordFile !== undefined) noteOtherHistory(recordFile, io);
-  const defaultReportPath = CLUSTER_PAGE;
-  const htmlReportPath =
-    recordFile === undefined
-      ? defaultReportPath
-      : await bestEffort(io, () => htmlReportPathFor(clusterAndFilter, historyFile(recordFile)), defaultReportPath);
-  const runOptions = withHtmlReport(options, htmlReportPath);
-  let document: Document | undefined;
-  await diagnose({ ...runOptions, ...(recordFile === undefined ? {} : { record: recordFile }) }, io, async (result) => {
-    document = assessmentFor('service', result).document;
-    return recordFile === undefined ? [] : bestEffort(io, () => addToHistory({ recordFile, checks, result }, options, io), []);
-  });
-  if (document === undefined) return;
-  for (const { format, target } of runOptions.report ?? []) {
-    const isWrittenToFile = target !== undefined && target !== STDOUT_TARGET && !/^https?:/i.test(target);
-    if (format === HTML_REPORT.format && isWrittenToFile) io.stderr.write(`page ${shortPath(resolve(io.cwd, target), io.cwd)}\n`);
-  }
-  if (recordFile === undefined) return;
-  const latestRun = { cluster, subject: clusterAndFilter, document, failOn: options.failOn };
-  const obstacle = obstacleOfRun(document);
+  const subject = { name: cluster.name, addresses: addressesOf(cluster), scope: scopeOf(narrowedBy(selection, options.vantage), checks) };
+  if (keepRecords !== undefined)
+    await pruneRecords({ clusterName: cluster.name, checks, days: keepRecords, baseline: options.baseline }, io).catch(
+      problems.storageFailed,
+    );
+  noteOtherHistory(history.file, io);
+  const record = options.record ?? join(RECORDS_FOLDER, recordFileName(cluster.name, io.now()));
+  // A failure of the history is reported only if it still occurs after the run.
+  const page = await htmlReportPathFor(subject, history.file).catch(() => CLUSTER_PAGE);
+  const result = await run({ ...withHtmlReport(options, page), record }, checks, night, io);
+  if (result === undefined) return;
+
+  const { document } = assessmentFor('service', result);
   const notify = async () => {
-    using store = new HistoryStore(historyFile(recordFile));
+    if (cluster.notify === undefined) return;
     const limit = startTimeLimit();
-    await notifyOfChanges(latestRun, store, io, limit);
+    await history.use((store) => {
+      addRunIfMissing(store, result.view.record, checks);
+      return notifyOfChanges({ cluster, subject, document, failOn: options.failOn, problems }, store, io, limit);
+    });
     const settings = await notifyHere(io, options.cluster);
-    if (settings !== undefined) await notifyOfGap({ settings, options, obstacle }, store, io, limit);
+    if (settings !== undefined)
+      await history.use((store) => notifyOfGap({ settings, options, obstacle: obstacleOfRun(document), problems }, store, io, limit));
+    await notifyOfProblems({ name: cluster.name, notify: cluster.notify, redactor: new Redactor(secretsOf(cluster)), problems }, io);
   };
   await bestEffort(io, notify, undefined);
   if (upload === undefined || bucket === undefined) return;
-  const uploadRecord = async () => {
-    using store = new HistoryStore(historyFile(recordFile));
-    await uploadRecords({ folder: dirname(recordFile), files: [basename(recordFile)], location: upload }, bucket, store, io);
-  };
-  await bestEffort(io, uploadRecord, undefined);
+  const records = { folder: dirname(history.file), files: result.recordPath === undefined ? [] : [basename(record)], location: upload };
+  await bestEffort(io, () => history.use((store) => uploadRecords(records, bucket, store, io)), undefined);
 }
 
-async function notifyOfMistake(error: unknown, options: NightlyOptions, io: Io): Promise<void> {
+async function notifyOfMistake(error: unknown, options: NightlyOptions, { problems, history }: Night, io: Io): Promise<void> {
   const settings = await notifyHere(io, options.cluster);
-  const recordFile = settings && recordPath(options.record, settings, io);
-  if (settings === undefined || recordFile === undefined) return;
-  await mkdir(dirname(recordFile), { recursive: true });
-  using store = new HistoryStore(historyFile(recordFile));
-  await notifyOfGap({ settings, options, obstacle: obstacleOfError(error) }, store, io);
+  if (settings === undefined) return;
+  await history.use((store) => notifyOfGap({ settings, options, obstacle: obstacleOfError(error), problems }, store, io));
 }
 
 export async function nightly(options: NightlyOptions, io: Io): Promise<void> {
+  const problems = new RunProblems(io.stderr);
+  const folder = resolve(io.cwd, options.record === undefined ? RECORDS_FOLDER : dirname(options.record));
+  const night = { problems, history: new BestEffortHistory(join(folder, HISTORY_FILE), problems.storageFailed) };
   try {
-    await runAndNotify(options, io);
+    await runAndNotify(options, night, io);
   } catch (error) {
-    if (isConfigurationError(error) && !options.plan) await bestEffort(io, () => notifyOfMistake(error, options, io), undefined);
+    if (isConfigurationError(error) && !options.plan) await bestEffort(io, () => notifyOfMistake(error, options, night, io), undefined);
     throw error;
   }
 }

@@ -71,6 +71,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
       cluster: { ...(await withCurrentNodes(cluster)), budget },
       ...selected,
       record,
+      onRecordLost: ({ message }) => screen.say([message]),
       signal,
       onTestData: interrupt.onTestData,
       first: options.first,

@@ -1,5 +1,5 @@
 import type { Allowance } from 'aisbf-check';
-import type { TestDataEvent } from 'aisbf-check/commands';
+import type { Interrupt, TestDataEvent } from 'aisbf-check/commands';
 import type { ClusterRun } from './cluster-outcome.js';
 
 export interface ClusterJob {
@@ -22,7 +22,11 @@ export interface ClusterJob {
 export type ClusterJobResult = { readonly run: ClusterRun } | { readonly failure: string };
 
 /** Any message of the child process. It reports the test data that it creates, so that the main process can list leftovers in the cluster. */
-export type ClusterMessage = ClusterJobResult | { readonly testData: TestDataEvent };
+export type ClusterMessage = ClusterJobResult | { readonly testData: TestDataEvent } | { readonly recordLost: string };
+
+export interface ClusterListeners extends Pick<Interrupt, 'signal' | 'onTestData'> {
+  readonly onRecordLost: (message: string) => void;
+}
 
 /** This message ends a run early. The child process cleans up its test data and evaluates the results so far. */
 export const END_MESSAGE = 'end';

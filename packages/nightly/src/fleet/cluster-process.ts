@@ -29,6 +29,7 @@ async function runJob(job: ClusterJob): Promise<ClusterJobResult> {
     now: new Date(job.now),
     signal: interruption.signal,
     onTestData: (testData) => send({ testData }),
+    onRecordLost: ({ message }) => send({ recordLost: message }),
     timeoutMs: job.timeoutMs ?? (await plannedTimeout(cluster, selected)),
   });
   const { document, view } = assessment;

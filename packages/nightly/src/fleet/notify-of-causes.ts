@@ -3,6 +3,7 @@ import type { Io } from 'aisbf-check/commands';
 import { notifySecrets, Redactor } from 'aisbf-check/runs';
 import { dueAlerts } from '../alerts/due-alerts.js';
 import { failedSpecsOf } from '../alerts/failed-specs.js';
+import type { RunProblems } from '../alerts/run-problems.js';
 import { type FindDueAlerts, sendAlertsToAllChannels } from '../alerts/send-through-all.js';
 import { trackFindingEpisodes } from '../history/episodes.js';
 import { ALL_TIME, type HistoryStore } from '../history/store.js';
@@ -16,6 +17,7 @@ export interface FleetRun {
   readonly fleet: Fleet;
   readonly outcomes: readonly ClusterOutcome[];
   readonly document: FleetDocument;
+  readonly problems: RunProblems;
 }
 
 /** Returns what an alert says about a cause. It describes the cluster that is hit hardest, which comes first. */
@@ -28,7 +30,7 @@ function detailsOf({ key, clusters }: FleetCause, outcomes: readonly ClusterOutc
 }
 
 export async function notifyOfCauses(
-  { fleet, outcomes, document: { causes } }: FleetRun,
+  { fleet, outcomes, document: { causes }, problems }: FleetRun,
   failOn: 'error' | 'warning',
   store: HistoryStore,
   io: Io,
@@ -54,5 +56,5 @@ export async function notifyOfCauses(
       ...alert,
       clusters: [...(clustersByCause.get(alert.fingerprint) ?? [])],
     }));
-  await sendAlertsToAllChannels({ name, notify, redactor: new Redactor(notifySecrets(notify)) }, findDueAlerts, store, io);
+  await sendAlertsToAllChannels({ name, notify, redactor: new Redactor(notifySecrets(notify)), problems }, findDueAlerts, store, io);
 }

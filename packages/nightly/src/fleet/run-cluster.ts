@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { type Interrupt, messageOf } from 'aisbf-check/commands';
-import { type ClusterJob, type ClusterJobResult, type ClusterMessage, END_MESSAGE } from './cluster-job.js';
+import { messageOf } from 'aisbf-check/commands';
+import { type ClusterJob, type ClusterJobResult, type ClusterListeners, type ClusterMessage, END_MESSAGE } from './cluster-job.js';
 
 export const INTERRUPTED = 'interrupted before it began';
 
@@ -14,7 +14,7 @@ const packageFolder = (): string => dirname(createRequire(import.meta.url).resol
 export async function runCluster(
   job: ClusterJob,
   env: Readonly<Record<string, string | undefined>>,
-  { signal, onTestData }: Interrupt,
+  { signal, onTestData, onRecordLost }: ClusterListeners,
 ): Promise<ClusterJobResult> {
   const child = fork(join(packageFolder(), 'dist', 'fleet', 'cluster-process.js'), {
     env: { ...env },
@@ -28,6 +28,7 @@ export async function runCluster(
   let result: ClusterJobResult | undefined;
   child.on('message', (message: ClusterMessage) => {
     if ('testData' in message) onTestData(message.testData);
+    else if ('recordLost' in message) onRecordLost(message.recordLost);
     else result = message;
   });
   try {

@@ -1,7 +1,8 @@
-import { type Interrupt, type Io, recordPath, shortPath } from 'aisbf-check/commands';
+import { join } from 'node:path';
+import { type Io, RECORDS_FOLDER, recordFileName } from 'aisbf-check/commands';
 import { limitAsync, pick } from 'es-toolkit';
 import type { FleetOptions } from '../commands/fleet-options.js';
-import type { ClusterJob } from './cluster-job.js';
+import type { ClusterJob, ClusterListeners } from './cluster-job.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
 import { RESULT_WORDS } from './fleet-text.js';
 import type { FleetMember } from './load-fleet.js';
@@ -11,8 +12,6 @@ type RunOptions = Pick<FleetOptions, 'jobs' | 'allow' | 'check' | 'skip' | 'prox
 
 /** The child reads the cluster file itself, so the job contains no secrets. */
 function jobOf(file: string, { name, allow }: FleetMember, options: RunOptions, io: Io): ClusterJob {
-  const recordOption = undefined;
-  const record = recordPath(recordOption, { name }, io);
   return {
     file,
     name,
@@ -21,16 +20,16 @@ function jobOf(file: string, { name, allow }: FleetMember, options: RunOptions, 
     only: allow,
     ...pick(options, ['allow', 'check', 'skip', 'proxy']),
     timeoutMs: options.timeout,
-    record: record === undefined ? undefined : shortPath(record, io.cwd),
+    record: join(RECORDS_FOLDER, recordFileName(name, io.now())),
   };
 }
 
-async function outcomeOf(member: FleetMember, options: RunOptions, interrupt: Interrupt, io: Io): Promise<ClusterOutcome> {
+async function outcomeOf(member: FleetMember, options: RunOptions, listeners: ClusterListeners, io: Io): Promise<ClusterOutcome> {
   const { name, labels, file, failure } = member;
   if (failure !== undefined) return { cluster: name, labels, failure };
   if (file === undefined) return { cluster: name, labels, failure: 'the fleet file names no cluster file for it' };
-  if (interrupt.signal.aborted) return { cluster: name, labels, failure: INTERRUPTED };
-  const result = await runCluster(jobOf(file, member, options, io), io.env, interrupt);
+  if (listeners.signal.aborted) return { cluster: name, labels, failure: INTERRUPTED };
+  const result = await runCluster(jobOf(file, member, options, io), io.env, listeners);
   if ('failure' in result) return { cluster: name, labels, failure: result.failure };
   const { run } = result;
   return { cluster: name, labels: { ...(run.release === undefined ? {} : { release: run.release }), ...labels }, run };
@@ -40,13 +39,13 @@ async function outcomeOf(member: FleetMember, options: RunOptions, interrupt: In
 export async function runFleet(
   members: readonly FleetMember[],
   options: RunOptions,
-  interrupt: Interrupt,
+  listeners: ClusterListeners,
   io: Io,
 ): Promise<readonly ClusterOutcome[]> {
   let done = 0;
   const runMember = limitAsync(async (member: FleetMember) => {
     const startedAt = Date.now();
-    const outcome = await outcomeOf(member, options, interrupt, io);
+    const outcome = await outcomeOf(member, options, listeners, io);
     done += 1;
     const result = RESULT_WORDS[outcome.run?.document.verdict ?? 'not-run'];
     const total = String(members.length);

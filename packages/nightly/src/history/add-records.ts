@@ -1,16 +1,31 @@
-import { assessOnItsDay, type Check } from 'aisbf-check';
+import { assessOnItsDay, type Check, type RunRecord } from 'aisbf-check';
 import { messageOf } from 'aisbf-check/commands';
 import { clusterStateOf, readNamedRecord } from 'aisbf-check/runs';
 import { sortBy } from 'es-toolkit';
 import { storeClusterChanges } from './add-changes.js';
 import { backfillAddresses } from './backfill-addresses.js';
 import { newRecordsIn } from './new-records.js';
-import { summariseRun } from './run-summary.js';
+import { nameWithoutRecord, summariseRun } from './run-summary.js';
+import { clusterAndFilterOf } from './series.js';
 import type { HistoryStore } from './store.js';
 
 export interface Unreadable {
   readonly file: string;
   readonly why: string;
+}
+
+function entryOf(file: string, record: RunRecord, checks: readonly Check[]) {
+  const run = assessOnItsDay(record, checks);
+  return { file, summary: summariseRun(run, checks), state: clusterStateOf(run.view), findings: run.document.findings };
+}
+
+/** Adds a run that `addRecords` did not find: its record could not be written, or `--record` gave it a name that the history already has. */
+export function addRunIfMissing(store: HistoryStore, record: RunRecord, checks: readonly Check[]): void {
+  const run = { subject: clusterAndFilterOf(record, checks), at: record.started.at };
+  if (store.hasRun(run)) return;
+  const entries = [entryOf(nameWithoutRecord(run), record, checks)];
+  store.add(entries);
+  storeClusterChanges(store, entries);
 }
 
 export async function addRecords(
@@ -25,8 +40,7 @@ export async function addRecords(
       const record = await readNamedRecord(file, folder);
       // A record without an end belongs to a run that was killed or is still going. A shard is only part of a run.
       if (record.ended === undefined || record.started.shard !== undefined) continue;
-      const run = assessOnItsDay(record, checks);
-      runs.push({ file, summary: summariseRun(run, checks), state: clusterStateOf(run.view), findings: run.document.findings });
+      runs.push(entryOf(file, record, checks));
     } catch (error) {
       unreadable.push({ file, why: messageOf(error) });
     }

@@ -1,8 +1,8 @@
 import { dirname, join } from 'node:path';
 import { backfillAddresses } from './backfill-addresses.js';
 import { areAllAddressesLocal } from './is-local.js';
+import { openHistory } from './open-history.js';
 import type { ClusterAndFilter } from './series.js';
-import { HistoryStore } from './store.js';
 
 export const CLUSTER_PAGE = 'reports/report.html';
 
@@ -16,7 +16,7 @@ const fileName = (id: string): string => `${id.replace(/[^A-Za-z0-9._]+/g, '-')}
  * @param historyFile the path of the history database, which lies beside the saved runs
  */
 export async function htmlReportPathFor(clusterAndFilter: ClusterAndFilter, historyFile: string): Promise<string> {
-  using store = new HistoryStore(historyFile);
+  using store = await openHistory(historyFile);
   await backfillAddresses(store, dirname(historyFile));
   const { id, scope } = store.seriesOf(clusterAndFilter);
   // The main report belongs to the cluster with the earliest unfiltered run.

@@ -32,6 +32,9 @@ export interface RunSummary {
   readonly results: readonly { readonly testCase: string; readonly hasPassed: boolean }[];
 }
 
+/** The history knows a run by the name of its record file. This name stands in if there is no such file. */
+export const nameWithoutRecord = ({ subject, at }: Pick<RunSummary, 'subject' | 'at'>): string => `${subject.name} ${at} ${subject.scope}`;
+
 /**
  * Summarises an evaluated run for the history.
  *

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { ClusterState } from 'aisbf-check/runs';
 import { countBy, groupBy, maxBy } from 'es-toolkit';
@@ -6,6 +5,7 @@ import type sqlite from 'node-sqlite3-wasm';
 import type { SentAlert } from '../alerts/sent-alert.js';
 import type { CaseFailureCounts } from './flakiness.js';
 import { GAP_TABLE, GapTable } from './gap-table.js';
+import { renewLock } from './lock.js';
 import type { RunChange, RunFinding, RunSummary } from './run-summary.js';
 import type { ClusterAndFilter, Series } from './series.js';
 import { addSpecs, forgetSpecs, readSpecLists, SPEC_TABLES } from './spec-tables.js';
@@ -15,6 +15,9 @@ const wasm: typeof sqlite = createRequire(import.meta.url)('node-sqlite3-wasm');
 
 /** As a `since` argument, this includes every run, because the empty string sorts before all ISO 8601 times. */
 export const ALL_TIME = '';
+
+/** A statement waits this long for the transaction of another command. */
+const BUSY_TIMEOUT_MS = 10_000;
 
 const monthOf = (isoTime: string): string => isoTime.slice(0, 7);
 
@@ -110,16 +113,23 @@ export class HistoryStore implements Disposable {
   readonly #database: InstanceType<typeof wasm.Database>;
   readonly gaps: GapTable;
 
-  /** @param file is created if it does not exist; `:memory:` stores nothing on disk */
-  constructor(file: string) {
-    if (existsSync(`${file}.lock`))
-      throw new Error(
-        `Failed to open the history ${file}: another command uses it. Please wait for that one; if there is none, delete ${file}.lock.`,
-      );
+  /** @param file is created if it does not exist; `:memory:` stores nothing on disk. Commands open a file with `openHistory` */
+  constructor(readonly file: string) {
     this.#database = new wasm.Database(file);
     this.gaps = new GapTable(this.#database);
-    // Running the CREATE statements on an up-to-date file would cost 10% of the command's run time.
-    if (this.#database.get('PRAGMA user_version')?.['user_version'] !== TABLES_VERSION) this.#database.exec(TABLES);
+    try {
+      this.#database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
+      // Running the CREATE statements on an up-to-date file would cost 10% of the command's run time.
+      if (this.#database.get('PRAGMA user_version')?.['user_version'] !== TABLES_VERSION)
+        this.#inTransaction(() => this.#database.exec(TABLES));
+    } catch (error) {
+      this.#database.close();
+      throw error;
+    }
+  }
+
+  get isInMemory(): boolean {
+    return this.file === ':memory:';
   }
 
   [Symbol.dispose](): void {
@@ -131,10 +141,17 @@ export class HistoryStore implements Disposable {
     return this.#database.get('SELECT 1 FROM runs WHERE file = ?', [file]) !== null;
   }
 
-  /** Adds new runs, which must be in chronological order. */
+  hasRun({ subject, at }: Pick<RunSummary, 'subject' | 'at'>): boolean {
+    return this.#database.get('SELECT 1 FROM runs WHERE cluster = ? AND at = ?', [this.seriesOf(subject).id, at]) !== null;
+  }
+
+  /** Adds runs, which must be in chronological order. It skips those that another command has just added. */
   add(runs: readonly { readonly file: string; readonly summary: RunSummary }[]): void {
     this.#inTransaction(() => {
-      for (const { file, summary } of runs) this.#addOne(file, summary);
+      for (const { file, summary } of runs) {
+        if (!this.has(file)) this.#addOne(file, summary);
+        renewLock(this.file);
+      }
     });
   }
 
@@ -157,7 +174,8 @@ export class HistoryStore implements Disposable {
       work();
       this.#database.exec('COMMIT');
     } catch (error) {
-      this.#database.exec('ROLLBACK');
+      // On a full disk, SQLite has rolled back already.
+      if (this.#database.inTransaction) this.#database.exec('ROLLBACK');
       throw error;
     }
   }

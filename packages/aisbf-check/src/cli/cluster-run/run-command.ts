@@ -1,7 +1,9 @@
 import { channel } from 'node:diagnostics_channel';
+import { resolve } from 'node:path';
 import { omit } from 'es-toolkit';
 import { withPlaceholderNodes } from '../../cluster-file/dns-names.js';
 import { withCurrentNodes } from '../../cluster-file/resolve-nodes.js';
+import type { TestDataEvent } from '../../model/test-data.js';
 import { createProgress } from '../../report/progress.js';
 import type { ReportFormat } from '../../report/registry.js';
 import { specProgress } from '../../report/specs/spec-progress.js';
@@ -14,7 +16,15 @@ import { writeJobSummary } from '../output/job-summary.js';
 import { annotationFormatsFor, type Outputs, outputsOf, printsJson } from '../output/outputs.js';
 import { putReports } from '../output/put-reports.js';
 import { shortPath } from '../output/short-path.js';
-import { checkOutputs, describeWrittenFiles, printReports, sendReports, writeFiles } from '../output/write-outputs.js';
+import {
+  checkOutputs,
+  describeWrittenFiles,
+  type OnReportLost,
+  printReports,
+  sendReports,
+  throwError,
+  writeFiles,
+} from '../output/write-outputs.js';
 import { onInterrupt } from '../process/interrupt.js';
 import type { Io } from '../process/io.js';
 import { addressLines } from './address-lines.js';
@@ -30,6 +40,13 @@ const DEFAULT_REPORTS = {
 
 interface TestSetup extends Subject, Waited {
   readonly against?: SeparateClusters;
+}
+
+/** With listeners, a run reaches its verdict even if no file can be written. Nobody watches a scheduled run, so it must not end early. */
+export interface RunListeners {
+  readonly onRecordLost: (error: Error) => void;
+  readonly onReportLost: OnReportLost;
+  readonly onTestData: (event: TestDataEvent) => void;
 }
 
 async function referenceOf(options: RunCommandOptions, io: Io): Promise<Reference | undefined> {
@@ -77,12 +94,13 @@ async function probeCluster(
   selected: Selected,
   options: RunCommandOptions,
   io: Io,
+  listeners: RunListeners | undefined,
 ): Promise<RunChecksResult> {
   // The import is lazy because it loads the evaluation code, which `--plan` does not need.
   const { readBaseline } = await import('../inputs/baseline.js');
   const filters = narrowedBy(selected, options.vantage);
   const baseline = await readBaseline(options.baseline, { cluster, checks: selected.checks, allChecks: checks, narrowedTo: filters }, io);
-  const record = recordPath(options.record, cluster, io);
+  const record = listeners && options.record !== undefined ? resolve(io.cwd, options.record) : recordPath(options.record, cluster, io);
   const timeoutMs = options.timeout ?? (await plannedTimeout(cluster, selected, options.shard));
   const progress = createProgress(io.stderr);
   const specs = specProgress(cluster, progress.note);
@@ -99,11 +117,14 @@ async function probeCluster(
       shard: options.shard,
       disambiguate: options.disambiguate,
       record: record === undefined ? undefined : shortPath(record, io.cwd),
-      onRecordLost: (error) => progress.note(error.message),
+      onRecordLost: listeners?.onRecordLost ?? ((error) => progress.note(error.message)),
       failOn: options.failOn,
       baseline,
       signal: interrupt.signal,
-      onTestData: interrupt.onTestData,
+      onTestData(event) {
+        interrupt.onTestData(event);
+        listeners?.onTestData(event);
+      },
       timeoutMs,
       onEvent(event) {
         // bin/start.js listens on this channel to tune V8 for the size of the run.
@@ -142,6 +163,7 @@ export async function runCommand(
   options: RunCommandOptions,
   io: Io,
   afterRun?: AfterRun,
+  listeners?: RunListeners,
 ): Promise<void> {
   const outputs = await outputsOf(options, [...DEFAULT_REPORTS[name], ...annotationFormatsFor(io.env)], io.cwd);
   const declaredSetup = await subjectOf({
@@ -167,14 +189,16 @@ export async function runCommand(
       io,
     );
   }
-  await checkOutputs(outputs);
-  const run = await probeCluster(setup, selected, options, io);
+  if (listeners === undefined) await checkOutputs(outputs);
+  const run = await probeCluster(setup, selected, options, io, listeners);
   const result = await withRecentChanges(run, checks, io);
   const htmlSections = (await afterRun?.(result)) ?? [];
-  await writeFiles(outputs, result, { all: showAll, sections: htmlSections }, io);
-  if (outputs.allure !== undefined) {
+  const onReportLost = listeners?.onReportLost ?? throwError;
+  await writeFiles(outputs, result, { all: showAll, sections: htmlSections }, io, onReportLost);
+  const { allure } = outputs;
+  if (allure !== undefined) {
     const { writeAllureResults } = await import('../output/allure-results.js');
-    await writeAllureResults(outputs.allure, result, selected.checks);
+    await writeAllureResults(allure, result, selected.checks).catch((error: unknown) => onReportLost(error, allure));
   }
   if (name === 'gate') io.stderr.write(`${gateSummary(result, outputs, io)}\n`);
   else if (outputs.allure !== undefined) io.stderr.write(`${describeWrittenFiles(outputs, io.cwd)}\n`);

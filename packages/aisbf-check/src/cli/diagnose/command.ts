@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import type { AfterRun } from '../cluster-run/run-command.js';
+import type { AfterRun, RunListeners } from '../cluster-run/run-command.js';
 import {
   quickOption,
   type RunCommandOptions,
@@ -11,9 +11,9 @@ import {
 import type { Io } from '../process/io.js';
 
 /** Runs `diagnose` as the command line would, and passes the exit code to `io.end`. */
-export async function diagnose(options: RunCommandOptions, io: Io, afterRun?: AfterRun): Promise<void> {
+export async function diagnose(options: RunCommandOptions, io: Io, afterRun?: AfterRun, listeners?: RunListeners): Promise<void> {
   const { runCommand } = await import('../cluster-run/run-command.js');
-  await runCommand('diagnose', options, io, afterRun);
+  await runCommand('diagnose', options, io, afterRun, listeners);
 }
 
 /** Defines `diagnose`, which probes the cluster and reports the root cause of failures. It does not load Vitest, so it starts quickly. */

@@ -38,6 +38,7 @@ export async function checkAllureFolder(folder: string): Promise<void> {
  */
 export async function clearAllure(folder: string): Promise<void> {
   try {
+    makeFolder(folder);
     const oldFiles = (await readdir(folder)).filter(isAllureFile);
     await Promise.all(oldFiles.map((name) => rm(join(folder, name), { force: true })));
   } catch (cause) {

@@ -28,11 +28,18 @@ export async function checkOutputs({ reports, allure }: Outputs): Promise<void> 
   if (allure !== undefined) await checkAllureFolder(allure);
 }
 
+export type OnReportLost = (error: unknown, path: string) => void;
+
+export const throwError: OnReportLost = (error) => {
+  throw error;
+};
+
 export async function writeFiles(
   { reports }: Outputs,
   assessment: Assessment,
   context: Pick<ReportContext, 'all' | 'sections'>,
   io: Io,
+  onFailure = throwError,
 ): Promise<void> {
   const { cwd, env } = io;
   const jobSummaryFile = env[JOB_SUMMARY_VARIABLE] ? resolve(cwd, env[JOB_SUMMARY_VARIABLE]) : undefined;
@@ -47,9 +54,8 @@ export async function writeFiles(
       await write(file, text);
     } catch (cause) {
       const why = messageOf(cause);
-      throw new OutputError(`Failed to write the ${reporter.title} ${file}: ${why}. Please name a file that can be written (${option}).`, {
-        cause,
-      });
+      const message = `Failed to write the ${reporter.title} ${file}: ${why}. Please name a file that can be written (${option}).`;
+      onFailure(new OutputError(message, { cause }), file);
     }
   }
 }

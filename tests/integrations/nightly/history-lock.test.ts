@@ -1,0 +1,83 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { renewLock, waitUntilFree } from '../../../packages/nightly/src/history/lock.js';
+
+const QUICK = { expiryMs: 100, minWatchMs: 10, maxWaitMs: 60_000 };
+const DAY_MS = 86_400_000;
+
+let folder: string;
+let file: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'aisbf-check-lock-'));
+  file = join(folder, 'history.sqlite');
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+function lockFrom(ageMs: number): void {
+  const time = new Date(Date.now() - ageMs);
+  mkdirSync(`${file}.lock`);
+  utimesSync(`${file}.lock`, time, time);
+}
+
+/** Returns the file's content before the transaction. The small cache makes SQLite change the file before the commit. */
+function killDuringWrite(): Buffer {
+  const script = `const file = process.argv[1];
+    const database = new (require('node-sqlite3-wasm').Database)(file);
+    database.exec('CREATE TABLE t AS WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM c WHERE i < 200) SELECT randomblob(900) AS x FROM c');
+    fs.copyFileSync(file, file + '.before');
+    database.exec('PRAGMA cache_size = 1; BEGIN; UPDATE t SET x = zeroblob(2000)');
+    process.kill(process.pid, 'SIGKILL');`;
+  expect(spawnSync(process.execPath, ['-e', script, file], { cwd: import.meta.dirname }).signal).toBe('SIGKILL');
+  const before = readFileSync(`${file}.before`);
+  rmSync(`${file}.before`);
+  expect(readFileSync(file).equals(before)).toBe(false);
+  return before;
+}
+
+test.each([
+  ['a day old', DAY_MS],
+  ['new', 0],
+  ['from a machine whose clock is ahead', -DAY_MS],
+])('a lock that nobody renews expires if it is %s', async (_, ageMs) => {
+  lockFrom(ageMs);
+  await waitUntilFree(file, QUICK);
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+test('a lock that is renewed is not taken', async () => {
+  lockFrom(DAY_MS);
+  const renewal = setInterval(() => renewLock(file), 1);
+  onTestFinished(() => clearInterval(renewal));
+  await expect(waitUntilFree(file, { ...QUICK, maxWaitMs: 300 })).rejects.toThrow('another command has kept it locked');
+  expect(existsSync(`${file}.lock`)).toBe(true);
+});
+
+test('a command that was killed while it took over a lock blocks nobody', async () => {
+  lockFrom(DAY_MS);
+  mkdirSync(`${file}.lock-${statSync(`${file}.lock`).mtimeMs}`);
+  await waitUntilFree(file, QUICK);
+  expect(existsSync(`${file}.lock`)).toBe(false);
+});
+
+test.each([
+  ['its lock has expired', () => undefined],
+  ['its lock was deleted by hand', () => rmdirSync(`${file}.lock`)],
+])('the write of a killed command is undone when %s', async (_, afterKill) => {
+  const before = killDuringWrite();
+  afterKill();
+  const times = { ...QUICK, expiryMs: 60_000 };
+  if (existsSync(`${file}.lock`)) utimesSync(`${file}.lock`, 0, 0);
+  await Promise.all([waitUntilFree(file, times), waitUntilFree(file, times)]);
+  expect(readFileSync(file).equals(before)).toBe(true);
+  expect(readdirSync(folder)).toEqual(['history.sqlite']);
+});
+
+test('the journal of a deleted history is dropped', async () => {
+  killDuringWrite();
+  rmSync(file);
+  await waitUntilFree(file, QUICK);
+  expect(readdirSync(folder)).toEqual([]);
+});
