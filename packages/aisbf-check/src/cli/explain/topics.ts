@@ -24,7 +24,7 @@ export const TOPICS: Topics = {
   'reading-the-report': ['diagnose#Read the report'],
   'released-nodes': ['lab#Released nodes', 'compatibility#AISBF releases'],
   reproduce: ['reproduce', 'diagnose#Run records', 'diagnose#Verify the fix'],
-  shards: ['ci#Shards', 'deploy#Shards', 'diagnose#Vantage points'],
+  shards: ['ci#Shards', 'deploy#Shards', 'deploy#Shards in Kubernetes', 'diagnose#Vantage points'],
   specs: ['specs', 'spec-keys'],
   'start-lab': ['extend#A lab in your tests', 'api#Labs', 'api#Faults'],
 };
