@@ -4,6 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { renderTerminal } from '../../../packages/aisbf-check/src/report/terminal.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
@@ -92,6 +93,17 @@ describe('a cluster file of nodes, one user and three routes', () => {
         ['provider-down', [{ factor: 'provider', level: 'alpha' }]],
       ]);
     });
+  });
+
+  it('passes with direct routes and a global token, although the role of the user is not declared', async () => {
+    const file = join(folder, 'direct.yaml');
+    const { nodes, identities } = parse(clusterFile(lab, 'admin'));
+    const ops = { id: 'ops', kind: 'global', token: '${AISBF_TOKEN_OPS}' };
+    const routes = ['alpha/chat-model', 'beta/chat-model'];
+    await writeFile(file, stringify({ nodes: nodes.slice(0, 2), identities: [...identities, ops], routes, limits: { observeMs: 0 } }));
+    const { document } = await runAndReplay({ cluster: file, env: lab.env, allow: ['spends'] });
+    expect(document).toMatchObject({ exitCode: 0, findings: [] });
+    expect(document.checks.find(({ id }) => id === 'isolation')?.cells.pass).toBe(2);
   });
 
   it('reports that a plain user lacks the role admin, and reports no route as missing', async () => {

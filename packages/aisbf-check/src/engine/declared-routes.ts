@@ -70,10 +70,14 @@ export function callableRoutes(ctx: CheckContext): readonly Route[] {
   return others.length > 0 ? others : routes;
 }
 
+/** Returns the identity with the role that a user needs for global models, unless the cluster file declares another. */
+export const withAssumedRole = (identity: Identity): Identity =>
+  identity.kind === 'user' ? { ...identity, role: identity.role ?? 'admin' } : identity;
+
 /** A spec states that its identity can call the route, so the cluster file need not declare the role that this takes. */
 export function callerOf(cluster: Cluster, { isFromSpecs }: Route, id: string): Identity | undefined {
   const identity = identityOf(cluster, id);
-  return isFromSpecs && identity?.kind === 'user' ? { ...identity, role: identity.role ?? 'admin' } : identity;
+  return isFromSpecs && identity !== undefined ? withAssumedRole(identity) : identity;
 }
 
 /** Returns the route of a model that only specs call. */

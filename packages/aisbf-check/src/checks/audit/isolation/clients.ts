@@ -3,7 +3,7 @@ import type { ModelRef } from '../../../contracts/contract.js';
 import { whyChatIsImpossible } from '../../../engine/chat/send-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { missingSettingReason, type SkipReason } from '../../../engine/declare.js';
-import { callableRoutes, callerOf } from '../../../engine/declared-routes.js';
+import { callableRoutes, callerOf, withAssumedRole } from '../../../engine/declared-routes.js';
 import { chatRequest, directProvidersOf } from '../../../engine/probes/chat.js';
 import { toNode } from '../../../engine/probes/http.js';
 import { memoizePerObject } from '../../../model/once.js';
@@ -36,7 +36,9 @@ export const concurrentClients = memoizePerObject((ctx: CheckContext): readonly 
       if (whyChatIsImpossible(ctx, { identity, model }) !== undefined) continue;
       const [provider] = directProvidersOf(model, identity) ?? [];
       const isProviderTaken = [...clientsByIdentity.values()].some((client) => client.provider === provider);
-      if (provider !== undefined && !isProviderTaken) clientsByIdentity.set(id, { identity, model, provider, route: route.id });
+      // The control chat shows whether a user has the role that the provider takes.
+      if (provider !== undefined && !isProviderTaken)
+        clientsByIdentity.set(id, { identity: withAssumedRole(identity), model, provider, route: route.id });
     }
     if (!route.isFromSpecs) listedCount = clientsByIdentity.size;
   }
