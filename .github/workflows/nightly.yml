@@ -17,7 +17,7 @@ jobs:
           - { name: fake, minutes: 90, setup: "", options: --one-target --allow-misses 3 }
           - { name: released, minutes: 240, setup: --real, options: --one-target --node-kind real --allow-misses 10 }
           - { name: containers, minutes: 240, setup: "", options: --one-target --engine docker --healthy 3 --allow-misses 3 }
-          - { name: harm, minutes: 240, setup: "", options: --harm --allow-misses 2 }
+          - { name: harm, minutes: 120, setup: "", options: --harm --allow-misses 2 }
           - { name: variations, minutes: 150, setup: --variations, options: --variations --pairs 50 --allow-misses 5 }
     steps:
       - uses: actions/checkout@v6
