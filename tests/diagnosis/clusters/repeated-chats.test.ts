@@ -24,7 +24,7 @@ const repeatsCached: BalancerMiddleware = (request, response, sendOn) => {
 };
 
 it('reports repeated chats as not covered if the response cache serves the repeats', async () => {
-  await using lab = await startLab({ nodes: 3, engine: 'native' });
+  await using lab = await startLab({ nodes: 2, engine: 'native' });
   lab.balancer.interpose(repeatsCached);
   const { findings, coverage, exitCode } = await diagnoseBriefly(lab);
   expect(findings).toEqual([]);

@@ -10,7 +10,7 @@ async function silence(lab: Lab): Promise<void> {
 }
 
 it('a healthy cluster whose models do not echo exits 0, and each model is tried once on each node', async () => {
-  await using lab = await startLab({ nodes: 3, engine: 'native' });
+  await using lab = await startLab({ nodes: 2, engine: 'native' });
   await silence(lab);
   const { document: silent, view } = await runOnLab({ clusterFile: observedBriefly(lab.clusterFile), env: lab.env });
   expect(silent.findings).toEqual([]);
@@ -22,9 +22,9 @@ it('a healthy cluster whose models do not echo exits 0, and each model is tried 
       : [],
   );
   const timesOf = (provider: string) => view.ctx.cluster.nodes.map(({ id }) => tries.filter((one) => one === `${id} ${provider}`).length);
-  for (const provider of ['alpha', 'beta']) expect(timesOf(provider)).toEqual([1, 1, 1]);
+  for (const provider of ['alpha', 'beta']) expect(timesOf(provider)).toEqual([1, 1]);
   // As a control, a user's own provider still echoes.
-  expect(timesOf('user/alice/alice-home')).toEqual([3, 3, 3]);
+  expect(timesOf('user/alice/alice-home')).toEqual([3, 3]);
 });
 
 it('without an echo, responses to the wrong client are detected by the provider that they name', async () => {

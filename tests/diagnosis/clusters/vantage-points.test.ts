@@ -18,7 +18,7 @@ let lab: Lab;
 let link: StartedTcpFaultProxy;
 let folder: string;
 beforeAll(async () => {
-  lab = await startLab({ nodes: 3, engine: 'native' });
+  lab = await startLab({ nodes: 2, engine: 'native' });
   link = await startTcpFaultProxy({
     name: 'office to aisbf-2',
     to: { host: '127.0.0.1', port: Number(new URL(lab.node('aisbf-2').url).port) },

@@ -1,4 +1,5 @@
-// The symptom tests have faults of a node, the database, the cache and a token. `aisbf-check score` runs the whole catalogue.
+// The symptom tests have faults of a node, the database, the cache and a token, and four-inputs.test.ts has a provider.
+// `aisbf-check score` runs the whole catalogue.
 import { afterAll, it } from 'vitest';
 import { ReusableLab } from '../../../packages/lab/src/score/reusable-lab.js';
 import { SEED } from '../../support/seed.js';
@@ -7,12 +8,9 @@ import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 const labs = new ReusableLab({ nodes: 3, engine: 'native', disguise: { seed: SEED } });
 afterAll(() => labs.drop());
 
-it.for(['provider-down:beta', 'node-cannot-reach-provider:aisbf-3/alpha'])(
-  '%s is found, with no false positive',
-  async (name, { onTestFailed }) => {
-    // A failed test may leave the lab broken, so the next test gets a new one.
-    onTestFailed(() => labs.drop());
-    const lab = await labs.get();
-    await expectDiagnosed(lab, faultNamed(lab, name));
-  },
-);
+it.for(['node-cannot-reach-provider:aisbf-3/alpha'])('%s is found, with no false positive', async (name, { onTestFailed }) => {
+  // A failed test may leave the lab broken, so the next test gets a new one.
+  onTestFailed(() => labs.drop());
+  const lab = await labs.get();
+  await expectDiagnosed(lab, faultNamed(lab, name));
+});

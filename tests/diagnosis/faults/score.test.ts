@@ -44,8 +44,8 @@ describe('aisbf-check score', () => {
 
   it('prints a table, and exits 1 if a fault could not be injected, unless that miss is allowed', async () => {
     const words = ['--fault', 'token-scope-mcp:bob', '--release', '0.99.92', '--jobs', '1'];
-    expect(await score(...words, '--allow-misses', '1')).toMatchObject({ exitCode: 0 });
-    const { stdout, stderr, exitCode } = await score(...words);
+    const [allowed, { stdout, stderr, exitCode }] = await Promise.all([score(...words, '--allow-misses', '1'), score(...words)]);
+    expect(allowed).toMatchObject({ exitCode: 0 });
     expect(stdout).toMatch(/token-scope-mcp .* bob/);
     expect(stdout).toContain('faults: 0 of 1 right');
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 1 });

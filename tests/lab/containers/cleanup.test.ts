@@ -53,7 +53,9 @@ describeDocker('cleanup of a container lab', () => {
   });
 
   it('leaves nothing behind when the process is killed, and other labs keep running', { timeout: 3 * MINUTES }, async () => {
-    const child = spawn(process.execPath, [BIN, 'lab', '--engine', 'docker', '--database', 'mariadb', '--nodes', '1'], { stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(process.execPath, [BIN, 'lab', '--engine', 'docker', '--database', 'mariadb', '--nodes', '1'], {
+      stdio: ['ignore', 'ignore', 'pipe'],
+    });
     await waitUntilReady(child);
     const [folder = ''] = await labsOf(docker, child.pid);
     expect(existsSync(folder)).toBe(true);

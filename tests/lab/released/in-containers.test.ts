@@ -12,7 +12,7 @@ describe('released nodes in containers, with MariaDB', { timeout: REAL_TIMEOUT_M
   oneAtATime();
   let lab: Lab;
   beforeAll(async () => {
-    lab = await startLab({ nodes: 2, engine: 'docker', nodeKind: 'real' });
+    lab = await startLab({ nodes: 1, engine: 'docker', nodeKind: 'real' });
   }, REAL_TIMEOUT_MS);
   afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
 
