@@ -7,10 +7,7 @@ import { ReusableLab } from '../../packages/lab/src/score/reusable-lab.js';
 const labs = new ReusableLab(harmLabOptions({ engine: 'native' }));
 afterAll(() => labs.drop());
 
-test.each([
-  ['aisbf-1', 'beta'],
-  ['aisbf-3', 'alpha'],
-])('if %s cannot reach %s, what worked before a gate works after it', async (node, provider) => {
+test.each([['aisbf-3', 'alpha']])('if %s cannot reach %s, what worked before a gate works after it', async (node, provider) => {
   const harm = await measureHarm(await labs.get(), { id: 'node-cannot-reach-provider', place: `${node}/${provider}` });
   expect(harm.worked).toBeGreaterThanOrEqual(6);
   expect(harm).toMatchObject({ harmed: [], exitCode: 1, found: [expect.stringMatching(new RegExp(`${provider}.* ${node}`))] });

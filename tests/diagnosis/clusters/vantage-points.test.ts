@@ -10,6 +10,7 @@ import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../../../packages/lab/src/net/wire.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 
@@ -18,7 +19,7 @@ let lab: Lab;
 let link: StartedTcpFaultProxy;
 let folder: string;
 beforeAll(async () => {
-  lab = await startLab({ nodes: 2, engine: 'native' });
+  lab = await startLab({ ...SMALL_LAB, nodes: 2 });
   link = await startTcpFaultProxy({
     name: 'office to aisbf-2',
     to: { host: '127.0.0.1', port: Number(new URL(lab.node('aisbf-2').url).port) },

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { SEED } from '../../support/seed.js';
 import { diagnoseLab } from '../clusters/diagnose-lab.js';
 
@@ -15,7 +16,7 @@ describe('a record is enough to reproduce a fault', () => {
     try {
       const record = join(folder, 'run.ndjson');
       {
-        await using lab = await startLab({ nodes: 3, engine: 'native', faults: [name], disguise: { seed: SEED } });
+        await using lab = await startLab({ ...SMALL_LAB, faults: [name], disguise: { seed: SEED } });
         await diagnoseLab(lab, record);
       }
       // The new process gets only the record.

@@ -9,6 +9,7 @@ import { shellQuote } from '../../../packages/aisbf-check/src/model/shell-quote.
 import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { ReusableLab } from '../../../packages/lab/src/score/reusable-lab.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { SEED } from '../../support/seed.js';
 import { faultNamed } from '../../support/with-fault.js';
@@ -103,7 +104,7 @@ async function findingsIn(lab: Lab, folder: string): Promise<readonly Finding[]>
 }
 
 describe('the next command prints something else with the fault than without it', () => {
-  const standing = new ReusableLab({ nodes: 3, engine: 'native', disguise: { seed: SEED } });
+  const standing = new ReusableLab({ ...SMALL_LAB, disguise: { seed: SEED } });
   afterAll(() => standing.drop());
 
   for (const name of FAULTS) {

@@ -6,6 +6,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { installTarball, type Project } from '../../package/new-user/support/project.js';
 import { withFault } from '../../support/with-fault.js';
 
@@ -42,7 +43,7 @@ describe('a recorded failure', () => {
 
   beforeAll(async () => {
     project = await installTarball();
-    lab = await startLab({ nodes: 3, engine: 'native' });
+    lab = await startLab(SMALL_LAB);
     folder = await project.folder('recorded', { 'aisbf-check.yaml': lab.clusterFile });
     await withFault(lab, FAULT, async () => {
       expect((await run('diagnose', ...PERMISSIONS, '--record', RECORD)).exitCode).toBe(1);

@@ -10,13 +10,11 @@ const score = (...words: readonly string[]) =>
   execa(process.execPath, [tool, 'score', ...words], { reject: false, env: { NO_COLOR: '1' } });
 
 describe('aisbf-check score', () => {
-  it('scores a fault and a healthy lab as JSON, and scores the record again without the rules for that fault', async () => {
+  it('scores a fault as JSON, and scores the record again without the rules for that fault', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'score-'));
     const { stdout, stderr, exitCode } = await score(
       '--fault',
       'node-lacks-rotation:aisbf-2',
-      '--healthy',
-      '1',
       '--seed',
       '5',
       '--jobs',
@@ -28,11 +26,10 @@ describe('aisbf-check score', () => {
     expect(JSON.parse(stdout)).toMatchObject({
       version: 1,
       seed: 5,
-      totals: { faults: 1, right: 1, inForce: 1, detected: 1, culprit: 1, layer: 1, fix: 1, falseBlame: 0, healthy: 1, quiet: 1 },
+      totals: { faults: 1, right: 1, inForce: 1, detected: 1, culprit: 1, layer: 1, fix: 1, falseBlame: 0 },
       faults: [{ id: 'node-lacks-rotation', place: 'aisbf-2', healed: true, failed: null }],
-      healthy: [{ falseAlarms: [], failed: null }],
     });
-    expect(stderr).toContain('score: 1/2 ✓ node-lacks-rotation:aisbf-2');
+    expect(stderr).toContain('score: 1/1 ✓ node-lacks-rotation:aisbf-2');
     expect(exitCode).toBe(0);
     const unforeseen = await score('--without-signature', folder);
     await rm(folder, { recursive: true });

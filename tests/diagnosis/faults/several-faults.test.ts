@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { allFaults } from '../../../packages/lab/src/faults/registry.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { keptRecord } from '../../support/kept-record.js';
 import { SEED } from '../../support/seed.js';
 import { diagnoseBriefly, diagnoseLab } from '../clusters/diagnose-lab.js';
@@ -36,7 +37,7 @@ describe('two faults at once', () => {
 describe('the same fault on every node', () => {
   // The faults are not proven, because the proof of a node's fault may need a healthy node for comparison.
   const onEveryNode = async (id: string) => {
-    const lab = await startLab({ nodes: 3, engine: 'native', disguise: { seed: SEED } });
+    const lab = await startLab({ ...SMALL_LAB, disguise: { seed: SEED } });
     const fault = allFaults.find((one) => one.id === id);
     for (const node of lab.spec.nodes) await fault?.on(lab, node.id).inject();
     return lab;

@@ -78,8 +78,8 @@ describe.for(COLUMNS)('$column', ({ column, fault, keys, notPassedOn, exitCode }
     if ('waivers' in keys && !isVitest) expect(output.replace(/\s+/g, ' ')).toContain('5 of 6 passed, 1 waived');
   }
 
-  // A lab on the team's own files differs only in how it starts, so one green and one red column show it.
-  describe.for(Object.keys(keys).length === 0 ? ['--cluster', '--config'] : ['--cluster'])('lab %s', (kind) => {
+  // A lab on the team's own files differs only in how it starts, so the red column shows it: two of its nodes pass.
+  describe.for(exitCode === 1 ? ['--cluster', '--config'] : ['--cluster'])('lab %s', (kind) => {
     let lab: Awaited<ReturnType<typeof openLab>>;
     beforeAll(async () => {
       await writeCluster(keys);

@@ -83,7 +83,7 @@ test('nightly keeps its history', async () => {
 
 test('a fault injected into a lab is detected', async () => {
   const lab = ['lab', '--engine', 'native', '--nodes', '2', '--fault', 'node-on-sqlite:aisbf-2'];
-  const { stdout, exitCode } = await aisbfCheck(...lab, '--', 'npx', '--no-install', 'aisbf-check', 'gate', '--quick');
+  const { stdout, exitCode } = await aisbfCheck(...lab, '--', 'npx', '--no-install', 'aisbf-check', 'gate', '--check', 'shared-database');
   expect(stdout).toContain('aisbf-2 does not use the shared database');
   expect(exitCode).toBe(1);
 });

@@ -20,8 +20,6 @@ export interface Project extends AsyncDisposable {
   readonly command: string;
   /** Runs another installed executable. */
   tool(name: string, cwd: string, words: readonly string[], env?: Readonly<Record<string, string>>): Promise<Ended>;
-  /** Runs a script of the project. */
-  node(cwd: string, words: readonly string[], env?: Readonly<Record<string, string>>): Promise<Ended>;
 }
 
 /** Packs this repository and installs the tarballs as a user does. `dist` must be built. */
@@ -53,7 +51,6 @@ export async function installTarball(): Promise<Project> {
     command: binary('aisbf-check'),
     run: (cwd, words, env) => runIsolated(binary('aisbf-check'), cwd, words, env),
     tool: (name, cwd, words, env) => runIsolated(binary(name), cwd, words, env),
-    node: (cwd, words, env) => runIsolated(process.execPath, cwd, words, env),
     async [Symbol.asyncDispose]() {
       await rm(project, { recursive: true, force: true });
     },
