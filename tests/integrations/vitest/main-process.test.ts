@@ -28,6 +28,8 @@ async function load(options: CliOptions, plugins = plugin(), projects?: (root: s
   const { exitCode } = process;
   vi.stubEnv('XDG_CACHE_HOME', folder);
   const stderr = new PassThrough();
+  // Vitest pipes each worker into this stream. A worker that exits would end it, which cannot happen to a real stderr.
+  vi.spyOn(stderr, 'end').mockReturnThis();
   const vitest = await createVitest(
     'test',
     { root: folder, config: false, watch: false, server: { deps: { external: [/dist/] } }, ...options },
@@ -55,7 +57,7 @@ test('a filtered run sends only the selected specs, and reports their finding an
   expect(tests.map((listed) => listed.result().state)).toEqual(['failed', 'passed', 'failed', 'skipped', 'skipped']);
   expect(tests.slice(1).map(({ location }) => location?.line)).toEqual([1, 2, 6, 7]);
   expect(node.requests.filter((request) => /\/(untagged|other|b)$/.test(request))).toEqual([]);
-  await expect.poll(printed).toMatch(/^ERROR .*bad/m);
+  expect(printed()).toMatch(/^ERROR .*bad/m);
   const junit = await read('junit.xml');
   expect(junit.match(/<testcase .*/g)?.map((element) => / line="(\d+)"/.exec(element)?.[1])).toEqual([undefined, '1', '5', '6', '7']);
   expect(junit.match(/<skipped/g)).toHaveLength(2);
