@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const { values } = parseArgs({ options: { from: { type: 'string', multiple: true }, kind: { type: 'string', multiple: true } } });
 
-const SUITES = ['contract', 'outages', 'provider-types'].map((name) => `tests/contract/${name}.test.ts`);
+const SUITES = ['contract', 'outages', 'provider-types'].map((name) => `tests/sweeps/contract/${name}.test.ts`);
 
 function suite(kind) {
   mkdirSync(join(root, 'reports'), { recursive: true });

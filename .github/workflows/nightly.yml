@@ -80,4 +80,4 @@ jobs:
         with:
           node-version: 20
       - run: npm run setup -- --real --release all
-      - run: npm test -- tests/contract/${{ matrix.suite }}.test.ts
+      - run: npm test -- tests/sweeps/contract/${{ matrix.suite }}.test.ts

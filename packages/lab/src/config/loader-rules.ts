@@ -1,4 +1,4 @@
-/** The steps that AISBF's loader takes around its models. `tests/lab/released/config-files.test.ts` holds them to each release. */
+/** The steps that AISBF's loader takes around its models. `tests/sweeps/config-files` holds them to each release. */
 import { isPlainObject, omitBy, pick } from 'es-toolkit';
 import { type FieldPath, type FieldProblem, isTruthy, validate } from './pydantic.js';
 import type { FieldSchema, ReleaseModels } from './release-models.js';

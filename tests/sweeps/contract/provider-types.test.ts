@@ -2,16 +2,16 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { PROVIDER_TYPES } from '../../packages/fake-aisbf/src/provider-types.js';
-import { listenOnLoopback } from '../../packages/lab/src/net/http-server.js';
-import { places } from '../../packages/lab/src/real/places.js';
-import { providerOf } from '../../packages/lab/src/spec/spec.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
-import { oneAtATime } from '../lab/released/machine-lock.js';
-import { REAL_TIMEOUT_MS } from '../lab/released/released.js';
-import { kindName, kinds } from './support/kinds.js';
-import { Subject } from './support/subject.js';
-import { BUILDS, CALLS, SERVERS, withTypedProviders } from './support/typed-providers.js';
+import { PROVIDER_TYPES } from '../../../packages/fake-aisbf/src/provider-types.js';
+import { listenOnLoopback } from '../../../packages/lab/src/net/http-server.js';
+import { places } from '../../../packages/lab/src/real/places.js';
+import { providerOf } from '../../../packages/lab/src/spec/spec.js';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { kindName, kinds } from '../../contract/support/kinds.js';
+import { Subject } from '../../contract/support/subject.js';
+import { BUILDS, CALLS, SERVERS, withTypedProviders } from '../../contract/support/typed-providers.js';
+import { oneAtATime } from '../../lab/released/machine-lock.js';
+import { REAL_TIMEOUT_MS } from '../../lab/released/released.js';
 
 const tools = [{ type: 'function', function: { name: 'get_order', parameters: { type: 'object', properties: {} } } }];
 

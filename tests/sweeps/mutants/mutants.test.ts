@@ -32,7 +32,7 @@ const blocksOf = (page: string) =>
 const originals = [
   ...blocksOf('README.md'),
   ...blocksOf('docs/specs.md'),
-  read('tests/docs/mutants/agent.yaml'),
+  read('tests/sweeps/mutants/agent.yaml'),
   ...readdirSync(join(ROOT, EXAMPLES)).map((file) => read(`${EXAMPLES}/${file}`)),
 ].flatMap((text): WrittenSpec[] => {
   // Longer time limits keep the originals green on a busy machine, and polling would only delay the mutants.
@@ -70,7 +70,7 @@ test('no mutant of a recipe or an example passes without a warning', { timeout: 
   const cwd = mkdtempSync(join(tmpdir(), 'aisbf-check-mutants-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   writeFileSync(join(cwd, 'aisbf-check.yaml'), `${observedBriefly(lab.clusterFile)}specs: [specs/]\n`);
-  writeFileSync(join(cwd, 'request.json'), read('tests/docs/mutants/request.json'));
+  writeFileSync(join(cwd, 'request.json'), read('tests/sweeps/mutants/request.json'));
   const run = (...args: readonly string[]) =>
     new Promise<{ stdout: string; stderr: string }>((resolve) => {
       const options = { cwd, env: { ...process.env, ...lab.env }, maxBuffer: 2 ** 28 };
