@@ -7,6 +7,7 @@ const FOLDERS = {
   deploy: ['tests/integrations/deploy'],
   containers: ['tests/lab/containers'],
   released: ['tests/lab/released'],
+  sweeps: ['tests/sweeps'],
 };
 const testsIn = (folders: readonly string[]): string[] => folders.map((folder) => `${folder}/**/*.test.ts`);
 
@@ -45,6 +46,7 @@ export default defineConfig({
       { name: 'unit', include: testsIn(['packages/*/src', 'tools']), setupFiles: ['tests/support/pure.mjs'] },
       { name: 'quick', include: testsIn(FOLDERS.quick) },
       { name: 'labs', include: testsIn(['tests', 'examples/lab']), exclude: testsIn(Object.values(FOLDERS).flat()), env: WITHOUT_DOCKER },
+      { name: 'sweeps', include: testsIn(FOLDERS.sweeps), env: WITHOUT_DOCKER },
       { name: 'deploy', include: testsIn(FOLDERS.deploy) },
       { name: 'containers', include: testsIn(FOLDERS.containers) },
       // Beside other tests, released nodes exceed their latency limits, so they run last and one file at a time.

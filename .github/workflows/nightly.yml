@@ -62,7 +62,18 @@ jobs:
         run: >
           npm run bench -- sim 5 47 73 122 124 183 271 363 383 857 879 4938 10015 10081 10217 10411 10516 10729
           11169 11191 11211 11243 11327 11363 12487 12845 13099 13784 13821 880202 7731653 7731939
-  # CI runs the contract only on fake nodes of the default release. No difference is allowed.
+  # These sweeps have fixed inputs, so no miss is allowed.
+  vitest:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - run: npm run setup -- --real --release all --balancers
+      - run: npm test -- --project=sweeps sweeps/diagnosis sweeps/mutants sweeps/config-files
+  # CI compares fake nodes only with recordings. No difference is allowed.
   contract:
     runs-on: ubuntu-latest
     timeout-minutes: 60

@@ -4,7 +4,7 @@ import { readExpected } from '../corpus/store.js';
 import { readWanted } from '../corpus/wanted.js';
 
 const CORPUS = join(import.meta.dirname, '../../fixtures/corpus');
-// This test reads the stored results. tests/sweeps/diagnosis/corpus.test.ts proves that the diagnosis still gives them.
+// This test reads the stored results. tests/diagnosis/corpus/corpus.test.ts proves that the diagnosis still gives them.
 const records = [...readExpected(CORPUS, 'lookalikes')];
 
 const namesWith = (mistake: RegExp): readonly string[] =>

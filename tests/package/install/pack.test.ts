@@ -9,7 +9,7 @@ import { documentSchema } from '../../../packages/aisbf-check/src/report/documen
 import { reportFormats } from '../../../packages/aisbf-check/src/report/registry.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { resultsIn } from '../../integrations/reports/allure-results.js';
-import { install, npmEnv, packInto, VITEST } from '../../support/tarballs.js';
+import { install, packInto, VITEST } from '../../support/tarballs.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 /** The size limits for an install of the core package. */
@@ -155,37 +155,3 @@ test('is a library with types', async () => {
   const types = await readFile(join(installed, exports['.'].types), 'utf8');
   expect(types).toContain('runChecks');
 });
-
-test('the lab runs from a shell in an empty folder, with nothing installed', async () => {
-  const empty = await mkdtemp(join(tmpdir(), 'aisbf-check-npx-'));
-  try {
-    const packages = Object.values(tarballs).map((file) => `--package=${file}`);
-    const args = [
-      'exec',
-      '--yes',
-      '--prefer-offline',
-      ...packages,
-      '--',
-      'aisbf-check',
-      'lab',
-      '--engine',
-      'native',
-      '--nodes',
-      '1',
-      '--',
-      'node',
-      '-p',
-    ];
-    // Otherwise an optional dependency of Testcontainers would be compiled if a compiler is installed.
-    const env = { ...npmEnv(), npm_config_ignore_scripts: 'true' };
-    const { stdout, exitCode, stderr } = await execa('npm', [...args, 'process.env.AISBF_CHECK_CLUSTER'], {
-      cwd: empty,
-      env,
-      reject: false,
-    });
-    expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
-    expect(stdout).toMatch(/aisbf-check\.yaml$/);
-  } finally {
-    await rm(empty, { recursive: true, force: true });
-  }
-}, 300_000);

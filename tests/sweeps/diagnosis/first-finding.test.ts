@@ -12,14 +12,19 @@ test.each(['node-on-sqlite@aisbf-2', 'token-scope-mcp@alice', 'mysql-read-only']
 
 test.each([
   'redis-evicts',
+  'redis-emptied@released',
   'tokens-hashed@field',
+  'table-grant-missing@field',
   'default-response-prefix',
+  'node-cut-from-mysql@aisbf-3',
   'balancer-gives-up-early@containers',
   'q12-redis-slots-unowned',
   'node-of-staging@aisbf-2',
+  'all-nodes-fell-back@released',
   'provider-fails-every-sixth',
   'q36-rolling-update',
   'q16-provider-cold-start',
+  'q10-redis-maxclients',
   's21-node-freezes-at-first-look-up',
   'redis-read-only',
   's16-firewall-refuses-declared-prompt',
@@ -37,7 +42,7 @@ test.each(['nothing-answers', 'firewall-rejects-everyone'])('%s is reported in t
   expect(takenBack).toEqual([]);
 });
 
-test.each(['node-slow@aisbf-1', 'balancer-slow', 'mysql-slow'])(
+test.each(['node-responds-late@aisbf-3', 'node-slow@aisbf-1', 'node-slow-to-connect@aisbf-1', 'balancer-slow', 'mysql-slow'])(
   '%s is reported in the first third of its run, because every read is slow',
   (name) => {
     const { firstMs, endMs, early, takenBack } = earlyFindingsOf(name);

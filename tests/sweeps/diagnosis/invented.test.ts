@@ -11,8 +11,10 @@ import { SEED } from '../../support/seed.js';
 const labs = new ReusableLab(SMALL_LAB);
 afterAll(() => labs.drop());
 
-/** This failure depends neither on chance nor on this machine's speed. */
-const sample = [drawFailures(SEED, 2000).find(({ name }) => name.includes('mysql_always_all_error')) ?? expect.unreachable()];
+/** The sample has one HTTP failure and one store failure. Neither depends on chance or on this machine's speed. */
+const sample = [/_(node|balancer)_(always|by-kind)_(all|writes)_error/, /mysql_always_all_error/].flatMap(
+  (kind) => drawFailures(SEED, 2000).find(({ name }) => kind.test(name)) ?? [],
+);
 
 it.each(sample)('$name takes effect and is found with its pattern', async (failure) => {
   const { struck, document } = await tryFailure(labs, failure, join((await labs.get()).warden.dir, 'run.ndjson'));

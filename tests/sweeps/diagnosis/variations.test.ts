@@ -37,5 +37,6 @@ it(`healthy clusters pass, and the score resumes on their records (${ids.join(',
     stdout: expect.stringContaining(`${ids[0]} not-run: it has no record`),
     exitCode: 1,
   });
+  expect(await score('--judge-only', '--allow-misses', '1')).toMatchObject({ exitCode: 0 });
   expect(await score('--seed', String(SEED + 1))).toMatchObject({ stderr: expect.stringContaining('Failed to resume'), exitCode: 64 });
 });
