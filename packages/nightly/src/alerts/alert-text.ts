@@ -21,17 +21,16 @@ const MAX_SPEC_LINE_LENGTH = 500;
 
 function specLines(specs: Alert['specs'] = []): readonly string[] {
   const lines = specs.map(({ name, file, line, reason }) => shorten(`Spec "${name}" (${file}:${line}): ${reason}`, MAX_SPEC_LINE_LENGTH));
-  return lines.length <= MAX_SPECS
-    ? lines
-    : [...lines.slice(0, MAX_SPECS), `The report has ${plural(lines.length - MAX_SPECS, 'more failure')}.`];
+  return limitLines(lines, MAX_SPECS, (rest) => `The report has ${plural(rest, 'more failure')}.`);
 }
+
+const limitLines = (lines: readonly string[], max: number, describeRest: (count: number) => string): readonly string[] =>
+  lines.length <= max ? lines : [...lines.slice(0, max), describeRest(lines.length - max)];
 
 const MAX_PROBLEMS = 5;
 
 const problemLines = (problems: Alert['problems'] = []): readonly string[] =>
-  problems.length <= MAX_PROBLEMS
-    ? problems
-    : [...problems.slice(0, MAX_PROBLEMS), `The log has ${plural(problems.length - MAX_PROBLEMS, 'more problem')}.`];
+  limitLines(problems, MAX_PROBLEMS, (rest) => `The log has ${plural(rest, 'more problem')}.`);
 
 export function alertDetailLines({
   severity,

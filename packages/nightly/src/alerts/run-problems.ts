@@ -8,7 +8,7 @@ const MAX_PROBLEM_LENGTH = 600;
 /** PagerDuty pages only for these kinds, so a problem in any other alert could go unseen. */
 const URGENT_KINDS: readonly AlertKind[] = ['new', 'worse'];
 
-/** What went wrong with a run itself, rather than with its cluster. The run's alerts carry these problems. */
+/** Collects the files that a run could not write and the test data that it could not remove, for its alerts. */
 export class RunProblems {
   readonly leftovers = new Leftovers();
   readonly #storageFailures = new Set<string>();
@@ -16,7 +16,7 @@ export class RunProblems {
   /** The value of `shareChatTexts`. */
   mayQuoteSpecs = false;
 
-  constructor(readonly stderr: Io['stderr']) {}
+  constructor(private readonly stderr: Io['stderr']) {}
 
   /** Logs that a file could not be written, read or deleted. */
   readonly storageFailed = (error: unknown): void => {
