@@ -16,7 +16,6 @@ const withOneAddress = (...command: readonly string[]) =>
 
 const canRun = process.env['CI'] === 'true' || !(await withOneAddress('true')).failed;
 
-// Redis tells staging from production by their addresses, so this symptom depends on them most.
 test.runIf(canRun)('a shared cache is found where loopback has only one address, as on macOS', async () => {
   const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--project', 'quick', '--reporter', 'verbose'];
   const { exitCode, all } = await withOneAddress(process.execPath, ...vitest, 'tests/symptoms/symptoms.test.ts', '-t', 'cache');

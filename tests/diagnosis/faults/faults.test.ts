@@ -1,16 +1,11 @@
 // The symptom tests have faults of a node, the database, the cache and a token, and four-inputs.test.ts has a provider.
 // `aisbf-check score` runs the whole catalogue.
-import { afterAll, it } from 'vitest';
-import { ReusableLab } from '../../../packages/lab/src/score/reusable-lab.js';
+import { it } from 'vitest';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { SEED } from '../../support/seed.js';
 import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 
-const labs = new ReusableLab({ nodes: 3, engine: 'native', disguise: { seed: SEED } });
-afterAll(() => labs.drop());
-
-it.for(['node-cannot-reach-provider:aisbf-3/alpha'])('%s is found, with no false positive', async (name, { onTestFailed }) => {
-  // A failed test may leave the lab broken, so the next test gets a new one.
-  onTestFailed(() => labs.drop());
-  const lab = await labs.get();
-  await expectDiagnosed(lab, faultNamed(lab, name));
+it('a node that cannot reach a provider is found, with no false positive', async () => {
+  await using lab = await startLab({ nodes: 3, engine: 'native', disguise: { seed: SEED } });
+  await expectDiagnosed(lab, faultNamed(lab, 'node-cannot-reach-provider:aisbf-3/alpha'));
 });
