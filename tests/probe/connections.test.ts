@@ -1,9 +1,11 @@
+import type { ServerResponse } from 'node:http';
 import { expect, test } from 'vitest';
+import { observe } from '../../packages/aisbf-check/src/engine/judging.js';
 import { HttpProbe } from '../../packages/aisbf-check/src/probe/transports/http/http-probe.js';
 import { Tokens } from '../../packages/aisbf-check/src/probe/transports/tokens.js';
 import { Redactor } from '../../packages/aisbf-check/src/record/redact.js';
 import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
-import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
+import { chat, completion, get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { httpServer } from './support/servers.js';
 
 test('a node that silently closes its connection after an error is not reported as dropping connections', async () => {
@@ -30,4 +32,29 @@ test('a request uses the connection that the previous one has just left', async 
   for (const path of ['/first', '/second', '/third']) await probe.send(get(node('n1'), path), 'trace');
   await probe.close();
   expect(sockets.size).toBe(1);
+});
+
+const REPEATED = { outcome: { kind: 'answered' }, isRepeatAlone: true };
+const CLOSED = { outcome: { kind: 'unanswered', class: 'closed' } };
+const ANSWERED = { outcome: { kind: 'answered' } };
+
+test.each([
+  ['one chat is repeated', [2], [ANSWERED, REPEATED, ANSWERED]],
+  ['a second chat stands', [2, 4], [ANSWERED, REPEATED, CLOSED]],
+  ['the repeat stands', [2, 3], [ANSWERED, CLOSED, expect.anything()]],
+  ['the first request stands, because no connection was reused', [1], [CLOSED, expect.anything(), expect.anything()]],
+])('if the balancer closes connections, %s', async (_, closed, expected) => {
+  const complete = (response: ServerResponse) =>
+    response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(completion));
+  let count = 0;
+  await using server = await httpServer((_, response) => complete(response));
+  await using balancer = await httpServer((request, response) =>
+    closed.includes(++count) ? request.socket.destroy() : complete(response),
+  );
+  const check = checkSending('chats', function* () {
+    yield* observe(chat(node('n1'), 'direct', ['proven']));
+    for (const nth of [1, 2, 3]) yield* observe(chat({ kind: 'balancer' }, 'direct', ['proven'], nth));
+  });
+  const cluster = clusterOf([server.url], { allow: ['spends'], entry: { url: balancer.url } });
+  expect(observationsOf(await eventsOf(cluster, [check])).slice(1)).toMatchObject(expected);
 });

@@ -12,6 +12,7 @@ import { skipIfBudgetUsedUp } from '../scheduler/wait-budget.js';
 import type { SentProbe, Session } from '../session.js';
 import { chatResultOf, isLateCompletion } from '../targets/chat-result.js';
 import { skipIfChatsHang } from '../targets/hanging-chats.js';
+import { mayBeIdleClose } from '../targets/idle-close.js';
 import type { Visit } from '../targets/ledger.js';
 import { hasFailedUnderOwnLoad, hasWaitedAtModel } from '../targets/own-load.js';
 import { noteBacklog, waitForBacklog } from '../targets/side-probe.js';
@@ -180,7 +181,9 @@ async function send(session: Session, visit: Visit<HttpRequest>, options: SendOp
     if (retryPauseMs === undefined || !isLocalFailure(thrown) || session.signal.aborted) {
       const isInDoubt = hasFailedUnderOwnLoad(ledgers, visit, outcome, fromMs) && !visit.isAlone;
       const first = { outcome, fromMs, sent };
-      const doubted = isInDoubt ? doubtFailure(session, request, first, options) : repeatIfSpoiled(session, request, first, options);
+      const doubted = isInDoubt
+        ? doubtFailure(session, request, first, options)
+        : (repeatIfIdleClose(session, request, first, options) ?? repeatIfSpoiled(session, request, first, options));
       const isLate =
         doubted === undefined && isOverLimit(session, request, fromMs) && isLateCompletion(chatResultOf(request, outcome, true));
       const hasWaited = isLate && hasWaitedAtModel(ledgers, request, fromMs);
@@ -193,13 +196,26 @@ async function send(session: Session, visit: Visit<HttpRequest>, options: SendOp
   }
 }
 
+const mustStand = ({ chat, step }: HttpRequest): boolean => Boolean(chat?.atOnce || step?.mayFailProvider);
+
+function safeRepeatOf({ providerGuard }: Session, request: HttpRequest, { maySkip }: SendOptions): HttpRequest | undefined {
+  const isSafe = !mustStand(request) && (request.chat === undefined || providerGuard.allowsRepeat(request));
+  return isSafe ? repeatOf(request, maySkip !== true) : undefined;
+}
+
+function repeatIfIdleClose(session: Session, request: HttpRequest, first: SentRequest, options: SendOptions): SentRequest | undefined {
+  // A failed read of a check is followed up by further reads.
+  const isSentOnce = request.chat !== undefined || request.step !== undefined;
+  if (!isSentOnce || !mayBeIdleClose(session.ledgers, request, first.outcome, first.fromMs)) return undefined;
+  const repeat = safeRepeatOf(session, request, options);
+  return repeat && { ...first, repeat };
+}
+
 /** Asks for a repeat of what failed under the load of this run, or else withdraws the failure of a chat. Returns undefined if it stands. */
-function doubtFailure(session: Session, request: HttpRequest, first: SentRequest, { maySkip }: SendOptions): SentRequest | undefined {
-  const { chat, step } = request;
-  if (chat?.atOnce || step?.mayFailProvider) return undefined;
-  const repeat = repeatOf(request, maySkip !== true);
-  if (repeat !== undefined && (chat === undefined || session.providerGuard.allowsRepeat(request))) return { ...first, repeat };
-  if (chat === undefined) return undefined;
+function doubtFailure(session: Session, request: HttpRequest, first: SentRequest, options: SendOptions): SentRequest | undefined {
+  const repeat = safeRepeatOf(session, request, options);
+  if (repeat !== undefined) return { ...first, repeat };
+  if (request.chat === undefined || mustStand(request)) return undefined;
   const result = chatResultOf(request, first.outcome);
   if (result !== undefined) session.providerGuard.record(request, possibleTargetsOf(request, session.cluster), result);
   const why = 'the chat failed while other requests of this run were on its node, and it cannot safely be repeated alone';
