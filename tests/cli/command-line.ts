@@ -3,7 +3,6 @@ import { createRequire } from 'node:module';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { limitAsync } from 'es-toolkit';
 import { execa } from 'execa';
 import type * as cli from '../../packages/aisbf-check/src/cli/main.js';
 import { TINY_TOKEN } from './tiny-node.js';
@@ -31,19 +30,14 @@ function aStream() {
   return { write: (text: string) => chunks.push(text), text: () => chunks.join('').replace(/\n$/, '') };
 }
 
-/** Calls the built program, which saves the second that it takes to start. Commands take turns, because a process has one working directory. */
-export const inThisProcess: Runner = limitAsync(async (words: readonly string[], cwd: string, env: Env) => {
+/** Calls the built program, which saves the second that it takes to start. */
+export const inThisProcess: Runner = async (words, cwd, env) => {
   // Node loads the bundle directly, because Vitest would transform it first.
   const { runCommandLine }: typeof cli = createRequire(import.meta.url)('../../packages/aisbf-check/dist/cli/main.js');
-  const [stdout, stderr, before] = [aStream(), aStream(), process.cwd()];
-  process.chdir(cwd);
-  try {
-    const exitCode = await runCommandLine(words, { stdout, stderr, env, cwd: process.cwd(), now: () => new Date() });
-    return { exitCode, stdout: stdout.text(), stderr: stderr.text() };
-  } finally {
-    process.chdir(before);
-  }
-}, 1);
+  const [stdout, stderr] = [aStream(), aStream()];
+  const exitCode = await runCommandLine(words, { stdout, stderr, env, cwd, now: () => new Date() });
+  return { exitCode, stdout: stdout.text(), stderr: stderr.text() };
+};
 
 /** A temporary folder to run commands in. Disposing of it deletes the folder. */
 export interface Workspace extends AsyncDisposable {

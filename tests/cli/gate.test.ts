@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
-import { aWorkspace } from './command-line.js';
+import { aWorkspace, inChildProcess } from './command-line.js';
 import { startTinyNode, tinyClusterFile } from './tiny-node.js';
 
 const EXAMPLE = readFileSync(join(import.meta.dirname, '../../docs/examples/checks/no-server-banner.ts'), 'utf8');
@@ -10,7 +10,7 @@ const EXAMPLE = readFileSync(join(import.meta.dirname, '../../docs/examples/chec
 const NOTED = `import { appendFileSync } from 'node:fs';\nappendFileSync('processes.txt', process.pid + '\\n');\n${EXAMPLE}`;
 
 test('gate probes and judges in one process, and counts one test for each result', async () => {
-  await using place = await aWorkspace();
+  await using place = await aWorkspace(inChildProcess);
   await using node = await startTinyNode();
   await place.write('aisbf-check.yaml', tinyClusterFile([node]));
   await place.write('checks/no-server-banner.ts', NOTED);

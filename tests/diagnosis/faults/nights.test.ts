@@ -22,7 +22,6 @@ const NIGHTS: readonly (readonly string[])[] = [
 ];
 /** The other checks see none of these faults, and would take four fifths of the time. */
 const CHECKS = ['node-health', 'same-version', 'same-inventory'];
-const home = process.cwd();
 const dateOf = (night: number): string => `2026-12-${String(night).padStart(2, '0')}`;
 /** The other version is tolerated until the sixth night. */
 const WAIVER = `waivers:\n  - { finding: node-other-version, culprits: [aisbf-1], reason: an upgrade under way, expires: "${dateOf(6)}" }\n`;
@@ -34,11 +33,8 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'aisbf-check-nights-'));
   lab = await startLab({ nodes: 3, engine: 'native' });
   receivers = await startReceivers();
-  // As on the command line, paths are relative to the working directory.
-  process.chdir(folder);
 });
 afterAll(async () => {
-  process.chdir(home);
   await receivers?.[Symbol.asyncDispose]();
   await lab?.stop();
   await rm(folder, { recursive: true, force: true });

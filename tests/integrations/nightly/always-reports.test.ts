@@ -2,7 +2,7 @@ import { mkdir, readdir, rm, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { aWorkspace, type inThisProcess } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess, type inThisProcess } from '../../cli/command-line.js';
 import { startTinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { startReceivers } from './receivers.js';
 
@@ -67,7 +67,7 @@ test.each([
 });
 
 test('a run that can create no file gives its verdict, and exits 73 only if it is green', async () => {
-  const { night, run, workspace } = await aNightlyJob();
+  const { night, run, workspace } = await aNightlyJob(inChildProcess);
   await workspace.write('reports', '');
   const problems = problemsWith('run record', 'history', 'HTML', 'JUnit', 'Allure');
   const red = await night(RED, '--report', 'junit=reports/junit.xml', '--report', 'allure=reports/allure');

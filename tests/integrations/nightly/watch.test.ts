@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { watch } from '../../../packages/nightly/src/commands/watch-run.js';
 import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { inTerminal } from '../../cli/terminal.js';
@@ -54,9 +54,6 @@ test('watch keeps 3 of 7 records: the last healthy run, the run with the change 
   }
   const silent = { write: () => true };
   const io = { stdout: silent, stderr: silent, env: { TINY_TOKEN }, cwd: workspace.folder, now, end: () => undefined };
-  const cwd = process.cwd();
-  onTestFinished(() => process.chdir(cwd));
-  process.chdir(workspace.folder);
   await watch({ cluster, every: 0, check: ['node-models'] }, io);
   const kept = readdirSync(join(workspace.folder, 'reports')).map((name) => Number(/T00-(\d+)/.exec(name)?.[1]));
   expect(kept).toEqual([4, 5, 7]);

@@ -1,4 +1,4 @@
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { Secret } from '../model/secret.js';
 import { normalizedAddress } from './addresses.js';
@@ -76,14 +76,24 @@ export async function loadCluster(
   checks?: readonly string[],
   warn?: ParseOptions['warn'],
 ): Promise<Cluster> {
-  const source = await readClusterSource(path);
-  const { cluster, hasSpecs } = readCluster(source.yaml, { file: path, env, readFile: readTokenText, checks, warn });
+  return await loadClusterFile(path, { env, cwd: process.cwd(), checks, warn });
+}
+
+interface LoadOptions extends Pick<ParseOptions, 'env' | 'checks' | 'warn'> {
+  readonly cwd: string;
+}
+
+/** Does what `loadCluster` does, for a command that has its own working directory. */
+export async function loadClusterFile(path: string, { env, cwd, checks, warn }: LoadOptions): Promise<Cluster> {
+  const source = await readClusterSource(path, cwd);
+  const options = { file: path, env, readFile: readTokenText, checks, warn };
+  const { cluster, hasSpecs } = readCluster(source.yaml, options, resolve(cwd, dirname(path)));
   if (!hasSpecs) return withCurrentNodes(cluster);
   const { loadSpecs } = await import('../specs/file/load-specs.js');
   const { readShortForms } = await import('../specs/file/read-short-forms.js');
   const declaring = await declaringFileOf(source);
   const specs = await loadSpecs(declaring, cluster, warn);
-  return withCurrentNodes({ ...cluster, specs, shortForms: readShortForms(declaring.file, declaring.yaml, cluster) });
+  return withCurrentNodes({ ...cluster, specs, shortForms: readShortForms(declaring, cluster) });
 }
 
 /**
@@ -91,7 +101,7 @@ export async function loadCluster(
  * @throws {ClusterFileError} with all problems, in the order of the file
  */
 export function parseCluster(text: string, options: ParseOptions): Cluster {
-  return readCluster(readYaml(text), options).cluster;
+  return readCluster(readYaml(text), options, dirname(options.file)).cluster;
 }
 
 interface ParsedCluster {
@@ -99,9 +109,9 @@ interface ParsedCluster {
   readonly hasSpecs: boolean;
 }
 
-function readCluster(source: YamlSource, options: ParseOptions): ParsedCluster {
+function readCluster(source: YamlSource, options: ParseOptions, folder: string): ParsedCluster {
   if (source.broken) throw new ClusterFileError(options.file, source.problems);
-  const sources: ValueSources = { env: options.env, folder: dirname(options.file), readFile: options.readFile };
+  const sources: ValueSources = { env: options.env, folder, readFile: options.readFile };
   const schema = clusterSchema(sources);
   const value = expandShortForms(source.value ?? {});
   const tooManyValues = valueLimitProblem(value);

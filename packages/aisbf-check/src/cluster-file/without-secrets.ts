@@ -63,7 +63,8 @@ export const variablesNamedIn = async (path: string): Promise<readonly string[]>
  */
 export async function loadSpecsNamedIn(path: string, cluster: Cluster, onReference?: OnReference): Promise<readonly Spec[]> {
   const { loadSpecs } = await import('../specs/file/load-specs.js');
-  return loadSpecs(await declaringFileOf({ file: path, yaml: readYaml(await readText(path)) }), cluster, undefined, onReference);
+  const source = { file: path, yaml: readYaml(await readText(path)), cwd: process.cwd() };
+  return loadSpecs(await declaringFileOf(source), cluster, undefined, onReference);
 }
 
 export interface ClusterWithoutSecrets {

@@ -1,4 +1,5 @@
 import { lstatSync, rmSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { RunEvent } from './events.js';
 import { RecordError } from './record-error.js';
 import { RecordWriter } from './writer.js';
@@ -6,6 +7,8 @@ import { RecordWriter } from './writer.js';
 export interface BestEffortRecordOptions {
   /** The path of the record. Without it, no record is written. */
   readonly record?: string | undefined;
+  /** The folder that a relative path starts from. */
+  readonly cwd?: string | undefined;
   /** Receives the error if the record cannot be written. Without it, the error is thrown and ends the run. */
   readonly onRecordLost?: ((error: Error) => void) | undefined;
 }
@@ -24,14 +27,16 @@ function removeIfEmpty(path: string): void {
 export class BestEffortRecord implements Disposable {
   #writer: RecordWriter | undefined;
   #path: string | undefined;
+  readonly #cwd: string;
   readonly #onRecordLost: BestEffortRecordOptions['onRecordLost'];
 
   /** @throws {RecordError} if the file cannot be created and there is no `onRecordLost` */
-  constructor({ record: path, onRecordLost }: BestEffortRecordOptions) {
+  constructor({ record: path, cwd = process.cwd(), onRecordLost }: BestEffortRecordOptions) {
+    this.#cwd = cwd;
     this.#onRecordLost = onRecordLost;
     if (path === undefined) return;
     this.#tryOrGiveUp(() => {
-      this.#writer = new RecordWriter(path);
+      this.#writer = new RecordWriter(path, cwd);
       this.#path = path;
     });
   }
@@ -56,7 +61,7 @@ export class BestEffortRecord implements Disposable {
     } catch (error) {
       if (this.#onRecordLost === undefined || !(error instanceof RecordError)) throw error;
       this[Symbol.dispose]();
-      if (this.#path !== undefined) removeIfEmpty(this.#path);
+      if (this.#path !== undefined) removeIfEmpty(resolve(this.#cwd, this.#path));
       this.#path = undefined;
       this.#onRecordLost(error);
     }

@@ -1,5 +1,5 @@
 import { closeSync, fchmodSync, openSync, writeSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { RunEvent } from './events.js';
 import { makeFolder } from './make-folder.js';
 import { messageOf, RecordError } from './record-error.js';
@@ -16,10 +16,14 @@ export class RecordWriter implements Disposable {
   #open = true;
 
   /** Creates an empty record at `path`, and its folder. @throws {RecordError} */
-  constructor(readonly path: string) {
+  constructor(
+    readonly path: string,
+    cwd?: string,
+  ) {
+    const file = cwd === undefined ? path : resolve(cwd, path);
     try {
-      makeFolder(dirname(path));
-      this.#descriptor = openSync(path, 'w', OWNER_READ_WRITE);
+      makeFolder(dirname(file));
+      this.#descriptor = openSync(file, 'w', OWNER_READ_WRITE);
       // An existing file would otherwise keep its mode.
       fchmodSync(this.#descriptor, OWNER_READ_WRITE);
     } catch (cause) {

@@ -19,6 +19,8 @@ export interface RunChecksOptions {
   readonly cluster?: Cluster | string | undefined;
   /** The variables that replace `${NAME}` in the cluster file. The default is `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  /** The folder that the paths of the cluster file, of the record and of the specs in the result start from. The default is `process.cwd()`. */
+  readonly cwd?: string | undefined;
   /** The checks to run. The default is all built-in checks, plus the custom ones in the `checks` folder next to the cluster file. */
   readonly checks?: readonly (Check | EarlierCheck)[] | undefined;
   /** The ids of the available checks that are left out of `checks`. If there are any, the record notes that the run was not a full run. */

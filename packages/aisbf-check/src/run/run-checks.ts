@@ -3,7 +3,7 @@ import { OwnCheckError } from '../checks/own/own-check-error.js';
 import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { findClusterFile } from '../cluster-file/find-cluster-file.js';
-import { loadCluster } from '../cluster-file/load.js';
+import { loadClusterFile } from '../cluster-file/load.js';
 import { formatProblem } from '../cluster-file/problem.js';
 import { dnsChangesOf } from '../cluster-file/resolve-nodes.js';
 import { withProxy } from '../cluster-file/with-proxy.js';
@@ -39,16 +39,21 @@ export interface Subject {
 
 /** Loads the cluster and its checks, and applies the caller's permissions and proxy to the cluster. */
 export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
-  const { cluster, allow, proxy, env = process.env, onWarning } = options;
+  const { cluster, allow, proxy, env = process.env, cwd = process.cwd(), onWarning } = options;
   const checks = options.checks?.map(toCurrentCheck);
   const applyOptions = (declared: Cluster): Cluster => withPermissions(withProxy(declared, proxy, env), allow);
   if (typeof cluster === 'object') return { cluster: applyOptions(cluster), checks: checks ?? allChecks };
-  const file = await findClusterFile({ option: cluster, env, cwd: process.cwd() });
+  const file = await findClusterFile({ option: cluster, env, cwd });
   // `require` in the cluster file lists check ids. Without all available checks the ids cannot be validated here, so the result reports unknown ids.
   const availableChecks = checks === undefined ? await loadBuiltInAndOwnChecks(file) : undefined;
   const knownCheckIds = availableChecks?.map(({ id }) => id);
-  const loaded = await loadCluster(file, { ...env }, knownCheckIds, (problem) => onWarning?.(formatProblem(problem, file)));
-  if (onWarning !== undefined) await warnOfUnnamedSpecs(file, onWarning);
+  const loaded = await loadClusterFile(file, {
+    env,
+    cwd,
+    checks: knownCheckIds,
+    warn: (problem) => onWarning?.(formatProblem(problem, file)),
+  });
+  if (onWarning !== undefined) await warnOfUnnamedSpecs(file, cwd, onWarning);
   const hasCustomSpecsCheck = availableChecks?.some((check) => check.id === SPECS_CHECK && !allChecks.includes(check)) === true;
   if (loaded.specs !== undefined && hasCustomSpecsCheck)
     throw new OwnCheckError(

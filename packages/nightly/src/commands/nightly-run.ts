@@ -107,11 +107,11 @@ async function runAndNotify({ upload, keepRecords, ...options }: NightlyOptions,
   const { problems, history } = night;
   // The bucket is opened first, so that a missing AWS SDK is reported before the run starts.
   using bucket = upload === undefined ? undefined : await openBucket(upload, 'nightly --upload', io.env);
-  const { cluster, checks } = await subjectOf({ cluster: options.cluster, env: io.env });
+  const { cluster, checks } = await subjectOf({ cluster: options.cluster, env: io.env, cwd: io.cwd });
   requireNotifyValues(cluster.notify, cluster.file);
   if (options.plan) return diagnose(options, io);
   problems.mayQuoteSpecs = cluster.shareChatTexts === true;
-  const selection = select(checks, cluster, options);
+  const selection = select(checks, cluster, options, io.cwd);
   const subject = { name: cluster.name, addresses: addressesOf(cluster), scope: scopeOf(narrowedBy(selection, options.vantage), checks) };
   if (keepRecords !== undefined)
     await pruneRecords({ clusterName: cluster.name, checks, days: keepRecords, baseline: options.baseline }, io).catch(

@@ -1,4 +1,5 @@
 import { rm } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type RunChecksResult, runChecks, subjectOf } from 'aisbf-check';
 import { type Io, onInterrupt, plural, recordPath, shortPath, styleOf, takesColor } from 'aisbf-check/commands';
@@ -38,8 +39,8 @@ interface FinishedRun {
   readonly clusterState: ClusterState;
 }
 
-const removeRecord = async ({ recordPath }: RunChecksResult): Promise<void> => {
-  if (recordPath !== undefined) await rm(recordPath, { force: true });
+const removeRecord = async ({ recordPath }: RunChecksResult, { cwd }: Io): Promise<void> => {
+  if (recordPath !== undefined) await rm(resolve(cwd, recordPath), { force: true });
 };
 
 /**
@@ -47,8 +48,14 @@ const removeRecord = async ({ recordPath }: RunChecksResult): Promise<void> => {
  * Exits with the code of the last run that was not interrupted.
  */
 export async function watch(options: WatchOptions, io: Io): Promise<void> {
-  const { cluster, checks } = await subjectOf({ cluster: options.cluster, allow: options.allow, proxy: options.proxy, env: io.env });
-  const selected = select(checks, cluster, options);
+  const { cluster, checks } = await subjectOf({
+    cluster: options.cluster,
+    allow: options.allow,
+    proxy: options.proxy,
+    env: io.env,
+    cwd: io.cwd,
+  });
+  const selected = select(checks, cluster, options, io.cwd);
   let nextRunAt = Date.now();
   const endsAt = options.for === undefined ? Number.POSITIVE_INFINITY : nextRunAt + options.for;
   using interrupt = onInterrupt(io.stderr);
@@ -71,6 +78,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
       cluster: { ...(await withCurrentNodes(cluster)), budget },
       ...selected,
       record,
+      cwd: io.cwd,
       onRecordLost: ({ message }) => screen.say([message]),
       signal,
       onTestData: interrupt.onTestData,
@@ -83,7 +91,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
     runs += 1;
     // An interrupted run is incomplete, so it is not compared with the previous run. Its record is kept only if it logged a finding.
     if (signal.aborted && lastRun !== undefined) {
-      if (log.lines === logLinesBeforeRun) await removeRecord(result);
+      if (log.lines === logLinesBeforeRun) await removeRecord(result, io);
       break;
     }
     const state = clusterStateOf(result.view);
@@ -91,7 +99,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
     // The record of the last passing run is kept too, because the `changes` command compares later runs with it.
     const hasStoppedPassing = lastRun?.result.document.exitCode === 0 && result.document.exitCode !== 0;
     const keepsPreviousRecord = lastRun?.hasChanges === true || hasStoppedPassing;
-    if (lastRun !== undefined && !keepsPreviousRecord) await removeRecord(lastRun.result);
+    if (lastRun !== undefined && !keepsPreviousRecord) await removeRecord(lastRun.result, io);
     lastRun = { result, hasChanges: log.lines > logLinesBeforeRun, clusterState: updatedState(lastRun?.clusterState, state) };
     nextRunAt = Math.max(Date.now(), nextRunAt + options.every);
     const footer = nextRunAt < endsAt ? `next run ${clockTime(new Date(nextRunAt))}; Ctrl-C ends` : '';

@@ -117,6 +117,7 @@ async function probeCluster(
       shard: options.shard,
       disambiguate: options.disambiguate,
       record: record === undefined ? undefined : shortPath(record, io.cwd),
+      cwd: io.cwd,
       onRecordLost: listeners?.onRecordLost ?? ((error) => progress.note(error.message)),
       failOn: options.failOn,
       baseline,
@@ -171,12 +172,13 @@ export async function runCommand(
     allow: options.allow,
     proxy: options.proxy,
     env: io.env,
+    cwd: io.cwd,
     onWarning: (text) => io.stderr.write(`Warning: ${text}\n`),
   });
   const reference = await referenceOf(options, io);
   const setup = await withReference(await afterRollout(declaredSetup, outputs, options, io), reference);
   const { cluster, checks } = setup;
-  const selected = select(checks, cluster, options);
+  const selected = select(checks, cluster, options, io.cwd);
   assertValidShard(cluster, selected, options);
   const showAll = options.all ?? false;
   if (options.plan) {

@@ -31,13 +31,15 @@ function assertNamesExist(kind: string, wanted: readonly string[] | undefined, v
   }
 }
 
-function specNames(cluster: Cluster, { spec: wanted, tag }: SelectionOptions): readonly string[] | undefined {
+function specNames(cluster: Cluster, { spec: wanted, tag }: SelectionOptions, cwd: string): readonly string[] | undefined {
   const { specs = [] } = cluster;
   // The items under `routes` and `consistency` in the cluster file count as specs too, so `--spec` can select them by name.
   const clusterFileSpecs = [...checksByShortForm(cluster).keys()].map((name) => ({ name, file: cluster.file }));
   const selectableSpecs = [...clusterFileSpecs, ...specs];
   const names = wanted?.flatMap((word) => {
-    const inFile = selectableSpecs.filter(({ file }) => file !== undefined && resolve(file) === resolve(word)).map(({ name }) => name);
+    const inFile = selectableSpecs
+      .filter(({ file }) => file !== undefined && resolve(cwd, file) === resolve(cwd, word))
+      .map(({ name }) => name);
     return inFile.length > 0 ? inFile : [word];
   });
   assertNamesExist(
@@ -73,7 +75,7 @@ const describeFilters = (options: SelectionOptions): string =>
  * Applies the filter options of a command line, such as `--check` and `--node`.
  * @throws {UsageError} if an option names something unknown, or if no test case is left
  */
-export function select(checks: readonly Check[], cluster: Cluster, options: SelectionOptions): Selected {
+export function select(checks: readonly Check[], cluster: Cluster, options: SelectionOptions, cwd = process.cwd()): Selected {
   assertNamesExist('check', options.check, idsOf(checks));
   assertNamesExist('check to skip:', options.skip, idsOf(checks));
   assertNamesExist('node', options.node, idsOf(cluster.nodes));
@@ -91,7 +93,7 @@ export function select(checks: readonly Check[], cluster: Cluster, options: Sele
     nodes: options.node,
     routes: options.route,
     identities: options.identity,
-    specs: specNames(cluster, options),
+    specs: specNames(cluster, options, cwd),
     quick: options.quick,
   };
   const filters = describeFilters(options);

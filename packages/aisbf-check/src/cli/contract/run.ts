@@ -64,7 +64,7 @@ async function probeBehaviours(node: Node, releases: readonly Release[], io: Io)
 }
 
 export async function verifyContract(options: VerifyOptions, io: Io): Promise<void> {
-  const node = await targetNodeOf(options, io.env);
+  const node = await targetNodeOf(options, io);
   try {
     const releases = knownReleases();
     const problem = await findAccessProblem(node, releases);

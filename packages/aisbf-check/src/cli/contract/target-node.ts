@@ -1,4 +1,5 @@
 import { lookup } from 'node:dns';
+import { resolve } from 'node:path';
 import type { Node } from 'fake-aisbf/conformance';
 import { Agent, buildConnector } from 'undici';
 import { proxyFor } from '../../cluster-file/proxy-for.js';
@@ -52,9 +53,9 @@ function parseNodeUrl(given: string): string {
   return `${url.origin}${url.pathname.replace(/\/+$/, '')}`;
 }
 
-async function readCaFile(path: string): Promise<string> {
+async function readCaFile(path: string, cwd: string): Promise<string> {
   try {
-    return await readConfigurationText(path);
+    return await readConfigurationText(resolve(cwd, path));
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     throw new UsageError(`Failed to read --ca ${path}: ${why}. Please name a file of certificates (PEM).`);
@@ -70,7 +71,7 @@ function dispatcherTo(address: string, tlsOptions: { readonly ca?: string }, pro
 }
 
 /** @throws {UsageError} if an option is invalid */
-export async function targetNodeOf({ url, token, userToken, username, ca, proxy }: VerifyOptions, env: Io['env']): Promise<Node> {
+export async function targetNodeOf({ url, token, userToken, username, ca, proxy }: VerifyOptions, { env, cwd }: Io): Promise<Node> {
   const address = parseNodeUrl(url);
   if ((userToken === undefined) !== (username === undefined)) {
     throw new UsageError('Failed to send requests as a user: --user-token and --username go together. Please give both, or neither.');
@@ -78,6 +79,6 @@ export async function targetNodeOf({ url, token, userToken, username, ca, proxy 
   const globalToken = readToken('--token', token, env);
   const hasUser = userToken !== undefined && username !== undefined;
   const user = hasUser ? { user: { name: username, token: readToken('--user-token', userToken, env) } } : {};
-  const tlsOptions = ca === undefined ? {} : { ca: await readCaFile(ca) };
+  const tlsOptions = ca === undefined ? {} : { ca: await readCaFile(ca, cwd) };
   return { url: address, token: globalToken, ...user, dispatcher: dispatcherTo(address, tlsOptions, proxy, env) };
 }

@@ -2,7 +2,7 @@ import satisfies from 'semver/functions/satisfies.js';
 import { loadOwnChecks } from '../../checks/own/load-own-checks.js';
 import { allChecks } from '../../checks/registry.js';
 import { CLUSTER_VARIABLE, findClusterFile } from '../../cluster-file/find-cluster-file.js';
-import { loadCluster } from '../../cluster-file/load.js';
+import { loadClusterFile } from '../../cluster-file/load.js';
 import { ClusterFileError, formatProblem } from '../../cluster-file/problem.js';
 import { withProxy } from '../../cluster-file/with-proxy.js';
 import { packageInfo } from '../../model/package-info.js';
@@ -74,15 +74,18 @@ async function checkCluster(options: DoctorOptions, io: Io): Promise<readonly Co
   const customChecks = await loadOwnChecks(file);
   const fileProblems: Complaint[] = [];
   const checkIds = idsOf([...allChecks, ...customChecks]);
-  const loaded = await loadCluster(file, { ...io.env }, checkIds, (problem) =>
-    fileProblems.push({ title: 'cluster file', state: 'problem', detail: formatProblem(problem, file) }),
-  );
+  const loaded = await loadClusterFile(file, {
+    env: io.env,
+    cwd: io.cwd,
+    checks: checkIds,
+    warn: (problem) => fileProblems.push({ title: 'cluster file', state: 'problem', detail: formatProblem(problem, file) }),
+  });
   const cluster = withProxy(loaded, options.proxy, io.env);
   using interrupt = onInterrupt(io.stderr);
   return [
     ...(fileProblems.length === 0 ? [{ title: 'cluster file', state: 'ok', detail: file } as const] : fileProblems),
     ...customChecks.map(({ id, title }): Complaint => ({ title: `own check ${id}`, state: 'ok', detail: title })),
-    ...(await specComplaints(cluster, file)),
+    ...(await specComplaints(cluster, file, io.cwd)),
     ...proxyComplaints(cluster, io.env),
     ...(await examineCluster(cluster, interrupt.signal)),
   ];

@@ -100,6 +100,7 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
     cluster: options.cluster ?? (await recordedClusterFile(record.started.cluster.file, path, io)),
     allow: options.allow,
     env: io.env,
+    cwd: io.cwd,
   });
   assertSameCluster(record, cluster, options);
   const { cells } = assess(record, checks, { now: io.now() }).view;
@@ -120,6 +121,7 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
     disambiguate: false,
     replayOf: basename(path),
     record: newRecordPath === undefined ? undefined : shortPath(newRecordPath, io.cwd),
+    cwd: io.cwd,
     signal: interrupt.signal,
     onTestData: interrupt.onTestData,
   });

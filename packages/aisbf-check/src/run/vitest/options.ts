@@ -6,7 +6,7 @@ import { ANY, LIST, type OptionRule, oneOf, RUN_OPTION_RULES } from './validate-
 export type OnRerun = 'reuse' | 'probe';
 
 /** The options of `clusterTests`, the function with which a Vitest file tests a cluster. These options can be passed on to `runChecks`. */
-export interface ClusterTestsOptions extends RunChecksOptions {
+export interface ClusterTestsOptions extends Omit<RunChecksOptions, 'cwd'> {
   /**
    * Applies only in watch mode. `reuse` evaluates the record of the session's first run again, so that saving a file sends nothing to the
    * cluster. `probe` probes on every re-run. The default is `$AISBF_CHECK_WATCH`, or else `reuse`.

@@ -6,7 +6,7 @@ import { globSync, isDynamicPattern } from 'tinyglobby';
 const YAML_FILES = '**/*.{yaml,yml,YAML,YML}';
 
 /** Returns the path as messages and records show it: relative to the working directory, with forward slashes. */
-export const displayPath = (path: string): string => relative(process.cwd(), path).replaceAll(sep, '/');
+export const displayPath = (path: string, cwd: string): string => relative(cwd, resolve(cwd, path)).replaceAll(sep, '/');
 
 function kindOf(path: string): 'folder' | 'file' | undefined {
   try {

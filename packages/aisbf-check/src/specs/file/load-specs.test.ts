@@ -104,7 +104,10 @@ describe('the key specs', () => {
 
   it('lets doctor mention only unlisted files that look like specs', async () => {
     const workflow = '- name: build\n  steps: [{ run: make }]\n';
-    const unnamed = await unnamedSpecFiles(project('specs: [specs/a.yaml, "!specs/b.yml"]', { ...files, 'ci.yaml': workflow }));
+    const unnamed = await unnamedSpecFiles(
+      project('specs: [specs/a.yaml, "!specs/b.yml"]', { ...files, 'ci.yaml': workflow }),
+      process.cwd(),
+    );
     expect(unnamed).toEqual([expect.stringMatching(/other\/d.yaml$/), expect.stringMatching(/specs\/team\/c.yaml$/)]);
   });
 });

@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { ClusterSource } from '../../cluster-file/declaring-file.js';
 import { ClusterFileError, describeProblems, type Problem } from '../../cluster-file/problem.js';
@@ -43,18 +42,18 @@ export async function loadSpecs(
     if (files === undefined) collector.add(field, noDefaults);
     for (const file of files ?? []) {
       const text = await readConfigurationText(file).catch((cause) =>
-        field.fail(`cannot read ${displayPath(file)}: ${whyUnreadable(cause)}`),
+        field.fail(`cannot read ${displayPath(file, declaring.cwd)}: ${whyUnreadable(cause)}`),
       );
-      if (text !== undefined) collector.addFile(displayPath(file), text);
+      if (text !== undefined) collector.addFile(file, text, declaring.cwd);
     }
   }
-  for (const source of collector.sources) for (const file of source.referencedFiles) onReference?.(file, resolve(source.file));
+  for (const source of collector.sources) for (const file of source.referencedFiles) onReference?.(file, source.absolutePath);
   return specsOrThrow(collector, declaring.file, warn);
 }
 
 /** @throws {ClusterFileError} with all mistakes */
 export function specsOf(text: string, cluster: Cluster, file = 'specs/example.yaml', warn?: Warn): readonly Spec[] {
   const collector = new SpecCollector(cluster);
-  collector.addFile(file, text);
+  collector.addFile(file, text, process.cwd());
   return specsOrThrow(collector, file, warn);
 }

@@ -1,9 +1,8 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import type { YamlSource } from '../../cluster-file/yaml-source.js';
+import type { ClusterSource } from '../../cluster-file/declaring-file.js';
 import type { ShortForm } from '../../model/spec.js';
 import { consistencySpecName, routeSpecName } from '../short-forms.js';
 import { Field } from './field.js';
-import { displayPath } from './find-spec-files.js';
 import { SpecSource } from './spec-source.js';
 
 /** @param expectations the map whose keys state what the item expects. A failure points at the position of one of these keys. */
@@ -12,8 +11,8 @@ function shortFormOf(name: string, item: Field, expectations: Field): ShortForm 
   return { name, file: item.source.file, at: item.location, tags: [], severity: 'error', keys };
 }
 
-export function readShortForms(clusterFile: string, yaml: YamlSource, { routes, consistency }: Cluster): readonly ShortForm[] {
-  const root = new Field(new SpecSource(displayPath(clusterFile), yaml), [], yaml.value);
+export function readShortForms(source: ClusterSource, { routes, consistency }: Cluster): readonly ShortForm[] {
+  const root = new Field(new SpecSource(source), [], source.yaml.value);
   return [
     ...routes.map(({ id, model }, index) => {
       // A lab's copy may lack some routes of the file, but it keeps their order.

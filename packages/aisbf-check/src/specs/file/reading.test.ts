@@ -5,7 +5,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { SPEC_CLUSTER_ENV, SPEC_CLUSTER_TEXT, specCluster } from '../../../testing/specs/spec-cluster.js';
 import { parseCluster } from '../../cluster-file/load.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
-import { displayPath } from './find-spec-files.js';
 import { specsOf } from './load-specs.js';
 import { readShortForms } from './read-short-forms.js';
 import { SpecCollector } from './spec-collector.js';
@@ -20,7 +19,7 @@ const CHAT = 'as: ops, chat: { model: a/b, prompt: Hi }';
 /** Returns every error and warning, one on each line, or `ok`. */
 function problemsOf(text: string, cluster = specCluster, file = 'a.yaml'): string {
   const collector = new SpecCollector(cluster);
-  collector.addFile(file, text);
+  collector.addFile(file, text, process.cwd());
   const lines = collector.sources.flatMap((source) => [
     ...source.problems('errors').map(({ message }) => message),
     ...source.problems('warnings').map(({ message }) => `warn: ${message}`),
@@ -347,7 +346,7 @@ it('a route keeps its line when the routes before it are left out', () => {
   const text = `routes:\n- { id: one, model: a/b }\n- a/c\n- { id: two, model: a/b }\n${SPEC_CLUSTER_TEXT}`;
   const cluster = clusterOf(text);
   const routes = cluster.routes.filter(({ id }) => id === 'two');
-  expect(readShortForms('a.yaml', readYaml(text), { ...cluster, routes })).toMatchObject([{ at: { line: 4 } }]);
+  expect(readShortForms({ file: 'a.yaml', yaml: readYaml(text), cwd: '.' }, { ...cluster, routes })).toMatchObject([{ at: { line: 4 } }]);
 });
 
 it.each([
@@ -380,7 +379,7 @@ it.each([
 ])('names at most 5 of %i forgotten spec files', async (length, message) => {
   const specs = Array.from({ length }, (_, index) => [`specs/${index}.yaml`, '- { name: a, request: GET / }']);
   const folder = folderWith({ 'cluster.yaml': ONE_NODE, ...Object.fromEntries(specs) });
-  expect((await unnamedSpecsWarning(displayPath(join(folder, 'cluster.yaml')))) ?? 'no warning').toMatch(message);
+  expect((await unnamedSpecsWarning('cluster.yaml', folder)) ?? 'no warning').toMatch(message);
 });
 
 it.each([

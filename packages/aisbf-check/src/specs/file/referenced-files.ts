@@ -16,7 +16,7 @@ const REQUEST_FILE_OF_LAB = /^recorded-request-\w+\.json$/;
 export function readReferencedFile(field: Field, path: string): Buffer | undefined {
   if (field.source.isFromRecord && !REQUEST_FILE_OF_LAB.test(path))
     return field.fail('a spec from a run record may not name a file, so the file was not read');
-  const file = resolve(dirname(field.source.file), path.replaceAll('\\', '/'));
+  const file = resolve(dirname(field.source.absolutePath), path.replaceAll('\\', '/'));
   field.source.referencedFiles.add(file);
   try {
     return readAttachmentBytes(file);

@@ -32,9 +32,8 @@ export class SpecCollector {
     return [...this.byName.values()];
   }
 
-  /** @param file the path relative to the working directory, with forward slashes */
-  addFile(file: string, text: string): void {
-    const source = new SpecSource(file, readYaml(text));
+  addFile(file: string, text: string, cwd: string): void {
+    const source = new SpecSource({ file, yaml: readYaml(text), cwd });
     this.sources.push(source);
     if (source.yaml.broken) return;
     const root = new Field(source, [], source.yaml.value).without(isAnchorKey);

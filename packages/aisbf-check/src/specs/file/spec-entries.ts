@@ -1,7 +1,7 @@
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { type ClusterSource, declaringFileOf, readClusterSource } from '../../cluster-file/declaring-file.js';
 import { Field } from './field.js';
-import { displayPath, filesOfEntry } from './find-spec-files.js';
+import { filesOfEntry } from './find-spec-files.js';
 import { SpecSource } from './spec-source.js';
 
 /** An item of the key `specs` that is no exclusion. */
@@ -21,10 +21,10 @@ interface SpecEntries {
 const isExclusion = (entry: unknown): entry is string => typeof entry === 'string' && entry.startsWith('!');
 
 /** Resolves the key `specs`. It needs no secret and reads no spec; mistakes are collected in the source of `root`. */
-export function specEntriesOf({ file, yaml }: ClusterSource): SpecEntries {
-  const clusterFile = resolve(file);
+export function specEntriesOf(source: ClusterSource): SpecEntries {
+  const root = new Field(new SpecSource(source), [], source.yaml.value);
+  const clusterFile = root.source.absolutePath;
   const filesOf = (entry: string): readonly string[] => filesOfEntry(entry, dirname(clusterFile)).filter((path) => path !== clusterFile);
-  const root = new Field(new SpecSource(displayPath(file), yaml), [], yaml.value);
   const { items } = root.get('specs');
   const namedFiles = new Set([clusterFile, ...items.flatMap(({ value }) => (isExclusion(value) ? filesOf(value.slice('!'.length)) : []))]);
   const entries = items
@@ -45,11 +45,11 @@ export function specEntriesOf({ file, yaml }: ClusterSource): SpecEntries {
  * appear in.
  */
 export async function testFilesOf(clusterFile: string): Promise<{ declaringFile: string; files: readonly string[] }> {
-  const source = await declaringFileOf(await readClusterSource(clusterFile));
+  const source = await declaringFileOf(await readClusterSource(clusterFile, process.cwd()));
   const { root, entries } = specEntriesOf(source);
   const specFiles = entries.flatMap(({ files = [] }) => files);
   const hasOwnTests =
     entries.some(({ files }) => files === undefined) || ['routes', 'consistency'].some((key) => root.get(key).items.length > 0);
-  const declaringFile = resolve(source.file);
+  const declaringFile = root.source.absolutePath;
   return { declaringFile, files: hasOwnTests || specFiles.length === 0 ? [declaringFile, ...specFiles] : specFiles };
 }

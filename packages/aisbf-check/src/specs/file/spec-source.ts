@@ -1,8 +1,11 @@
+import { resolve } from 'node:path';
+import type { ClusterSource } from '../../cluster-file/declaring-file.js';
 import type { Problem } from '../../cluster-file/problem.js';
 import { locateProblems } from '../../cluster-file/problems-in.js';
 import type { Path, YamlSource } from '../../cluster-file/yaml-source.js';
 import type { ValidationError } from '../../cluster-file/zod-problems.js';
 import type { JsonSchema, SourceLocation, SpecWarning } from '../../model/spec.js';
+import { displayPath } from './find-spec-files.js';
 import { isMap } from './variables.js';
 
 /** The run record stores the source line of every expectation. It is truncated, because a minified file is one long line. */
@@ -18,11 +21,16 @@ export class SpecSource {
   /** The absolute paths of all files that the specs refer to. */
   readonly referencedFiles = new Set<string>();
 
-  /** @param file the path relative to the working directory, with forward slashes */
-  constructor(
-    readonly file: string,
-    readonly yaml: YamlSource,
-  ) {}
+  /** The path relative to the working directory, with forward slashes. */
+  readonly file: string;
+  readonly absolutePath: string;
+  readonly yaml: YamlSource;
+
+  constructor({ file, yaml, cwd }: ClusterSource) {
+    this.file = displayPath(file, cwd);
+    this.absolutePath = resolve(cwd, file);
+    this.yaml = yaml;
+  }
 
   /** Whether a lab wrote these specs from a run record, which may be somebody else's. */
   get isFromRecord(): boolean {

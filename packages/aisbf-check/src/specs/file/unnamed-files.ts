@@ -42,27 +42,27 @@ export async function looksLikeSpecFile(path: string): Promise<boolean> {
 }
 
 /** Lists the files near a cluster file that look like spec files, and that its `specs` key neither names nor excludes. */
-export async function unnamedSpecFiles(clusterFile: string, patterns = NEARBY_FILES): Promise<readonly string[]> {
-  const folder = resolve(dirname(clusterFile));
-  const source = await readClusterSource(clusterFile).catch(noop);
+export async function unnamedSpecFiles(clusterFile: string, cwd: string, patterns = NEARBY_FILES): Promise<readonly string[]> {
+  const folder = resolve(cwd, dirname(clusterFile));
+  const source = await readClusterSource(clusterFile, cwd).catch(noop);
   const named = source ? specEntriesOf(source).namedFiles : new Set();
   const found = await Promise.all(patterns.map((pattern) => glob(pattern, { cwd: folder, ignore: ['**/node_modules/**'] })));
   const candidates = new Set(found.flatMap((files) => files.sort()).map((file) => resolve(folder, file)));
 
   const unnamed: string[] = [];
   for (const file of [...candidates].filter((path) => !named.has(path)).slice(0, MAX_FILES_READ)) {
-    if (await looksLikeSpecFile(file)) unnamed.push(displayPath(file));
+    if (await looksLikeSpecFile(file)) unnamed.push(displayPath(file, cwd));
   }
   return unnamed.sort();
 }
 
-export async function unnamedSpecsWarning(clusterFile: string): Promise<string | undefined> {
-  const files = await unnamedSpecFiles(clusterFile, [IN_SPEC_FOLDERS]);
+export async function unnamedSpecsWarning(clusterFile: string, cwd: string): Promise<string | undefined> {
+  const files = await unnamedSpecFiles(clusterFile, cwd, [IN_SPEC_FOLDERS]);
   const [first] = files;
   if (first === undefined) return undefined;
   const more = files.length > MAX_FILES_SHOWN ? ` and ${files.length - MAX_FILES_SHOWN} more` : '';
-  const path = relative(dirname(clusterFile), first).split(sep);
+  const path = relative(resolve(cwd, dirname(clusterFile)), resolve(cwd, first)).split(sep);
   // A folder stands only for its YAML files.
   const entry = first.endsWith('.json') ? path.join('/') : `${path[0]}/`;
-  return `the specs in ${files.slice(0, MAX_FILES_SHOWN).join(', ')}${more} are not run, because ${displayPath(clusterFile)} does not name them. Please add "specs: [${entry}]", or exclude a file there with "!${path.join('/')}".`;
+  return `the specs in ${files.slice(0, MAX_FILES_SHOWN).join(', ')}${more} are not run, because ${displayPath(clusterFile, cwd)} does not name them. Please add "specs: [${entry}]", or exclude a file there with "!${path.join('/')}".`;
 }

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { configurationSnapshotOf } from '../../../changes/against/snapshot.js';
 import { allChecks } from '../../../checks/registry.js';
 import type { Cluster } from '../../../cluster-file/cluster.js';
-import { loadCluster } from '../../../cluster-file/load.js';
+import { loadClusterFile } from '../../../cluster-file/load.js';
 import { whyUnreadable } from '../../../cluster-file/read-text.js';
 import { withProxy } from '../../../cluster-file/with-proxy.js';
 import type { ConfigurationSnapshot } from '../../../model/configuration-snapshot.js';
@@ -53,6 +53,6 @@ export async function loadReference(source: string, { proxy, record }: RunComman
   if (record !== undefined && resolve(io.cwd, record) === resolve(io.cwd, source))
     throw new UsageError(`Failed to compare with ${source}: --record would overwrite it. Please name another file with --record FILE.`);
   if (await isRecord(source, io)) return recordedReference(source, io);
-  const cluster = await loadCluster(shortPath(resolve(io.cwd, source), process.cwd()), { ...io.env });
+  const cluster = await loadClusterFile(shortPath(resolve(io.cwd, source), io.cwd), io);
   return { source, cluster: withProxy(cluster, proxy, io.env) };
 }

@@ -77,7 +77,9 @@ function leftOutNotices(scope: RunScope, { filesOfOtherShards = [] }: FileSelect
   if (leftOut.length === 0) return [];
   const list = new Intl.ListFormat('en-GB').format(leftOut);
   if (filesOfOtherShards.some(({ file }) => file === clusterFile)) return [`Another shard has ${list}.`];
-  return [`The filter excludes ${list}. To run the tests of the cluster file: npx vitest run ${shellQuote(displayPath(clusterFile))}`];
+  return [
+    `The filter excludes ${list}. To run the tests of the cluster file: npx vitest run ${shellQuote(displayPath(clusterFile, process.cwd()))}`,
+  ];
 }
 
 /** `vitest list` selects no file, and gets no notice. */

@@ -70,8 +70,8 @@ async function afterRollout(subject: Subject, wait: string | undefined, signal: 
 /** Routes and consistency items are tests at their lines here, even if the cluster file names no spec. */
 async function withShortForms(subject: Subject, clusterFile: string): Promise<Subject> {
   if (subject.cluster.shortForms !== undefined) return subject;
-  const { file, yaml } = await declaringFileOf(await readClusterSource(clusterFile));
-  return { ...subject, cluster: { ...subject.cluster, shortForms: readShortForms(file, yaml, subject.cluster) } };
+  const source = await declaringFileOf(await readClusterSource(clusterFile, process.cwd()));
+  return { ...subject, cluster: { ...subject.cluster, shortForms: readShortForms(source, subject.cluster) } };
 }
 
 function assertCanRun({ cluster }: Subject, { allSpecs }: RunScope, { isWatching, knownFiles, options }: RunJob): void {
