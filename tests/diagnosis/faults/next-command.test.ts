@@ -14,8 +14,8 @@ import { runAndReplay } from '../../support/live-and-replay.js';
 import { SEED } from '../../support/seed.js';
 import { faultNamed } from '../../support/with-fault.js';
 
-/** Their next commands use curl and redis-cli. */
-const FAULTS = ['node-on-sqlite:aisbf-2', 'redis-read-only'];
+/** Their next commands use curl, redis-cli, mysql and openssl. */
+const FAULTS = ['node-on-sqlite:aisbf-2', 'redis-read-only', 'schema-visible-twice', 'node-certificate-expired:aisbf-1'];
 
 const programs = new URL('../../../node_modules/.bin', import.meta.url).pathname;
 

@@ -1,9 +1,11 @@
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa, type Options } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { aFinding } from '../../../packages/aisbf-check/testing/report/a-view.js';
+import type { DrillReport } from '../../../packages/lab/src/drill/report.js';
 import { writeReproduction } from '../../../packages/lab/src/reproduce/write-reproduction.js';
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
 import { type RootlessDocker, startRootlessDocker, whyRootlessIsUnavailable } from './support/rootless-docker.js';
@@ -47,6 +49,18 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
         expect.stringMatching(/^Failed to inject node-disk-full: it needs a mounted home folder/),
       ]),
     );
+  });
+
+  it('a drill runs there', { timeout: 20 * MINUTES }, async ({ onTestFinished }) => {
+    const out = await mkdtemp(join(tmpdir(), 'drill-'));
+    onTestFinished(() => rm(out, { recursive: true, force: true }));
+    const words = ['drill', '--config', 'aisbf', '--only', 'provider,mysql', '--out', out, '--json'];
+    const options = { cwd: join(root, 'examples/pull-request'), env: { DOCKER_HOST: engine.host } };
+    const report: DrillReport = JSON.parse((await execa(process.execPath, [join(root, 'bin/aisbf-check.js'), ...words], options)).stdout);
+    const cells = report.rows[0]?.cells ?? [];
+    expect(report.lab.engine).toBe('docker');
+    expect(cells[0]).toMatchObject({ outage: 'alpha down', servedBy: ['beta/chat'] });
+    expect(cells.filter(({ status }) => status !== 'pass').map(({ outage }) => outage)).toEqual(['MySQL down']);
   });
 
   it('the compose file of a reproduction runs the whole lab in one container', { timeout: 5 * MINUTES }, async () => {
