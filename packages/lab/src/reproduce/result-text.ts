@@ -79,10 +79,14 @@ function causeLines(best: Attempt, routes: readonly string[]): readonly string[]
   return [lostToolsLines(best)[0] ?? 'the tests contradict the routes of all nodes, or need data that the lab lacks'];
 }
 
-function whyNotReproduced({ trials, untried }: Search): string {
+function whyNotReproduced({ best, trials, untried }: Search): string {
   if (untried > 0) return `the time ran out with ${plural(untried, 'trial')} left. Please raise --within`;
   const failure = trials.every(({ failed }) => failed !== undefined) ? trials[0]?.failed : undefined;
   if (failure !== undefined) return `the record's tests could not run in the lab. ${failure.replaceAll(/\s*\n\s*/g, ' ')}`;
+  const findings = best?.trial.findings ?? [];
+  const shown = findings.filter(({ outcome }) => outcome !== 'not-reproduced');
+  if (best !== undefined && shown.length > 0)
+    return `the lab shows only ${shown.length} of ${plural(findings.length, 'finding')}, with ${trialName(best.trial)}`;
   const replay = trials.some(({ replays }) => replays) ? 'nor did the recorded responses' : 'and they have no HTTP response to replay';
   return `no fault that was tried gave these failures in a lab of this cluster's shape, ${replay}`;
 }
