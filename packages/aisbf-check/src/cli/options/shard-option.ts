@@ -23,6 +23,6 @@ export function assertValidShard(cluster: Cluster, selected: Selected, { shard, 
   const maxShards = Math.min(...maxShardsByContract);
   if (shard.of > maxShards)
     throw new UsageError(
-      `Failed to run shard ${shard.index} of ${shard.of}: this run has ${maxShards} parts at most, one for the chats of each model and one for everything else. Please use --shard ${Math.min(shard.index, maxShards)}/${maxShards}.`,
+      `Failed to run shard ${shard.index} of ${shard.of}: this run has ${maxShards} parts at most, because tests that are compared or that count the same chats stay together. Please use --shard ${Math.min(shard.index, maxShards)}/${maxShards}.`,
     );
 }
