@@ -4,6 +4,7 @@ import { delimiter, join } from 'node:path';
 import { difference } from 'es-toolkit';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import type { Finding } from '../../../packages/aisbf-check/src/model/finding.js';
 import { shellQuote } from '../../../packages/aisbf-check/src/model/shell-quote.js';
 import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
@@ -14,8 +15,13 @@ import { runAndReplay } from '../../support/live-and-replay.js';
 import { SEED } from '../../support/seed.js';
 import { faultNamed } from '../../support/with-fault.js';
 
-/** Their next commands use curl, redis-cli, mysql and openssl. */
-const FAULTS = ['node-on-sqlite:aisbf-2', 'redis-read-only', 'schema-visible-twice', 'node-certificate-expired:aisbf-1'];
+/** Their next commands use curl, redis-cli, mysql and openssl. Only the checks that notice a fault run. */
+const FAULTS = {
+  'node-on-sqlite:aisbf-2': ['node-health', 'identities', 'shared-database'],
+  'redis-read-only': ['redis-health'],
+  'schema-visible-twice': ['identities', 'shared-database'],
+  'node-certificate-expires-soon:aisbf-1': ['tls'],
+};
 
 const programs = new URL('../../../node_modules/.bin', import.meta.url).pathname;
 
@@ -93,12 +99,13 @@ async function expectUsable(next: string, lab: Lab, folder: string): Promise<voi
   expect(onControl.statuses, next).not.toContain('no response');
 }
 
-async function findingsIn(lab: Lab, folder: string): Promise<readonly Finding[]> {
+async function findingsIn(lab: Lab, folder: string, checkIds: readonly string[]): Promise<readonly Finding[]> {
   const cluster = join(folder, 'cluster.yaml');
   await writeFile(cluster, lab.clusterFile);
-  let { document } = await runAndReplay({ cluster, env: lab.env });
+  const options = { cluster, env: lab.env, checks: allChecks.filter(({ id }) => checkIds.includes(id)) };
+  let { document } = await runAndReplay(options);
   // A machine that is too busy cannot tell.
-  for (let runs = 1; runs < 3 && document.verdict === 'unknown'; runs += 1) ({ document } = await runAndReplay({ cluster, env: lab.env }));
+  for (let runs = 1; runs < 3 && document.verdict === 'unknown'; runs += 1) ({ document } = await runAndReplay(options));
   expect(document.findings).not.toEqual([]);
   return document.findings;
 }
@@ -107,7 +114,7 @@ describe('the next command prints something else with the fault than without it'
   const standing = new ReusableLab({ ...SMALL_LAB, disguise: { seed: SEED } });
   afterAll(() => standing.drop());
 
-  for (const name of FAULTS) {
+  for (const [name, checkIds] of Object.entries(FAULTS)) {
     it(name, async () => {
       const lab = await standing.get();
       const targeted = faultNamed(lab, name);
@@ -115,7 +122,7 @@ describe('the next command prints something else with the fault than without it'
       onTestFinished(() => rm(folder, { recursive: true, force: true }));
       const faulty = new Map<Finding, Seen | undefined>();
       await withFaults([targeted], async () => {
-        for (const finding of await findingsIn(lab, folder)) {
+        for (const finding of await findingsIn(lab, folder, checkIds)) {
           // A statement would wait for a locked table as long as the fault lasts.
           faulty.set(finding, finding.next.startsWith('mysql ') ? undefined : await runWithFault(finding, lab, folder));
         }

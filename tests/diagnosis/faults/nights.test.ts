@@ -8,6 +8,7 @@ import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { history } from '../../../packages/nightly/src/commands/history-run.js';
 import { nightly } from '../../../packages/nightly/src/commands/nightly-run.js';
 import { type Receivers, startReceivers } from '../../integrations/nightly/receivers.js';
+import { readOnly } from '../../support/read-only.js';
 
 /** The active faults in each nightly run. */
 const NIGHTS: readonly (readonly string[])[] = [
@@ -88,7 +89,7 @@ it(`${NIGHTS.length} nights: one message for each cause and change, an issue tha
     // The waiver is removed when the last fault is repaired.
     const waiver = faults.length === 0 ? '' : WAIVER;
     const file = join(folder, 'aisbf-check.yaml');
-    await writeFile(file, `${lab.clusterFile.replace(/^allow: .*$/m, 'allow: []')}${notify()}${waiver}`);
+    await writeFile(file, `${readOnly(lab.clusterFile)}${notify()}${waiver}`);
     const { exitCode, stderr } = await at(threeOClock(night), (io) => nightly({ cluster: file, failOn: 'error', check: CHECKS }, io));
     expect(stderr).not.toContain('Failed');
     exitCodes.push(exitCode);

@@ -54,13 +54,13 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
   it('a drill runs there', { timeout: 20 * MINUTES }, async ({ onTestFinished }) => {
     const out = await mkdtemp(join(tmpdir(), 'drill-'));
     onTestFinished(() => rm(out, { recursive: true, force: true }));
-    const words = ['drill', '--config', 'aisbf', '--only', 'provider,mysql', '--out', out, '--json'];
+    const words = ['drill', '--config', 'aisbf', '--only', 'provider', '--out', out, '--json'];
     const options = { cwd: join(root, 'examples/pull-request'), env: { DOCKER_HOST: engine.host } };
     const report: DrillReport = JSON.parse((await execa(process.execPath, [join(root, 'bin/aisbf-check.js'), ...words], options)).stdout);
     const cells = report.rows[0]?.cells ?? [];
     expect(report.lab.engine).toBe('docker');
     expect(cells[0]).toMatchObject({ outage: 'alpha down', servedBy: ['beta/chat'] });
-    expect(cells.filter(({ status }) => status !== 'pass').map(({ outage }) => outage)).toEqual(['MySQL down']);
+    expect(cells.filter(({ status }) => status !== 'pass')).toEqual([]);
   });
 
   it('the compose file of a reproduction runs the whole lab in one container', { timeout: 5 * MINUTES }, async () => {

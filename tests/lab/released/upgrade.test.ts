@@ -3,7 +3,9 @@ import type { Document } from '../../../packages/aisbf-check/src/report/document
 import { DEFAULT_RELEASE, releaseBefore } from '../../../packages/fake-aisbf/src/releases.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
+import { readOnly } from '../../support/read-only.js';
 import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
@@ -25,17 +27,17 @@ describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }
   oneAtATime();
   let lab: Lab;
   beforeAll(async () => {
-    lab = await startLab({ nodes: 3, engine: 'native', nodeKind: 'real', release: OLD });
+    lab = await startLab({ ...SMALL_LAB, nodes: 3, nodeKind: 'real', release: OLD });
     // No single release is correct during the upgrade, so none is declared and the nodes are compared with each other.
     lab.internals.cluster.put('upgrade', ({ release: _release, ...document }) => document);
   }, REAL_TIMEOUT_MS);
   afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
 
-  const upgradeAndDiagnose = async (id: string, allow = '[]'): Promise<Document> => {
+  const upgradeAndDiagnose = async (id: string, fileOf = readOnly): Promise<Document> => {
     const node = lab.node(id);
     node.setup.put('upgrade', (setup) => ({ ...setup, release: NEW }));
     await node.restart();
-    return diagnoseBriefly({ clusterFile: lab.clusterFile.replace(/^allow: .*$/m, `allow: ${allow}`), env: lab.env });
+    return diagnoseBriefly({ clusterFile: fileOf(lab.clusterFile), env: lab.env });
   };
 
   it('reports the first upgraded node for its different version', async () => {
@@ -47,6 +49,6 @@ describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }
   });
 
   it('gives no finding after the last node is upgraded', async () => {
-    expect(summarize(await upgradeAndDiagnose('aisbf-3', '[spends, mutates]'))).toEqual({ findings: [], exitCode: 0 });
+    expect(summarize(await upgradeAndDiagnose('aisbf-3', (withPermissions) => withPermissions))).toEqual({ findings: [], exitCode: 0 });
   });
 });
