@@ -15,7 +15,7 @@ function headlineOf(outcomes: readonly Outcome[]) {
     findsTheSame: false,
     found: [],
   };
-  const search = { best: { setup: { faults: [] }, trial, labFindings: [] }, spec: labSpec({}), trials: [trial], untried: 0 };
+  const search = { best: { setup: { faults: [] }, trial, labFindings: [] }, spec: labSpec({ nodes: 3 }), trials: [trial], untried: 0 };
   return searchLines(search, RECORDED, { test: undefined, verify: '', engine: 'native', nodeKind: 'fake' })[0];
 }
 
