@@ -34,6 +34,10 @@ function tuneForLargeRun({ cases }) {
   if (isNode20) setFlagsFromString('--interrupt-budget=67584');
 }
 
+// Once a flag has changed, V8 rejects the compiled code that Node ships for its own modules. So those that a run needs are loaded first.
+for (const name of ['assert', 'child_process', 'crypto', 'dns/promises', 'http', 'http2', 'perf_hooks', 'zlib'])
+  process.getBuiltinModule(name);
+
 // Flags of V8's own, where it is known to have them (Node 20, 22, 24), before anything is done.
 if (Number.parseInt(process.versions.node, 10) <= 24) {
   // undici reads answers with a small program in WebAssembly, and SQLite is a large one. V8 would compile what runs often once more, for speed:

@@ -23,6 +23,7 @@ async function main(): Promise<void> {
     import('./start-node.js'),
   ]);
   const node = await startNode({ options, quirks: activeQuirks(options), home, log });
+  skipOptimizing();
   const hostname = node.config.aisbf.server.host;
   const server = serve({ fetch: createFetchHandler(makeApp(node)), port: options.port, hostname }, () => {
     log(
@@ -41,5 +42,4 @@ async function main(): Promise<void> {
   }
 }
 
-skipOptimizing();
 await main();
