@@ -24,11 +24,13 @@ afterAll(async () => {
   await place?.[Symbol.asyncDispose]();
 });
 
-test('--first ends before any completion, and its record gives the same findings', async () => {
+// How early a run ends depends on the machine, so tests/sweeps/diagnosis/first-finding.test.ts measures that on records.
+test('--first ends the run at a finding, and its record gives the same findings', async () => {
   const { exitCode, stdout } = await run('diagnose', '--first', '--json', '--record', 'first.ndjson');
   const document = JSON.parse(stdout);
   expect(exitCode).toBe(1);
-  expect(document).toMatchObject({ spent: { completions: 0 }, findings: [{ title: TITLE, next: expect.stringMatching(/\S/) }] });
+  expect(document).toMatchObject({ findings: [{ title: TITLE, next: expect.stringMatching(/\S/) }] });
+  expect((await run('judge', 'first.ndjson')).stdout).toContain('ended at the first finding');
   expect(JSON.parse((await run('judge', 'first.ndjson', '--json')).stdout).findings).toEqual(document.findings);
 });
 
@@ -46,10 +48,9 @@ test('gate --bail fails and writes JUnit', async () => {
   expect(await readFile(join(place.folder, 'reports', 'junit.xml'), 'utf8')).toContain(TITLE);
 });
 
-test('watch --first prints the finding once and sends no completion', async () => {
-  const { exitCode, stdout, stderr } = await run('watch', '--first', '--for', '1s');
+test('watch --first prints the finding once', async () => {
+  const { exitCode, stdout } = await run('watch', '--first', '--for', '1s');
   expect(stdout.match(/FOUND.*/g)).toEqual([`FOUND     ${TITLE}`]);
-  expect(stderr).toContain(', 0 completions');
   expect(exitCode).toBe(1);
 });
 

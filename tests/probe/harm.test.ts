@@ -18,6 +18,8 @@ async function chatNode(bad: readonly string[] = [], cooling: readonly string[] 
   let now = 0;
   let most = 0;
   const server = await httpServer((request, response) => {
+    // The runner sends GET / beside a slow chat.
+    if (request.method === 'GET') return void response.end('{}');
     let text = '';
     request.on('data', (chunk) => {
       text += String(chunk);
@@ -35,10 +37,12 @@ async function chatNode(bad: readonly string[] = [], cooling: readonly string[] 
         : fails
           ? { detail: "Server error '502 Bad Gateway' for url 'http://up/v1/chat'" }
           : completion;
+      // The runner does not count the time in which it waits for a CPU, so a late response must outlast that.
+      const delayMs = model.endsWith('/late') ? 1_000 : 5;
       setTimeout(() => {
         now--;
         response.end(JSON.stringify(body));
-      }, 5);
+      }, delayMs);
     });
   });
   return { ...server, models, mostAtOnce: () => most, [Symbol.asyncDispose]: () => server[Symbol.asyncDispose]() };
