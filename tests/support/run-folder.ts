@@ -1,9 +1,11 @@
 import assert from 'node:assert';
-import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { lock } from 'proper-lockfile';
+
+const LOCK_MS = 600_000;
 
 /** Vitest's global setup. It makes the folder in which test files share what is slow to build. */
 export async function setup(): Promise<() => Promise<void>> {
@@ -12,17 +14,24 @@ export async function setup(): Promise<() => Promise<void>> {
   return () => rm(folder, { recursive: true, force: true });
 }
 
-/** Returns a folder that `fill` has filled in this run. If two workers fill it at once, the first to finish wins. */
+/** Returns a folder that `fill` has filled in this run. A worker that asks while another one fills it waits. */
 export async function builtOnce(name: string, fill: (folder: string) => Promise<unknown>): Promise<string> {
   const runFolder = process.env['AISBF_CHECK_RUN_FOLDER'];
   assert(runFolder !== undefined, 'vitest.config.ts must list this file under globalSetup');
   const folder = join(runFolder, name);
-  if (existsSync(folder)) return folder;
-  const draft = `${folder}-${randomUUID()}`;
-  await mkdir(draft);
-  await fill(draft);
-  await rename(draft, folder).catch((error: unknown) => {
-    if (!existsSync(folder)) throw error;
+  const release = await lock(folder, {
+    realpath: false,
+    stale: LOCK_MS,
+    retries: { retries: LOCK_MS / 200, minTimeout: 200, maxTimeout: 200 },
   });
-  return folder;
+  try {
+    if (!existsSync(folder)) {
+      const draft = await mkdtemp(`${folder}-`);
+      await fill(draft);
+      await rename(draft, folder);
+    }
+    return folder;
+  } finally {
+    await release();
+  }
 }
