@@ -62,6 +62,7 @@ jobs:
         run: >
           npm run bench -- sim 5 47 73 122 124 183 271 363 383 857 879 4938 10015 10081 10217 10411 10516 10729
           11169 11191 11211 11243 11327 11363 12487 12845 13099 13784 13821 880202 7731653 7731939
+          283 698 2236 10003 10679 11999 880235 7731137
   # These sweeps have fixed inputs, so no miss is allowed.
   vitest:
     runs-on: ubuntu-latest
@@ -72,7 +73,7 @@ jobs:
         with:
           node-version: 20
       - run: npm run setup -- --real --release all --balancers
-      - run: npm test -- --project=sweeps sweeps/diagnosis sweeps/mutants sweeps/config-files
+      - run: npm test -- --project=sweeps sweeps/diagnosis sweeps/mutants sweeps/config-files sweeps/bad-targets
   # CI compares fake nodes only with recordings. No difference is allowed.
   contract:
     runs-on: ubuntu-latest

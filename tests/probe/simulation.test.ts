@@ -6,7 +6,7 @@ const RUN_TOOL = fileURLToPath(new URL('../../tools/run.mjs', import.meta.url));
 const simulate = (...args: readonly string[]) => execaNode(RUN_TOOL, ['sim', ...args], { all: true, reject: false });
 
 /** Each of these seeds once had a wrong result. The nightly workflow has more of them. */
-const ONCE_WRONG = [3, 21, 65, 116, 170, 283, 698, 2236, 10003, 10679, 11999, 880235, 7731137];
+const ONCE_WRONG = [3, 21, 65, 116, 170];
 
 test('simulated gates pass on healthy clusters, and name only the broken component of others', async () => {
   const { all, exitCode } = await simulate(...ONCE_WRONG.map(String));

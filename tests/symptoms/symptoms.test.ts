@@ -4,6 +4,9 @@ import { expect, test } from 'vitest';
 import { askStagingThenProduction, callTwoEndpoints, sendSixChats, tryNewTokenOnEachNode } from './support/application.js';
 import { engine, injectFault, loadScenario, runGate, runSpecs } from './support/scenario.js';
 
+/** These routes of the lab are enough: a provider, a rotation, and a user's own provider. */
+const ROUTES = ['direct-alpha', 'support-private', 'alice-own'];
+
 const SYMPTOMS = [
   {
     file: 'every-other-request-fails.yaml',
@@ -36,7 +39,7 @@ for (const { file, application, broken, repaired } of SYMPTOMS) {
 
   test(`${scenario.name} (${scenario.faultName}, ${engine})`, async () => {
     // Start the cluster. With Docker, Testcontainers runs MySQL, Redis, nginx and each node in a container.
-    await using lab = await startLab({ engine, nodes: scenario.nodes, nodeKind: scenario.nodeKind });
+    await using lab = await startLab({ engine, nodes: scenario.nodes, routes: ROUTES, nodeKind: scenario.nodeKind });
 
     // Break it, and see the symptom as an application does.
     const fault = await injectFault(lab, scenario.faultName);

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { diagnoseBriefly } from './diagnose-lab.js';
 
 const USER = "(SELECT id FROM users WHERE username = 'probe')";
@@ -25,7 +26,7 @@ async function left(lab: Lab): Promise<readonly string[]> {
 }
 
 it('a run removes the rows of a killed run, keeps those of a concurrent run, and leaves none itself', async () => {
-  await using lab = await startLab({ nodes: 2, engine: 'native' });
+  await using lab = await startLab({ ...SMALL_LAB, nodes: 2 });
   await leave(lab, 'dead', 60);
   await leave(lab, 'beside', 1);
   const { checks, findings } = await diagnoseBriefly(lab);

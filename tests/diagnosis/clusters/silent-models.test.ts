@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 import { diagnoseBriefly, runOnLab } from './diagnose-lab.js';
 
@@ -28,7 +29,7 @@ it('a healthy cluster whose models do not echo exits 0, and each model is tried 
 });
 
 it('without an echo, responses to the wrong client are detected by the provider that they name', async () => {
-  await using lab = await startLab({ nodes: 3, engine: 'native', faults: ['node-mixes-answers:aisbf-2'] });
+  await using lab = await startLab({ ...SMALL_LAB, faults: ['node-mixes-answers:aisbf-2'] });
   await silence(lab);
   const { findings } = await diagnoseBriefly(lab);
   expect(findings.map(({ id, culprits }) => [id, culprits.map(({ level }) => level)])).toEqual([

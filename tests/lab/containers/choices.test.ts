@@ -3,6 +3,7 @@ import { connectDocker } from '../../../packages/lab/src/docker/connect.js';
 import { LAB_LABEL, PART_LABEL } from '../../../packages/lab/src/docker/labels.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { expectEnough } from '../../probe/support/documented-grants.js';
 import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 import { describeDocker } from './support/when-docker.js';
@@ -12,7 +13,7 @@ const MINUTES = 60_000;
 describeDocker('a lab behind HAProxy, on MySQL and Valkey', () => {
   let lab: Lab;
   beforeAll(async () => {
-    lab = await startLab({ nodes: 3, engine: 'docker', containers: { balancer: 'haproxy', database: 'mysql', cache: 'valkey' } });
+    lab = await startLab({ ...SMALL_LAB, engine: 'docker', containers: { balancer: 'haproxy', database: 'mysql', cache: 'valkey' } });
   }, 2 * MINUTES);
   afterAll(() => lab?.stop(), MINUTES);
 

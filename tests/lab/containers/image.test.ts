@@ -12,6 +12,7 @@ import { z } from 'zod';
 import { connectDocker } from '../../../packages/lab/src/docker/connect.js';
 import { chooseImages } from '../../../packages/lab/src/docker/images.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { startTinyNode, TINY_TOKEN } from '../../cli/tiny-node.js';
 import { certificateFor } from '../../support/certificates.js';
 import { startForwardProxy } from '../../support/forward-proxy.js';
@@ -68,7 +69,7 @@ describeDocker('the image of aisbf-check', () => {
   });
 
   it('gates a lab with a read-only file system, and writes the record and JUnit report to the mounted folder', async () => {
-    await using lab = await startLab({ nodes: 2, engine: 'native', faults: ['node-down:aisbf-2'] });
+    await using lab = await startLab({ ...SMALL_LAB, nodes: 2, faults: ['node-down:aisbf-2'] });
     const projectFolder = await project('gate', { 'aisbf-check.yaml': lab.clusterFile });
     const { exitCode, stdout, stderr } = await runImage(projectFolder, lab.env, 'gate', '--quick', '--record', 'reports/run.ndjson');
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/\d+ tests, JUnit report/) });

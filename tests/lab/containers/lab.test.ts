@@ -7,7 +7,6 @@ import { acceptsConnections } from '../../../packages/lab/src/faults/observe/tcp
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { send } from '../../../packages/lab/src/send.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 import { chatAs, modelsOf, streamAs } from '../client.js';
 import { describeDocker } from './support/when-docker.js';
 
@@ -103,10 +102,6 @@ describeDocker('a lab in containers', () => {
     },
     MINUTES,
   );
-
-  // `aisbf-check score --engine docker` runs the whole catalogue.
-  it('has no finding but that of a fault which only containers can have', () =>
-    expectDiagnosed(lab, faultNamed(lab, 'node-clock-differs:aisbf-3')));
 
   it('reports a node that exits right after its start as stopped, keeps its log and closes its port, after every restart', async () => {
     const [node] = lab.nodes;

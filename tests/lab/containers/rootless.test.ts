@@ -12,20 +12,18 @@ import { type RootlessDocker, startRootlessDocker, whyRootlessIsUnavailable } fr
 
 const MINUTES = 60_000;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const RUN_SCENARIOS = `
-import { ScenarioRunner } from 'aisbf-check/lab/scenarios';
-const runner = new ScenarioRunner({ engine: 'auto' });
-async function describeLab(lab, fault) {
-  if (fault !== undefined) return;
+const DESCRIBE_LAB = `
+import { startLab } from 'aisbf-check/lab';
+const lab = await startLab({ engine: 'auto', nodes: 2, faults: ['node-on-sqlite:aisbf-2'] });
+try {
   const { docker, link } = lab.internals.docker;
   const mounts = (await docker.listContainers()).flatMap(({ Mounts }) => Mounts);
   console.log(lab.engine + ', direct: ' + link.isDirect + ', mounts: ' + mounts.length);
   await lab.inject('node-disk-full').catch(({ message }) => console.log(message));
-}
-try {
-  await runner.run(process.argv[1], describeLab);
+  const { findings } = await lab.diagnose({ checks: ['identities', 'shared-database', 'shared-cache'] });
+  console.log(findings.map(({ title }) => title).join());
 } finally {
-  await runner.stop();
+  await lab.stop();
 }`;
 const skipReason = await whyRootlessIsUnavailable();
 
@@ -38,17 +36,15 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
   }, 10 * MINUTES);
   afterAll(() => engine?.[Symbol.asyncDispose](), MINUTES);
 
-  it('a symptom scenario runs in containers to which this machine has no route', { timeout: 20 * MINUTES }, async () => {
+  it('a fault is found in containers to which this machine has no route', { timeout: 20 * MINUTES }, async () => {
     const env = { DOCKER_HOST: engine.host };
-    const file = join(root, 'fixtures/scenarios/token-works-here-not-there.yaml');
     // Testcontainers reads DOCKER_HOST once in each process.
-    const { stdout } = await execa(process.execPath, ['--input-type=module', '--eval', RUN_SCENARIOS, file], { cwd: root, env });
-    expect(new Set(stdout.split('\n'))).toEqual(
-      new Set([
-        'docker, direct: false, mounts: 0',
-        expect.stringMatching(/^Failed to inject node-disk-full: it needs a mounted home folder/),
-      ]),
-    );
+    const { stdout } = await execa(process.execPath, ['--input-type=module', '--eval', DESCRIBE_LAB], { cwd: root, env });
+    expect(stdout.split('\n')).toEqual([
+      'docker, direct: false, mounts: 0',
+      expect.stringMatching(/^Failed to inject node-disk-full: it needs a mounted home folder/),
+      'aisbf-2 does not use the shared database',
+    ]);
   });
 
   it('a drill runs there', { timeout: 20 * MINUTES }, async ({ onTestFinished }) => {

@@ -4,6 +4,7 @@ import { watchRedis } from '../../../packages/lab/src/faults/observe/redis-monit
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
+import { readOnly } from '../../support/read-only.js';
 import { startHaproxy } from './haproxy.js';
 import { keptBy, leftBehind } from './leftovers.js';
 import { oneAtATime } from './machine-lock.js';
@@ -50,7 +51,7 @@ describe('faults on released nodes', () => {
       await using haproxy = await startHaproxy(lab);
       lab.internals.cluster.put('haproxy', (document) => ({ ...document, entry: { url: haproxy.url } }));
       try {
-        const document = await diagnoseLab(lab);
+        const document = await diagnoseLab({ clusterFile: readOnly(lab.clusterFile), env: lab.env });
         const culprits = new Set([{ factor: 'entry', level: 'balancer' }]);
         expect(summarize(document)).toMatchObject({ findings: [{ layer: 'balancer', culprits, fix: 'infrastructure' }], exitCode: 1 });
         expect(document.findings[0]?.firstCheck).toContain('/health');

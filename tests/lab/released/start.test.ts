@@ -6,6 +6,7 @@ import { releasesWith } from '../../../packages/fake-aisbf/src/releases.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { requirementsFile } from '../../../packages/lab/src/real/places.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
 import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
@@ -56,7 +57,7 @@ describe.each(releasesWith('mysql-unusable'))('%s as shipped', (release) => {
   it(
     'cannot open MySQL, so every node uses its own SQLite file, which is detected',
     async () => {
-      await using lab = await startLab({ nodes: 2, engine: 'native', nodeKind: 'real', release });
+      await using lab = await startLab({ ...SMALL_LAB, nodes: 2, nodeKind: 'real', release });
       for (const node of lab.nodes) expect(existsSync(join(node.home, '.aisbf', 'aisbf.db'))).toBe(true);
       const { findings, exitCode } = await diagnoseBriefly(lab);
       expect(findings.map(({ layer, culprits, fix }) => ({ layer, culprits, fix }))).toEqual([

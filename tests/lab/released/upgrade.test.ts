@@ -33,11 +33,11 @@ describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }
   }, REAL_TIMEOUT_MS);
   afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
 
-  const upgradeAndDiagnose = async (id: string, fileOf = readOnly): Promise<Document> => {
+  const upgradeAndDiagnose = async (id: string): Promise<Document> => {
     const node = lab.node(id);
     node.setup.put('upgrade', (setup) => ({ ...setup, release: NEW }));
     await node.restart();
-    return diagnoseBriefly({ clusterFile: fileOf(lab.clusterFile), env: lab.env });
+    return diagnoseBriefly({ clusterFile: readOnly(lab.clusterFile), env: lab.env });
   };
 
   it('reports the first upgraded node for its different version', async () => {
@@ -49,6 +49,6 @@ describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }
   });
 
   it('gives no finding after the last node is upgraded', async () => {
-    expect(summarize(await upgradeAndDiagnose('aisbf-3', (withPermissions) => withPermissions))).toEqual({ findings: [], exitCode: 0 });
+    expect(summarize(await upgradeAndDiagnose('aisbf-3'))).toEqual({ findings: [], exitCode: 0 });
   });
 });

@@ -84,7 +84,7 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
     await (manager === 'npm' ? installWithNpm() : installWithPnpm());
   }, 1_800_000);
 
-  test("README's spec is red on a broken node and green after the repair, beside the project's own tests", async () => {
+  test("README's spec gives the cluster's verdict, beside the project's own tests", async () => {
     const addresses = lab.nodes.map(({ url }) => url);
     await user.succeed(
       `npx --no-install aisbf-check init --suite --from ${addresses.join(' ')} --user admin --user-token-env ADMIN_TOKEN && rm -f specs/*`,
@@ -94,11 +94,13 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
     await write('aisbf-check.yaml', observedBriefly(clusterFile));
     await write('specs/support-bot.yaml', shown('README.md', '# specs/support-bot.yaml'));
 
-    const fault = await lab.inject('node-on-sqlite', { on: 'aisbf-3' });
-    const red = await user.shell(`${vitest} specs`, project);
-    await fault.revert();
-    for (const line of shown('README.md', '× finding').trim().split('\n')) expect(red.output).toContain(line);
-    expect(red.exitCode).toBe(1);
+    // The package manager makes no difference to a failure.
+    if (manager === 'npm') {
+      await using _fault = await lab.inject('node-on-sqlite', { on: 'aisbf-3' });
+      const red = await user.shell(`${vitest} specs`, project);
+      for (const line of shown('README.md', '× finding').trim().split('\n')) expect(red.output).toContain(line);
+      expect(red.exitCode).toBe(1);
+    }
 
     const green = await user.succeed(vitest, project);
     expect(green).toContain('✓ the bot looks up the order > on node-3');

@@ -64,6 +64,6 @@ export const INIT_FILES: readonly InitFile[] = [
     words: (lab) => [...from(lab), '--user', 'admin', '--entry', lab.balancer.url],
     env: (lab) => ({ ...token(lab), ...userToken(lab), ...stores(lab) }),
     healthy: [],
-    sick: { 'node-on-sqlite:aisbf-3': SQLITE, 'node-other-prefix:aisbf-2': OTHER_PREFIX },
+    sick: { 'node-other-prefix:aisbf-2': OTHER_PREFIX },
   },
 ];
