@@ -73,7 +73,7 @@ jobs:
         with:
           node-version: 20
       - run: npm run setup -- --real --release all --balancers
-      - run: npm test -- --project=sweeps sweeps/diagnosis sweeps/mutants sweeps/config-files sweeps/bad-targets
+      - run: npm test -- --project=sweeps sweeps/diagnosis sweeps/mutants sweeps/config-files sweeps/bad-targets sweeps/catalogues
   # CI compares fake nodes only with recordings. No difference is allowed.
   contract:
     runs-on: ubuntu-latest

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { activeQuirks, type QuirkOrFaultId } from '../../../packages/fake-aisbf/src/node/quirks.js';
-import { asAlice, asRoot, detail, internalError, read, sendChatTo } from './support/chat.js';
-import { type NodeOptions, type RunningNode, startTestCluster, type TestCluster } from './support/cluster.js';
+import { asAlice, asRoot, detail, internalError, read, sendChatTo } from '../../contract/fake-node/support/chat.js';
+import { type NodeOptions, type RunningNode, startTestCluster, type TestCluster } from '../../contract/fake-node/support/cluster.js';
 
 let cluster: TestCluster;
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { allFaults } from '../../../packages/lab/src/faults/registry.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
+import { diagnoseBriefly, diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
 import { keptRecord } from '../../support/kept-record.js';
 import { SEED } from '../../support/seed.js';
-import { diagnoseBriefly, diagnoseLab } from '../clusters/diagnose-lab.js';
 
 interface Blame {
   readonly symptom: string | null;
