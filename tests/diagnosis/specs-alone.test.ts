@@ -248,6 +248,9 @@ test('a node with another Redis prefix is the suspect with routes and with specs
 test('a node on a second primary passes, and is named once that server has stopped replicating', async () => {
   const node = lab.node('aisbf-3');
   const second = await startMariadb(lab.internals.warden, { name: 'second', args: ['--log-bin=binlog', '--server-id=2'] });
+  // Each primary needs ids of its own. Otherwise two inserts at the same moment stop the replication.
+  await lab.mysql.script('SET GLOBAL auto_increment_increment = 2');
+  await second.script('SET GLOBAL auto_increment_increment = 2, auto_increment_offset = 2');
   onTestFinished(async () => {
     await lab.mysql.script('STOP SLAVE; RESET SLAVE ALL');
     node.setup.drop('test');
