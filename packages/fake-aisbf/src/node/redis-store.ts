@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module';
 import type { AisbfConfig } from './config.js';
 
 export interface RedisStore {
@@ -11,7 +12,8 @@ type RedisSettings = Pick<AisbfConfig['cache'], 'redis_host' | 'redis_port' | 'r
 
 /** @throws if Redis does not respond; the caller then falls back to memory until the process ends */
 export async function openRedis(settings: RedisSettings, retryDelays: boolean): Promise<RedisStore> {
-  const { Redis } = await import('ioredis');
+  // An `import` would take twice as long, because Node first scans the package for its exports.
+  const { Redis }: typeof import('ioredis') = createRequire(import.meta.url)('ioredis');
   const redis = new Redis({
     host: settings.redis_host,
     port: settings.redis_port,
