@@ -30,7 +30,7 @@ function once(name, value, work) {
   writeFileSync(file, value);
 }
 
-/** Installs the lock file of a folder, unless that was done since the file last changed. */
+/** Installs the lock file of a folder, unless that was done since the file last changed. Install scripts would only compile add-ons for SSH. */
 function packages(stamp, folder, ...options) {
   const cwd = join(root, folder);
   const lock = createHash('sha256')
@@ -39,7 +39,7 @@ function packages(stamp, folder, ...options) {
     .digest('hex');
   once(stamp, lock, () => {
     talk(`setup: installing npm packages (npm ci${folder === '.' ? '' : ` in ${folder}`})`);
-    if (spawnNpm(['ci', '--no-fund', '--no-audit', ...options], { cwd, stdio: ['ignore', 2, 2] }).status !== 0) {
+    if (spawnNpm(['ci', '--no-fund', '--no-audit', '--ignore-scripts', ...options], { cwd, stdio: ['ignore', 2, 2] }).status !== 0) {
       throw new SetupError(
         'Failed to install npm packages: npm ci ended with an error, see above. Please check that the package registry is reachable.',
       );
@@ -65,7 +65,7 @@ export async function installStores() {
 }
 
 /** Installs the large tools that `npm test` needs only beyond its default projects. */
-export const installTestTools = () => packages('test-deps', 'tools/test-deps', '--ignore-scripts');
+export const installTestTools = () => packages('test-deps', 'tools/test-deps');
 
 function build() {
   try {
