@@ -4,7 +4,8 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { aWorkspace, inChildProcess } from './command-line.js';
+import { aWorkspace } from './command-line.js';
+import { useHostsFile } from './hosts-file.mjs';
 import { TINY_TOKEN } from './tiny-node.js';
 
 export const NAME = 'pods.test';
@@ -22,7 +23,7 @@ const tool = fileURLToPath(new URL('../../packages/aisbf-check/bin/aisbf-check.j
 
 /** A name with one address for each node, all on one port, and a folder in which commands see that name. */
 export async function aHeadlessService(variables: Readonly<Record<string, string>> = {}) {
-  const place = await aWorkspace(inChildProcess);
+  const place = await aWorkspace();
   // This server only reserves the port.
   const reservation = createServer().listen(0, '127.0.0.1');
   await once(reservation, 'listening');
@@ -36,6 +37,7 @@ export async function aHeadlessService(variables: Readonly<Record<string, string
     writeFileSync(hosts, `127.0.0.1 localhost\n${lines}`.padEnd(HOSTS_BYTES, '\n'), { flag });
   };
   publish('w');
+  const restoreResolver = MOUNTED_HOSTS ? undefined : useHostsFile(hosts);
   const remove = (address: string): void => {
     pods.get(address)?.();
     pods.delete(address);
@@ -81,12 +83,11 @@ export async function aHeadlessService(variables: Readonly<Record<string, string
       };
       return { says, ended: child.then((result) => result) };
     },
-    run(...words: readonly string[]) {
-      return this.start(...words).ended;
-    },
+    run: (...words: readonly string[]) => place.runWith(variables, ...words),
     async [Symbol.asyncDispose]() {
       for (const address of [...pods.keys()]) remove(address);
       reservation.close();
+      restoreResolver?.();
       await place[Symbol.asyncDispose]();
     },
   };

@@ -36,7 +36,7 @@ const DIAGNOSE = ['diagnose', '--check', 'node-health', '--record', 'run.ndjson'
 
 describe('a declared proxy', () => {
   it('is named by doctor, the run, the record and judge, and its password is never printed', async () => {
-    await using place = await aWorkspace(inChildProcess);
+    await using place = await aWorkspace();
     await using behind = await behindProxy(`me:${PASSWORD}`);
     const { proxy } = behind;
     await place.write('aisbf-check.yaml', fileOf(NODES, `proxy: "http://me:\${PW}@127.0.0.1:${proxy.port}"`));
@@ -73,7 +73,7 @@ describe('a declared proxy', () => {
   });
 
   it('is named as the cause by doctor and the run if it fails, and no node is suspected', async () => {
-    await using place = await aWorkspace(inChildProcess);
+    await using place = await aWorkspace();
     await place.write('aisbf-check.yaml', fileOf(NODES, `proxy: "${CLOSED_URL}"`));
     const doctor = await place.run('doctor');
     expect(doctor.exitCode).toBe(1);
@@ -87,7 +87,7 @@ describe('a declared proxy', () => {
   });
 
   it('is overridden by --proxy with env, an address or none', async () => {
-    await using place = await aWorkspace(inChildProcess);
+    await using place = await aWorkspace();
     await using behind = await behindProxy();
     const { proxy } = behind;
     await place.write('aisbf-check.yaml', fileOf(NODES, `proxy: "${CLOSED_URL}"`));
@@ -124,7 +124,7 @@ describe('a declared proxy', () => {
   });
 
   it('is a usage error if --proxy contains a password, which is not printed', async () => {
-    await using place = await aWorkspace(inChildProcess);
+    await using place = await aWorkspace();
     await place.write('aisbf-check.yaml', fileOf(NODES));
     for (const command of ['diagnose', 'gate', 'doctor']) {
       const ran = await place.run(command, '--proxy', `http://me:${PASSWORD}@proxy:3128`);
@@ -135,7 +135,7 @@ describe('a declared proxy', () => {
   });
 
   it('is used by init for discovery, and written into the file', async () => {
-    await using place = await aWorkspace(inChildProcess);
+    await using place = await aWorkspace();
     await using behind = await behindProxy();
     const ran = await place.runWith(
       { http_proxy: behind.proxy.url },
@@ -153,7 +153,7 @@ describe('a declared proxy', () => {
   });
 
   it('carries contract verify through a tunnel', async () => {
-    await using place = await aWorkspace(inChildProcess);
+    await using place = await aWorkspace();
     await using behind = await behindProxy();
     const [url = ''] = NODES;
     const verify = (...more: readonly string[]) => place.run('contract', 'verify', '--url', url, '--token', TINY_TOKEN, ...more);

@@ -12,6 +12,9 @@ export async function repositoryIn(path: string): Promise<void> {
   const git = (...words: readonly string[]) =>
     execa('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...words], { cwd: path });
   await git('init', '--quiet');
+  // Compression would take seconds here, and again in each clone.
+  await git('config', 'core.compression', '0');
+  await git('config', 'pack.window', '0');
   await git('add', '--all');
   await git('commit', '--quiet', '--message', 'everything');
 }

@@ -48,5 +48,5 @@ export async function copyInstalledPackages(project: string): Promise<void> {
     await writeFile(join(folder, 'package.json'), '{}');
     await install(folder, ...Object.values(await packInto(folder)), ...VITEST);
   });
-  await execa('cp', ['-RP', join(installed, 'node_modules'), project]);
+  await execa('cp', ['-RPl', join(installed, 'node_modules'), project]);
 }

@@ -18,7 +18,7 @@ let folder: string;
 let project: string;
 
 const run = (command: string, ...words: readonly string[]) => execa(command, words, { cwd: project, env: { TINY_TOKEN }, reject: false });
-const aisbfCheck = (...words: readonly string[]) => run('npx', '--no-install', 'aisbf-check', ...words);
+const aisbfCheck = (...words: readonly string[]) => run(join(project, 'node_modules/.bin/aisbf-check'), ...words);
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'aisbf-check from git '));

@@ -28,7 +28,7 @@ const testCasesIn = (xml: string): readonly string[] =>
   [...xml.matchAll(/<testcase\b[^>]*>/g)].map(([tag]) => `${/ classname="([^"]*)"/.exec(tag)?.[1]} ${/ name="([^"]*)"/.exec(tag)?.[1]}`);
 
 const inProject = (command: string, ...words: readonly string[]) =>
-  execa(command, words, { cwd: project, env: { TINY_TOKEN, CI: '1' }, reject: false });
+  execa(command, words, { cwd: project, preferLocal: true, env: { TINY_TOKEN, CI: '1' }, reject: false });
 
 beforeAll(async () => {
   project = await mkdtemp(join(tmpdir(), 'aisbf-check-pack-'));
@@ -82,7 +82,7 @@ test.each([
   ['score', 'aisbf-check-lab'],
   ['history', 'aisbf-check-nightly'],
 ])('%s without its packages says how to add them from a clone, before any probe', async (command, missing) => {
-  const { stdout, stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', ...command.split(' '));
+  const { stdout, stderr, exitCode } = await inProject('aisbf-check', ...command.split(' '));
   expect(stderr).toBe(
     `Failed to run ${command}: ${missing} is not installed. Please run npm run pack in a clone of aisbf-check, then the install command that it prints`,
   );
@@ -93,13 +93,13 @@ test.each([
 test('writes every report format without additional packages', async () => {
   const record = join(root, 'fixtures/records/0.99.87-healthy.ndjson');
   const reports = reportFormats.map((format) => `${format}=written/${format}`).join(',');
-  const { stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', 'judge', record, '--report', reports);
+  const { stderr, exitCode } = await inProject('aisbf-check', 'judge', record, '--report', reports);
   expect({ stderr, exitCode }).toEqual({ stderr: '', exitCode: 0 });
   expect((await readdir(join(project, 'written'))).sort()).toEqual([...reportFormats].sort());
 });
 
 test('gates without Vitest, and writes JUnit and Allure results', async () => {
-  const gate = ['npx', '--no-install', 'aisbf-check', 'gate', '--json', '--allure', 'allure', '--junit'] as const;
+  const gate = ['aisbf-check', 'gate', '--json', '--allure', 'allure', '--junit'] as const;
   const { stdout, stderr, exitCode } = await inProject(...gate, 'without-vitest.xml');
   expect(stderr).toMatch(/^(\d+) tests, JUnit report in without-vitest\.xml, Allure results in allure$/m);
   expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ verdict: 'warn', exitCode: 0 });
@@ -116,7 +116,7 @@ test('the lab installs beside the core package, and needs no fake-aisbf from a r
 }, 300_000);
 
 test('runs gate from the node_modules of another project', async () => {
-  const { stdout, stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', 'gate', '--json');
+  const { stdout, stderr, exitCode } = await inProject('aisbf-check', 'gate', '--json');
   expect(stderr).not.toContain('Failed');
   expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ verdict: 'warn', exitCode: 0 });
   expect(exitCode).toBe(0);
@@ -128,7 +128,7 @@ test('runs gate from the node_modules of another project', async () => {
 }, 120_000);
 
 test('traces need no additional package except for gRPC, where the error names it', async () => {
-  const diagnose = ['npx', '--no-install', 'aisbf-check', 'diagnose', '--report'];
+  const diagnose = ['aisbf-check', 'diagnose', '--report'];
   await inProject('env', ...diagnose, 'otlp=trace.jsonl');
   expect(await readFile(join(project, 'trace.jsonl'), 'utf8')).toContain('"name":"run tiny"');
   const { stderr, exitCode } = await inProject('env', 'OTEL_EXPORTER_OTLP_PROTOCOL=grpc', ...diagnose, 'otlp');
@@ -137,7 +137,7 @@ test('traces need no additional package except for gRPC, where the error names i
 }, 120_000);
 
 test('writes Allure results that contain no installation path', async () => {
-  const { stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', 'gate', '--allure', 'allure');
+  const { stderr, exitCode } = await inProject('aisbf-check', 'gate', '--allure', 'allure');
   expect({ stderr, exitCode }).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('Allure results in allure') });
   const results = resultsIn(join(project, 'allure'));
   expect(results.get('node-health/n1/-/-/-/-')).toMatchObject({ status: 'passed', historyId: 'node-health/n1/-/-/-/-' });

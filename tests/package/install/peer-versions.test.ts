@@ -31,8 +31,8 @@ export default defineConfig({ plugins: [aisbfCheck()] });
 let project: string;
 let node: TinyNode;
 
-const inProject = (words: readonly string[], env: Readonly<Record<string, string>> = {}) =>
-  execa('npx', ['--no-install', ...words], { cwd: project, env: { TINY_TOKEN, CI: '1', ...env }, reject: false });
+const inProject = ([program = '', ...words]: readonly string[], env: Readonly<Record<string, string>> = {}) =>
+  execa(program, words, { cwd: project, preferLocal: true, env: { TINY_TOKEN, CI: '1', ...env }, reject: false });
 
 beforeAll(async () => {
   project = await mkdtemp(join(tmpdir(), 'aisbf-check beside '));

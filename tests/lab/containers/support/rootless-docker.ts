@@ -50,7 +50,7 @@ export async function startRootlessDocker(): Promise<RootlessDocker> {
   await mkdir(run, { mode: 0o700 });
   await execa('chown', [USER, run]);
   const env = { HOME: home, TMPDIR: home, XDG_RUNTIME_DIR: run, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
-  const args = ['--reuid', USER, '--regid', USER, '--init-groups', START, '--storage-driver', 'vfs', '--iptables=false'];
+  const args = ['--reuid', USER, '--regid', USER, '--init-groups', START, '--iptables=false'];
   const engine = execa('setpriv', args, { env, all: true, reject: false });
   const socket = join(run, 'docker.sock');
   try {
