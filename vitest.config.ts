@@ -7,12 +7,18 @@ const FOLDERS = {
   deploy: ['tests/integrations/deploy'],
   containers: ['tests/lab/containers'],
   released: ['tests/lab/released'],
+  offline: ['tests/diagnosis/corpus', 'tests/diagnosis/simulated', 'tests/package/compatibility/records'],
   sweeps: ['tests/sweeps'],
 };
 const testsIn = (folders: readonly string[]): string[] => folders.map((folder) => `${folder}/**/*.test.ts`);
 
 /** A lab uses no engine on another machine, so `auto` starts local processes whether Docker runs here or not. */
 const WITHOUT_DOCKER = { DOCKER_HOST: 'ssh://nowhere.invalid' };
+
+/** Beside other labs, released nodes exceed their latency limits. So they run last, and tests without a clock use the CPU time that they leave. */
+const LAST = { maxWorkers: 2, sequence: { groupOrder: 1 } };
+const LOW_PRIORITY = 'tests/support/low-priority.ts';
+const IS_CI = process.env['CI'] === 'true';
 
 const ALLURE = ['allure-vitest/reporter', { resultsDir: 'reports/allure-results/suites', reportMatchers: false }] as const;
 
@@ -43,14 +49,20 @@ export default defineConfig({
       thresholds: { statements: 50, branches: 48, functions: 52, lines: 49 },
     },
     projects: [
-      { name: 'unit', include: testsIn(['packages/*/src', 'tools']), setupFiles: ['tests/support/pure.mjs'] },
+      // A plain `npm test` has no released nodes, and ends sooner if the unit tests run beside its labs.
+      {
+        name: 'unit',
+        include: testsIn(['packages/*/src', 'tools']),
+        setupFiles: ['tests/support/pure.mjs', ...(IS_CI ? [LOW_PRIORITY] : [])],
+        ...(IS_CI && LAST),
+      },
       { name: 'quick', include: testsIn(FOLDERS.quick) },
       { name: 'labs', include: testsIn(['tests', 'examples/lab']), exclude: testsIn(Object.values(FOLDERS).flat()), env: WITHOUT_DOCKER },
       { name: 'sweeps', include: testsIn(FOLDERS.sweeps), env: WITHOUT_DOCKER },
       { name: 'deploy', include: testsIn(FOLDERS.deploy) },
       { name: 'containers', include: testsIn(FOLDERS.containers) },
-      // Beside other tests, released nodes exceed their latency limits, so they run last and one file at a time.
-      { name: 'released', include: testsIn(FOLDERS.released), env: { AISBF_CHECK_REAL: '1' }, maxWorkers: 1, sequence: { groupOrder: 1 } },
+      { name: 'released', include: testsIn(FOLDERS.released), env: { AISBF_CHECK_REAL: '1' }, ...LAST },
+      { name: 'offline', include: testsIn(FOLDERS.offline), setupFiles: [LOW_PRIORITY], ...LAST },
     ].map((test) => ({ extends: true, test })),
   },
 });

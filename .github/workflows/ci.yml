@@ -16,7 +16,7 @@ jobs:
           - --project=labs --shard=1/3
           - --project=labs --shard=2/3
           - --project=labs --shard=3/3
-          - --project=released
+          - --project=released --project=offline
     env:
       AISBF_CHECK_ALLURE: "1"
     steps:

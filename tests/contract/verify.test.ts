@@ -1,13 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
-import { oneAtATime } from '../lab/released/machine-lock.js';
 import { REAL_TIMEOUT_MS } from '../lab/released/released.js';
 import { AS_ALICE, verify } from './support/command.js';
 import { nodeKinds } from './support/kinds.js';
 
 describe.each(nodeKinds)('aisbf-check contract verify on a %s node', { timeout: REAL_TIMEOUT_MS }, (nodeKind) => {
-  if (nodeKind === 'real') oneAtATime();
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ nodes: 2, engine: 'native', nodeKind });

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { execaNode } from 'execa';
 import { expect, test } from 'vitest';
 
-const RUN_TOOL = fileURLToPath(new URL('../../tools/run.mjs', import.meta.url));
+const RUN_TOOL = fileURLToPath(new URL('../../../tools/run.mjs', import.meta.url));
 const simulate = (...args: readonly string[]) => execaNode(RUN_TOOL, ['sim', ...args], { all: true, reject: false });
 
 /** Each of these seeds once had a wrong result. The nightly workflow has more of them. */

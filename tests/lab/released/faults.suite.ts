@@ -7,7 +7,6 @@ import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
 import { readOnly } from '../../support/read-only.js';
 import { startHaproxy } from './haproxy.js';
 import { keptBy, leftBehind } from './leftovers.js';
-import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
 const summarize = ({ findings, exitCode }: Document): unknown => ({
@@ -17,7 +16,6 @@ const summarize = ({ findings, exitCode }: Document): unknown => ({
 
 // `aisbf-check score --node-kind real` runs the whole catalogue.
 describe('faults on released nodes', () => {
-  oneAtATime();
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ nodes: 3, engine: 'native', nodeKind: 'real' });

@@ -4,12 +4,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
-import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
 /** This is a separate suite because it also needs a Docker engine. */
 describe('released nodes in containers, with MariaDB', { timeout: REAL_TIMEOUT_MS }, () => {
-  oneAtATime();
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ nodes: 1, engine: 'docker', nodeKind: 'real' });

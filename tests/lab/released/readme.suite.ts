@@ -6,15 +6,12 @@ import { parse } from 'yaml';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { copyInstalledPackages } from '../../support/tarballs.js';
-import { oneAtATime } from './machine-lock.js';
 
 const readme = await readFile(join(import.meta.dirname, '../../../README.md'), 'utf8');
 
 /** Returns the lines of README's code block that follow this text. */
 const shownAfter = (start: string): string =>
   readme.split(`${start}\n`)[1]?.split('\n```')[0] ?? expect.unreachable(`README lacks ${start}`);
-
-oneAtATime();
 
 test("README's path on released nodes: the spec is sent, passes, and fails on a broken node", async () => {
   await using place = await aWorkspace(inChildProcess);

@@ -5,7 +5,6 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { aWorkspace, inChildProcess, type Workspace } from '../../cli/command-line.js';
-import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -69,8 +68,6 @@ async function writeFiles(project: Workspace, hasBugs: boolean): Promise<void> {
     await project.write(`${folder}/rotations.json`, JSON.stringify({ rotations }));
   }
 }
-
-oneAtATime();
 
 test("the guide's test is red and then green: a wrong weight, one node's file, and a spare that loses tools", {
   timeout: 3 * REAL_TIMEOUT_MS,

@@ -8,7 +8,6 @@ import { requirementsFile } from '../../../packages/lab/src/real/places.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
-import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
 describe('options that released nodes do not support are rejected before anything starts', () => {
@@ -27,7 +26,6 @@ it('every dependency of released AISBF is pinned', async () => {
 });
 
 describe('a lab of one released node', { timeout: REAL_TIMEOUT_MS }, () => {
-  oneAtATime();
   const shared = '/var/log/aisbf';
   const before = existsSync(shared);
   let lab: Lab;
@@ -53,7 +51,6 @@ describe('a lab of one released node', { timeout: REAL_TIMEOUT_MS }, () => {
 });
 
 describe.each(releasesWith('mysql-unusable'))('%s as shipped', (release) => {
-  oneAtATime();
   it(
     'cannot open MySQL, so every node uses its own SQLite file, which is detected',
     async () => {

@@ -6,7 +6,6 @@ import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
 import { readOnly } from '../../support/read-only.js';
-import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
 const NEW = DEFAULT_RELEASE;
@@ -24,7 +23,6 @@ const skew = (node: string): unknown => ({
 
 /** Upgrades released nodes one by one. Version skew is reported for the node in the minority, and only until the upgrade ends. */
 describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }, () => {
-  oneAtATime();
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ ...SMALL_LAB, nodes: 3, nodeKind: 'real', release: OLD });

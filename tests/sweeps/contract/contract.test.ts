@@ -25,8 +25,8 @@ import { toolsContract } from '../../contract/topics/tools.js';
 import { usageContract } from '../../contract/topics/usage.js';
 import { verifyContract } from '../../contract/topics/verify.js';
 import { withoutMysqlContract } from '../../contract/topics/without-mysql.js';
-import { oneAtATime } from '../../lab/released/machine-lock.js';
 import { REAL_TIMEOUT_MS } from '../../lab/released/released.js';
+import { oneAtATime } from './machine-lock.js';
 
 function members(...providers: readonly string[]): RotationJson['providers'] {
   return providers.map((provider_id) => ({ provider_id, models: [{ name: 'chat-model', weight: 10 }] }));

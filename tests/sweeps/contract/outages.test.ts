@@ -3,8 +3,8 @@ import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { kindName, kinds } from '../../contract/support/kinds.js';
 import { COOLDOWN_SECONDS, FAILING, HEALTHY, withOutageRoutes } from '../../contract/support/outage-routes.js';
 import { Subject, servedBy } from '../../contract/support/subject.js';
-import { oneAtATime } from '../../lab/released/machine-lock.js';
 import { REAL_TIMEOUT_MS } from '../../lab/released/released.js';
+import { oneAtATime } from './machine-lock.js';
 
 const REFUSE = { kind: 'refuse' } as const;
 const status = (code: number) => ({ kind: 'status', status: code }) as const;

@@ -10,8 +10,8 @@ import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { kindName, kinds } from '../../contract/support/kinds.js';
 import { Subject } from '../../contract/support/subject.js';
 import { BUILDS, CALLS, SERVERS, withTypedProviders } from '../../contract/support/typed-providers.js';
-import { oneAtATime } from '../../lab/released/machine-lock.js';
 import { REAL_TIMEOUT_MS } from '../../lab/released/released.js';
+import { oneAtATime } from './machine-lock.js';
 
 const tools = [{ type: 'function', function: { name: 'get_order', parameters: { type: 'object', properties: {} } } }];
 

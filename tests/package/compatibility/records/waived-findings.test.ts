@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
-import type { Cluster } from '../../../packages/aisbf-check/src/cluster-file/cluster.js';
-import type { RunRecord } from '../../../packages/aisbf-check/src/record/events.js';
-import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
-import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
+import { allChecks } from '../../../../packages/aisbf-check/src/checks/registry.js';
+import type { Cluster } from '../../../../packages/aisbf-check/src/cluster-file/cluster.js';
+import type { RunRecord } from '../../../../packages/aisbf-check/src/record/events.js';
+import { readRecord } from '../../../../packages/aisbf-check/src/record/reader.js';
+import { assess } from '../../../../packages/aisbf-check/src/run/assess.js';
 
-const folder = join(import.meta.dirname, '../../../fixtures/released/87fd6f3/records');
+const folder = join(import.meta.dirname, '../../../../fixtures/released/87fd6f3/records');
 const names = readdirSync(folder).filter((name) => name.endsWith('.ndjson.gz'));
 
 async function storedRun(name: string): Promise<RunRecord> {

@@ -1,4 +1,0 @@
-import '../../symptoms/symptoms.test.js';
-import { oneAtATime } from './machine-lock.js';
-
-oneAtATime();
