@@ -1,0 +1,1 @@
+export function useHostsFile(file: string): () => void;
