@@ -1,9 +1,13 @@
-import { describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test, vi } from 'vitest';
 import { type UpstreamClient, upstreamClient } from '../../../packages/fake-aisbf/src/node/upstream-client.js';
 import { hostProviders } from '../../../packages/fake-aisbf/src/standalone/hosted-providers.js';
 import type { Behaviour } from '../../../packages/fake-aisbf/src/upstreams/behaviour.js';
 import { startProvider } from '../../../packages/fake-aisbf/src/upstreams/provider-server.js';
 import { ProviderState } from '../../../packages/fake-aisbf/src/upstreams/provider-state.js';
+
+// The provider's server logs each stream that it was told to cut off.
+const logged = vi.spyOn(console, 'error').mockReturnValue();
+afterAll(() => logged.mockRestore());
 
 /** Providers that run in the node's process must behave like providers behind a port. */
 
