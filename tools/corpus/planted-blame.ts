@@ -5,9 +5,9 @@ import { isRefuted } from '../../packages/aisbf-check/src/diagnose/resolve/verif
 import type { Claim } from '../../packages/aisbf-check/src/diagnose/rule.js';
 import { dataString, isConclusive, unique } from '../../packages/aisbf-check/src/judge/result-queries.js';
 
-const KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const;
+export const PLANTED_KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const;
 
-type Kind = (typeof KINDS)[number];
+type Kind = (typeof PLANTED_KINDS)[number];
 
 /** Returns a tested component that no claim and no check suspects. The only one of its kind has no control, and is left out. */
 function innocentOf(view: RunView, claims: readonly Claim[], factor: Kind): Suspect | undefined {
@@ -31,7 +31,7 @@ export interface PlantedBlame {
 
 /** Moves the blame of each claim to one innocent component of each kind. */
 export function plantBlame(view: RunView, claims: readonly Claim[]): readonly PlantedBlame[] {
-  return KINDS.flatMap((kind) => {
+  return PLANTED_KINDS.flatMap((kind) => {
     const innocent = claims.length === 0 ? undefined : innocentOf(view, claims, kind);
     if (innocent === undefined) return [];
     return claims.map((claim) => {
@@ -44,7 +44,7 @@ export function plantBlame(view: RunView, claims: readonly Claim[]): readonly Pl
 }
 
 export function plantedBlameText(planted: readonly PlantedBlame[]): string {
-  const counts = KINDS.map((kind) => {
+  const counts = PLANTED_KINDS.map((kind) => {
     const ofKind = planted.filter((blame) => blame.kind === kind);
     return `${kind} ${ofKind.filter(({ isRejected }) => isRejected).length} of ${ofKind.length}`;
   });

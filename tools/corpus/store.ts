@@ -46,7 +46,7 @@ function readSnapshots(path: string): ReadonlyMap<string, readonly string[]> {
   );
 }
 
-export function readExpected(folder: string, packName: string): ReadonlyMap<string, Expectation> {
+function readExpected(folder: string, packName: string): ReadonlyMap<string, Expectation> {
   const path = join(folder, `${packName}${EXPECTED}`);
   const snapshots = readSnapshots(join(folder, `${packName}${SNAPSHOTS}`));
   const file = fileShape.safeParse(parse(readFileSync(path, 'utf8')));

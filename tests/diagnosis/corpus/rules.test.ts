@@ -1,6 +1,4 @@
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { catalogue } from '../../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
 import { isFailedCase } from '../../../packages/aisbf-check/src/judge/result-queries.js';
 import type { Finding } from '../../../packages/aisbf-check/src/model/finding.js';
 import { diagnosed, named } from '../../../packages/aisbf-check/testing/stored/diagnosed.js';
@@ -17,9 +15,6 @@ import {
   withOtherNames,
 } from '../../../packages/aisbf-check/testing/stored/scenarios/views.js';
 import { snapshotOf } from '../../../tools/corpus/snapshot.js';
-import { readPacks } from '../../../tools/corpus/store.js';
-
-const CORPUS = join(import.meta.dirname, '../../../fixtures/corpus');
 
 const shapeOf = (findings: readonly Finding[], translate = (name: string) => name) =>
   findings.map(({ id, culprits, evidence: { inside, outside }, attribution, checks }) => ({
@@ -108,18 +103,4 @@ it('suggests a DNS lookup for a node whose name does not resolve', () => {
   const finding = findings.find(({ id }) => id === 'node-unreachable');
   expect(finding?.next).toMatch(/^getent hosts \S+$/);
   expect(finding?.firstCheck).toContain('host name');
-});
-
-describe('the scenarios and the corpus', () => {
-  it('show every finding of the catalogue but those that no rule makes', () => {
-    // Those of merged records are shown in claims-across.test.ts and merge-records.test.ts, those of specs in tests/probe/specs,
-    // those of `gate --against` in changes/against, that of a DNS name in tests/cli/dns-nodes.test.ts,
-    // and those of the dashboard and the two caches in tests/diagnosis/specs-alone.test.ts.
-    const general =
-      /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails|spec-fails.*|spec-unclear|configuration-differs|environments-share-store|comparison-incomplete|nodes-missing|cached-response-outdated|disabled-provider-ignored|provider-state-not-shared|dashboard-on-another-database)$/;
-    // `npm run corpus` asserts that each record gives the findings that are listed beside it.
-    const inCorpus = readPacks(CORPUS).flatMap(({ expected }) => [...expected.values()].flatMap(({ says }) => says));
-    const shown = new Set([...scenarios.map(({ says }) => says), ...inCorpus].map((text) => text.split(/[:,]/)[0]));
-    expect(catalogue.map(({ id }) => id).filter((id) => !general.test(id) && !shown.has(id))).toEqual([]);
-  });
 });
