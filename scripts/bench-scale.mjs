@@ -18,7 +18,7 @@ const cluster = {
   nodes: Array.from({ length: nodes }, (_, at) => ({ id: `n${at}`, url: `http://n${at}` })),
   routes: Array.from({ length: routes }, (_, at) => ({
     id: `r${at}`,
-    model: `alpha/m${at}`,
+    model: `p${at}/chat-model`,
     identities: ['ops'],
     expect: { status: 200 },
   })),

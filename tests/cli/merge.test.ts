@@ -7,7 +7,7 @@ import { aWorkspace, type CommandOutput } from './command-line.js';
 import { startTinyNode, tinyClusterFile } from './tiny-node.js';
 
 const documentOf = ({ stdout }: CommandOutput) => documentSchema.parse(JSON.parse(stdout));
-const routes = ['m1', 'm2'].map((model) => `{ id: ${model}, model: p/${model}, identities: [ops] }`).join(', ');
+const routes = ['p1', 'p2'].map((provider) => `{ id: ${provider}, model: ${provider}/m, identities: [ops] }`).join(', ');
 
 test('the merged records of shards give the same results as an unsharded run', async () => {
   await using place = await aWorkspace();
@@ -45,10 +45,29 @@ test('the merged records of shards give the same results as an unsharded run', a
   expect(gap.stdout).toMatch(/^INCOMPLETE {2}Shard 2 of 3 is missing: /);
 });
 
+test('one shard sends all chats of a project that has only a spec, and the others pass and say why they are empty', async () => {
+  await using place = await aWorkspace();
+  await using node = await startTinyNode();
+  await place.write('bot.yaml', '- { name: chat, as: ops, chat: { model: rotation/support, prompt: Hello } }');
+  await place.write('aisbf-check.yaml', `${tinyClusterFile([node])}specs: [bot.yaml]\nrequire: [specs]\n`);
+  const gate = (...words: string[]) => place.run('gate', '--allow', 'spends', ...words);
+  const shard = (index: number) => gate('--shard', `${index}/3`, '--seed', 'x', '--record', `${index}.ndjson`);
+  const chatCount = (): number => node.requests.filter((request) => request.includes('/chat/')).length;
+
+  for (const index of [2, 3]) expect(await shard(index)).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('It is empty') });
+  expect(chatCount()).toBe(0);
+  await shard(1);
+  expect(chatCount()).toBeGreaterThan(0);
+
+  const merged = documentOf(await place.run('merge', '1.ndjson', '2.ndjson', '3.ndjson', '--json'));
+  const whole = documentOf(await gate('--no-disambiguate', '--json'));
+  expect(merged.missingShards).toBeUndefined();
+  expect(merged).toMatchObject({ exitCode: whole.exitCode, findings: whole.findings.map(({ id }) => ({ id })) });
+});
+
 test.each([
   [['diagnose', '--shard', '1/2'], 'Please give all shards of a run the same seed, such as --seed'],
   [['diagnose', '--shard', '3/2', '--seed', 'x'], "'3/2' is not a valid shard: write 1/3, 2/3, 3/3."],
-  [['diagnose', '--shard', '1/9', '--seed', 'x'], 'this run has 3 parts at most'],
   [['diagnose', '--vantage', 'the office'], "'the office' is not a valid name"],
   [['merge', 'a.ndjson'], 'Failed to merge: only one record was given.'],
   [['merge', 'a.ndjson', 'b.ndjson', '--record', 'a.ndjson'], 'a.ndjson is one of the records to read.'],

@@ -39,7 +39,7 @@ gate:
   args: []
   # A PersistentVolumeClaim that keeps the records and the JUnit report. Without one, only the log remains.
   existingClaim: ""
-  # The number of pods that share the tests. More than 1 needs existingClaim.
+  # The number of pods that share the tests. More than 1 needs existingClaim. Chats that can reach the same provider stay in one pod.
   shards: 1
   # Seconds after which it counts as failed. Raise the --timeout of helm too: its default is 5 minutes.
   activeDeadlineSeconds: 900

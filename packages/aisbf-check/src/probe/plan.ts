@@ -118,7 +118,10 @@ function planOfShard(
   shard: ShardOf,
   reportProblem: ReportProblem,
 ): Pick<Plan, 'cells' | 'costs' | 'share'> {
-  const indexes = caseIndexesOfShard(ctx, wholePlan, shard);
+  // The plan's costs count a shared chat only for its first test case.
+  const maySendChats = ({ check, cell }: PlannedCase): boolean =>
+    guarded(check, 'estimate the cost of', ignoreProblem, () => check.worstCase(cell, ctx).completions > 0, true);
+  const indexes = caseIndexesOfShard(ctx, { ...wholePlan, maySendChats }, shard);
   const cells = indexes.flatMap((index) => wholePlan.cells[index] ?? []);
   return { cells, costs: worstCaseCosts(cells, ctx, reportProblem), share: { places: indexes, of: wholePlan.cells.length } };
 }

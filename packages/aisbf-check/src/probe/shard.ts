@@ -1,9 +1,16 @@
-import { casesWithOneUsageRow } from '../checks/verify/duplicate-chats/subjects.js';
+import { isEqual } from 'es-toolkit';
+import type { ModelRef } from '../contracts/contract.js';
 import type { CheckContext } from '../engine/check.js';
+import { routesOf } from '../engine/declared-routes.js';
+import { isEffectAllowed } from '../engine/nodes.js';
+import { providerRoutingKind } from '../engine/probes/chat.js';
+import { specCalls } from '../engine/spec-calls.js';
 import { memoizePerObject } from '../model/once.js';
+import type { Spec } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 import { allStepsOf } from '../specs/permissions.js';
 import { specOf } from '../specs/spec-of.js';
+import type { PlannedCase } from './scheduler/collect-probes.js';
 
 /** Names one shard of a run that is split across machines. `index` starts at 1. */
 export interface ShardOf {
@@ -11,71 +18,65 @@ export interface ShardOf {
   readonly of: number;
 }
 
-interface RouteTarget {
-  readonly provider: string;
-  /** Identifies the model. Two routes to the same model send the same chats. */
-  readonly model: string;
+interface PlanToSplit {
+  readonly cells: readonly PlannedCase[];
+  /** The maximum number of requests of each test case, in the order of `cells`. */
+  readonly costs: readonly { readonly requests: number }[];
+  readonly maySendChats: (planned: PlannedCase) => boolean;
 }
 
-const targetsByRoute = ({ cluster, contract }: CheckContext): ReadonlyMap<string, RouteTarget> =>
-  new Map(
-    cluster.routes.map(({ id, model }) => {
-      const parsed = contract.parseModel(model);
-      return [id, { provider: `${parsed?.kind} ${parsed?.id}`, model: parsed === undefined ? model : JSON.stringify(parsed) }];
-    }),
-  );
-
-/** `casesWithOneUsageRow` lists the test cases that count usage rows. It labels them with a check id, which is not needed here. */
-const NO_CHECK_ID = '';
-const SHARED_GROUP = '';
-const NO_PROVIDER = '';
-
-const splittableRoutes = memoizePerObject((ctx: CheckContext) => {
-  const targets = targetsByRoute(ctx);
-  // One check counts the usage rows of these providers, so no other shard may send chats to them.
-  const countedProviders = new Set(casesWithOneUsageRow(ctx, NO_CHECK_ID).map(({ route = '' }) => targets.get(route)?.provider));
-  return new Map([...targets].filter(([, { provider }]) => !countedProviders.has(provider)));
-});
-
-/** Test cases that must run on one machine, because their results are compared or they use the same chats. */
+/** Test cases that must run on one machine. */
 interface Group {
-  readonly provider: string;
   readonly caseIndexes: number[];
   requests: number;
 }
 
-interface PlanToSplit {
-  readonly cells: readonly { readonly cell: TestCase }[];
-  /** The maximum number of requests of each test case, in the order of `cells`. */
-  readonly costs: readonly { readonly requests: number }[];
+type GroupKey = { readonly kind: 'provider' | 'read-only-spec'; readonly name: string } | { readonly kind: 'common' };
+
+/** The test cases that compare nodes, change shared state, or reach providers that are not known before the run. */
+const COMMON: GroupKey = { kind: 'common' };
+
+const keyOfModel = (model: ModelRef | undefined): GroupKey =>
+  model !== undefined && providerRoutingKind(model) === 'direct' ? { kind: 'provider', name: model.id } : COMMON;
+
+const modelsByRoute = memoizePerObject(
+  (ctx: CheckContext) => new Map(routesOf(ctx).map(({ id, model }) => [id, ctx.contract.parseModel(model)])),
+);
+
+const modelsByStep = memoizePerObject(({ cluster }: CheckContext) => new Map(specCalls(cluster).map(({ step, model }) => [step, model])));
+
+function keyOfSpec(ctx: CheckContext, spec: Spec): GroupKey {
+  const keys = allStepsOf(spec)
+    .filter(({ effect }) => effect !== 'read')
+    .map((step) => (step.effect === 'spends' ? keyOfModel(modelsByStep(ctx).get(step)) : COMMON));
+  const [first = { kind: 'read-only-spec', name: spec.name }] = keys;
+  return keys.every((key) => isEqual(key, first)) ? first : COMMON;
+}
+
+function keyOfCase(ctx: CheckContext, testCase: TestCase): GroupKey {
+  const spec = specOf(ctx.cluster, testCase);
+  if (spec !== undefined) return keyOfSpec(ctx, spec);
+  // A test case without `entry` may send more than the chat of its route.
+  return testCase.entry === undefined ? COMMON : keyOfModel(modelsByRoute(ctx).get(testCase.route ?? ''));
 }
 
 /**
- * Groups the test cases. In the result, the groups of one provider are adjacent.
- * - The chats of one model form a group, because a chat through the balancer is compared with the direct chats to all nodes.
- * - Each spec that only reads forms a group.
- * - All other test cases share one group, because they compare nodes or change shared state.
+ * A node adds up the failures that all shards cause, but each shard's guard sees only its own. So all chats that can reach a provider
+ * form one group. The chats of the common group can reach any provider.
  */
-function groupsIn(ctx: CheckContext, { cells, costs }: PlanToSplit): readonly Group[] {
+function groupsIn(ctx: CheckContext, { cells, costs, maySendChats }: PlanToSplit): readonly Group[] {
+  const keyed = cells.map((planned) => ({ planned, key: keyOfCase(ctx, planned.cell) }));
+  const hasCommonChats = isEffectAllowed(ctx, 'spends') && keyed.some(({ planned, key }) => key.kind === 'common' && maySendChats(planned));
   const groups = new Map<string, Group>();
-  const routes = splittableRoutes(ctx);
-  for (const [index, { cell }] of cells.entries()) {
-    // `entry` says whether requests go directly to a node or through the balancer. A test case without it stays in the shared group.
-    const target = cell.entry === undefined ? undefined : routes.get(cell.route ?? '');
-    const spec = specOf(ctx.cluster, cell);
-    const onlyReads = spec !== undefined && allStepsOf(spec).every(({ effect }) => effect === 'read');
-    const name = onlyReads ? `spec ${spec.name}` : (target?.model ?? SHARED_GROUP);
-    const group = groups.get(name) ?? { provider: target?.provider ?? NO_PROVIDER, caseIndexes: [], requests: 0 };
+  for (const [index, { key }] of keyed.entries()) {
+    const name = JSON.stringify(hasCommonChats && key.kind === 'provider' ? COMMON : key);
+    const group = groups.get(name) ?? { caseIndexes: [], requests: 0 };
     group.caseIndexes.push(index);
     group.requests += costs[index]?.requests ?? 0;
     groups.set(name, group);
   }
-  const allGroups = [...groups.values()];
-  const providerOrder = [...new Set(allGroups.map(({ provider }) => provider))];
-  return allGroups.toSorted((a, b) => providerOrder.indexOf(a.provider) - providerOrder.indexOf(b.provider));
+  return [...groups.values()];
 }
-
-export const maxShardCount = (ctx: CheckContext, plan: PlanToSplit): number => groupsIn(ctx, plan).length;
 
 /** Splits the groups, in order, into shards that send about equally many requests. No shard is empty if there are enough groups. */
 function splitEvenly(groups: readonly Group[], shardCount: number): readonly (readonly Group[])[] {
@@ -101,10 +102,7 @@ function splitEvenly(groups: readonly Group[], shardCount: number): readonly (re
   return shards;
 }
 
-/**
- * Returns the sorted indexes of one shard's test cases. Every machine computes the same split from the same plan. Each provider is kept on
- * as few shards as possible, because one shard cannot see that the provider has failed on another.
- */
+/** Returns the sorted indexes of one shard's test cases. Every machine computes the same split from the same plan. */
 export function caseIndexesOfShard(ctx: CheckContext, plan: PlanToSplit, { index, of }: ShardOf): readonly number[] {
   const groups = splitEvenly(groupsIn(ctx, plan), of)[index - 1] ?? [];
   return groups.flatMap(({ caseIndexes }) => caseIndexes).sort((a, b) => a - b);

@@ -4,6 +4,7 @@ import { type PartOptions, partRecord } from '../../testing/record/part-record.j
 import { httpOf, instead } from '../../testing/stored/edits.js';
 import { healthy, stored } from '../../testing/stored/records.js';
 import { allChecks } from '../checks/registry.js';
+import { parseModel } from '../contracts/model-grammar.js';
 import { memoizePerObject } from '../model/once.js';
 import { renderShort } from '../report/short.js';
 import { type Assessment, assess } from '../run/assess.js';
@@ -48,8 +49,13 @@ const betaFails = instead(
   answered(500, { detail: "Error code: 500 - {'error': {'message': 'down'}}" }),
 );
 
+/** Shards can divide these chats, because none goes through a rotation and no check chooses its route. */
+const divisible = ({ started }: RunRecord): PartOptions => ({
+  cluster: { routes: started.cluster.routes.filter(({ model }) => parseModel(model)?.kind === 'provider') },
+  checks: allChecks.filter(({ id }) => ['identities', 'same-inventory', 'route-matrix'].includes(id)),
+});
+
 describe('a cluster in shards', () => {
-  // Several shards need the same listings and control chats.
   it.each([
     [20, 'healthy', 'healthy-lab', ofModels(20), 0],
     [5, 'with a node that is down', DOWN, {}, 1],
@@ -59,13 +65,24 @@ describe('a cluster in shards', () => {
     const whole = partOf(stored(name), options);
     expect(documentOf(whole).exitCode).toBe(exitCode);
     expect(JSON.stringify(documentOf(merged), null, 1)).toBe(JSON.stringify(documentOf(whole), null, 1));
-    // Reports for people show what was actually sent.
+  });
+
+  it.each([
+    ['healthy', 'healthy-lab', [], 0],
+    ['with a node that is down', DOWN, [], 1],
+    ['with a provider that fails on one node', OTHER_DATABASE, [betaFails], 1],
+  ])('divided by provider, %s: the merged records give the same document', (_, name, edits, exitCode) => {
+    const merged = mergeRecords(shardsOf(stored(name), 4, { ...divisible(stored(name)), edits }).toReversed());
+    const whole = partOf(stored(name), { ...divisible(stored(name)), edits });
+    expect(documentOf(whole).exitCode).toBe(exitCode);
+    expect(JSON.stringify(documentOf(merged), null, 1)).toBe(JSON.stringify(documentOf(whole), null, 1));
+    // Several shards need the same listings, and reports for people show what was actually sent.
     expect(merged.ended?.spent.requests).toBeGreaterThan(whole.ended?.spent.requests ?? 0);
   });
 });
 
 describe('three shards', () => {
-  const shards = shardsOf(healthy(), 3);
+  const shards = shardsOf(healthy(), 3, divisible(healthy()));
   const [first, second, third] = shards;
   if (first === undefined || second === undefined || third === undefined) throw new Error('no shards');
 

@@ -70,11 +70,14 @@ function missingShardsText({ missing, of, vantage, testCases }: Gap): string {
   return `${shardsAndVerb} missing${fromLocation}: ${plural(testCases, 'test case')} ${verb} no result.`;
 }
 
+const EMPTY_SHARD_TEXT = 'It is empty, because tests that compare nodes or can reach the same provider stay in one shard.';
+
 /** A failed run gets this headline too, so that nobody takes the run for complete. */
 function partialRunHeadline(document: Document): Headline | undefined {
   const { shard, missingShards, verdict } = document;
   if (shard !== undefined) {
-    const text = `Shard ${shard.index} of ${shard.of} only. ${coveredText(document)} Merge the records of all shards for the diagnosis, with aisbf-check merge RECORD...`;
+    const covered = document.checks.length === 0 ? EMPTY_SHARD_TEXT : coveredText(document);
+    const text = `Shard ${shard.index} of ${shard.of} only. ${covered} Merge the records of all shards for the diagnosis, with aisbf-check merge RECORD...`;
     return { word: 'PART', text };
   }
   if (missingShards === undefined) return undefined;

@@ -18,11 +18,11 @@ const healthy = once((): RunRecord => {
   return recordOf(lines.filter((line) => line.startsWith('{')).map((line): unknown => JSON.parse(line)));
 });
 
-/** Builds a run in which the nodes `n0`, `n1`, ... and the models `alpha/m0`, `alpha/m1`, ... reuse the responses of aisbf-1 in the healthy lab. */
+/** Builds a run in which the nodes `n0`, `n1`, ... and the providers `p0`, `p1`, ... reuse the responses of aisbf-1 in the healthy lab. */
 export const playedRecord = (options: PartOptions): RunRecord =>
   partRecord(healthy(), {
     ...options,
-    rename: (text) => text.replaceAll(/\bn\d+\b/g, 'aisbf-1').replaceAll(/\/m\d+\b/g, '/chat-model'),
+    rename: (text) => text.replaceAll(/\bn\d+\b/g, 'aisbf-1').replaceAll(/\bp\d+\b/g, 'alpha'),
     edits: [
       // The balancer's header must name a node of this cluster.
       ({ outcome }) =>

@@ -69,7 +69,8 @@ async function afterRollout(setup: Subject, outputs: Outputs, options: RunComman
   // A mistake in the options is reported before the wait. A DNS name may still get the node that `--node` names.
   const expected = withPlaceholderNodes(setup.cluster);
   const filters = expected.dns === undefined ? options : omit(options, ['node']);
-  assertValidShard(expected, select(setup.checks, expected, filters), options);
+  select(setup.checks, expected, filters);
+  assertValidShard(options);
   await checkOutputs(outputs);
   const { waitForNodes } = await import('../../run/wait-for-nodes.js');
   const say = (line: string): void => void io.stderr.write(`${line}\n`);
@@ -179,7 +180,7 @@ export async function runCommand(
   const setup = await withReference(await afterRollout(declaredSetup, outputs, options, io), reference);
   const { cluster, checks } = setup;
   const selected = select(checks, cluster, options, io.cwd);
-  assertValidShard(cluster, selected, options);
+  assertValidShard(options);
   const showAll = options.all ?? false;
   if (options.plan) {
     const { printPlan } = await import('./dry-run.js');

@@ -138,6 +138,7 @@ export function settle(run: DiagnosedRun): Settlement {
   const forbidden = forbiddenIfNoneRan(run);
   const nodeChange = blockingNodeChange(view, explained);
   if (findings.some((finding) => failsRun(finding, failOn))) return { tests, forbidden, nodeChange, exitCode: 1 };
+  const isEmptyShard = view.record.planned?.share?.places.length === 0;
   const isComplete =
     !tests.some(({ standing }) => blocksRun(standing)) &&
     forbidden.length === 0 &&
@@ -145,6 +146,6 @@ export function settle(run: DiagnosedRun): Settlement {
     !comparison?.notCompared.some(({ effect }) => effect === 'inconclusive') &&
     missingShardsIn(view.record).length === 0 &&
     unmetChecks(view, checks).length === 0 &&
-    (run.mayTestNothing || view.cells.some((testCase) => isPassedCase(testCase) || isFailedCase(testCase)));
+    (run.mayTestNothing || isEmptyShard || view.cells.some((testCase) => isPassedCase(testCase) || isFailedCase(testCase)));
   return { tests, forbidden, nodeChange, exitCode: isComplete ? 0 : 2 };
 }
