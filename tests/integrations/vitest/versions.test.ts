@@ -73,6 +73,26 @@ describe.for(VITEST_VERSIONS)('Vitest $major', (version) => {
     expect(output).toContain("1 spec skipped. To run it, use aisbfCheck({ allow: ['spends'] }).");
   });
 
+  test('one shard gets the cluster file and all files with chats, and a shard without files passes', async () => {
+    await using node = await startTinyNode(PAGES);
+    const chatSpec = (name: string) => `- { name: ${name}, as: ops, chat: { model: rotation/${name}, prompt: hi } }`;
+    const project = await projectWith([node], {
+      'vitest.config.mjs': pluginConfig("{ checks: ['identities'] }"),
+      'specs/a.yaml': `${chatSpec('a')}\n- { name: read, request: GET /a }`,
+      'specs/b.yaml': chatSpec('b'),
+    });
+    const shards = [await project.vitest('run', '--shard=1/2'), await project.vitest('run', '--shard=2/2')];
+    const output = shards.map(({ all }) => all).join('\n');
+    expect(
+      shards.map(({ exitCode }) => exitCode),
+      output,
+    ).toEqual([0, 0]);
+    expect(
+      shards.map(({ all }) => all.match(/Test Files .*\((\d+)\)/)?.[1] ?? '0'),
+      output,
+    ).toEqual(['3', '0']);
+  });
+
   test('list names the tests and sends nothing, and an excluded spec file gets a warning', async () => {
     await using node = await startTinyNode(PAGES);
     const project = await projectWith([node], {

@@ -47,7 +47,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   acceptNamesWithoutSeparator(vitest);
   const folder = sessionFolder({ pid: process.pid, env: currentEnv(), say: printMessage, onEnd: (remove) => vitest.onClose(remove) });
 
-  const selectedFiles = new SelectedFiles(context, specFiles.all);
+  const selectedFiles = new SelectedFiles(context, specFiles.all, () => specFiles.readFilesWithChats());
   let runner: RunnerProcess | undefined;
   let closing: readonly string[] = [];
   let tagSets: Promise<readonly TagSet[]> | undefined;

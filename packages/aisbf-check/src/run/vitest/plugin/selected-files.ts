@@ -1,4 +1,4 @@
-import { difference } from 'es-toolkit';
+import { difference, sortBy } from 'es-toolkit';
 import type { TestSpecification, Vitest, VitestPluginContext } from 'vitest/node';
 import type { FileSelection, SelectedFile } from './protocol.js';
 
@@ -19,6 +19,7 @@ export class SelectedFiles {
   constructor(
     readonly context: VitestPluginContext,
     readonly specFiles: ReadonlySet<string>,
+    readFilesWithChats: () => Promise<ReadonlySet<string>>,
   ) {
     const { shard, sequence } = context.vitest.config;
     if (shard === undefined) return;
@@ -29,7 +30,13 @@ export class SelectedFiles {
         super(vitest);
         const split = this.shard.bind(this);
         this.shard = async (files) => {
-          const inShard = await split([...files]);
+          // Each shard's guard sees only its own failures, so one shard gets all files that send chats.
+          const withChats = await readFilesWithChats();
+          const together = files.filter(({ project, moduleId }) => project === context.project && withChats.has(moduleId));
+          const [leader, ...followers] = sortBy(together, ['moduleId']);
+          const share = await split(difference(files, followers));
+          const inShard = leader !== undefined && share.includes(leader) ? [...share, ...followers] : share;
+          if (inShard.length === 0 && followers.length > 0) vitest.config.passWithNoTests = true;
           ofOtherShards.push(...difference(files, inShard));
           return inShard;
         };

@@ -1,6 +1,6 @@
 import type { EventEmitter } from 'node:events';
 import { existsSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { difference, noop, uniq } from 'es-toolkit';
 import type { TestProject } from 'vitest/node';
 import type { Spec } from '../../../model/spec.js';
@@ -42,6 +42,12 @@ export class SpecFiles {
       this.#dependents.set(file, (this.#dependents.get(file) ?? new Set<string>()).add(specFile));
     }).catch(noop);
     return loaded?.cluster.specs ?? [];
+  }
+
+  /** The cluster file is always among them, because it stands for the routes and checks. */
+  async readFilesWithChats(): Promise<ReadonlySet<string>> {
+    const specs = (await this.readSpecs()).filter(({ steps, cleanup }) => [...steps, ...cleanup].some(({ effect }) => effect === 'spends'));
+    return new Set([this.#declaringFile, ...specs.map(({ file }) => resolve(file))]);
   }
 
   /** Adds the cluster file to file filters that select every declared test, so that a gate with `vitest run specs` has the checks. */
