@@ -57,3 +57,9 @@ export function pythonJsonDumps(value: Json | undefined, options: DumpOptions = 
   }
   return JSON.stringify(value ?? null);
 }
+
+/** Python's `strip()`. Unlike `trim()`, it keeps a byte order mark. */
+export function pythonStrip(text: string): string {
+  const visible = text.replaceAll('\uFEFF', '.');
+  return text.slice(visible.length - visible.trimStart().length, visible.trimEnd().length);
+}

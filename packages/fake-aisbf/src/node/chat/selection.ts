@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { AutoselectConfig, RotationConfig } from '../config.js';
 import { isList, isObject, type Json, jsonProperty, stringOrEmpty } from '../json.js';
 import type { FakeNode } from '../node.js';
-import { pythonRepr } from '../python.js';
+import { pythonRepr, pythonStrip } from '../python.js';
 import type { ChatRequest, ChatResult } from './chat-types.js';
 import { directChat } from './direct.js';
 import { rotationChat } from './rotation.js';
@@ -43,7 +43,7 @@ function contentText(content: Json | undefined): string {
 
 function messageText(message: Json): string {
   const role = stringOrEmpty(jsonProperty(message, 'role')) || 'user';
-  const text = contentText(jsonProperty(message, 'content')).trim();
+  const text = pythonStrip(contentText(jsonProperty(message, 'content')));
   const shortened = text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}...[truncated]` : text;
   return `${role}: ${shortened}`;
 }
