@@ -12,6 +12,7 @@ import { runSpecs } from '../../packages/aisbf-check/src/run/vitest/plugin/spec-
 import { startReplication } from '../../packages/lab/src/faults/node-on-lagging-replica.js';
 import type { AisbfJson } from '../../packages/lab/src/files/node-files.js';
 import type { LabNode } from '../../packages/lab/src/lab-parts.js';
+import { send } from '../../packages/lab/src/send.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { startMariadb } from '../../packages/lab/src/stores/mariadb.js';
 import { runAndReplay } from '../support/live-and-replay.js';
@@ -50,12 +51,13 @@ describe("README's file on a healthy cluster", () => {
   const { neighbours } = parse(lab.clusterFile);
   const prefixes = { neighbours: [pick(neighbours[0], ['name', 'cachePrefix', 'responsePrefix'])] };
 
-  test("proves both stores, and sends the spec's own text once", async () => {
+  test("proves both stores, and never sends the spec's text without a marker", async () => {
     const { document, view } = await gate(readmeFile(prefixes));
     expect(document).toMatchObject({ exitCode: 0, findings: [] });
-    expect(document.checks.find(({ id }) => id === 'shared-cache')?.cells.pass).toBe(7);
-    const sent = (text: string) => view.record.observations.filter(({ question }) => JSON.stringify(question).includes(text));
-    expect([sent('order 4711?').length, sent('order 4711?"').length]).toEqual([4, 1]);
+    expect(document.checks.find(({ id }) => id === 'shared-cache')?.cells.pass).toBe(6);
+    const sent = (text: string) =>
+      view.record.observations.filter(({ question, outcome }) => outcome.kind !== 'withheld' && JSON.stringify(question).includes(text));
+    expect([sent('order 4711?').length, sent('order 4711?"').length]).toEqual([3, 0]);
     const ofNodes = view.cells.filter(({ cell }) => cell.check === 'shared-database' && cell.node !== undefined);
     expect(ofNodes.map(({ verdict }) => verdict.status)).toEqual(['pass', 'pass', 'pass']);
   });
@@ -202,6 +204,8 @@ describe('the response cache', () => {
     const spec = { name: 'the bot greets', as: 'admin', chat: { model: 'rotation/coding-quick', prompt: 'Hello?' } };
     const specs = [{ ...spec, expect: { content: { contains: 'hello from' } } }];
     await lab.redis.command('FLUSHDB');
+    const json = { model: spec.chat.model, messages: [{ role: 'user', content: spec.chat.prompt }] };
+    await send(`${lab.balancer.url}/api/u/admin/chat/completions`, { token: lab.token('admin'), json });
     expect(summaryOf(await gate(withNeighbour({ specs })))).toEqual([]);
     for (const key of z.array(z.string()).parse(await lab.redis.command('KEYS', `${responsePrefix}*`))) {
       const entry = JSON.parse(String(await lab.redis.command('GET', key)).replace('hello from', 'goodbye from'));

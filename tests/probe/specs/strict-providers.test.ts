@@ -60,7 +60,7 @@ test.each([
 test.each([
   [{ user: 'Hi', assistant: '{' }, ['user']],
   [{ system: 'Greet', user: '' }, ['system']],
-  [{ assistant: 'Once upon' }, []],
+  [{ assistant: 'Once upon' }, ['assistant']],
 ])('of the messages %j, the cache marker changes %j', async (texts, changedRoles) => {
   const messages = Object.entries(texts).map(([role, content]) => ({ role, content }));
   const { chats } = await run(spec({ messages }));

@@ -109,7 +109,8 @@ const sharedDatabase: Estimate = ({ node, part }, ctx) => {
 /** The chat that writes an entry is counted under `route-matrix`, unless a spec stands for that route. */
 const sharedCache: Estimate = (testCase, ctx) => {
   if (testCase.part === 'read') return [chatsFor('each node reads the cached response of another; no provider is called', 1)];
-  if (specsByPart(ctx).has(testCase.part ?? '')) return [chatsFor("each spec's own text, which the response cache may answer", 1)];
+  if (specsByPart(ctx).has(testCase.part ?? ''))
+    return [chatsFor("each spec's own text, if the response cache holds it; no provider is called", 1)];
   const [writer] = cacheWritingChats(ctx);
   const route = writer && (declaredRouteOf(ctx, writer) ?? specRouteTo(ctx, writer.model));
   const call = writer && route && { ...testCase, identity: writer.identity.id, route: route.id };

@@ -1,17 +1,52 @@
 import { createHash } from 'node:crypto';
+import { z } from 'zod';
 import type { CacheKeyParts } from './contract.js';
+
+function hashOf(messages: CacheKeyParts['messages']): string {
+  const transcript = messages.map(({ role, content }) => `${role}:${content}`).join('\n');
+  return createHash('md5').update(transcript, 'utf8').digest('hex').slice(0, 16);
+}
 
 /**
  * Computes the key under which AISBF caches a response, without the prefix (docs/internals/aisbf 5.3, measured on 0.99.87).
  * The temperature is rounded to the nearest quarter, and formatted as Python prints it.
  */
 export function cacheKey(parts: CacheKeyParts): string {
-  const transcript = parts.messages.map(({ role, content }) => `${role}:${content}`).join('\n');
-  const digest = createHash('md5').update(transcript, 'utf8').digest('hex').slice(0, 16);
+  const digest = hashOf(parts.messages);
   const key = [`endpoint:${parts.endpoint}`, `model:${parts.model}`, `msgs:${digest}`, `temp:${roundToQuarter(parts.temperature ?? 1)}`];
   if (parts.maxTokens !== undefined) key.push(`max_tokens:${parts.maxTokens}`);
   return key.join('|');
 }
+
+const textPartSchema = z.union([
+  z.string(),
+  z.object({ type: z.literal('text'), text: z.string().default('') }).transform(({ text }) => text),
+]);
+
+/** Only the text parts count. Python prints a missing content as `None`. */
+const contentSchema = z
+  .union([
+    z.string(),
+    z.array(z.unknown()).transform((parts) => parts.flatMap((part) => textPartSchema.safeParse(part).data ?? []).join(' ')),
+  ])
+  .catch('None');
+
+const chatSchema = z
+  .object({ messages: z.array(z.object({ role: z.string(), content: contentSchema })), max_tokens: z.coerce.number().nullish() })
+  .catch({ messages: [] });
+
+/** Returns the hash that the cache key of this request body holds as `|msgs:HASH|`. */
+export const messagesHashOf = (chat: unknown): string => hashOf(chatSchema.parse(chat).messages);
+
+/** Returns the key that a node reads for a chat, from its key of a chat that differs only in text and token limit. */
+export function keyForChat(otherKey: string, chat: unknown): string {
+  const limit = chatSchema.parse(chat).max_tokens;
+  const limitPart = limit == null ? '' : `|max_tokens:${limit}`;
+  return otherKey.replace(/\|msgs:\w+(\|temp:[^|]*)(?:\|max_tokens:[^|]*)?/, `|msgs:${messagesHashOf(chat)}$1${limitPart}`);
+}
+
+/** Returns the start of a key, with its prefix, endpoint and model. */
+export const routeOfKey = (key: string): string => key.slice(0, key.indexOf('|msgs:'));
 
 /** Python's `round(t * 4) / 4`, printed as a float: halves go to the even neighbour, and whole numbers keep `.0`. */
 export function roundToQuarter(temperature: number): string {

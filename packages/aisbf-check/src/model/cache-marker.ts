@@ -14,3 +14,12 @@ export const cacheMarker = (source: unknown): string => digest(source, MARKER_LE
 /** Returns the seed of everything that no cache may have seen. It differs between runs with the same `--seed`. */
 export const saltedSeed = ({ seed, salt }: { readonly seed: string; readonly salt?: string }): string =>
   salt === undefined ? seed : `${seed} ${salt}`;
+
+// A node also caches the choice of an autoselect, by the first 800 characters of each message, without white space at the ends.
+// A byte order mark is invisible too, and Python does not take it for white space.
+
+export const SELECTION_MARKER = '\uFEFF';
+const SELECTION_TEXT_LENGTH = 800;
+
+/** True if a node still sees a {@link SELECTION_MARKER} at the end of this content. Otherwise the marker goes to the start. */
+export const fitsSelectionPrompt = (content: unknown): boolean => JSON.stringify(content ?? '').length < SELECTION_TEXT_LENGTH;

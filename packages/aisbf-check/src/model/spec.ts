@@ -224,6 +224,8 @@ export interface Spec {
   readonly isUnguarded?: true;
   /** Set by the check `shared-cache`: the chat is sent without the marker that bypasses the response cache. */
   readonly isUnmarked?: true;
+  /** With `isUnmarked`: the probe key of the same chat with its marker. */
+  readonly markedChat?: string;
 }
 
 /** An entry of `routes` or `consistency` in the cluster file. Such an entry is shorthand for a spec. Reports call it `route ID` or `consistency ID`. */

@@ -24,6 +24,8 @@ export interface StepOptions {
   readonly timeoutMs?: number;
   /** True if the body holds the text of a file, which no suggested command repeats. */
   readonly sendsFile?: true;
+  /** Set on a chat that is sent only if the response cache is certain to answer it. It is the key of the same chat with a cache marker. */
+  readonly markedChat?: string;
   /** Lets the runner evaluate the response before it is redacted. It is not recorded. */
   readonly source?: StepSource;
   /** Only older records have it. */

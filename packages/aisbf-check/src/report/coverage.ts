@@ -59,6 +59,12 @@ function cacheCoverage(cluster: Cluster, cases: readonly JudgedCase[]): readonly
   return allow.includes('spends') ? missingSettingOf('cache', cases) : [needsPermission('cache', 'spends')];
 }
 
+function cachedAnswerCoverage(cases: readonly JudgedCase[]): readonly NotCovered[] {
+  const unsent = cases.filter(({ verdict }) => verdict.data['because'] === 'may-fill-cache');
+  const area = `cached answers to ${plural(unsent.length, 'spec')}`;
+  return unsent.slice(0, 1).map(({ verdict }) => untestable(area, verdict.reason, 'shared-cache'));
+}
+
 const REDIS_AREAS = [
   { part: 'writes', area: 'writes to Redis', commands: ['SET'] },
   { part: 'keys', area: 'loss of keys in Redis', commands: ['SET', 'TTL'] },
@@ -149,6 +155,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
       ...stageCoverage(view),
       ...withUntestedStore(view, 'shared-database', databaseCoverage(view.ctx)),
       ...withUntestedStore(view, 'shared-cache', cacheCoverage(cluster, casesOfCheck('shared-cache'))),
+      ...cachedAnswerCoverage(casesOfCheck('shared-cache')),
       ...redisCoverage(casesOfCheck('redis-health')),
       ...(hasBalancer ? missingSettingOf('nodes behind the balancer', nodeViaBalancerCases) : [needsSetting('balancer', 'entry')]),
       ...routeCoverage(cluster, casesOfCheck('route-matrix')),

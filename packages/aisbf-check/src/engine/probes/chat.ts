@@ -4,7 +4,7 @@ import { hasChosenTimeout } from '../../cluster-file/timeouts.js';
 import type { CacheKeyParts, ChatTarget, ModelRef } from '../../contracts/contract.js';
 import { modelName } from '../../contracts/model-grammar.js';
 import { LEGACY_MAX_TOKENS } from '../../contracts/useful-completion.js';
-import { cacheMarker, saltedSeed } from '../../model/cache-marker.js';
+import { cacheMarker, fitsSelectionPrompt, SELECTION_MARKER, saltedSeed } from '../../model/cache-marker.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -66,6 +66,12 @@ function withCustomPrompt({ salt }: CheckContext, prompt: string, { routePrompt,
   const instruction = routePrompt ?? (stream ? STREAM_PROMPT : undefined);
   // Everything after the colon that ends the unique prefix is replaced.
   return instruction === undefined ? prompt : prompt.replace(/: .*$/, () => `: ${instruction}`);
+}
+
+/** A built-in prompt needs no such marker, because no application sends it. */
+function withSelectionMarker(prompt: string, { model, routePrompt }: ChatOptions): string {
+  if (routePrompt === undefined || providerRoutingKind(model) !== 'autoselect') return prompt;
+  return prompt.replace(routePrompt, (text) => (fitsSelectionPrompt(text) ? text + SELECTION_MARKER : SELECTION_MARKER + text));
 }
 
 export const messagesOf = (prompt: string): CacheKeyParts['messages'] => [{ role: 'user', content: prompt }];
@@ -156,6 +162,8 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
     effect: 'spends',
     factors: { ...factorsOf(to, bearer), ...providerFactor, ...omitUndefined({ candidates: options.providers }) },
     ...httpFields,
+    // The probe key leaves this marker out, as it does in older records.
+    body: { ...body, messages: messagesOf(withSelectionMarker(prompt, options)) },
     chat: {
       kind: providerRoutingKind(model),
       providers: options.providers,

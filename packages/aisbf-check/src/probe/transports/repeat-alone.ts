@@ -21,5 +21,5 @@ export function repeatOf(request: HttpRequest, isPartOfSequence: boolean): HttpR
   const { chat, effect, inTurn, step } = request;
   if (chat === undefined) return effect === 'read' && !inTurn ? request : undefined;
   if (chat.isOtherInference) return request;
-  return isPartOfSequence || chat.variant !== undefined || step?.isFollowUp ? undefined : withNewPrompt(request);
+  return isPartOfSequence || chat.variant !== undefined || step?.isFollowUp || step?.markedChat ? undefined : withNewPrompt(request);
 }

@@ -17,6 +17,7 @@ import type { Visit } from '../targets/ledger.js';
 import { hasFailedUnderOwnLoad, hasWaitedAtModel } from '../targets/own-load.js';
 import { noteBacklog, waitForBacklog } from '../targets/side-probe.js';
 import { knownFailure, skipIfSlow, skipIfStuck } from '../targets/target-health.js';
+import { skipUnlessCacheHit } from './cache-hit-guard.js';
 import { isLocalFailure } from './error-codes.js';
 import { pause } from './pause.js';
 import { repeatOf } from './repeat-alone.js';
@@ -31,8 +32,8 @@ const SHORT_WAIT_MS = 2_000;
 /** Some requests must arrive in order. A request has surely arrived after this time, so the next may be sent even if the first hangs. */
 const SURELY_ARRIVED_MS = 250;
 
-function maxWaitOf({ afterChats, pauseMs, to }: HttpRequest): number {
-  const isSentAtSetTime = pauseMs !== undefined;
+function maxWaitOf({ afterChats, pauseMs, step, to }: HttpRequest): number {
+  const isSentAtSetTime = pauseMs !== undefined || step?.markedChat !== undefined;
   // The last requests to the balancer are inessential, because no route of the cluster file depends on them.
   const isInessential = afterChats === true && to.kind === 'balancer';
   return isSentAtSetTime || isInessential ? SHORT_WAIT_MS : Number.POSITIVE_INFINITY;
@@ -163,9 +164,11 @@ async function send(session: Session, visit: Visit<HttpRequest>, options: SendOp
   const { ledgers } = session;
   const { request } = visit;
   const { maxWaitMs = maxWaitOf(request), maySkip } = options;
+  const markedChat = request.step?.markedChat;
   for (let attempt = 1; ; attempt++) {
     const outcomeWithoutSending =
       skipIfInterrupted(session) ??
+      (markedChat === undefined ? undefined : await skipUnlessCacheHit(session, request, markedChat)) ??
       skipIfOutOfTime(session, request, options) ??
       (maySkip ? skipIfUnhealthy(session, request) : undefined) ??
       knownFailure(ledgers, request) ??

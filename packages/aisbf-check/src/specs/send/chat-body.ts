@@ -1,6 +1,7 @@
+import type { ModelRef } from '../../contracts/contract.js';
 import { LEGACY_MAX_TOKENS } from '../../contracts/useful-completion.js';
-import type { CheckContext } from '../../engine/check.js';
-import { cacheMarker, MARKER_IN_JSON, MARKER_LENGTH, saltedSeed } from '../../model/cache-marker.js';
+import { providerRoutingKind } from '../../engine/probes/chat.js';
+import { cacheMarker, fitsSelectionPrompt, MARKER_IN_JSON, MARKER_LENGTH, SELECTION_MARKER, saltedSeed } from '../../model/cache-marker.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import { destinationName } from '../../model/key.js';
 import type { Json } from '../../model/test-result.js';
@@ -10,8 +11,9 @@ import type { StepCall } from '../step-call.js';
 export type JsonFields = { readonly [field: string]: Json };
 
 /** Adds the limit of the cluster file, if it sets one, to a chat without `max_tokens`. Nodes drop every other field that sets a limit. */
-export function withTokenLimit(fields: JsonFields, { cluster, legacyChats }: CheckContext): JsonFields {
-  if (fields['max_tokens'] != null) return fields;
+export function withTokenLimit(fields: JsonFields, { ctx: { cluster, legacyChats }, spec }: StepCall): JsonFields {
+  // The limit is part of the cache key, so with it the spec's own text would miss the entry of an application.
+  if (fields['max_tokens'] != null || spec.isUnmarked) return fields;
   if (legacyChats !== undefined) return { max_tokens: fields['max_completion_tokens'] ?? LEGACY_MAX_TOKENS.spec, ...fields };
   const limit = cluster.limits.maxAnswerTokens;
   return limit === undefined ? fields : { ...fields, max_tokens: limit };
@@ -38,14 +40,42 @@ const acceptsMarker = ({ role, content }: JsonFields): boolean =>
 const messageToMark = (messages: readonly JsonFields[]): JsonFields | undefined =>
   messages.findLast(({ role }) => role === 'user') ?? messages[0];
 
-/** Nodes share a response cache, so without the marker the same chat on a second node would never reach the provider. Streams are not cached. */
-export function withUniqueMarker(fields: JsonFields, { ctx, spec, id, to, identity }: StepCall): JsonFields {
+function withPrefix(content: Json | undefined, prefix: string): Json {
+  if (isJsonObject(content)) return { ...content, text: withPrefix(content['text'], prefix) };
+  if (!isJsonList(content)) return prefix + lastTextOf(content);
+  const index = content.findIndex((part) => lastTextOf(part) !== '');
+  return index === -1 ? withSuffix(content, prefix) : content.with(index, withPrefix(content[index], prefix));
+}
+
+const withSelectionMarker = (content: Json | undefined): Json =>
+  (fitsSelectionPrompt(content) ? withSuffix : withPrefix)(content, SELECTION_MARKER);
+
+/**
+ * Nodes share a response cache, so without the marker the same chat on a second node would never reach the provider, and applications would
+ * get its answer. Streams are not cached, but the choice of an autoselect is.
+ */
+export function withUniqueMarker(fields: JsonFields, { ctx, spec, id, to, identity, options }: StepCall, model?: ModelRef): JsonFields {
   const { messages, stream } = fields;
-  if (!isJsonList(messages) || stream === true || spec.isUnmarked) return fields;
-  const message = messageToMark(messages.filter(isJsonObject).filter((one) => ctx.legacyChats !== undefined || acceptsMarker(one)));
-  if (message === undefined) return fields;
-  const content = withSuffix(message['content'], cacheMarker([saltedSeed(ctx), id, destinationName(to), identity]));
+  if (!isJsonList(messages) || spec.isUnmarked) return fields;
+  const all = messages.filter(isJsonObject);
+  const preferred = messageToMark(all.filter((one) => ctx.legacyChats !== undefined || acceptsMarker(one)));
+  // Errors are not cached, and a spec may expect one because its text is empty.
+  const message = preferred ?? (options.mayFailProvider ? undefined : all[0]);
+  const isAutoselect = model !== undefined && providerRoutingKind(model) === 'autoselect';
+  if (message === undefined || (stream === true && !isAutoselect)) return fields;
+  const text = isAutoselect ? withSelectionMarker(message['content']) : (message['content'] ?? '');
+  const marker = cacheMarker([saltedSeed(ctx), id, destinationName(to), identity]);
+  const content = stream === true ? text : (preferred === undefined ? withPrefix : withSuffix)(text, marker);
   return { ...fields, messages: messages.with(messages.lastIndexOf(message), { ...message, content }) };
+}
+
+/** Marks the chat in a call of an MCP tool, which has it under `arguments` or `params.arguments`. */
+export function withMarkedToolCall(fields: JsonFields, call: StepCall): JsonFields {
+  const { params, arguments: chat } = fields;
+  if (isJsonObject(params)) return { ...fields, params: withMarkedToolCall(params, call) };
+  if (!isJsonObject(chat)) return fields;
+  const model = typeof chat['model'] === 'string' ? call.ctx.contract.parseModel(chat['model']) : undefined;
+  return { ...fields, arguments: withUniqueMarker(chat, call, model) };
 }
 
 /** Describes the prompt of a sent chat, if the marker changed it. */
@@ -55,5 +85,5 @@ export function describeMarkedPrompt(body: Json): string | undefined {
     isJsonList(messages) ? messageToMark(messages.filter(isJsonObject).filter(acceptsMarker))?.['content'] : undefined,
   );
   if (!MARKER_IN_JSON.test(JSON.stringify(prompt))) return undefined;
-  return `${quote(prompt.slice(0, -MARKER_LENGTH))} and ${MARKER_LENGTH} spaces or line breaks, which bypass the response cache`;
+  return `${quote(prompt.slice(0, -MARKER_LENGTH).replace(SELECTION_MARKER, ''))} and ${MARKER_LENGTH} spaces or line breaks, which bypass the response cache`;
 }

@@ -12,18 +12,19 @@ import { sendInference } from './send-inference.js';
 
 function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging<SentStep> {
   const filled = fillJson(action.fields, call.variables);
-  const fields = withTokenLimit({ ...(isJsonObject(filled) ? filled : {}), model: target.model }, call.ctx);
+  const fields = withTokenLimit({ ...(isJsonObject(filled) ? filled : {}), model: target.model }, call);
+  const model = call.ctx.contract.parseModel(target.model);
   return sendInference(
     { ...call, id: `${call.id} ${target.model}` },
     {
-      model: call.ctx.contract.parseModel(target.model),
+      model,
       isChat: true,
       isStream: fields['stream'] === true,
       forceStream: action.forceStream === true,
       partsFor: (targetCall) => ({
         method: 'POST',
         path: target.path,
-        body: action.allowsCache ? fields : withUniqueMarker(fields, targetCall),
+        body: action.allowsCache ? fields : withUniqueMarker(fields, targetCall, model),
       }),
     },
   );

@@ -108,6 +108,29 @@ describe('the body of a chat', () => {
     expect(body).toMatchObject({ messages: [system, { content: marked }] });
   });
 
+  const MARKED = [{ role: 'user', content: expect.stringMatching(/^hi[ \n]{32}$/) }];
+  const toolCall = `name: chat_completion, arguments: { model: alpha/m, ${MESSAGES} }`;
+  it.each([
+    [`request: POST /mcp/tools/call, json: { ${toolCall} }`, { arguments: { messages: MARKED } }],
+    [`request: POST /mcp, json: { method: tools/call, params: { ${toolCall} } }`, { params: { arguments: { messages: MARKED } } }],
+  ])('has the cache marker in the tool call %s', (keys, marked) => {
+    expect(lastRequest(`as: ops, ${keys}`).body).toMatchObject(marked);
+  });
+
+  it('has the cache marker if its JSON is written as a text', () => {
+    const json = JSON.stringify({ model: 'alpha/m', messages: [{ role: 'user', content: 'hi' }] });
+    const { rawBody } = lastRequest(`as: ops, request: POST /api/v1/chat/completions, body: '${json}'`);
+    expect(JSON.parse(String(rawBody))).toEqual({ model: 'alpha/m', messages: MARKED });
+  });
+
+  it.each([
+    ['a short text', 'hi', /^hi\uFEFF[ \n]{32}$/],
+    ['a text that the selection shortens', 'a'.repeat(800), /^\uFEFFa{800}[ \n]{32}$/],
+  ])('to an autoselect has a marker that its selection sees, with %s', (_name, prompt, marked) => {
+    const { body } = lastRequest(`as: ops, chat: { model: autoselect/auto, prompt: ${prompt} }`);
+    expect(body).toMatchObject({ messages: [{ content: expect.stringMatching(marked) }] });
+  });
+
   it('is neither changed nor reported as changed on another inference path', () => {
     const body = { model: 'alpha/m', messages: [{ role: 'user', content: 'hi' }] };
     expect(lastRequest(post('v1/embeddings', `model: alpha/m, ${MESSAGES}`)).body).toEqual(body);

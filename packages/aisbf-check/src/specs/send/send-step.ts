@@ -1,3 +1,5 @@
+import { attempt } from 'es-toolkit';
+import type { ModelRef } from '../../contracts/contract.js';
 import { isInferencePath } from '../../contracts/inference-paths.js';
 import { inferenceKindAt, modelInPath, quirkThatBreaks } from '../../contracts/provider-endpoints.js';
 import { toJson } from '../../engine/json.js';
@@ -5,8 +7,9 @@ import { end, type Judging } from '../../engine/judging.js';
 import { notEvaluated } from '../../engine/results.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { RequestAction } from '../../model/spec.js';
+import type { Json } from '../../model/test-result.js';
 import type { SentStep, StepCall } from '../step-call.js';
-import { type JsonFields, withTokenLimit, withUniqueMarker } from './chat-body.js';
+import { type JsonFields, withMarkedToolCall, withTokenLimit, withUniqueMarker } from './chat-body.js';
 import { httpRequest, type RequestParts, requestParts } from './http-request.js';
 import { sendChatStep } from './send-chat.js';
 import { inferenceRequest, sendInference } from './send-inference.js';
@@ -28,11 +31,23 @@ function refuseBrokenEndpoint({ ctx }: StepCall, path: string): void {
   end(notEvaluated('withheld', `not sent: ${defect}`, [], { because: 'endpoint-may-harm' }));
 }
 
+function modelOf({ ctx }: StepCall, path: string, name: Json | undefined): ModelRef | undefined {
+  return typeof name === 'string' ? (modelInPath(path, name) ?? ctx.contract.parseModel(name)) : undefined;
+}
+
+/** A body that is written as a text is sent unchanged, unless it is a chat that a node would cache. */
+function withMarkedText(parts: RequestParts, call: StepCall): RequestParts {
+  const [, fields] = attempt(() => toJson(JSON.parse(parts.rawBody?.join('') ?? '')));
+  if (!isJsonObject(fields)) return parts;
+  const marked = withUniqueMarker(fields, call, modelOf(call, parts.path, fields['model']));
+  return marked === fields ? parts : { ...parts, rawBody: [JSON.stringify(marked)] };
+}
+
 function* sendInferenceRequest(parts: RequestParts, call: StepCall): Judging<SentStep> {
   const kind = inferenceKindAt(parts.path);
   const fields = bodyFieldsOf(parts);
   const modelName = fields?.['model'];
-  const model = typeof modelName === 'string' ? (modelInPath(parts.path, modelName) ?? call.ctx.contract.parseModel(modelName)) : undefined;
+  const model = modelOf(call, parts.path, modelName);
   // A node rejects a chat without a model before it calls a provider.
   const isInvalidChat = kind === 'chat' && parts.rawBody === undefined && typeof modelName !== 'string';
   if (kind === 'proxied' || isInvalidChat) {
@@ -44,8 +59,9 @@ function* sendInferenceRequest(parts: RequestParts, call: StepCall): Judging<Sen
   const isChat = kind === 'chat';
   const options = isChat ? call.options : { ...call.options, mayFailProvider: true as const };
   const partsFor = (targetCall: StepCall): RequestParts => {
-    if (!isChat || fields === undefined) return parts;
-    return isJsonList(fields['messages']) ? { ...parts, body: withUniqueMarker(withTokenLimit(fields, call.ctx), targetCall) } : parts;
+    if (fields === undefined) return isChat ? withMarkedText(parts, targetCall) : parts;
+    if (!isChat) return { ...parts, body: withMarkedToolCall(fields, targetCall) };
+    return isJsonList(fields['messages']) ? { ...parts, body: withUniqueMarker(withTokenLimit(fields, call), targetCall, model) } : parts;
   };
   return yield* sendInference({ ...call, options }, { model, isChat, isStream: fields?.['stream'] === true, forceStream: false, partsFor });
 }

@@ -1,4 +1,4 @@
-import { omit } from 'es-toolkit';
+import { isEqual, omit } from 'es-toolkit';
 import { storedAnswerAgeMs } from '../../../contracts/answer-age.js';
 import { destinationOf } from '../../../engine/chat/route-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
@@ -7,7 +7,9 @@ import { isEffectAllowed } from '../../../engine/nodes.js';
 import { fail, notApplicable, pass } from '../../../engine/results.js';
 import { specCalls } from '../../../engine/spec-calls.js';
 import { fromExistingResponses } from '../../../engine/without-sending.js';
+import type { Observation } from '../../../model/observation.js';
 import { memoizePerObject } from '../../../model/once.js';
+import type { Destination } from '../../../model/probe-request.js';
 import { NOBODY, type Spec } from '../../../model/spec.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { whyNotRun } from '../../../specs/permissions.js';
@@ -40,23 +42,35 @@ function* firstPassedTest(ctx: CheckContext, spec: Spec): Judging<{ test: SpecTe
 }
 
 /** The chat is sent once, so it is neither polled nor compared between nodes. */
-const withoutMarker = (spec: Spec): Spec => ({
+const withoutMarker = (spec: Spec, markedChat: string): Spec => ({
   ...spec,
   isUnmarked: true,
+  markedChat,
   steps: spec.steps.map((step) => ({ ...omit(step, ['withinMs']), expect: step.expect.filter(({ kind }) => kind !== 'sameOnAllNodes') })),
 });
 
-/** Sends the text of a spec that has passed once more, without the marker, and fails if the cache returns an old answer that fails the spec. */
+const isChatTo = (to: Destination, { question }: Observation): boolean =>
+  question.kind === 'http' && question.chat !== undefined && question.step !== undefined && isEqual(question.to, to);
+
+/**
+ * Sends the text of a spec that has passed once more, without the marker, and fails if the cache returns an old answer that fails the spec.
+ * The runner skips that chat unless the cache is certain to answer it.
+ */
 export function* judgeOwnText(ctx: CheckContext, spec: Spec): Judging<TestResult<SharedCacheKind>> {
   const passed = yield* fromExistingResponses(ctx, (snapshot) => firstPassedTest(snapshot, spec));
   if (passed === undefined) return notApplicable('inconclusive', 'the spec has not passed in this run, so its text was not sent again');
   // This chat must not use up the budget of another.
   const responses = yield* afterEverything();
-  const { status, code, reason, evidence } = yield* valueOrEarlyResult(runTest({ ...passed.test, ctx, spec: withoutMarker(spec) }));
-  if (status === 'pass') return pass("the spec's own text gets an answer that meets the spec", evidence);
-  const answer = code === 'unmet-expectation' ? (yield* afterAll()).get(evidence[0] ?? '') : undefined;
   const fresh = passed.evidence.flatMap((key) => responses.get(key) ?? []);
-  const ageMs = answer && storedAnswerAgeMs(answer, fresh);
+  const markedChat = fresh.findLast((observation) => isChatTo(passed.test.origin, observation))?.question.key ?? '';
+  const unmarked = { ...passed.test, ctx, spec: withoutMarker(spec, markedChat) };
+  const { status, code, reason, evidence } = yield* valueOrEarlyResult(runTest(unmarked));
+  if (status === 'pass') return pass("the spec's own text gets an answer that meets the spec", evidence);
+  const observation = (yield* afterAll()).get(evidence[0] ?? '');
+  const outcome = observation?.outcome;
+  if (outcome?.kind === 'withheld' && (outcome.because === 'not-cached' || outcome.because === 'may-fill-cache'))
+    return notApplicable('withheld', outcome.detail, evidence, { because: outcome.because, spec: spec.name });
+  const ageMs = code === 'unmet-expectation' && observation ? storedAnswerAgeMs(observation, fresh) : undefined;
   if (ageMs === undefined) return notApplicable('inconclusive', `the spec's own text got no cached answer: ${reason}`, evidence);
   return fail('outdated-answer', `from the cache: ${reason}`, evidence, { spec: spec.name, ageMs });
 }

@@ -1,0 +1,121 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pick } from 'es-toolkit';
+import { afterAll, afterEach, expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
+import { z } from 'zod';
+import { notTestedSentences } from '../../packages/aisbf-check/src/report/not-tested.js';
+import { send } from '../../packages/lab/src/send.js';
+import { startLab } from '../../packages/lab/src/start-lab.js';
+import { runAndReplay } from '../support/live-and-replay.js';
+
+const lab = await startLab({ engine: 'native', nodes: 2, identities: ['ops', 'admin'], routes: ['direct-beta'] });
+afterAll(() => lab.stop());
+afterEach(() => lab.reset());
+
+const { responsePrefix } = lab.spec.environments.production;
+const declared = parse(lab.clusterFile);
+const QUESTION = { model: 'rotation/coding-quick', messages: [{ role: 'user', content: 'Hello?' }] };
+
+const keysLike = async (pattern: string) => z.array(z.string()).parse(await lab.redis.command('KEYS', pattern));
+
+async function applicationAsks(chat: object, node = 'aisbf-1'): Promise<string> {
+  const { status, text } = await send(`${lab.node(node).url}/api/v1/chat/completions`, { token: lab.token('ops'), json: chat });
+  expect(status, text).toBe(200);
+  return text;
+}
+
+/** Leaves an application's answer in the cache, three hours old and no longer what the spec expects. Returns its key. */
+async function cacheOldAnswer(chat: object): Promise<string> {
+  await applicationAsks(chat, 'aisbf-2');
+  // An autoselect's call of its selection model has an entry too, with a limit of 100 tokens.
+  const key = (await keysLike(`${responsePrefix}*`)).find((one) => !one.endsWith('|max_tokens:100')) ?? expect.unreachable();
+  const entry = JSON.parse(String(await lab.redis.command('GET', key)).replace('hello from', 'goodbye from'));
+  await lab.redis.command('SET', key, JSON.stringify({ ...entry, created: entry.created - 3 * 3600 }), 'KEEPTTL');
+  return key;
+}
+
+async function gate(chat: object, keys: object = {}, spec: object = {}, env: object = {}) {
+  const cluster = join(lab.internals.warden.dir, 'cached-answers.yaml');
+  const specs = [{ name: 'the bot greets', as: 'ops', chat, expect: { content: { contains: 'hello from' } }, ...spec }];
+  writeFileSync(cluster, JSON.stringify({ ...pick(declared, ['nodes', 'entry', 'identities', 'redis', 'neighbours']), specs, ...keys }));
+  const { document, view } = await runAndReplay({ cluster, env: { ...lab.env, ...env }, quick: true, allow: ['spends'] });
+  const unmarkedChats = view.record.observations.filter(
+    ({ question, outcome }) => question.step?.markedChat && outcome.kind !== 'withheld',
+  );
+  return {
+    findings: document.findings.map(({ id }) => id),
+    unmarkedChats: unmarkedChats.length,
+    notTested: notTestedSentences(document, true).filter((sentence) => sentence.includes('cached answer')),
+  };
+}
+
+const parts = [
+  { type: 'text', text: 'Grüße,' },
+  { type: 'image_url', image_url: { url: 'data:,' } },
+  { type: 'text', text: '世界' },
+];
+const tools = [{ type: 'function', function: { name: 'get_order', parameters: { type: 'object' } } }];
+const afterToolCall = [
+  { role: 'assistant', content: null, tool_calls: [{ id: 'c', type: 'function', function: { name: 'get_order', arguments: '{}' } }] },
+  { role: 'tool', tool_call_id: 'c', content: 'shipped' },
+];
+
+test.each<[string, object, object?]>([
+  ['a rotation', QUESTION],
+  ['an autoselect', { ...QUESTION, model: 'autoselect/coding-default' }],
+  ['a provider', { ...QUESTION, model: 'beta/chat-model' }],
+  ['a chat with parameters', { ...QUESTION, temperature: 0.2, max_tokens: 50, tools, tool_choice: 'none' }],
+  ['a chat with parts and a tool call', { ...QUESTION, messages: [{ role: 'user', content: parts }, ...afterToolCall] }],
+  ['a rotation, with limits.maxAnswerTokens', QUESTION, { limits: { maxAnswerTokens: 256 } }],
+])('an old answer of %s is found', async (_name, chat, keys) => {
+  await cacheOldAnswer(chat);
+  expect(await gate(chat, keys)).toEqual({ findings: ['cached-response-outdated'], unmarkedChats: 1, notTested: [] });
+});
+
+test("a spec's own text is not sent if the cache holds no answer to it", async () => {
+  await cacheOldAnswer({ ...QUESTION, model: 'rotation/coding-thorough' });
+  expect(await gate(QUESTION)).toEqual({ findings: [], unmarkedChats: 0, notTested: [] });
+});
+
+const untested = (advice: string) => ({ unmarkedChats: 0, notTested: [expect.stringContaining(advice)] });
+
+test('an entry with other parameters is not tested', async () => {
+  await cacheOldAnswer({ ...QUESTION, temperature: 0 });
+  expect(await gate(QUESTION)).toEqual({ findings: [], ...untested("the application's temperature") });
+});
+
+test('an entry that is about to expire is not tested', async () => {
+  const key = await cacheOldAnswer(QUESTION);
+  const keepShort = setInterval(() => void lab.redis.command('EXPIRE', key, '10'), 1000);
+  onTestFinished(() => clearInterval(keepShort));
+  await lab.redis.command('EXPIRE', key, '10');
+  expect(await gate(QUESTION)).toEqual({ findings: [], ...untested('about to expire') });
+});
+
+test.each<[string, object, object, string]>([
+  ['a spec through the balancer', {}, { on: ['balancer'] }, 'cache: allow'],
+  ['a node with several workers', { nodes: declared.nodes.map((node: object) => ({ ...node, workers: 2 })) }, {}, 'cache: allow'],
+])('an entry is not tested with %s', async (_name, keys, spec, advice) => {
+  await cacheOldAnswer(QUESTION);
+  expect(await gate(QUESTION, keys, spec)).toMatchObject(untested(advice));
+});
+
+test('an entry is not tested with an account that may not scan', async () => {
+  await cacheOldAnswer(QUESTION);
+  await lab.redis.command('ACL', 'SETUSER', 'no_scan', 'on', '>no-scan-password', '~*', '+@all', '-scan');
+  const url = Object.assign(new URL(lab.env['AISBF_REDIS_URL'] ?? ''), { username: 'no_scan', password: 'no-scan-password' }).href;
+  expect(await gate(QUESTION, {}, {}, { AISBF_REDIS_URL: url })).toMatchObject(untested('SCAN'));
+});
+
+test.each(['node-memory-cache', 'node-other-redis-db', 'node-other-prefix'] as const)(
+  'with %s, the entry of another node does not make the node cache the text',
+  async (fault) => {
+    await lab.inject(fault, { on: 'aisbf-1' });
+    await cacheOldAnswer(QUESTION);
+    expect((await gate(QUESTION)).unmarkedChats).toBe(0);
+    const callsBefore = await lab.upstreams.count('beta');
+    await applicationAsks(QUESTION);
+    expect(await lab.upstreams.count('beta')).toBe(callsBefore + 1);
+  },
+);
