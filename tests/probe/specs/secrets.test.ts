@@ -68,3 +68,20 @@ test.each(['api_key', 'length(api_key)'])('sameOnAllNodes compares the real %s',
   expect(results.map(({ status }) => status)).toEqual(['pass', 'pass', 'fail']);
   expect(JSON.stringify([results, view.record])).not.toContain(KEY);
 });
+
+test('the secrets in a prompt reach the node unchanged, and no output, also where the failure shows their lines', async () => {
+  const lines = [
+    'Why does curl -u ops:Zq81-password fail with this key?',
+    '-----BEGIN PRIVATE KEY-----',
+    `Zq81${'aB3+'.repeat(15)}`,
+    'Zq81aQ==',
+    '-----END PRIVATE KEY-----',
+    ['xoxb', '1234567890', 'Zq81madeupmadeup'].join('-'),
+  ];
+  const prompt = lines.map((line) => `      ${line}`).join('\n');
+  const spec = `- name: s\n  as: ops\n  chat:\n    model: alpha/m\n    prompt: |\n${prompt}\n  expect: { content: hello }`;
+  const { results, received, outputs } = await run(spec, () => completion({ content: lines.join('\n') }));
+  expect(results).toMatchObject([{ status: 'fail' }]);
+  expect(JSON.parse(String(received.at(-1)?.body)).messages[0].content).toContain(lines.join('\n'));
+  expect(outputs).not.toContain('Zq81');
+});

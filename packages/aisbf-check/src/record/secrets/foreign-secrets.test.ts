@@ -23,6 +23,16 @@ test.each([
   ['{"api_key":"cut of', '{"api_key":"[redacted]'],
   ['{"endpoint":"http://svc:cut-of', '{"endpoint":"http://[redacted]'],
   ['{"detail":"{\\"token\\": \\"cut...","a":"b"}', '{"detail":"{\\"token\\": \\"[redacted]","a":"b"}'],
+  ['curl -sS -u ops:correct-horse https://a.example', 'curl -sS -u [redacted] https://a.example'],
+  ["curl https://a.example \\\n  --user 'ops:two words'", "curl https://a.example \\\n  --user '[redacted]'"],
+  [
+    '{"q":"run `curl -suops:abc` or curl --proxy-user=\\"a:b\\""}',
+    '{"q":"run `curl -su[redacted]` or curl --proxy-user=\\"[redacted]\\""}',
+  ],
+  ["curl -u ops:'two words' a.example", "curl -u [redacted]'[redacted]' a.example"],
+  ['{"q":"curl -u made-up:","a":1}', '{"q":"curl -u [redacted]","a":1}'],
+  [`my bot has ${['xoxb', '1234567890', 'madeupmadeup'].join('-')}.`, 'my bot has [redacted].'],
+  [`https://hooks.slack.com/services/T01/B02/${'madeUp01'.repeat(3)}`, 'https://hooks.slack.com/services/T01/B02/[redacted]'],
 ])('redacts %s', (text, expected) => {
   expect(withoutDigests(secrets.redact(text))).toBe(expected);
 });
@@ -44,6 +54,9 @@ test.each([
   'connect to http://[::1]:8000',
   'connect to http://alpha:8000.',
   'tried http://alpha:80,http://beta:80 and http://HOST:PORT or http://host:{port}',
+  'curl -u "$LOGIN" -u ops:$PASSWORD -u ops a.example; docker run -u 1000:1000; redis-cli -u redis://cache:6379; date -u +%H:%M',
+  'A file begins with -----BEGIN PRIVATE KEY----- and ends with -----END PRIVATE KEY-----. Bot tokens begin with xoxb-.',
+  `-----BEGIN CERTIFICATE-----\n${'MIIB'.repeat(16)}\n-----END CERTIFICATE-----`,
 ])('leaves %s', (text) => {
   expect(secrets.redact(text)).toBe(text);
 });
@@ -72,6 +85,35 @@ test('no planted secret is left, wherever a text is cut; JSON stays JSON; a seco
   for (let length = 0; length < body.length; length++) expect(secrets.redact(body.slice(0, length))).not.toContain(PLANTED);
 });
 
+const LINE = `${PLANTED}+/${'aB3'.repeat(18)}${PLANTED}`;
+const keyOf = (kind: string, ...fields: string[]) => [
+  `-----BEGIN ${kind}-----`,
+  ...fields,
+  LINE,
+  LINE,
+  `${PLANTED}Q==`,
+  `-----END ${kind}-----`,
+];
+
+test.each([
+  ['PKCS #8', keyOf('PRIVATE KEY').join('\n')],
+  ['Windows line ends', keyOf('OPENSSH PRIVATE KEY').join('\r\n')],
+  ['one line', keyOf('EC PRIVATE KEY').join(' ')],
+  ['header fields', keyOf('RSA PRIVATE KEY', 'Proc-Type: 4,ENCRYPTED', 'DEK-Info: AES-128-CBC,00FF', '').join('\n')],
+  ['OpenPGP', keyOf('PGP PRIVATE KEY BLOCK', '').join('\n').replace('Q==', 'Q\n=abcd')],
+  ['a quoted mail', keyOf('PRIVATE KEY').join('\n>   ')],
+  ['joined strings', keyOf('PRIVATE KEY').join('\\n" +\n  "')],
+  ['escaped slashes', JSON.stringify(keyOf('PRIVATE KEY').join('\n')).replaceAll('/', '\\/').replaceAll('+', '\\u002B')],
+  ['no footer', `${keyOf('PRIVATE KEY').slice(0, -1).join('\n')}...`],
+])('redacts a private key, and keeps the text around it: %s', (_, key) => {
+  const prompt = `Why does ${key} fail to load?`;
+  for (const text of [prompt, JSON.parse(secrets.redact(JSON.stringify(prompt)))]) {
+    expect(secrets.redact(text)).not.toContain(PLANTED);
+    expect(secrets.redact(text)).toMatch(/^Why does "?-----BEGIN .* fail to load\?$/s);
+  }
+  expect(secrets.redact(JSON.stringify(prompt))).not.toContain(PLANTED);
+});
+
 test('any JSON stays JSON', () => {
   const random = seededRandom(2);
   const pieces = [
@@ -94,6 +136,9 @@ test('any JSON stays JSON', () => {
     'abc12345',
     '\n',
     '%22',
+    'curl -u ',
+    '-----BEGIN PRIVATE KEY-----',
+    LINE,
   ];
   const text = (): string => Array.from({ length: pick(random, [1, 2, 3, 5, 8]) }, () => pick(random, pieces)).join('');
   for (let round = 0; round < 3000; round++) {
@@ -149,6 +194,9 @@ test.each([
   'eyJ',
   '%3A%2F%2F',
   'endpoint:',
+  'curl -u ',
+  'curl -u "a',
+  '-----BEGIN PRIVATE KEY-----\nA: ',
 ])('time grows in proportion to a text that repeats %j', (piece) => {
   const textOf = (length: number): string => `http://a:1 token=${piece.repeat(length / piece.length)}`;
   // Quadratic time would give a factor of 256. The constant covers the resolution of the clock.
