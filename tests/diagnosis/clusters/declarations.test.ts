@@ -46,7 +46,7 @@ const FILES: readonly (readonly [lacks: string, lines: (lab: Lab) => readonly st
     'the database of an item that is compared with rows',
     () => [
       `identities: [${OPS}, ${ALICE}]`,
-      `consistency: [{ id: own, request: "GET /api/u/{username}/providers", as: alice, expect: rows, sql: "${ROWS}" }]`,
+      `consistency: [{ id: own, request: "GET /api/u/{username}/providers", as: alice, mayFreezeConfig: true, expect: rows, sql: "${ROWS}" }]`,
     ],
   ],
 ];

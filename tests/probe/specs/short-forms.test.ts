@@ -49,3 +49,17 @@ test('a spec may not have the name of a short form', async () => {
   const running = runSpecs('- { name: route capital, request: GET /version }', respond, { clusterKeys });
   await expect(running).rejects.toThrow('route capital of the cluster file has the same name');
 });
+
+test.each([
+  ['models', '', 2],
+  ['rotations', '', 2],
+  ['rotations', ', mayFreezeConfig: true', 0],
+  ['archive', '', 0],
+])("an item that reads a user's %s%s ends the run with %i, and is sent only if that is 0", async (listing, option, exitCode) => {
+  const item = `consistency: [{ id: own, request: "GET /api/u/{username}/${listing}", as: alice${option} }]`;
+  const { document, received } = await runSpecs(SPEC, respond, { clusterKeys: item, specs: ['consistency own'], checks: undefined });
+  expect(document.exitCode).toBe(exitCode);
+  expect(received.filter(({ url }) => url === `/api/u/alice/${listing}`)).toHaveLength(exitCode === 0 ? 3 : 0);
+  const reasons = document.inconclusive.map(({ reason }) => reason);
+  expect(reasons).toEqual(exitCode === 0 ? [] : [expect.stringMatching(/freezes the configuration of alice.*mayFreezeConfig: true/)]);
+});

@@ -134,6 +134,12 @@ const consistencyItem = z.strictObject({
     .describe('agree: all nodes return the same. equal: each returns value. rows: each returns what sql selects.'),
   value: optional(z.json()).describe('The value for expect: equal.'),
   sql: optional(sqlSelectSchema).describe('The SELECT statement for expect: rows.'),
+  mayFreezeConfig: z
+    .boolean()
+    .default(false)
+    .describe(
+      "true: the item may list the models or routes of a user other than the test user. That freezes the user's configuration on a released node.",
+    ),
 });
 
 /**

@@ -165,6 +165,8 @@ export interface ConsistencyItem {
   readonly expect: 'agree' | 'equal' | 'rows';
   readonly value?: unknown;
   readonly sql?: string;
+  /** If false, a listing that freezes a user's configuration is not sent. Records of versions that sent every item lack it. */
+  readonly mayFreezeConfig?: boolean;
 }
 
 export type TimeoutKey = 'headersTimeoutMs' | 'bodyTimeoutMs' | 'requestTimeoutMs';

@@ -30,6 +30,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'stream-may-harm': 'Set forceStream: true on the route or spec to send the stream anyway, or do not request a stream.',
   'endpoint-may-harm': 'Use the path below /api/u/USER, or send it anyway with --allow harm.',
   'in-production': 'Set convergence.inProduction: true in the cluster file, or exclude the spec with --tag.',
+  'would-freeze-config': 'Change that item in the cluster file.',
   unscripted: 'Add a rule to the file of lab --script, or run that spec on the cluster.',
   'fake-node': 'The lab then starts released nodes, which do.',
   'slow-pattern': 'Simplify that regular expression.',

@@ -17,6 +17,7 @@ const TOOL_SKIP_REASONS: readonly unknown[] = [
   'budget',
   'effect-not-allowed',
   'in-production',
+  'would-freeze-config',
   'endpoint-may-harm',
   'not-in-response',
   'slow-pattern',

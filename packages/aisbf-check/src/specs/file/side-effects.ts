@@ -1,5 +1,6 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { isInferenceRequest, routedPath } from '../../contracts/inference-paths.js';
+import { isInferenceRequest } from '../../contracts/inference-paths.js';
+import { freezeReason, freezingListingOf } from '../../engine/config-freeze.js';
 import type { Effect } from '../../model/effect.js';
 import type { Action, RequestAction } from '../../model/spec.js';
 import { sqlCodeOf } from '../../model/sql-text.js';
@@ -56,25 +57,12 @@ export function checkMutation(request: Field, identity: string, cluster: Cluster
   );
 }
 
-// These patterns match the part of a path after `/api/u/USERNAME/`.
-const MODEL_LISTING = /^(models(\/.*)?|(providers|rotations|autoselects|autoselections)\/models)$/;
-const ROUTE_LISTING = /^(providers|rotations|autoselects)$/;
-
-/**
- * Reports a request that would freeze a real user's configuration. A released AISBF node caches that configuration when the user first lists
- * models or routes, and does not refresh it (see docs/internals/aisbf 12.B). Listing models is an error, and listing routes is a warning.
- */
+/** Reports a request that would freeze a real user's configuration. Listing models is an error, and listing routes is a warning. */
 export function checkFreezesUserConfig(request: Field, { method, path }: RequestAction, identity: string, cluster: Cluster): void {
   const username = usernameOf(identity, cluster);
   if (method !== 'GET' || username === undefined) return;
-  if (username === testUserOf(cluster)?.username) return;
-  const routed = routedPath(fillText(path, new Map([['username', { value: username, asTyped: username }]])));
-  const userPrefix = [username, encodeURIComponent(username)]
-    .map((name) => `${routedPath(`/api/u/${name}`)}/`)
-    .find((start) => routed.startsWith(start));
-  if (userPrefix === undefined) return;
-  const listing = routed.slice(userPrefix.length);
-  const message = `this listing freezes the configuration of ${username} on a released node; later changes stay invisible there until a reload. List as the dedicated test user, or add mayFreezeConfig: true to the spec`;
-  if (MODEL_LISTING.test(listing)) request.fail(message);
-  else if (ROUTE_LISTING.test(listing)) request.warn(message);
+  const listing = freezingListingOf(fillText(path, new Map([['username', { value: username, asTyped: username }]])), username, cluster);
+  const message = `${freezeReason(username)}. List as the dedicated test user, or add mayFreezeConfig: true to the spec`;
+  if (listing === 'models') request.fail(message);
+  if (listing === 'routes') request.warn(message);
 }

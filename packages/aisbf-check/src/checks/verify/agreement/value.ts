@@ -1,5 +1,6 @@
 import { isOlderVersion, lacksVersionEndpoint, OLDEST_RELEASE, releaseOf, WITHOUT_VERSION } from '../../../contracts/supported-releases.js';
 import type { CheckContext } from '../../../engine/check.js';
+import { freezeReason, freezingListingOf } from '../../../engine/config-freeze.js';
 import { fetchJsonBody, type Reading, readerOf } from '../../../engine/endpoint.js';
 import { applyExpression } from '../../../engine/jmespath.js';
 import { toJson } from '../../../engine/json.js';
@@ -8,7 +9,7 @@ import { absenceOf } from '../../../engine/missing-fields.js';
 import { identityOf } from '../../../engine/nodes.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
 import { answered } from '../../../engine/responses.js';
-import { fail, needMissing } from '../../../engine/results.js';
+import { fail, needMissing, notEvaluated } from '../../../engine/results.js';
 import { memoizePerObject } from '../../../model/once.js';
 import type { Bearer, HttpRequest } from '../../../model/probe-request.js';
 import type { Json } from '../../../model/test-result.js';
@@ -61,10 +62,21 @@ function* readVersion(ctx: CheckContext, request: HttpRequest, item: AgreementIt
   return { value: typeof version === 'string' && releaseOf(version) === release ? release : version, evidence };
 }
 
+/** Ends the test case if its request would freeze the configuration of a user whom applications may use. */
+function withholdIfFreezing({ cluster }: CheckContext, { item }: AgreementItem, path: string): void {
+  if (item.mayFreezeConfig !== false || item.as === undefined) return;
+  const username = identityOf(cluster, item.as)?.username;
+  if (username === undefined || freezingListingOf(path, username, cluster) === undefined) return;
+  const reason = `not sent: ${freezeReason(username)}. List as the dedicated test user, or add mayFreezeConfig: true to the item`;
+  end(notEvaluated('withheld', reason, [], { because: 'would-freeze-config' }));
+}
+
 /** Ends the test case if the node does not return the item. */
 export function* itemValue(ctx: CheckContext, { node, agreementItem }: ItemOnNode): Judging<Reading<Json>> {
+  const path = pathOf(ctx)(agreementItem);
+  withholdIfFreezing(ctx, agreementItem, path);
   const bearer = yield* bearerOf(ctx, node, agreementItem);
-  const request = getRequest(ctx, { to: toNode(node), bearer, path: pathOf(ctx)(agreementItem) });
+  const request = getRequest(ctx, { to: toNode(node), bearer, path });
   if (agreementItem.endpoint === 'version') return yield* readVersion(ctx, request, agreementItem);
   const { value, evidence } = yield* fetchJsonBody(ctx, request, agreementItem.endpoint);
   return { value: applyProjection(value, agreementItem, evidence), evidence };
