@@ -8,12 +8,13 @@ import { compareCommands } from './compare/compare-commands.js';
 import { comparePackages } from './compare/compare-packages.js';
 import { compareSchemas, type Way } from './compare/compare-schemas.js';
 import { type Action, actionsOf } from './surface/actions.js';
-import { packagesOf, programOf } from './surface/checkout.js';
+import { chartOf, packagesOf, programOf, subpathsOf } from './surface/checkout.js';
 import { commandsOf } from './surface/commands.js';
 import { exitCodesOf } from './surface/exit-codes.js';
 import { idsOf } from './surface/ids.js';
+import { testNamesOf } from './surface/test-names.js';
 
-/** Lists the changes to inputs, secrets and outputs that would break the workflows of users. */
+/** Lists the changes to inputs, their defaults, secrets and outputs that would break the workflows of users. */
 function compareActions(released: Readonly<Record<string, Action>>, today: Readonly<Record<string, Action>>): readonly string[] {
   return Object.entries(released).flatMap(([path, action]) => {
     const now = today[path];
@@ -24,7 +25,14 @@ function compareActions(released: Readonly<Record<string, Action>>, today: Reado
         required === true && action[kind][name]?.required !== true ? [`${path}: ${name} of ${kind} is required`] : [],
       ),
     ]);
-    return [...kinds, ...action.outputs.flatMap((name) => (now.outputs.includes(name) ? [] : [`${path}: output ${name} is gone`]))];
+    const defaults = Object.entries(action.inputs).flatMap(([name, input]) =>
+      input.default === now.inputs[name]?.default ? [] : [`${path}: ${name} has another default`],
+    );
+    return [
+      ...kinds,
+      ...defaults,
+      ...action.outputs.flatMap((name) => (now.outputs.includes(name) ? [] : [`${path}: output ${name} is gone`])),
+    ];
   });
 }
 
@@ -37,7 +45,7 @@ const exitCodes = exitCodesOf(programOf(root));
 const ids = Object.values(idsOf(root)).flat();
 
 /** The schemas of files that users write. The other schemas describe documents that users read. */
-const WRITTEN = ['cluster.schema.json', 'fleet.schema.json', 'specs.schema.json'];
+const WRITTEN = ['cluster.schema.json', 'fleet.schema.json', 'specs.schema.json', 'values.schema.json'];
 
 const read = (...path: readonly string[]) => readFileSync(join(released, ...path), 'utf8');
 const commits = readdirSync(released).filter((commit) => existsSync(join(released, commit, 'surface')));
@@ -66,7 +74,7 @@ describe.each(commits)('the public interface of %s', (commit) => {
   });
 
   test.each(readdirSync(surface('schemas')))('%s stays compatible', (name) => {
-    const file = packages.map(({ folder }) => join(folder, 'schema', name)).find(existsSync);
+    const file = [...packages.map(({ folder }) => join(folder, 'schema', name)), join(chartOf(root), name)].find(existsSync);
     const direction: Way = WRITTEN.includes(name) ? 'written' : 'read';
     const today = file === undefined ? undefined : JSON.parse(readFileSync(file, 'utf8'));
     expect(
@@ -95,4 +103,23 @@ describe.each(commits)('the public interface of %s', (commit) => {
   test('actions and workflows accept the same inputs', () => {
     expect(withoutIntended(commit, compareActions(parse(read(commit, 'surface', 'actions.yaml')), actionsOf(root)))).toEqual([]);
   });
+});
+
+const commitsWith = (name: string) => commits.filter((commit) => existsSync(join(released, commit, 'surface', name)));
+
+/** Returns the entries of the stored lists that today's lists lack. */
+const missingIn = (today: Readonly<Record<string, readonly string[]>>, stored: Readonly<Record<string, readonly string[]>>) =>
+  Object.entries(stored).flatMap(([key, names]) => names.filter((name) => !today[key]?.includes(name)).map((name) => `${key}: ${name}`));
+
+test.each(commitsWith('subpaths.yaml'))('the packages keep the subpaths of %s', (commit) => {
+  expect(missingIn(subpathsOf(root), parse(read(commit, 'surface', 'subpaths.yaml')))).toEqual([]);
+});
+
+test.each(commitsWith('test-names.yaml'))("a user's Vitest tests keep the names of %s", (commit) => {
+  expect(missingIn(testNamesOf(root), parse(read(commit, 'surface', 'test-names.yaml')))).toEqual([]);
+});
+
+test.each(commitsWith('chart-values.yaml'))('the chart keeps the values and defaults of %s', (commit) => {
+  const today = parse(readFileSync(join(chartOf(root), 'values.yaml'), 'utf8'));
+  expect(today).toMatchObject(parse(read(commit, 'surface', 'chart-values.yaml')));
 });

@@ -46,6 +46,14 @@ export function packagesOf(checkout: string): readonly Package[] {
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
+/** Returns what users can import, keyed by the manifest's folder. An install from git uses the manifest of the root. */
+export function subpathsOf(checkout: string): Readonly<Record<string, readonly string[]>> {
+  const folders = ['.', ...readdirSync(join(checkout, 'packages')).map((name) => `packages/${name}`)];
+  return Object.fromEntries(folders.map((folder) => [folder, Object.keys(manifestOf(join(checkout, folder)).exports ?? {}).sort()]));
+}
+
+export const chartOf = (checkout: string): string => join(checkout, 'deploy/helm/aisbf-check');
+
 /** Returns the path of the `aisbf-check` executable in a checkout. */
 export function programOf(checkout: string): string {
   const file = packagesOf(checkout).flatMap(({ programs }) => programs['aisbf-check'] ?? [])[0];

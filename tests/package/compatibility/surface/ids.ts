@@ -11,13 +11,13 @@ export interface Ids {
   readonly faults: readonly string[];
 }
 
-function checksOf(checkout: string): readonly string[] {
+export function checksOf(checkout: string): readonly { readonly id: string; readonly title: string }[] {
   const index = packagesOf(checkout)
     .find(({ name }) => name === 'aisbf-check')
     ?.entries.find(({ name }) => name === 'index');
   if (index === undefined)
     throw new Error(`Failed to find the checks in ${checkout}: it has no aisbf-check. Please name a checkout of it.`);
-  const code = `const { allChecks } = await import(${JSON.stringify(pathToFileURL(index.code).href)}); console.log(JSON.stringify(allChecks.map(({ id }) => id)));`;
+  const code = `const { allChecks } = await import(${JSON.stringify(pathToFileURL(index.code).href)}); console.log(JSON.stringify(allChecks.map(({ id, title }) => ({ id, title }))));`;
   return JSON.parse(execFileSync(process.execPath, ['--input-type=module', '-e', code], { encoding: 'utf8' }));
 }
 
@@ -28,7 +28,9 @@ function faultsOf(program: string): readonly string[] {
 }
 
 export const idsOf = (checkout: string): Ids => ({
-  checks: [...checksOf(checkout)].sort(),
+  checks: checksOf(checkout)
+    .map(({ id }) => id)
+    .sort(),
   findings: readdirSync(join(checkout, 'docs', 'findings'))
     .filter((name) => name.endsWith('.md') && name !== 'README.md')
     .map((name) => name.slice(0, -3))

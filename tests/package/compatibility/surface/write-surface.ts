@@ -3,10 +3,11 @@ import { dirname, join } from 'node:path';
 import { mergeWith, union } from 'es-toolkit';
 import { parse, stringify } from 'yaml';
 import { actionsOf } from './actions.js';
-import { packagesOf, programOf } from './checkout.js';
+import { chartOf, packagesOf, programOf, subpathsOf } from './checkout.js';
 import { commandsOf } from './commands.js';
 import { exitCodesOf } from './exit-codes.js';
 import { idsOf } from './ids.js';
+import { testNamesOf } from './test-names.js';
 import { typesOf } from './types.js';
 
 const yaml = (value: unknown): string => stringify(value, { lineWidth: 140, flowCollectionPadding: false, aliasDuplicateObjects: false });
@@ -32,5 +33,9 @@ export function writeSurface(checkout: string, folder: string, predecessor: stri
   write('commands.yaml', yaml(withUnlisted(Object.assign({}, ...commands), join(predecessor, 'commands.yaml'))));
   write('ids.yaml', yaml(withUnlisted(idsOf(checkout), join(predecessor, 'ids.yaml'))));
   write('actions.yaml', yaml(actionsOf(checkout)));
+  write('subpaths.yaml', yaml(subpathsOf(checkout)));
+  write('test-names.yaml', yaml(testNamesOf(checkout)));
+  write('chart-values.yaml', yaml(parse(readFileSync(join(chartOf(checkout), 'values.yaml'), 'utf8'))));
+  cpSync(join(chartOf(checkout), 'values.schema.json'), join(folder, 'schemas', 'values.schema.json'));
   write('exit-codes.yaml', yaml(exitCodesOf(programOf(checkout))));
 }
