@@ -12,6 +12,8 @@ import { hasError } from '../facts/spec-cases.js';
 import { errorTextOf, fieldsOf, majorityErrorClass, quotedStatusIn, unsentFieldOf } from '../facts/stated-error.js';
 import { ERROR_ADVICE, type Parties } from '../phrases/error-advice.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
+import { suspectsOf } from '../resolve/laws/law.js';
 import type { Claim } from '../rule.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
 import { storeRepliesOf } from './store-replies.js';
@@ -31,7 +33,7 @@ const STORE_NAMES = { mysql: 'MySQL', redis: 'Redis' } as const;
 
 /** The run skips the test cases of a provider whose first chats fail. The errors of those first chats then stand in. */
 function errorsOf(view: RunView, claim: Claim): readonly ExchangeWithResponse[] {
-  const { restsOn, explains, finding } = claim;
+  const { restsOn, explains } = claim;
   const errorsOfCases = errorResponsesOf(
     view,
     casesWithIds(view, restsOn ?? explains)
@@ -39,10 +41,8 @@ function errorsOf(view: RunView, claim: Claim): readonly ExchangeWithResponse[] 
       .filter(hasError),
   );
   if (errorsOfCases.length > 0 || isSpecClaim(claim)) return errorsOfCases;
-  const suspected = (kind: FactorName): readonly string[] =>
-    finding.culprits.filter((suspect) => suspect.factor === kind).map(({ level }) => level);
-  const nodes = suspected('node');
-  return suspected('provider')
+  const nodes = suspectsOf(claim, 'node');
+  return suspectsOf(claim, 'provider')
     .flatMap((provider) => failedCallsTo(view, provider))
     .filter(({ request }) => nodes.length === 0 || nodes.includes(request.factors.node ?? ''));
 }
@@ -59,8 +59,8 @@ function commonName(names: readonly (string | undefined)[]): string | undefined 
 const areRelayed = (errorClass: QuotedError['errorClass'], errors: readonly ExchangeWithResponse[]): boolean =>
   errorClass !== 'proxy' && errors.every((error) => quotedStatusIn(errorTextOf(error)) > 0);
 
-function partiesOf(errorClass: QuotedError['errorClass'], errors: readonly ExchangeWithResponse[]): Parties {
-  const node = commonName(errors.map(({ request, http }) => request.factors.node ?? http.servedBy?.node)) ?? 'a node';
+function partiesOf(errorClass: QuotedError['errorClass'], errors: readonly ExchangeWithResponse[], suspect = 'a node'): Parties {
+  const node = commonName(errors.map(({ request, http }) => request.factors.node ?? http.servedBy?.node)) ?? suspect;
   const provider =
     commonName(errors.map(({ request }) => request.factors.provider)) ??
     commonName(errors.flatMap(({ reading }) => reading.meaning.failedProviders));
@@ -113,7 +113,7 @@ function errorOfResponses(view: RunView, claim: Claim): QuotedError | undefined 
     errorClass: id,
     words: response?.challenge ?? response?.quotation ?? `HTTP ${response?.status}`,
     fact: `responses: ${quoteResponses(responses)}`,
-    parties: partiesOf(id, errors),
+    parties: partiesOf(id, errors, suspectsOf(claim, 'node')[0]),
     isRelayed: areRelayed(id, errors),
     isRuledOut: finding.culprits.every(({ factor }) => factor === 'provider') && isRuledOutByControl(view, errors),
   };
@@ -162,8 +162,11 @@ export function quotedErrorOf(view: RunView, claim: Claim, facts: readonly strin
   if (error === undefined) return undefined;
   const { finding, adviceFits = 'any' } = claim;
   const isFitting = adviceFits === 'any' || adviceFits.some((errorClass) => errorClass === error.errorClass);
+  const advice = adviceFor(error, finding.fix);
+  const [first, ...others] = suspectsOf(claim, 'node');
+  const rest = others.length > 0 && error.parties.caller === first ? ` The same goes for ${joinAllNames(others)}.` : '';
   return {
     quote: facts.find((fact) => fact.includes(error.words)) ?? error.fact,
-    advice: isFitting ? undefined : adviceFor(error, finding.fix),
+    advice: isFitting ? undefined : { ...advice, firstCheck: advice.firstCheck + rest },
   };
 }

@@ -4,7 +4,6 @@ import {
   casesOfCheck,
   casesWithIds,
   dataStrings,
-  didNotPass,
   failedWith,
   isFailedCase,
   isPassedCase,
@@ -13,7 +12,8 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName } from '../../model/finding.js';
-import { chatsOf, decisiveChat } from '../facts/answerers.js';
+import { isSkippedForProvider } from '../claims/declared-routes.js';
+import { chatsOf, decisiveChat, reachableBy } from '../facts/answerers.js';
 import { caseKeyBy, fieldsIndependentOf, levelsOf } from '../facts/factors.js';
 import { timedOut } from '../facts/node-states.js';
 import { directCallsToProvider, isCompleted } from '../facts/provider-calls.js';
@@ -126,14 +126,23 @@ function followsOtherMember({ view, kind, suspects, failures }: Blame): boolean 
   return failing.length > 0 && suspects.every(isCleared) && failures.every((failure) => !isEqual(providersOf(failure), suspects));
 }
 
-const REFUTATIONS = [hasSuspectLikeControls, failsWithoutSuspects, followsPathInstead, followsOtherMember];
+/** A failed control chat is no test case, and keeps the tests behind it from being sent. Only such chats can then uphold a suspect. */
+function lacksFailedChat({ view, claim, kind, suspects, failures }: Blame): boolean {
+  if (failures.length > 0 || claim.standsAlone || !casesWithIds(view, claim.explains).some(isSkippedForProvider)) return false;
+  const failed = chatsOf(view).filter((chat) => !isCompleted(chat));
+  const levels = failed.flatMap((chat) => (kind === 'provider' ? reachableBy(chat) : chat.request.factors[kind]));
+  return intersection(levels, suspects).length === 0;
+}
+
+const REFUTATIONS = [hasSuspectLikeControls, failsWithoutSuspects, followsPathInstead, followsOtherMember, lacksFailedChat];
 
 /** A cause may show in its own evidence or in its effects, so both must speak against it. */
 export const isRefutedByControls = (view: RunView, claim: Claim): boolean =>
   COMPARED_KINDS.filter((kind) => suspectsOf(claim, kind).length > 0).some((kind) =>
     [claim.restsOn ?? claim.explains, claim.explains].every((ids) => {
-      const cases = casesWithIds(view, ids).filter(didNotPass);
-      const failures = cases.some(isFailedCase) ? cases.filter(isFailedCase) : cases;
+      const cases = casesWithIds(view, ids);
+      // A node's refusal leaves a test inconclusive. A test that did not run is evidence of nothing.
+      const failures = cases.filter(cases.some(isFailedCase) ? isFailedCase : ({ verdict }) => verdict.status === 'unknown');
       const blame = { view, claim, kind, suspects: suspectsOf(claim, kind), failures };
       return REFUTATIONS.some((refutes) => refutes(blame));
     }),

@@ -1,4 +1,4 @@
-import { failedWith, isFailedCase, plural } from '../../judge/result-queries.js';
+import { failedWith, isFailedCase, plural, probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { failureList } from '../../model/failure-text.js';
 import { asWarningIfSpareServes } from '../claims/declared-routes.js';
@@ -69,7 +69,7 @@ export const provider: Rule = {
       ...providerStatuses(overpriced).map((status) => overpricedClaim(view, failingProvidersClaim(view, [status], neverWorking))),
       ...statuses.filter(failsOnSomeNodes).flatMap((status) => {
         // An error that the node itself caused says nothing about its link to the provider.
-        const nodes = status.failing.filter((node) => !isOwnError(view, node, status.provider));
+        const nodes = probedNodesOf(view).filter((node) => status.failing.includes(node) && !isOwnError(view, node, status.provider));
         return nodes.map((node) => linkClaim(view, status, node));
       }),
     ];

@@ -11,12 +11,14 @@ export const mayVary = (test: JudgedCase): boolean => dataString(test, 'meaning'
 
 export const mayBeChance = (test: JudgedCase): boolean => mayVary(test) || timedOut(test);
 
+const repeatsOf = ({ repeats = [] }: JudgedCase) => repeats.filter(({ status }) => status !== 'not-evaluated');
+
 /** Returns the tests, and each repeat as a test of its own. */
 export const attemptsOf = (tests: readonly JudgedCase[]): readonly JudgedCase[] =>
-  tests.flatMap((test) => [test, ...(test.repeats ?? []).map((verdict) => ({ ...test, verdict }))]);
+  tests.flatMap((test) => [test, ...repeatsOf(test).map((verdict) => ({ ...test, verdict }))]);
 
 export function rateOfRepeats(tests: readonly JudgedCase[]): Rate {
-  const repeats = tests.flatMap((test) => test.repeats ?? []);
+  const repeats = tests.flatMap(repeatsOf);
   return { failed: repeats.filter(({ status }) => status === 'fail').length, of: repeats.length };
 }
 

@@ -123,11 +123,7 @@ const isStoreFailure = (testCase: JudgedCase): boolean => testCase.verdict.statu
 export const isBlockedByCooldown = (testCase: JudgedCase): boolean =>
   testCase.verdict.status === 'unknown' && hasCode(testCase, 'in-cooldown');
 
-/** True if the request was skipped because all earlier requests to its target were slow. This request would have been slow too. */
-const isSkippedAsSlow = (testCase: JudgedCase): boolean => dataString(testCase, 'because') === 'known-slow';
-
-const impliesFailure = (testCase: JudgedCase): boolean =>
-  isStoreFailure(testCase) || isBlockedByCooldown(testCase) || isSkippedAsSlow(testCase);
+const impliesFailure = (testCase: JudgedCase): boolean => isStoreFailure(testCase) || isBlockedByCooldown(testCase);
 
 export const isFailure = (testCase: JudgedCase): boolean => isFailedCase(testCase) || impliesFailure(testCase);
 
