@@ -1,7 +1,6 @@
-import { median } from 'es-toolkit';
+import { isEqual, median } from 'es-toolkit';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
-import type { RunView } from '../../judge/run-view.js';
-import { memoizePerObject } from '../../model/once.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { NO_UPSTREAM } from '../../patterns/failure-pattern.js';
 import { mostFrequentResponse } from './error-responses.js';
 import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
@@ -57,9 +56,12 @@ export function classifyBalancerErrors(
   return scope?.by === 'chance' ? 'partly' : undefined;
 }
 
-export function shareOfNodeErrors(view: RunView): number {
-  const errors = exchangesWith(view, 'balancer').filter(({ http }) => http.status >= 400);
-  return errors.filter(({ reading }) => !reading.isFromGateway).length / Math.max(1, errors.length);
+/** Returns what these failed tests got from the balancer in place of a success. A node rightly rejects the run's own empty chats. */
+export function balancerErrorsOf(view: RunView, failures: readonly JudgedCase[]): readonly ExchangeWithResponse[] {
+  const keys = new Set(failures.flatMap(({ verdict }) => verdict.evidence));
+  const isIntended = ({ request, http }: ExchangeWithResponse): boolean =>
+    http.status < 300 || (isEqual(request.body, {}) && [400, 422].includes(http.status));
+  return exchangesWith(view, 'balancer').filter((one) => keys.has(one.request.key) && (one.reading.isFromGateway || !isIntended(one)));
 }
 
 export interface Redirect {
@@ -68,17 +70,15 @@ export interface Redirect {
   readonly address: string;
 }
 
-/** Returns the target of the balancer's redirects, if it redirects every request. */
-export const balancerRedirect = memoizePerObject((view: RunView): Redirect | undefined => {
-  const exchanges = exchangesWith(view, 'balancer');
+/** Returns the target of the redirects, if all these errors are redirects. */
+export function redirectOf(view: RunView, errors: readonly ExchangeWithResponse[]): Redirect | undefined {
   // Only a path other than the root shows whether the redirect keeps the path.
-  const example = exchanges.findLast((exchange) => exchange.request.path !== '/') ?? exchanges[0];
+  const example = errors.findLast(({ request }) => request.path !== '/') ?? errors[0];
   const location = example?.http.headers['location'];
   const balancerUrl = view.ctx.cluster.entry?.url;
-  const areAllRedirects = exchanges.every(({ http: { status } }) => status >= 300 && status < 400);
-  if (location === undefined || !areAllRedirects) return undefined;
-  const { origin, pathname } = URL.canParse(location, balancerUrl) ? new URL(location, balancerUrl) : { origin: location, pathname: '/' };
-  const requestedPath = example?.request.path.split('?')[0] ?? '';
-  const isMoved = pathname === '/' || pathname.includes(requestedPath);
+  if (location === undefined || errors.some(({ http: { status } }) => status < 300 || status >= 400)) return undefined;
+  if (!URL.canParse(location, balancerUrl)) return { isMoved: false, address: location };
+  const { origin, pathname } = new URL(location, balancerUrl);
+  const isMoved = pathname === example?.request.path.split('?')[0];
   return { isMoved, address: isMoved ? origin : origin + pathname };
-});
+}

@@ -8,8 +8,7 @@ const upperBound = (chance: number): string => (chance < 0.0001 ? 'less than 0.0
 export function balancerVsDirectFacts(reads: JudgedCase): readonly string[] {
   const failures = dataNumber(reads, 'failed');
   const total = dataNumber(reads, 'of');
-  // This line says "reads", because chats through the balancer may still fail.
-  if (failures === 0) return [`reads pass through the balancer: ${total} of ${total}`];
+  if (failures === 0) return [];
   const lines: string[] = [];
 
   const direct = dataObject(reads, 'direct');

@@ -218,7 +218,8 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   redirect: {
     name: 'a redirect',
     isAboutRequest: true,
-    firstCheck: ({ reporter }) => `Check where ${reporter} redirects to (\`curl -i\`), and compare that with the configured address.`,
+    firstCheck: ({ reporter }) =>
+      `Check where ${reporter} redirects to (\`curl -i\`). If it is a sign-on, exempt the path from it; if not, compare it with the configured address.`,
   },
   'server-error': {
     name: 'a server error',

@@ -27,7 +27,7 @@ it('a proxy that replaces error responses has another title than one that fails'
 
 it.each([
   ['knows no token', 'q39-entry-of-staging', 'Tokens that the nodes accept are rejected through the balancer'],
-  ['gets every request rejected by every node', 's14-entry-has-wrong-path', 'Every node rejects requests that come through the balancer'],
+  ['gets every request rejected by every node', 's14-entry-has-wrong-path', 'Nodes reject requests that come through the balancer'],
 ])('a balancer that %s', (_, name, title) => {
   expect(titlesIn(name)).toEqual([title]);
 });

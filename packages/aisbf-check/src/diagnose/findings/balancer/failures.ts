@@ -8,6 +8,7 @@ import {
   hasErrorClass,
   hasRefusal,
   isChat,
+  isConclusive,
   isFailedCase,
   isOfCheck,
   isPassedCase,
@@ -16,7 +17,7 @@ import {
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { failureList } from '../../../model/failure-text.js';
 import { memoizePerObject } from '../../../model/once.js';
-import { balancerRedirect, classifyBalancerErrors, shareOfNodeErrors } from '../../facts/balancer-errors.js';
+import { balancerErrorsOf, classifyBalancerErrors, redirectOf } from '../../facts/balancer-errors.js';
 import { balancerTrafficCases, isBalancerReachCase, isBalancerReadsCase, isDirect, isFailedOrBlocked } from '../../facts/case-kinds.js';
 import { errorResponsesOf } from '../../facts/error-responses.js';
 import { scopeOfChats } from '../../facts/failure-scope.js';
@@ -68,8 +69,9 @@ const scopeOfFailingChats = memoizePerObject((match: Match) =>
   ]),
 );
 
-/** If nodes produce more than this share of the errors, the balancer probably alters the requests that it forwards. */
-const MIN_SHARE_OF_NODE_ERRORS = 0.9;
+const errorsOf = memoizePerObject(({ view, failures }: Match) => balancerErrorsOf(view, failures));
+
+const balancerRedirect = (match: Match) => redirectOf(match.view, errorsOf(match));
 
 const errorKindOf = memoizePerObject((match: Match) =>
   classifyBalancerErrors(errorResponsesOf(match.view, match.failures), scopeOfFailingChats(match)),
@@ -110,7 +112,7 @@ export const balancerFails = {
       ...match.cases.filter(isBalancerReadsCase).flatMap(balancerVsDirectFacts),
     ],
   },
-  values: { address: ({ view }) => balancerRedirect(view)?.address },
+  values: { address: (match) => balancerRedirect(match)?.address },
   variants: {
     'every-request': {
       when: (match) => !someTrafficPasses(match),
@@ -127,8 +129,9 @@ export const balancerFails = {
         "Send one of the requests from an application's machine: if it passes there, a rule (allowed addresses, web application firewall) blocks this machine or its requests. If not, the rule blocks applications too.",
     },
     'changes-requests': {
-      when: (match) => !someTrafficPasses(match) && shareOfNodeErrors(match.view) > MIN_SHARE_OF_NODE_ERRORS,
-      title: 'Every node rejects requests that come through the balancer',
+      when: (match) =>
+        !someTrafficPasses(match) && errorsOf(match).length > 0 && !errorsOf(match).some(({ reading }) => reading.isFromGateway),
+      title: 'Nodes reject requests that come through the balancer',
       isStockAdvice: true,
       firstCheck:
         'Compare a request as it arrives at a node with the one that was sent: the balancer may rewrite its path, or drop headers. Check the path in `entry.url` too.',
@@ -137,7 +140,7 @@ export const balancerFails = {
       when: (match) =>
         match.failures.some(isChat) &&
         trafficOf(match)
-          .filter(isChat)
+          .filter((chat) => isChat(chat) && isConclusive(chat))
           .every((chat) => hasRefusal(chat, 'unknown-token')),
       title: 'Tokens that the nodes accept are rejected through the balancer',
       likely: [
@@ -151,7 +154,7 @@ export const balancerFails = {
       firstCheck: "Compare `entry.url` and the balancer's upstreams with the declared nodes: they may belong to another environment.",
     },
     redirects: {
-      when: ({ view }) => balancerRedirect(view)?.isMoved === true,
+      when: (match) => balancerRedirect(match)?.isMoved === true,
       title: 'The balancer redirects requests to another address',
       adviceFits: 'any',
       firstCheck: 'Set `entry.url` to {address}, and point applications to it: after a redirect most clients send a POST as a GET.',
@@ -164,10 +167,11 @@ export const balancerFails = {
     },
     'own-login': { refinesWhen: (match) => errorKindOf(match) === 'own-login', title: 'The balancer requires its own login' },
     login: {
-      when: ({ view }) => balancerRedirect(view)?.isMoved === false,
+      when: (match) => balancerRedirect(match)?.isMoved === false,
       title: 'The balancer redirects API requests to a login or another page',
       adviceFits: 'any',
-      firstCheck: 'Open {address}. If it is a login, exempt the API from it: applications send a token, not a session.',
+      firstCheck:
+        'Open {address}. If it is a login or sign-on, exempt all paths below /api/ from it: applications send a token, not a session.',
     },
     'no-upstream': { refinesWhen: (match) => errorKindOf(match) === 'no-upstream', ...noUpstreamWording },
     'no-upstream-after-wait': { refinesWhen: (match) => errorKindOf(match) === 'no-upstream-after-wait', ...noUpstreamAfterWaitWording },
@@ -177,14 +181,14 @@ export const balancerFails = {
         'Find the rule that serves the quoted page in place of the API: a maintenance page, a default host, a login or a bot challenge.',
     },
     'one-path': {
-      refinesWhen: (match) => errorKindOf(match) === 'one-path',
+      refinesWhen: (match) => errorKindOf(match) === 'one-path' && balancerRedirect(match) === undefined,
       title: 'Requests under one path fail only through the balancer',
       adviceFits: [...UPSTREAM_ERRORS, 'forbidden', 'redirect'],
       firstCheck: "List the balancer's rules for the quoted path: which one wins, and to which upstream does it lead?",
     },
     streams: { refinesWhen: (match) => errorKindOf(match) === 'streams', ...failingStreamsWording },
     partly: {
-      refinesWhen: (match) => errorKindOf(match) === 'partly',
+      refinesWhen: (match) => errorKindOf(match) === 'partly' && balancerRedirect(match) === undefined,
       title: 'Some requests fail through the balancer but never directly on a node',
       firstCheck:
         "Read the balancer's log for one failed request: which upstream did it choose? Compare all its instances and processes, because one may have an old configuration.",
