@@ -1,4 +1,4 @@
-import { range } from 'es-toolkit';
+import { countBy, range } from 'es-toolkit';
 import { servesApiSteadily } from '../../../engine/balancer/steady-balancer.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { afterAll, type Judging, together } from '../../../engine/judging.js';
@@ -39,5 +39,10 @@ export function* judgeEntryDashboard(ctx: CheckContext): Judging<TestResult<Shar
       evidence,
     );
   const reason = `${lost.length} of ${visits.length} dashboard requests through the balancer left no log row in the declared database`;
-  return fail('dashboard-elsewhere', reason, evidence);
+  const servedBy = lost.flatMap((one) => one.servedBy ?? []);
+  const isNoNode =
+    servedBy.length === 0 ? onNodes.every(({ status }) => status === 'pass') : servedBy.every(({ node }) => node === undefined);
+  // An instance that serves the dashboard alone gets every visit. One that gets only some takes turns with the nodes.
+  const isExtraUpstream = isNoNode && lost.length < visits.length;
+  return fail('dashboard-elsewhere', reason, evidence, isExtraUpstream ? { upstreams: countBy(servedBy, ({ raw }) => raw) } : {});
 }

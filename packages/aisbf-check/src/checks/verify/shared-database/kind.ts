@@ -16,6 +16,8 @@ export interface SharedDatabaseKind {
     readonly rung: 'read' | 'mutates' | 'spends' | 'visit';
     /** Why a dashboard request proved nothing. */
     readonly visit: 'unreadable' | 'unserved';
+    /** The visits that each undeclared upstream served without a log row. It is empty if no header names the upstream. */
+    readonly upstreams: Readonly<Record<string, number>>;
     /** The nodes that would call any disabled provider. */
     readonly faultyNodes: readonly string[];
     /** For each disabled provider, the nodes that would still call it. */

@@ -12,6 +12,7 @@ import { nameAsKey, sharedAcrossCases } from '../../../engine/shared.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import { saltedSeed } from '../../../model/cache-marker.js';
 import { destinationName, digest } from '../../../model/key.js';
+import type { HttpResponse } from '../../../model/observation.js';
 import type { Destination, SqlRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
 import type { SharedDatabaseKind } from './kind.js';
@@ -37,6 +38,7 @@ export interface Visit {
   /** `unreadable`: the account may not read the log. `unserved`: no dashboard of AISBF responded, so no row is due. */
   readonly state: 'logged' | 'not-logged' | 'unreadable' | 'unserved';
   readonly evidence: readonly string[];
+  readonly servedBy?: HttpResponse['servedBy'];
 }
 
 /** Requests a dashboard page, and waits for its log row in the declared database. Ends the test case if MySQL does not respond. */
@@ -58,7 +60,8 @@ export function* visit(ctx: CheckContext, to: Destination, nth = 0): Judging<Vis
   const { outcome } = yield* observe(polling);
   const evidence = [request.key, polling.key];
   const last = outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? outcome.answer.after[0] : undefined;
-  if (last?.outcome.kind === 'answered') return { state: last.satisfied ? 'logged' : 'not-logged', evidence };
+  if (last?.outcome.kind === 'answered')
+    return { state: last.satisfied ? 'logged' : 'not-logged', evidence, servedBy: page.value.http.servedBy };
   const failure = withoutResponse(read, last?.outcome ?? outcome);
   if (failure?.code === 'store-unreachable') end({ ...failure, evidence: [polling.key] });
   return { state: 'unreadable', evidence };

@@ -6,6 +6,7 @@ import {
   dataObject,
   dataString,
   failedWith,
+  failsWith,
   hasDataField,
   isChat,
   isFailedCase,
@@ -14,32 +15,32 @@ import {
   servingNodeOf,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { isBalancerReadsCase } from '../../facts/case-kinds.js';
 import { chatPassesDirectly, failsDirectlyToo, passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { isOnUnreachableNode } from '../../facts/node-of-case.js';
 import { balancerSuspect, settingSuspect } from '../../facts/suspects.js';
 import { balancerVsDirectFacts } from '../../phrases/balancer-text.js';
-import { factIfDefined, highestValue, joinDistinct, nodeNames } from '../../phrases/fact-text.js';
+import { factIfDefined, highestValue, joinDistinct, nodeNames, reasonsOf } from '../../phrases/fact-text.js';
 import { balancerLoopCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { someFailureHasData } from '../match-queries.js';
 
 const upstreamsOf = (testCase: JudgedCase) => dataString(testCase, 'servedRaw') ?? Object.keys(dataObject(testCase, 'upstreams'));
 
+const lostLogRow = failsWith('dashboard-elsewhere');
+
 const upstreamNames = ({ failures }: Match): string | undefined => joinDistinct(failures, upstreamsOf);
 
 /** Returns a command that sends 2 requests for each declared node, and 2 more for an undeclared one, through a round-robin balancer. */
 const probeEveryUpstream = ({ view }: Match): string => balancerLoopCommand(view, 2 * probedNodesOf(view).length + 2);
 
-const upstreamFacts = (match: Match) => [
-  ...match.failures.filter((testCase) => !isChat(testCase)).flatMap(balancerVsDirectFacts),
-  factIfDefined`upstreams that are not declared in the cluster file: ${upstreamNames(match)}`,
-];
+const upstreamFacts = ({ failures }: Match) => failures.filter(isBalancerReadsCase).flatMap(balancerVsDirectFacts);
 
 /** Returns the failed chats through the balancer that an undeclared upstream may have received. */
 function chatsLostToUpstream({ view, cases }: Match): readonly JudgedCase[] {
   const namesUndeclaredUpstream = (chat: JudgedCase): boolean => hasDataField(chat, 'servedRaw');
   const isLostOnlyThroughBalancer = (chat: JudgedCase): boolean =>
-    failedWith(chat, 'gateway-error', 'no-answer') && chatPassesDirectly(view, chat);
+    failedWith(chat, 'gateway-error', 'no-answer', 'refused') && chatPassesDirectly(view, chat);
   return cases
     .filter((testCase) => isChat(testCase) && isFailedCase(testCase) && servingNodeOf(testCase) === undefined)
     .filter((chat) => namesUndeclaredUpstream(chat) || isLostOnlyThroughBalancer(chat));
@@ -122,26 +123,31 @@ export const balancerUsesUnknownUpstream = {
   outranks: ['balancer-fails'],
   detect: {
     component: 'balancer',
-    codes: ['unknown-upstream'],
-    where: (testCase) => dataNumber(testCase, 'failed') === 0,
+    codes: ['unknown-upstream', 'dashboard-elsewhere'],
+    where: (testCase) => hasDataField(testCase, 'upstreams') && dataNumber(testCase, 'failed') === 0,
     explains: chatsLostToUpstream,
-    facts: upstreamFacts,
+    facts: (match) => [
+      factIfDefined`${upstreamNames(match)} rejects the token of ${joinDistinct(match.failures, 'rejectedIdentity')} as unknown; the declared nodes accept it`,
+      ...reasonsOf(match.failures.filter(lostLogRow)),
+    ],
     next: probeEveryUpstream,
   },
   values: { upstreams: upstreamNames },
   variants: {
     'other-environment': {
-      when: (match) => match.failures.some((testCase) => hasDataField(testCase, 'rejectedIdentity')),
+      when: (match) => match.failures.some((testCase) => hasDataField(testCase, 'rejectedIdentity') || lostLogRow(testCase)),
       firstCheck:
-        "Remove {upstreams} from the balancer's configuration. It is a node of another environment, or one with another database or other tokens.",
-      facts: (match) => [
-        factIfDefined`${upstreamNames(match)} rejects the token of ${joinDistinct(match.failures, 'rejectedIdentity')} as unknown; the declared nodes accept it`,
-        ...upstreamFacts(match),
-      ],
+        "Look for {upstreams} in the balancer's list of upstreams. If it is a node of another environment, remove it; if it is a new node, compare its aisbf.json with a declared node's.",
+    },
+    unnamed: {
+      when: (match) => upstreamNames(match) === undefined,
+      title: 'The balancer sends some requests to an undeclared upstream',
+      firstCheck: "Compare the balancer's list of upstreams, also that for /dashboard, with the declared nodes.",
     },
     'new-node': {
       // The upstream behaves like a node of this cluster. It responds as the declared nodes do, and fails only chats that they fail too.
       when: (match) =>
+        !match.failures.some(lostLogRow) &&
         match.failures.some((testCase) => dataFlag(testCase, 'respondAsNodes')) &&
         chatsLostToUpstream(match).every((chat) => failsDirectlyToo(match.view, chat) && !passesOnSomeNode(match.view, chat)),
       suspects: () => [settingSuspect('nodes')],

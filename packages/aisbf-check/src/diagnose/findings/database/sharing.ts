@@ -5,6 +5,7 @@ import {
   dataFlag,
   dataString,
   failsWith,
+  hasDataField,
   isConclusive,
   isFailedCase,
   isPassedCase,
@@ -109,7 +110,7 @@ export const nodeOnAnotherDatabase = {
       next: identifyServer,
       title: '{suspect} uses a copy or a lagging replica of the shared database',
       firstCheck:
-        "Compare the database address in {suspect}'s aisbf.json (mysql_host, mysql_port) with another node's. If they differ, run `SHOW REPLICA STATUS` there: it is a replica or a copy.",
+        "Compare the database address in {suspect}'s aisbf.json (mysql_host, mysql_port) with another node's. If they differ, run `SHOW REPLICA STATUS` there. If not, restart the node: it reads that file only when it starts.",
     },
     // With only one node, the run cannot tell the node from the whole cluster.
     'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[wholeClusterSuspect]] },
@@ -155,7 +156,6 @@ export const noNodeUsesTheDatabase = {
         match.view.cells.some((testCase) => testCase.cell.part === 'schema' && isFailedCase(testCase)),
         'tables that a node creates at startup are missing from the declared database',
       ),
-      factIfDefined`the nodes agree with each other, so comparing them reveals nothing`,
     ],
   },
   variants: {
@@ -213,11 +213,12 @@ export const dashboardOnAnotherDatabase = {
   detect: {
     component: 'cluster',
     codes: ['dashboard-elsewhere'],
+    where: (testCase) => !hasDataField(testCase, 'upstreams'),
     suspects: () => [settingSuspect('database of the dashboard')],
     explains: ({ view }) => view.cells.filter((testCase) => isEffectOfOtherDashboard(view, testCase)),
     facts: ({ view, failures }) => [
       ...reasonsOf(failures),
-      'the same request to a node leaves its row there, so another instance serves the dashboard',
+      'the same request to a node leaves its row there',
       factIfDefined`the nodes do not know the token of ${identityNames(view.cells.filter((testCase) => isRejectedUserToken(view, testCase)))}, as if it was created in that dashboard`,
     ],
   },
