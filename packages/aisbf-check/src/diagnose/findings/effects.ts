@@ -60,6 +60,8 @@ export function effectsOfLostRequests(match: Match): readonly JudgedCase[] {
   return [
     ...match.cases.filter((testCase) => isFailedCase(testCase) && testCase.verdict.evidence.some((key) => lostKeys.has(key))),
     ...blockedCases(match),
+    // A balancer avoids a node that has lost its requests.
+    ...casesServedByNodes(match).filter(failsWith('node-not-reached')),
     ...affectedBalancerChats(match, failsWith('gateway-error', 'no-answer')),
     ...casesWithoutPeerNodes(match.view),
     ...affectedBalancerReads(match),

@@ -39,7 +39,7 @@ function rootRequest(ctx: CheckContext, node: string, nth: string): HttpRequest 
 const isLost = ({ lost, reading }: Exchange): boolean => lost !== undefined || (reading.isFromGateway && (reading.status ?? 0) >= 502);
 const isServed = (exchange: Exchange): boolean => hasResponse(exchange) && !isLost(exchange);
 
-const wholeRun = sharedAcrossCases(
+export const wholeRun = sharedAcrossCases(
   () => '',
   function* (_ctx, _: undefined) {
     let observations: readonly Observation[] = [];

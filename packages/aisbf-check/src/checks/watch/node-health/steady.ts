@@ -14,7 +14,7 @@ import { severalNodesStoodStill } from '../../../patterns/standstills.js';
 import type { NodeHealthKind } from '../../verify/node-health/kind.js';
 import { DELIVERY_REQUESTS, deliveryRequests, judgeDelivery, PADDING_BYTES } from '../delivery.js';
 import { maxRepeatedReads, repeatFailedRead } from '../repeated-reads.js';
-import { judgeAtEnd, maxRequestsAtEnd } from './end-of-run.js';
+import { judgeAtEnd, maxRequestsAtEnd, wholeRun } from './end-of-run.js';
 import { judgePauses, MAX_PAUSE_CONTROLS, MAX_PAUSE_REQUESTS } from './judge-pauses.js';
 import { judgeLinks } from './links.js';
 import { outagesOf } from './outages.js';
@@ -31,6 +31,8 @@ import { findWorkerDisagreement, hasErrors } from './workers.js';
 export const WORKER_CONNECTIONS = 12;
 /** The number of further long responses that confirm a suspicion. */
 const LONG_RESPONSES = 2;
+/** No polls confirm an outage late in the run, so it must have cost this many requests. */
+const MIN_LOST_WITHOUT_POLLS = 3;
 
 type Result = TestResult<NodeHealthKind>;
 
@@ -130,10 +132,9 @@ function* judgeTransfer(
   return fail('too-slow', reason, keysOf(confirmations), { ms, othersMs, arrivedBytes: bytes, onLongResponses: true, delay: 'by-size' });
 }
 
-/** The node is polled further if the earlier requests leave it open whether it went down. */
-function* judgeOutages(ctx: CheckContext, node: string, earlierExchanges: readonly Exchange[]): Judging<Result | undefined> {
-  const found = outagesOf(yield* watchNode(ctx, node, earlierExchanges));
-  if (found === undefined) return undefined;
+function judgeOutages(node: string, exchanges: readonly Exchange[], minLost = 1): Result | undefined {
+  const found = outagesOf(exchanges);
+  if (found === undefined || found.lost.length < minLost) return undefined;
   const { lost, of, outages, isBack } = found;
   const reason = `${node} was down ${outages === 1 ? 'once' : `${outages} times`} during the run, and served everything in between`;
   const [first] = lost;
@@ -193,7 +194,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
 
   /** Looks for failures that affect any kind of request. */
   function* judgeWholeNode(): Judging<Result | undefined> {
-    let failure = yield* judgeOutages(ctx, node, exchanges);
+    let failure = judgeOutages(node, yield* watchNode(ctx, node, exchanges));
     failure ??= judgeOverload(node, exchanges);
     failure ??= judgeWorkers(ctx, node, exchanges, doOtherNodesFail);
     failure ??= yield* judgeDelivery(ctx, toNode(node));
@@ -228,7 +229,9 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
   }
 
   const hasLostRequests = exchanges.some(({ lost }) => lost !== undefined);
-  const firstFailure = (yield* findFirstFailure()) ?? (yield* judgeAtEnd(ctx, node, comparisonNodes));
+  let firstFailure = (yield* findFirstFailure()) ?? (yield* judgeAtEnd(ctx, node, comparisonNodes));
+  // A node may go down and come back while it serves as the control of another.
+  firstFailure ??= judgeOutages(node, (yield* wholeRun(ctx, undefined)).byNode.get(node) ?? [], MIN_LOST_WITHOUT_POLLS);
   if (firstFailure !== undefined) return firstFailure;
   const successfulRoot = rootPageAttempts.find((root) => root.kind === 'value');
   if (successfulRoot === undefined || hasLostRequests) {

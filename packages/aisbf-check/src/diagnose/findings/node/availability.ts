@@ -180,6 +180,7 @@ export const nodeDropsConnections = {
     when: ({ view, failures, cases }) => cases.some(isPassedCase) && areSpecificToNode(view, failures),
     explains: (match) => [
       ...blockedCases(match),
+      ...casesServedByNodes(match).filter(failsWith('node-not-reached')),
       ...affectedBalancerChats(match, failsWith('no-answer', 'gateway-error')),
       ...affectedBalancerReads(match),
     ],
