@@ -47,7 +47,7 @@ function untestedRoutes(assessment: Assessment): readonly string[] {
 }
 
 function hasFailed({ question, outcome }: Observation): boolean {
-  if (outcome.kind === 'unanswered') return !EXPECTED_FAILURE.test(outcome.message);
+  if (outcome.kind === 'unanswered') return outcome.class !== 'store-denied' && !EXPECTED_FAILURE.test(outcome.message);
   return (
     outcome.kind === 'answered' && outcome.answer.kind === 'http' && outcome.answer.status >= 500 && !EXPECTED_FAILURE.test(question.key)
   );
@@ -70,7 +70,7 @@ function componentsOf({ question: { factors }, outcome }: Observation): readonly
   ];
 }
 
-/** Rule 2: every failed probe belongs to a finding or to a remark. */
+/** Rule 2: every failed probe belongs to a finding or to a remark, unless it only lacks a grant. */
 function hiddenFailures({ view, document, causes }: Assessment): readonly string[] {
   if (view.record.started.shard !== undefined) return [];
   const explained = evidenceOf(view.cells.filter(({ id }) => causes.has(id)));

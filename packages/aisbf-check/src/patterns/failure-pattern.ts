@@ -29,7 +29,7 @@ export const NO_UPSTREAM = /no healthy upstream|No server is available|no availa
 
 /** These errors reveal the pattern directly, so no statistics are needed. */
 const STATED_PATTERNS: readonly { readonly error: RegExp; readonly detected: DetectedPattern }[] = [
-  { error: /^HTTP 429/, detected: { pattern: 'by-rate', detail: 'rejected by a rate limit' } },
+  { error: /^HTTP 429/, detected: { pattern: 'by-rate', detail: 'rejected with HTTP 429' } },
   { error: /^HTTP 413/, detected: { pattern: 'by-size', detail: 'rejected as too large' } },
 ];
 

@@ -36,8 +36,9 @@ export function needsTokenLookup({ bearer }: HttpRequest, { identities }: Cluste
 /** Whether the request got no response, a gateway error or a rate limit. Any other rejection may be intended. */
 function failsBeforeHandling({ request, lost, reading }: Exchange): boolean {
   const { status = 0, author } = reading;
-  // A 429 is no failure of the cluster if a provider sent it, or if the request tests the rate limit on purpose.
-  if (status === 429) return author !== 'provider' && request.bearer.kind !== 'rate-limit';
+  // A 429 is no rate limit of the cluster if a provider sent it, a rotation has no member left, or the request tests the limit on purpose.
+  if (status === 429)
+    return author !== 'provider' && reading.meaning.code !== 'all-providers-failed' && request.bearer.kind !== 'rate-limit';
   const isGatewayError = (status >= 500 || status === 413) && reading.isFromGateway;
   return lost !== undefined || isGatewayError;
 }

@@ -135,7 +135,7 @@ export function stageCoverage({ record, cells }: RunView): readonly NotCovered[]
 export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): Coverage {
   const { cluster } = view.ctx;
   const casesOfCheck = (check: string): readonly JudgedCase[] => view.cells.filter(({ cell }) => cell.check === check);
-  const hasReason = (why: string): boolean => view.cells.some(({ verdict }) => verdict.data['because'] === why);
+  const hasReason = (why: string, cases = view.cells): boolean => cases.some(({ verdict }) => verdict.data['because'] === why);
   const nodeViaBalancerCases = casesOfCheck('balancer-parity').filter(({ cell }) => cell.node !== undefined);
   const hasBalancer = cluster.entry !== undefined;
   const hasGlobalToken = cluster.identities.some(({ kind }) => kind === 'global');
@@ -183,7 +183,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
       ...onlyIf(hasReason('served-from-cache'), untestable('repeated chats', 'they are served from the response cache', 'duplicate-chats')),
       ...onlyIf(hasReason('one-piece'), untestable('buffering of streams', 'they arrive in one piece from the nodes, too', 'streaming')),
       ...onlyIf(
-        hasReason('not-exposed'),
+        hasReason('not-exposed', casesOfCheck('private-responses')),
         untestable('responses to the wrong client', 'the balancer does not expose the listings that show it', 'private-responses'),
       ),
       ...onlyIf(balancerBlocksRootPath, untestable('GET / through the balancer', 'it does not pass that path on', 'balancer-parity')),

@@ -35,6 +35,8 @@ const READ_ONLY_TRANSACTION = 'ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION';
 
 /** True if a healthy cluster fails the probe in this way. */
 function isMeantToFail({ ctx: { contract } }: RunView, { question, outcome }: Observation): boolean {
+  // An account may lack the optional grants. A denial that matters leaves a test without a result, which says so.
+  if (outcome.kind === 'unanswered' && outcome.class === 'store-denied') return true;
   if (outcome.kind === 'unanswered') return question.kind === 'sql' && outcome.message.includes(READ_ONLY_TRANSACTION);
   // Some AISBF releases reload a user's configuration and then return 500 (docs/internals/aisbf 1.9).
   return question.kind === 'http' && contract.quirks.has('reload-config-fails') && question.path === contract.dashboard.reload;
