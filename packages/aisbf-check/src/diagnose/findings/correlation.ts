@@ -152,6 +152,10 @@ export const failuresCorrelateWithStore = {
   firstCheck: "Try a read and a write on {suspect} with the nodes' account, and compare its settings with those of the nodes.",
   variants: {
     tied: { title: 'Failures correlate with {suspect} (or {rivals})' },
+    undeclared: {
+      title: 'Nodes fail the requests that need their database',
+      firstCheck: "Read the error of one such request in a node's log. With `mysql` in the cluster file, a run tests the database itself.",
+    },
     redis: { layer: 'cache' },
     'redis-tied': { title: 'Failures correlate with {suspect} (or {rivals})', layer: 'cache' },
   },

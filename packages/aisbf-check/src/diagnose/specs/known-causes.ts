@@ -1,5 +1,4 @@
 import { isSubset } from 'es-toolkit';
-import type { CheckId } from '../../judge/check-ids.js';
 import { failedOnlyByTiming } from '../../judge/observer/timing-failures.js';
 import {
   casesWithIds,
@@ -24,7 +23,8 @@ import type { Claim } from '../rule.js';
 import { claimsForFailedTests } from './spec-claims.js';
 
 /** A wrong clock or certificate does not change any response. Failures of these checks therefore cannot explain a wrong response. */
-const CHECKS_WITHOUT_EFFECT: readonly CheckId[] = ['clock-skew', 'tls'];
+export const mayChangeResponses = (failures: readonly JudgedCase[]): boolean =>
+  failures.some((failure) => !isOfCheck(failure, 'clock-skew', 'tls'));
 
 /** A claim of the built-in rules, with the failures that it rests on. */
 interface Cause {
@@ -94,9 +94,9 @@ function stepPassesElsewhere(testCase: JudgedCase, claim: Claim): boolean {
 function explainedBy(view: RunView, cause: Cause, tests: readonly JudgedCase[]): readonly JudgedCase[] {
   const withSuspects = new Set(tests.filter((testCase) => passesThroughSuspects(view, testCase, cause.claim)));
   const withoutSuspects = tests.filter((testCase) => !withSuspects.has(testCase));
-  const changesResponses = cause.failures.some((failure) => !isOfCheck(failure, ...CHECKS_WITHOUT_EFFECT));
   const passesWithoutSuspects =
-    changesResponses && (withoutSuspects.some(isPassedCase) || tests.some((testCase) => stepPassesElsewhere(testCase, cause.claim)));
+    mayChangeResponses(cause.failures) &&
+    (withoutSuspects.some(isPassedCase) || tests.some((testCase) => stepPassesElsewhere(testCase, cause.claim)));
   const explained = [...withSuspects].filter(
     (testCase) =>
       isFailedCase(testCase) &&

@@ -1,20 +1,10 @@
 import { dataFlag, dataObject, dataString, failsWith } from '../../../judge/result-queries.js';
-import type { RunView } from '../../../judge/run-view.js';
-import { providerControlsOf, providerStatuses } from '../../facts/controls.js';
-import { disabledInMysql } from '../../facts/disabled-in-mysql.js';
-import { casesExplainedByProvider } from '../../facts/provider-effects.js';
 import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures } from '../../phrases/fact-text.js';
 import { scanKeysCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 const strayPrefixes = ({ failures }: Match): readonly string[] =>
   distinctValues(failures, (testCase) => Object.keys(dataObject(testCase, 'prefixes')));
-
-/** Returns the providers that nodes refuse to call, without a failed call in this run or a row in our MySQL as the reason. */
-const refusedProviders = (view: RunView): readonly string[] =>
-  providerStatuses(providerControlsOf(view))
-    .filter(({ provider, cooling, failing }) => cooling.length > 0 && failing.length === 0 && !disabledInMysql(view).includes(provider))
-    .map(({ provider }) => provider);
 
 export const prefixSharedWithEnvironment = {
   id: 'prefix-shared-with-environment',
@@ -45,14 +35,10 @@ export const prefixSharedWithEnvironment = {
       detect: {
         component: 'environment',
         codes: ['state-in-ours'],
-        explains: ({ view, cases }) => [
-          ...cases.filter(failsWith('prefixes-overlap')),
-          ...refusedProviders(view).flatMap((provider) => casesExplainedByProvider(view, provider)),
-        ],
-        facts: ({ view, failures }) => [
+        explains: ({ cases }) => cases.filter(failsWith('prefixes-overlap')),
+        facts: ({ failures }) => [
           factIfDefined`two requests to ${joinDistinct(failures, 'environment')} each read a key under ${joinDistinct(failures, 'prefix')}, which was idle before`,
-          'so its cooldowns, and the providers that it disables, apply to our nodes too',
-          factIfDefined`our nodes refuse ${refusedProviders(view).join(', ') || undefined}, although no call of this run failed there`,
+          'nodes read cooldowns and disabled providers from such keys',
         ],
         next: ({ view, failures }) => scanKeysCommand(view, `${joinDistinct(failures, 'prefix') ?? ''}*provider*disabled*`),
       },
@@ -80,7 +66,7 @@ export const prefixesOverlap = {
       when: ({ failures }) => failures.every((failure) => dataFlag(failure, 'isSeparated')),
       severity: 'warning',
       firstCheck:
-        'Nothing of {suspect} was seen under our prefixes, so another Redis database or server keeps it apart. Give it its own prefixes too, so that one wrong setting cannot mix them.',
+        'Nothing of {suspect} was seen under our prefixes, but only its Redis database or server may keep it apart. Give it its own prefixes too, so that one wrong setting cannot mix them.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -78,9 +78,10 @@ function correlationFinding({ culprits, rivals }: Attribution, factor: (typeof c
     : { id: `failures-correlate-with-${factor}`, variant: 'tied', values: { rival, rivals: describeAlternatives(rivals, formatSuspects) } };
 }
 
-function storeCorrelationFinding({ level }: Suspect, { rivals }: Attribution): NamedFinding {
+function storeCorrelationFinding(view: RunView, { level }: Suspect, { rivals }: Attribution): NamedFinding {
   const id = 'failures-correlate-with-store';
   const isRedis = level === 'redis';
+  if (!isRedis && view.ctx.cluster.mysql === undefined) return { id, variant: 'undeclared' };
   if (rivals.length === 0) return { id, variant: isRedis ? 'redis' : undefined };
   return { id, variant: isRedis ? 'redis-tied' : 'tied', values: { rivals: describeAlternatives(rivals, formatSuspects) } };
 }
@@ -126,7 +127,7 @@ function withConfoundedProvider(view: RunView, attribution: Attribution): Attrib
   return { ...attribution, kind: kind === 'attributed' ? 'aliased' : kind, rivals: [...rivals, [providerSuspect(provider)]] };
 }
 
-function findingOf(attribution: Attribution): NamedFinding {
+function findingOf(view: RunView, attribution: Attribution): NamedFinding {
   const checks = summarizeChecks(failedChecksOf(attribution));
   if (attribution.kind === 'everything')
     return {
@@ -135,7 +136,7 @@ function findingOf(attribution: Attribution): NamedFinding {
       values: { checks },
     };
   const [first] = attribution.culprits;
-  if (first?.factor === 'store') return storeCorrelationFinding(first, attribution);
+  if (first?.factor === 'store') return storeCorrelationFinding(view, first, attribution);
   const factor = countedFactors.find((one) => one === first?.factor);
   if (factor !== undefined) return correlationFinding(attribution, factor);
   const count = attribution.cells.length;
@@ -168,7 +169,7 @@ export const isAttributed = ({ rule }: Claim): boolean => rule === RULE;
 /** Converts a statistical attribution to a claim, so that it is counted, waived and reported like the claims of rules. */
 export function attributedClaim(view: RunView, initialAttribution: Attribution): Claim {
   const attribution = withConfoundedProvider(view, initialAttribution);
-  const finding = findingOf(attribution);
+  const finding = findingOf(view, attribution);
   const claim = makeClaim(RULE, {
     finding: areServerErrors(view, attribution) ? asServerError(finding) : finding,
     suspects: attribution.culprits,

@@ -1,3 +1,4 @@
+import { mapValues } from 'es-toolkit';
 import {
   directCasesOn,
   isFailedCase,
@@ -11,7 +12,7 @@ import {
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { CaseId } from '../../../model/case-id.js';
 import { isTokenProbe } from '../../facts/case-kinds.js';
-import { neededStores } from '../../facts/needed-stores.js';
+import { type NeededStores, neededStores } from '../../facts/needed-stores.js';
 import { timedOut } from '../../facts/node-states.js';
 import { isCallOfSpec } from '../../facts/spec-cases.js';
 import { type Attribution, attributeRemainder, mergeBySuspects } from './attribution.js';
@@ -33,6 +34,12 @@ function isWorthReporting({ kind, culprits, rivals, cells }: Attribution): boole
   const isCertain = kind === 'attributed';
   return isCertain && culprits.every(({ factor }) => factor === 'store');
 }
+
+/** The run knows nothing of a store that the cluster file does not declare, not even that it exists. */
+const declaredStores = (view: RunView, testCase: JudgedCase): NeededStores =>
+  mapValues(neededStores(view, testCase), (stores) =>
+    stores.filter((store) => view.ctx.cluster[store === 'mysql' ? store : 'redis'] !== undefined),
+  );
 
 /**
  * Blames MySQL if most nodes return errors of their own, for several callers, and only for requests that need the database. No single
@@ -66,7 +73,7 @@ export function attributionsOf(view: RunView, explained: ReadonlySet<CaseId>): r
     const nowExplained = new Set([...explained, ...databaseCause.cells.map(({ id }) => id)]);
     return mergeBySuspects([databaseCause, ...attributionsOf(view, nowExplained)]);
   }
-  return attributeRemainder(remainder, (testCase) => neededStores(view, testCase)).filter(
+  return attributeRemainder(remainder, (testCase) => declaredStores(view, testCase)).filter(
     (attribution) => attribution.cells.some(isFailedCase) || isWorthReporting(attribution),
   );
 }

@@ -1,6 +1,7 @@
+import { isEqual, isSubsetWith } from 'es-toolkit';
 import type { Member } from '../../../contracts/contract.js';
 import type { Exchange } from '../../../contracts/exchange.js';
-import { casesWithIds, isFailedCase, plural, unique } from '../../../judge/result-queries.js';
+import { casesWithIds, failsWith, isFailedCase, plural, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import {
   answerersOf,
@@ -15,6 +16,8 @@ import {
   reachableBy,
 } from '../../facts/answerers.js';
 import { rotationsOfChat } from '../../facts/chat-members.js';
+import { providerControlsOf, providerStatuses } from '../../facts/controls.js';
+import { disabledInMysql } from '../../facts/disabled-in-mysql.js';
 import { isRefusalOf, type OwnCooldown, ownCooldownsOf } from '../../facts/own-cooldowns.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { isBareServerError } from '../../facts/stated-error.js';
@@ -23,8 +26,9 @@ import { errorResponseFacts } from '../../phrases/quote-responses.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { failedAssertionOf } from '../../specs/equal-requests.js';
+import { mayChangeResponses } from '../../specs/known-causes.js';
 import { isSpecClaim } from '../../specs/spec-claims.js';
-import { absorbing, type Law, replacing, suspectsOf, withFacts } from './law.js';
+import { absorbing, failuresOf, type Law, replacing, suspectsOf, withFacts } from './law.js';
 import { attachUnsentSpecs } from './unsent-specs.js';
 
 const hasFailedBefore = (view: RunView, provider: string, chat: Exchange): boolean =>
@@ -140,6 +144,34 @@ function withFirstCauseOf(view: RunView, claims: readonly Claim[], effect: Claim
   return replacing(claims, [cause, effect], withFacts(absorbing(cause, [effect]), 'later chats met the cooldown that this started'));
 }
 
+/** A neighbour that writes under our prefix can disable a provider here, unless a call of this run or a row in our MySQL did. */
+function withNeighbourAsCause(view: RunView, claims: readonly Claim[], effect: Claim): readonly Claim[] {
+  const providers = suspectsOf(effect, 'provider');
+  const cause = claims.find(
+    (claim) => isAboutRefusals(effect) && failuresOf(view, claim).some(failsWith('state-in-ours', 'writes-into-ours')),
+  );
+  if (cause === undefined || !claims.includes(effect)) return claims;
+  const hasOwnReason = providerStatuses(providerControlsOf(view)).some(
+    ({ provider, failing }) => providers.includes(provider) && (failing.length > 0 || disabledInMysql(view).includes(provider)),
+  );
+  const fact = `our nodes refuse ${joinAllNames(providers)}, although no call of this run failed there`;
+  return hasOwnReason ? claims : replacing(claims, [cause, effect], withFacts(absorbing(cause, [effect]), fact));
+}
+
+/** A correlation that cannot tell its suspects apart goes under a finding that blames one of them. */
+function withKnownAlternative(view: RunView, claims: readonly Claim[], effect: Claim): readonly Claim[] {
+  const { culprits, rivals } = effect.finding;
+  if (!isAttributed(effect) || rivals.length === 0 || !claims.includes(effect)) return claims;
+  const cause = claims.find(
+    (claim) =>
+      !isAttributed(claim) &&
+      claim.finding.severity !== 'warning' &&
+      mayChangeResponses(failuresOf(view, claim)) &&
+      [culprits, ...rivals].some((suspects) => isSubsetWith(claim.finding.culprits, suspects, isEqual)),
+  );
+  return cause === undefined ? claims : replacing(claims, [cause, effect], absorbing(cause, [effect]));
+}
+
 /** A claim that only says what fails goes under the claim against the provider that makes it fail. */
 const absorbProviderEffects: Law = (view, claims) =>
   claims
@@ -151,10 +183,11 @@ const absorbProviderEffects: Law = (view, claims) =>
     )
     .reduce((all, effect) => withCauseOf(view, all, effect), claims);
 
-export const absorbEffects: Law = (view, claims) => {
-  const remaining = absorbProviderEffects(view, claims);
-  return attachUnsentSpecs(
+export const absorbEffects: Law = (view, claims) =>
+  attachUnsentSpecs(
     view,
-    remaining.reduce((all, effect) => withFirstCauseOf(view, all, effect), remaining),
+    [withFirstCauseOf, withNeighbourAsCause, withKnownAlternative].reduce(
+      (before, absorb) => before.reduce((all, effect) => absorb(view, all, effect), before),
+      absorbProviderEffects(view, claims),
+    ),
   );
-};

@@ -15,6 +15,7 @@ import { makeClaim } from '../../claims/make-claim.js';
 import { chatsOf, decisiveChat, isProviderError, modelOfChat, nodeOfChat, reachableBy } from '../../facts/answerers.js';
 import { isDirect } from '../../facts/case-kinds.js';
 import { sameCaseOnEachNode } from '../../facts/node-comparisons.js';
+import { nodeListings } from '../../facts/node-listings.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { nodeSuspect } from '../../facts/suspects.js';
 import { uncachedChatCommand } from '../../phrases/follow-up.js';
@@ -69,7 +70,9 @@ function governs(view: RunView, setting: Setting, chat: Exchange): boolean {
   const reachesNamedProvider = reachableBy(chat).some((provider) => setting.names.has(provider));
   if (setting.item === 'providers') return reachesNamedProvider;
   const model = view.ctx.contract.parseModel(modelOfChat(chat) ?? '');
-  return setting.names.has(model?.id ?? '') ? chat.request.chat?.kind !== 'direct' : model?.kind === 'autoselect' && reachesNamedProvider;
+  if (setting.names.has(model?.id ?? '')) return chat.request.chat?.kind !== 'direct';
+  const rotations = nodeListings(view).flatMap(({ autoselects }) => autoselects.get(model?.id ?? '')?.rotations ?? []);
+  return model?.kind === 'autoselect' && (reachesNamedProvider || rotations.some((id) => setting.names.has(id)));
 }
 
 function mayFollowFrom(view: RunView, setting: Setting, failure: JudgedCase): boolean {
