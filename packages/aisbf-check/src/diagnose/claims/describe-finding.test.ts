@@ -28,16 +28,17 @@ describe('a finding is stated in the wording of its definition', () => {
     );
   });
 
-  it('for several: two names at most in a title, all of them in the first check, and the balancer is not counted', () => {
-    const titles = [nodes('a'), nodes('a', 'b'), nodes('a', 'b', 'c')].map((suspects) =>
+  it('for several: three names at most in a title, all of them in the first check, and the balancer is not counted', () => {
+    const titles = [nodes('a'), nodes('a', 'b'), nodes('a', 'b', 'c'), nodes('a', 'b', 'c', 'd')].map((suspects) =>
       describeFinding({ id: 'balancer-cannot-reach-node' }, [balancer, ...suspects]),
     );
     expect(titles.map(({ title }) => title)).toEqual([
       'The balancer cannot reach a, which is healthy',
       'The balancer cannot reach a and b, which are healthy',
-      'The balancer cannot reach a and 2 others, which are healthy',
+      'The balancer cannot reach a, b and c, which are healthy',
+      'The balancer cannot reach a and 3 others, which are healthy',
     ]);
-    expect(titles[2]?.firstCheck).toContain('send a request to a, b and c at the address');
+    expect(titles[3]?.firstCheck).toContain('send a request to a, b, c and d at the address');
   });
 
   it('a variant changes what it names, and nothing else', () => {

@@ -42,7 +42,7 @@ export function hasPlural(named: ChosenWording, field: 'title' | 'firstCheck'): 
 
 /**
  * Builds the texts of a finding from its definition and the chosen variants, which override parts of that definition.
- * The title names at most 2 suspects (components that may be at fault). The first troubleshooting step, `firstCheck`, names all.
+ * The title names at most 3 suspects (components that may be at fault). The first troubleshooting step, `firstCheck`, names all.
  */
 export function describeFinding(named: NamedFinding | ChosenWording, suspects: readonly Suspect[]): Description {
   const { id, values } = named;

@@ -75,6 +75,14 @@ export const CLUE_ADVICE = {
   'spare-after-error': {
     firstCheck: 'Start with the quoted error for {preferred}. The route prefers that member, and a spare replied in its place.',
   },
+  'unlisted-member': {
+    likely: [
+      { cause: 'Another member fails, and {answerers} is its spare', check: "the failing node's log has that member's error" },
+      { cause: 'The route chooses {answerers}, which cannot serve this request', check: 'that log has no call to another member' },
+    ],
+    firstCheck:
+      'Read in the log of a failing node why {answerers} answered: nodes fail over without a notice. With a global token in the cluster file, a run tests each member on each node.',
+  },
   'failover-notice': {
     firstCheck:
       "Read in a node's log why the first member failed. If the application cannot take the notice, switch notify_on_failover off in rotations.json.",

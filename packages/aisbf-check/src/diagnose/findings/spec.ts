@@ -62,7 +62,7 @@ export const specUnclear = {
   },
 } as const satisfies FindingDefinition;
 
-/** The failures can be traced to components, the {suspects}. The placeholder {specsFail} begins the title and says which specs fail. */
+/** The failures can be traced to components, the {suspects}. The placeholder {specsFail} begins the title and says which specs fail. {specsFailWhere} adds the nodes, if they are the suspects. */
 export const specFailsOnComponent = {
   id: 'spec-fails-on-component',
   title: '{specsFail} on {suspects}',
@@ -74,16 +74,16 @@ export const specFailsOnComponent = {
   firstCheck: 'Compare the configuration, release and database of {suspects} with a node on which the spec passes.',
   variants: {
     ...CLUE_ADVICE,
-    'not-called': { ...CLUE_ADVICE['not-called'], title: '{specsFail} without a call to a provider' },
+    'not-called': { ...CLUE_ADVICE['not-called'], title: '{specsFailWhere} without a call to a provider' },
     cache: {
-      title: '{specsFail} with a cached response',
+      title: '{specsFailWhere} with a cached response',
       layer: 'cache',
       symptom: 'stale-or-cross-environment-cache',
       fix: null,
       firstCheck:
         'Find the cache whose key ignores how the two requests differ. If the spec still fails with `response_cache` switched off in aisbf.json, it is a proxy or the provider.',
     },
-    'old-answer': { title: '{specsFail} with an old cached response', fix: 'infrastructure', firstCheck: CLEAR_RESPONSE_CACHE },
+    'old-answer': { title: '{specsFailWhere} with an old cached response', fix: 'infrastructure', firstCheck: CLEAR_RESPONSE_CACHE },
     'cache-key': {
       firstCheck:
         "The key of the nodes' response cache holds only the text of messages, and ignores images. Switch `response_cache` off in aisbf.json, or name each image in the text.",

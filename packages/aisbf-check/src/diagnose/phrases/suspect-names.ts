@@ -7,11 +7,9 @@ export function suspectNames(suspects: readonly Suspect[]): readonly string[] {
   return (withoutBalancer.length === 0 ? suspects : withoutBalancer).map(({ level }) => level);
 }
 
-/** Joins names for a title: `a and b`, or `a and 3 others`. */
-export function joinNamesShort([first = '', second, ...more]: readonly string[]): string {
-  if (second === undefined) return first;
-  return more.length === 0 ? `${first} and ${second}` : `${first} and ${more.length + 1} others`;
-}
+/** Joins names for a title: `a, b and c`, or `a and 3 others`. */
+export const joinNamesShort = (names: readonly string[]): string =>
+  names.length <= 3 ? joinAllNames(names) : `${names[0]} and ${names.length - 1} others`;
 
 /** Joins all names: `a, b and c`. It avoids `Intl.ListFormat`, whose locale data takes 50 ms to load, a sixth of a whole command. */
 export const joinAllNames = (names: readonly string[]): string =>

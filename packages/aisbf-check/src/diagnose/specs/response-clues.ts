@@ -7,7 +7,7 @@ import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { droppedFields, droppedForOllama, optionalPartsOf } from '../../contracts/release-limits.js';
 import { contentSchema } from '../../contracts/schemas.js';
 import { FINISH_REASONS_AT_LIMIT, textOf } from '../../contracts/useful-completion.js';
-import { dataObject, plural } from '../../judge/result-queries.js';
+import { dataObject, dataString, isPassedCase, plural } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { classifyError } from '../../model/error-classes.js';
 import { wasStillStreaming } from '../../model/lost-connection.js';
@@ -16,11 +16,14 @@ import { chatsOf, modelOfChat } from '../facts/answerers.js';
 import { memberName, passedOverMembers } from '../facts/chat-members.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { misspeltModelOf } from '../facts/logged-model.js';
+import { nodeListings } from '../facts/node-listings.js';
 import { isCompleted } from '../facts/provider-calls.js';
+import { casesBySpec } from '../facts/spec-cases.js';
 import { fieldsOf } from '../facts/stated-error.js';
 import type { ClueVariant } from '../findings/clue-advice.js';
 import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import { failedAssertionOf, possibleAnswerers } from './equal-requests.js';
+import { attemptsOf } from './repeat-counts.js';
 
 /** Something that a failed chat shows about itself. It decides where to look first, and proves no cause. */
 export interface Clue {
@@ -149,6 +152,17 @@ const answerOfSpare: ClueReader = (failed) => {
   };
 };
 
+/** Without the listings of a global token, the run cannot tell a route's first member from a spare. */
+const answerOfUnlistedMember: ClueReader = (failed) => {
+  const { view, test, chat, missed } = failed;
+  const { servedBy } = chat.reading.meaning;
+  const isUnlisted = chat.request.chat?.kind !== 'direct' && nodeListings(view).every(({ rotations }) => rotations.size === 0);
+  if (missed === undefined || servedBy === undefined || !isUnlisted) return undefined;
+  const passes = attemptsOf(casesBySpec(view).get(test.cell.part ?? '') ?? []).filter(isPassedCase);
+  const passesWithOthers = passes.length > 0 && passes.every((pass) => dataString(pass, 'servedProvider') !== servedBy);
+  return passesWithOthers || droppedPart(failed) ? { variant: 'unlisted-member', facts: [] } : undefined;
+};
+
 const failoverNotice: ClueReader = ({ chat, missed }) =>
   chat.reading.meaning.failedOver && isAmong(TEXT, missed)
     ? { variant: 'failover-notice', facts: ['the node reports a failover, and put its notice before the reply (notify_on_failover)'] }
@@ -190,6 +204,7 @@ const CLUES_IN_RESPONSE = [
   splitRequest,
   earlyEnd,
   answerOfSpare,
+  answerOfUnlistedMember,
   failoverNotice,
   shortPrompt,
 ];

@@ -3,10 +3,10 @@ import { dataNumber, dataString, groupedBy, isFailedCase, unique } from '../../j
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
-import { describeFinding } from '../claims/describe-finding.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
+import { suspectsLocationPhrase } from '../phrases/counts-sentence.js';
 import { repeatRequestCommand } from '../phrases/failed-request.js';
 import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
@@ -23,9 +23,8 @@ const RULE = 'specs';
 const MAX_FACTS = 4;
 /** A longer curl command, as for a long prompt, would fill the screen. */
 export const MAX_COMMAND_LENGTH = 800;
-const MAX_TITLE_LENGTH = 70;
-/** A title keeps this much of a spec's name, however long its other words are. */
-const MIN_NAME_LENGTH = 26;
+/** A title shortens the name of a spec only beyond this length. */
+const MAX_NAME_LENGTH = 80;
 
 function answerVariantOf(view: RunView, failures: readonly JudgedCase[], kind: FailureScope['kind']) {
   const isEmptyAnswer = (failure: JudgedCase): boolean => decisiveExchange(view, failure)?.reading.meaning.isEmpty === true;
@@ -35,9 +34,9 @@ function answerVariantOf(view: RunView, failures: readonly JudgedCase[], kind: F
   return kind === 'node' && failures.every((failure) => hasWrongAnswer(view, failure)) ? 'completions' : undefined;
 }
 
-function shortened(name: string, max: number): string {
+function shortened(name: string): string {
   const characters = [...name];
-  return characters.length <= max ? name : `${characters.slice(0, max - 1).join('')}…`;
+  return characters.length <= MAX_NAME_LENGTH ? name : `${characters.slice(0, MAX_NAME_LENGTH - 1).join('')}…`;
 }
 
 export const isSpecClaim = ({ rule }: Claim): boolean => rule === RULE;
@@ -102,17 +101,26 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
   };
   if (scope === undefined) {
     const variants = [wording?.variant ?? (failures.some(failsSometimes) ? 'varies' : undefined), ...clueVariants];
-    const unnamed = { id: 'spec-fails', variants, values: { name: '', answerers, ...wording?.values, ...clueValues } } as const;
-    const room = Math.max(MIN_NAME_LENGTH, MAX_TITLE_LENGTH - describeFinding(unnamed, []).title.length);
-    const finding = { ...unnamed, values: { ...unnamed.values, name: shortened(name, room) } };
+    const finding = {
+      id: 'spec-fails',
+      variants,
+      values: { name: shortened(name), answerers, ...wording?.values, ...clueValues },
+    } as const;
     return makeClaim(RULE, { ...commonFields, finding, suspects: [{ factor: 'spec', level: name }] });
   }
-  const titleStart = otherNames.length === 0 ? `Spec "${shortened(name, MIN_NAME_LENGTH)}" fails` : `${otherNames.length + 1} specs fail`;
+  const titleStart = otherNames.length === 0 ? `Spec "${shortened(name)}" fails` : `${otherNames.length + 1} specs fail`;
   const { kind, suspects, rivals = [] } = scope;
+  const where = suspects.every(({ factor }) => factor === 'node' || factor === 'entry') ? ` ${suspectsLocationPhrase(suspects)}` : '';
   const finding = {
     id: 'spec-fails-on-component',
     variants: [kind, answerVariantOf(view, failures, kind), ...clueVariants],
-    values: { ...clueValues, specsFail: titleStart, answerers, anySuspect: suspects.map(({ level }) => `"${level}"`).join(' or ') },
+    values: {
+      ...clueValues,
+      specsFail: titleStart,
+      specsFailWhere: titleStart + where,
+      answerers,
+      anySuspect: suspects.map(({ level }) => `"${level}"`).join(' or '),
+    },
   } as const;
   const claim = makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
   // Without its repeats, the finding would have named the spec.
