@@ -7,13 +7,9 @@ usage: launch.py [--repair] [--unprivileged] -- main.py ARGUMENTS
 --unprivileged  A node whose effective user is root logs to one folder that all nodes of the machine share. This one does not say it is.
 """
 
-import gc
-import importlib
 import os
-import pathlib
 import runpy
 import sys
-import types
 
 
 def repair():
@@ -40,44 +36,11 @@ def use_one_tokenizer():
     tiktoken.get_encoding = tiktoken.encoding_for_model = lambda _name: get_encoding("cl100k_base")
 
 
-def defer_anthropic():
-    """Anthropic's SDK takes a third of a node's start, so a node without such a provider loads it at its first use."""
-    providers = pathlib.Path.home() / ".aisbf" / "providers.json"
-    if not providers.is_file() or any(name in providers.read_bytes() for name in (b"anthropic", b"claude")):
-        return
-    placeholder = types.ModuleType("anthropic")
-
-    def sdk():
-        if sys.modules.get("anthropic") is placeholder:
-            del sys.modules["anthropic"]
-        return importlib.import_module("anthropic")
-
-    def attribute(name):
-        if name.startswith("__"):
-            raise AttributeError(name)
-        return getattr(sdk(), name)
-
-    placeholder.__getattr__ = attribute
-    placeholder.Anthropic = lambda *args, **kwargs: sdk().Anthropic(*args, **kwargs)
-    sys.modules["anthropic"] = placeholder
-
-
-def load_libraries():
-    """Their classes live as long as the node, so the garbage collector would search them again and again in vain."""
-    gc.disable()
-    for name in ("fastapi", "openai", "google.genai", "anthropic"):
-        importlib.import_module(name)
-    gc.freeze()
-    gc.enable()
-
-
 def main():
     at = sys.argv.index("--")
     switches, arguments = sys.argv[1:at], sys.argv[at + 1 :]
     sys.path.insert(0, os.getcwd())
     sys.argv = arguments
-    defer_anthropic()
-    load_libraries()
     use_one_tokenizer()
     if "--unprivileged" in switches:
         os.geteuid = lambda: 65534
