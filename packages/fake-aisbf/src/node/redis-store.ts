@@ -1,4 +1,3 @@
-import { createRequire } from 'node:module';
 import type { AisbfConfig } from './config.js';
 
 export interface RedisStore {
@@ -12,8 +11,7 @@ type RedisSettings = Pick<AisbfConfig['cache'], 'redis_host' | 'redis_port' | 'r
 
 /** @throws if Redis does not respond; the caller then falls back to memory until the process ends */
 export async function openRedis(settings: RedisSettings, retryDelays: boolean): Promise<RedisStore> {
-  // An `import` would take twice as long, because Node first scans the package for its exports.
-  const { Redis }: typeof import('ioredis') = createRequire(import.meta.url)('ioredis');
+  const { Redis } = await import('ioredis');
   const redis = new Redis({
     host: settings.redis_host,
     port: settings.redis_port,

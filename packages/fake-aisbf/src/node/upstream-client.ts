@@ -1,5 +1,3 @@
-import { type IncomingMessage, request } from 'node:http';
-import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UpstreamError } from './upstream-error.js';
 
@@ -48,46 +46,41 @@ const createHeaderReader =
 
 const isTimeout = (cause: unknown): boolean => cause instanceof Error && /timeout/i.test(cause.name + cause.message);
 
-const timeoutError = () => new DOMException('', 'TimeoutError');
-
-/** The providers of a lab speak plain HTTP, and loading undici for that would take a quarter of a node's start. */
-function sendRequest({ method, url, headers, body, timeoutMs }: UpstreamCall, signal: AbortSignal): Promise<IncomingMessage> {
-  const target = new URL(url);
-  return new Promise((resolve, reject) => {
-    const proxy = process.env['http_proxy'] || process.env['HTTP_PROXY'];
-    const outgoing = request(proxy || target, {
-      method,
-      signal,
-      timeout: timeoutMs,
-      // Real AISBF opens a new connection for every call.
-      agent: false,
-      headers: { host: target.host, ...(body === undefined ? {} : { 'content-type': 'application/json' }), ...headers },
-      ...(proxy && { path: target.origin + target.pathname + target.search }),
-    });
-    outgoing.on('timeout', () => outgoing.destroy(timeoutError()));
-    outgoing.on('error', (error) => reject(signal.aborted ? signal.reason : error));
-    outgoing.on('response', resolve);
-    outgoing.end(body === undefined ? undefined : JSON.stringify(body));
-  });
+/** Undici is loaded at the first call, because a node must start quickly and many test nodes never receive a chat. */
+async function loadUndici() {
+  const { EnvHttpProxyAgent, request } = await import('undici');
+  return { request, dispatcher: new EnvHttpProxyAgent({ proxyTunnel: false }) };
 }
 
-/** With HTTP_PROXY or http_proxy, requests go to that proxy, without a CONNECT tunnel. */
+/** With HTTP_PROXY or http_proxy, plain requests go to that proxy, without a CONNECT tunnel. */
 export function upstreamClient(retryDelays = true): UpstreamClient {
+  let undici: ReturnType<typeof loadUndici> | undefined;
   const waiting = new Map<AbortController, UpstreamCall>();
   const skipWait = (hosts: readonly string[], ms: number): boolean => {
     const affected = [...waiting].filter(([, { url }]) => URL.canParse(url) && hosts.includes(new URL(url).host));
-    for (const [controller, { timeoutMs }] of affected) if (timeoutMs <= ms) controller.abort(timeoutError());
+    for (const [controller, { timeoutMs }] of affected) if (timeoutMs <= ms) controller.abort(new DOMException('', 'TimeoutError'));
     return affected.some(([{ signal }]) => !signal.aborted);
   };
   const open = async (call: UpstreamCall): Promise<UpstreamStream> => {
+    undici ??= loadUndici();
+    const { request, dispatcher } = await undici;
     const controller = new AbortController();
     waiting.set(controller, call);
     try {
       // Python's client refuses such a header, where Node would trim or encode it.
       if (/[^ -~]|^Bearer .* $/.test(call.headers?.['authorization'] ?? '')) throw new Error('Illegal header value');
-      const response = await sendRequest(call, controller.signal);
-      const body = Object.assign(response, { text: () => text(response) });
-      return { status: response.statusCode ?? 0, body, header: createHeaderReader(response.headers) };
+      const response = await request(call.url, {
+        method: call.method,
+        dispatcher,
+        signal: controller.signal,
+        // Real AISBF opens a new connection for every call.
+        reset: true,
+        headers: { ...(call.body === undefined ? {} : { 'content-type': 'application/json' }), ...call.headers },
+        body: call.body === undefined ? null : JSON.stringify(call.body),
+        headersTimeout: call.timeoutMs,
+        bodyTimeout: call.timeoutMs,
+      });
+      return { status: response.statusCode, body: response.body, header: createHeaderReader(response.headers) };
     } catch (cause) {
       throw new UpstreamError(isTimeout(cause) ? 'Request timed out.' : 'All connection attempts failed', undefined, { cause });
     } finally {
@@ -106,6 +99,6 @@ export function upstreamClient(retryDelays = true): UpstreamClient {
       }
     },
     pause: async (ms) => (retryDelays ? sleep(ms) : undefined),
-    close: async () => undefined,
+    close: async () => (await undici)?.dispatcher.close(),
   };
 }
