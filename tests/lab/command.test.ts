@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
 
@@ -126,6 +126,13 @@ describe('aisbf-check lab without a command', () => {
   });
 });
 
+it('a lab avoids a TMPDIR with a space, which MariaDB cannot use', async ({ onTestFinished }) => {
+  const folder = await mkdtemp('/tmp/a b');
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const { code, stderr } = await runWith({ TMPDIR: folder }, '--nodes', '1', '--', 'true');
+  expect(code, stderr).toBe(0);
+});
+
 describe('failures before COMMAND runs', () => {
   it.each([
     [['--fault', 'node-dwon'], /Did you mean node-down/],
@@ -140,6 +147,17 @@ describe('failures before COMMAND runs', () => {
     const { code, stdout, stderr } = await run(...args, ...node("console.log('ran')"));
     expect({ code, stdout }).toEqual({ code: 64, stdout: '' });
     expect(stderr).toMatch(message);
+  });
+
+  it("prints the error of the database's installer", async ({ onTestFinished }) => {
+    const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-programs-'));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    // No data folder is cached for this version.
+    await writeFile(join(folder, 'mariadbd'), '#!/bin/sh\necho "mariadbd Ver 0-broken"\n', { mode: 0o755 });
+    await writeFile(join(folder, 'mariadb-install-db'), '#!/bin/sh\necho "No space left on device" >&2\nexit 1\n', { mode: 0o755 });
+    const { code, stderr } = await runWith({ PATH: [folder, process.env['PATH']].join(delimiter) }, '--nodes', '1', '--', 'true');
+    expect(code).toBe(70);
+    expect(stderr).toMatch(/Failed to make a data folder .*No space left on device.*Please/s);
   });
 
   // This image name is invalid, so nothing is pulled and the local images make no difference.

@@ -18,3 +18,13 @@ export class LabConfigError extends Error {
   /** `EX_CONFIG` of sysexits.h. */
   readonly exitCode = 78;
 }
+
+const messagesOf = (error: unknown): readonly string[] => (error instanceof Error ? [error.message, ...messagesOf(error.cause)] : []);
+
+/** A command prints only the message of an error, so this adds each cause that the message does not quote. */
+export function toStartError(error: unknown): Error {
+  if (error instanceof LabNotStarted || error instanceof LabUsageError) return error;
+  const [first = `Failed to start the lab: ${String(error)}`, ...causes] = messagesOf(error);
+  const message = causes.reduce((text, cause) => (text.includes(cause) ? text : `${text}\nCause: ${cause}`), first);
+  return new LabNotStarted(message, { cause: error });
+}

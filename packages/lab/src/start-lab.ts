@@ -6,7 +6,7 @@ import { withProviderTypes } from './config/provider-types.js';
 import { withConfig, withRoutesOfConfig } from './config/with-config.js';
 import type { RunningLab } from './engine.js';
 import { chooseEngine } from './engines.js';
-import { LabNotStarted, LabUsageError } from './errors.js';
+import { LabNotStarted, LabUsageError, toStartError } from './errors.js';
 import type { Fault } from './faults/define-fault.js';
 import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault } from './faults/find-fault.js';
 import { assertFaultIsActive } from './faults/with-faults.js';
@@ -192,9 +192,4 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
   }
   log(`Ready after ${Math.round(performance.now() - startedAt)} ms.`);
   return lab;
-}
-
-function toStartError(cause: unknown): Error {
-  if (cause instanceof LabNotStarted || cause instanceof LabUsageError) return cause;
-  return new LabNotStarted(cause instanceof Error ? cause.message : `Failed to start the lab: ${String(cause)}`, { cause });
 }

@@ -7,7 +7,7 @@ import { findBinary } from '../../../packages/lab/src/stores/find-binary.js';
 import { repositoryIn } from '../../support/repository.js';
 import { anOrdinaryUser, type OrdinaryUser } from './ordinary-user.js';
 
-const STORE_PROGRAMS = ['mariadbd', 'mariadb-install-db', 'my_print_defaults', 'redis-server'];
+const STORE_PROGRAMS = ['mariadbd', 'mariadb-install-db', 'my_print_defaults', 'mysqld', 'redis-server', 'valkey-server'];
 
 describe('in a fresh clone, a user without root, Docker, MariaDB and Redis', { timeout: 1_800_000 }, () => {
   let user: OrdinaryUser;
@@ -16,7 +16,7 @@ describe('in a fresh clone, a user without root, Docker, MariaDB and Redis', { t
 
   beforeAll(async () => {
     const hidden = [...STORE_PROGRAMS.flatMap((name) => findBinary(name) ?? []), '/var/run/docker.sock'].filter(existsSync);
-    user = await anOrdinaryUser({}, { node: process.execPath, hidden });
+    user = await anOrdinaryUser({}, { name: 'aisbf-check Jo Doe', node: process.execPath, hidden });
     clone = join(user.home, 'aisbf-check');
     await repositoryIn(clone);
     await user.own(clone);

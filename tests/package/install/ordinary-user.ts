@@ -21,6 +21,8 @@ export interface OrdinaryUser extends AsyncDisposable {
 }
 
 interface Machine {
+  /** The start of the home folder's name. */
+  readonly name?: string;
   /** The user's Node.js program. The default is Node.js 24. */
   readonly node?: string | undefined;
   /** Files that the user must not be able to use. */
@@ -49,15 +51,18 @@ function asUser(hidden: readonly string[]): readonly string[] {
 }
 
 /** Returns a user who is not root, with an empty home folder and these variables. */
-export async function anOrdinaryUser(variables: Readonly<Record<string, string>>, { node, hidden = [] }: Machine): Promise<OrdinaryUser> {
-  const home = await realpath(await mkdtemp(join(tmpdir(), 'aisbf-check-user-')));
+export async function anOrdinaryUser(
+  variables: Readonly<Record<string, string>>,
+  { name = 'aisbf-check-user', node, hidden = [] }: Machine,
+): Promise<OrdinaryUser> {
+  const home = await realpath(await mkdtemp(join(tmpdir(), `${name}-`)));
   const bin = join(home, 'bin');
   await chmod(home, 0o755);
   await mkdir(bin);
   // The user may not be able to read the repository.
   if (node === undefined) await copyFile(NODE_24, join(bin, 'node'));
   const env = {
-    ...Object.fromEntries(Object.entries(process.env).filter(([name]) => NETWORK_VARIABLE.test(name))),
+    ...Object.fromEntries(Object.entries(process.env).filter(([variable]) => NETWORK_VARIABLE.test(variable))),
     ...npmEnv(),
     ...variables,
     HOME: home,

@@ -79,10 +79,13 @@ function isOurs(path: string): boolean {
   }
 }
 
-/** Returns the parent for a lab's folder: the system's temporary folder, or /tmp if that path is too long (as on macOS). */
+/**
+ * Returns the parent for a lab's folder: the system's temporary folder, or /tmp if that path is too long (as on macOS) or needs quotes.
+ * MariaDB's install script and the configuration files of proxies take paths without quotes.
+ */
 function labTmpdir(nameLength: number): string {
   const systemTmpdir = tmpdir();
   const pathLength = systemTmpdir.length + '/'.length + nameLength + RANDOM_SUFFIX_LENGTH;
-  if (pathLength < MAX_PATH_LENGTH) return systemTmpdir;
+  if (pathLength < MAX_PATH_LENGTH && /^[\w./-]+$/.test(systemTmpdir)) return systemTmpdir;
   return existsSync('/tmp') ? '/tmp' : systemTmpdir;
 }

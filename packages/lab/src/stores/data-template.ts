@@ -17,7 +17,9 @@ export async function mysqlDataTemplate(program: MysqlProgram, labDir: string): 
   try {
     await program.initialise(draft, tmpDir);
   } catch (cause) {
-    throw new Error(`Failed to make a data folder for ${program.server} ${program.version}. Please see the cause.`, { cause });
+    const why = cause instanceof Error ? cause.message : String(cause);
+    const advice = 'Please correct that, or start the lab in containers with --engine docker.';
+    throw new Error(`Failed to make a data folder for ${program.server} ${program.version}: ${why}\n${advice}`, { cause });
   }
   try {
     await rename(draft, cached);

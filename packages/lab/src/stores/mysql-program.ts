@@ -1,6 +1,8 @@
+import { symlink } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { findBinary } from './find-binary.js';
-import { findStoreProgram } from './store-programs.js';
+import { findDatabaseServer, findStoreProgram } from './store-programs.js';
 
 export interface MysqlProgram {
   /** The path of the server's executable. */
@@ -22,7 +24,7 @@ const SMALL_REDO_LOG_ARG = '--innodb-log-file-size=8M';
  * @throws if neither is installed
  */
 export async function findMysqlProgram(path?: string): Promise<MysqlProgram> {
-  const server = path ?? findStoreProgram('mariadbd') ?? findBinary('mysqld');
+  const server = path ?? findDatabaseServer();
   if (server === undefined) {
     throw new Error(
       'Failed to find a database server: neither mariadbd nor mysqld is in PATH or /usr/sbin. Please install mariadb-server.',
@@ -31,6 +33,14 @@ export async function findMysqlProgram(path?: string): Promise<MysqlProgram> {
   const { stdout } = await execa(server, ['--no-defaults', '--version']);
   const version = /Ver (\S+)/.exec(stdout)?.[1] ?? 'unknown';
   return /mariadb/i.test(stdout) ? mariadb(server, version) : mysql(server, version);
+}
+
+/** MariaDB's install script splits the path of its own files at spaces, so it is called through a link in `linkDir`. */
+async function withoutSpaces(installer: string, linkDir: string): Promise<string> {
+  if (!/\s/.test(installer)) return installer;
+  const link = join(linkDir, 'programs');
+  await symlink(dirname(installer), link);
+  return join(link, basename(installer));
 }
 
 function mariadb(server: string, version: string): MysqlProgram {
@@ -43,7 +53,7 @@ function mariadb(server: string, version: string): MysqlProgram {
       if (installer === undefined) {
         throw new Error('Failed to find mariadb-install-db: it is not in PATH or /usr/bin. Please install mariadb-server.');
       }
-      await execa(installer, [
+      await execa(await withoutSpaces(installer, tmpDir), [
         '--no-defaults',
         `--datadir=${dataDir}`,
         '--auth-root-authentication-method=normal',

@@ -5,9 +5,8 @@ import type { Endpoint } from '../net/endpoint.js';
 import { startChild } from '../process/child.js';
 import type { LabWatchdog } from '../process/warden.js';
 import { safeName } from '../safe-name.js';
-import { findBinary } from './find-binary.js';
 import { sendRedis } from './redis-commands.js';
-import { findStoreProgram } from './store-programs.js';
+import { findRedisServer } from './store-programs.js';
 
 export interface RedisOptions {
   readonly name: string;
@@ -43,7 +42,7 @@ const READY_TIMEOUT_MS = 15_000;
  */
 export async function startRedis(watchdog: LabWatchdog, options: RedisOptions): Promise<RedisServer> {
   const { name } = options;
-  const program = options.program ?? findStoreProgram('redis-server') ?? findBinary('valkey-server');
+  const program = options.program ?? findRedisServer();
   if (program === undefined) {
     throw new Error('Failed to find a Redis server: redis-server is not in PATH or /usr/bin. Please install redis-server.');
   }

@@ -1,0 +1,8 @@
+import { expect, it } from 'vitest';
+import { toStartError } from './errors.js';
+
+it('the error of a failed start states each cause once', () => {
+  const timeout = new Error('it was not ready in time', { cause: new Error('connect ECONNREFUSED') });
+  const error = toStartError(new Error(`Failed to start mysql: ${timeout.message}.`, { cause: timeout }));
+  expect(error).toMatchObject({ exitCode: 70, message: 'Failed to start mysql: it was not ready in time.\nCause: connect ECONNREFUSED' });
+});
