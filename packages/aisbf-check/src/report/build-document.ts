@@ -1,6 +1,6 @@
 import { omit, pick } from 'es-toolkit';
 import type { Comparison } from '../changes/against/comparison.js';
-import type { Diagnosis } from '../diagnose/diagnosis.js';
+import { type Cause, type Diagnosis, findingsByCase } from '../diagnose/diagnosis.js';
 import { canPass } from '../diagnose/policy/required-checks.js';
 import { type Settlement, settle } from '../diagnose/policy/settle.js';
 import type { Check } from '../engine/check.js';
@@ -15,6 +15,7 @@ import { summarizeChecks } from './check-summary.js';
 import { inconclusiveComparison } from './comparison/comparison-rows.js';
 import { convergenceOf } from './convergence.js';
 import { coverageOf } from './coverage.js';
+import { differencesOfRun } from './differences/run-differences.js';
 import { inconclusiveDnsChange, remarksOnDnsChanges } from './dns-changes.js';
 import type { CheckSummary, Document } from './document.js';
 import { inconclusiveChecksOf } from './inconclusive.js';
@@ -57,11 +58,13 @@ function withPermissionHint(summary: CheckSummary, view: RunView, checks: readon
 
 export function buildDocument(
   view: RunView,
-  diagnosis: Diagnosis,
+  diagnosis: Diagnosis & { readonly causes?: readonly Cause[] },
   options: DocumentOptions,
-  { tests, exitCode, nodeChange }: Settlement = settle({ ...options, ...diagnosis, view }),
+  settlement: Settlement = settle({ ...options, ...diagnosis, view }),
 ): Document {
-  const { findings } = diagnosis;
+  const { findings, causes = [] } = diagnosis;
+  const { tests, exitCode, nodeChange } = settlement;
+  const differences = differencesOfRun({ view, findings, causes: findingsByCase(causes) }, settlement);
   const { checks, comparison } = options;
   const blocking = tests.filter(({ standing }) => blocksRun(standing)).map(({ testCase }) => testCase);
   const untested = [...inconclusiveDnsChange(nodeChange), ...inconclusiveComparison(comparison)];
@@ -80,6 +83,7 @@ export function buildDocument(
     verdict: overallVerdict(exitCode, diagnosis),
     exitCode,
     findings,
+    ...(differences.length === 0 ? {} : { differences }),
     tests: { all: countStandings(tests), declared: countStandings(tests.filter(({ isDeclared }) => isDeclared)) },
     checks: summaries.map((summary) => withPermissionHint(summary, view, checks)),
     ...(specs.length === 0 ? {} : { specs }),

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { PATTERN_NAMES } from '../model/pattern-name.js';
 import { comparisonSchema } from './comparison/comparison-schema.js';
+import { differenceSchema } from './differences/difference-schema.js';
 import type { Document } from './document.js';
 
 // The schema of the JSON document that holds the result of a run. Its field names are public, and its descriptions are published.
@@ -195,6 +196,10 @@ export const documentSchema = z
     verdict: z.enum(['pass', 'warn', 'fail', 'unknown']),
     exitCode: z.union([z.literal(0), z.literal(1), z.literal(2)]),
     findings: z.array(finding).describe('Most severe first.'),
+    differences: z
+      .array(differenceSchema)
+      .exactOptional()
+      .describe('Which targets gave which response to the requests that bear on a failure.'),
     checks: z.array(checkSummary),
     specs: z.array(spec).exactOptional().describe('The specs that the run selected; absent if there are none.'),
     comparison: comparisonSchema.exactOptional().describe('How the cluster differs from the one that gate --against names.'),

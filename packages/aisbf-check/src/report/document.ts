@@ -1,4 +1,5 @@
 import type { Comparison } from '../changes/against/comparison.js';
+import type { Difference } from '../compare/difference.js';
 import type { Finding } from '../model/finding.js';
 import type { ObserverHealth } from '../model/observer-health.js';
 import type { Rollout } from '../model/rollout.js';
@@ -27,6 +28,8 @@ export interface Document {
   readonly exitCode: 0 | 1 | 2;
   /** The diagnosed problems, most severe first. */
   readonly findings: readonly Finding[];
+  /** Which targets gave which response to the requests that bear on a failure. It is absent if there are none, as in a run that passed. */
+  readonly differences?: readonly Difference[];
   readonly checks: readonly CheckSummary[];
   /** The results of the specs, in the order of their files. It is absent if the run selected none. */
   readonly specs?: readonly SpecSummary[];

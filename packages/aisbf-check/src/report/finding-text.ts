@@ -1,7 +1,9 @@
 import { COMPARISON_FINDINGS } from '../changes/against/comparison.js';
+import type { Difference } from '../compare/difference.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Finding, Waived } from '../model/finding.js';
 import { shellQuote } from '../model/shell-quote.js';
+import { differenceLines } from './differences/difference-terminal.js';
 import { oneLine } from './one-line.js';
 import type { Style } from './style.js';
 import { FIX_WORDS, formatFailureCounts, formatOtherSuspects, plural, SYMPTOM_WORDS } from './words.js';
@@ -24,10 +26,11 @@ export function findingHeadline(finding: Finding, style: Style, width: number): 
   return `${paint(style.bold(severity.toUpperCase()))}  ${style.bold(wrap(finding.title, width, severity.length + 2))}`;
 }
 
-/** Returns the title, one line of evidence and the first check. */
-export const renderCause = (finding: Finding, style: Style, width: number): string =>
+/** Returns the title, the differences, one line of evidence and the first check. */
+export const renderCause = (finding: Finding, differences: readonly Difference[], style: Style, width: number): string =>
   [
     findingHeadline(finding, style, width),
+    ...differenceLines(differences, style, width),
     ...evidenceLines(finding)
       .slice(0, 1)
       .map((line) => renderField('evidence', line, style, width)),
@@ -84,10 +87,11 @@ export interface FindingTextOptions {
   readonly record?: string | null | undefined;
   /** Shows only 2 lines of evidence, and omits the symptom, the layer and the likely causes. */
   readonly brief?: boolean;
+  readonly differences?: readonly Difference[];
 }
 
-export function renderFinding(finding: Finding, { style, width, record, brief = false }: FindingTextOptions): string {
-  const lines = [findingHeadline(finding, style, width)];
+export function renderFinding(finding: Finding, { style, width, record, brief = false, differences = [] }: FindingTextOptions): string {
+  const lines = [findingHeadline(finding, style, width), ...differenceLines(differences, style, width)];
   const add = (label: string, ...texts: readonly string[]): void => {
     lines.push(...texts.map((text, index) => renderField(index === 0 ? label : '', text, style, width)));
   };

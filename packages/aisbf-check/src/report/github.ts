@@ -5,6 +5,8 @@ import { changeLines } from '../model/change-lines.js';
 import type { Finding } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
 import type { Assessment } from './assessment.js';
+import { differenceLine } from './differences/difference-text.js';
+import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { evidenceLines, explainedSpecLines, likelyCauseLines, reproduceCommand } from './finding-text.js';
 import { headlineOf } from './headline.js';
@@ -33,7 +35,8 @@ const adviceLines = (finding: Finding): readonly string[] => [
   `first check: ${finding.firstCheck}`,
 ];
 
-function findingAnnotation(finding: Finding, { cluster, record, specs = [] }: Document, folder: string): string {
+function findingAnnotation(finding: Finding, document: Document, folder: string): string {
+  const { cluster, record, specs = [] } = document;
   const unclear = finding.id === 'spec-unclear' ? specs.find(({ name }) => name === finding.specs?.[0]) : undefined;
   if (unclear?.warnings !== undefined) {
     const file = escapeProperty(posix.join(folder, unclear.file));
@@ -43,6 +46,7 @@ function findingAnnotation(finding: Finding, { cluster, record, specs = [] }: Do
   }
   const reproduce = reproduceCommand(finding, record);
   return annotation(finding.severity === 'warning' ? 'warning' : 'error', finding.title, [
+    ...differencesFor(document, finding).map(differenceLine),
     ...evidenceLines(finding),
     ...explainedSpecLines(finding).map((line) => `spec: ${line}`),
     ...changeLines(finding.changes).map((line) => `changed: ${line}`),
@@ -80,7 +84,8 @@ function specAnnotations({ view, document, causes }: Assessment, folder: string)
         .map((details) => `${titleOf(details.targets)}\n${failureText(details)}`);
       const advice = document.findings
         .filter((finding) => isAboutSpec(finding) && finding.waived === null && finding.specs?.includes(spec.name))
-        .map((finding) => [finding.title, ...adviceLines(finding)].map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n'));
+        .map((finding) => [finding.title, ...differencesFor(document, finding).map(differenceLine), ...adviceLines(finding)])
+        .map((lines) => lines.map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n'));
       const { file, at, targets } = failureDetails({ ...first, cases: ofSpec.flatMap(({ cases }) => cases) }, view);
       const position = `file=${escapeProperty(posix.join(folder, file))},line=${at.line},col=${at.column}`;
       const message = escapeMessage(terminalText([...blocks, ...advice].join('\n\n')));
@@ -92,7 +97,12 @@ function specAnnotations({ view, document, causes }: Assessment, folder: string)
 /** Without this annotation, an inconclusive job would fail with no visible reason. */
 function inconclusiveAnnotation(document: Document): string {
   const headline = document.verdict === 'unknown' ? headlineOf(document) : undefined;
-  return headline === undefined ? '' : annotation('error', `aisbf-check of ${document.cluster} is inconclusive`, [headline.text]);
+  return headline === undefined
+    ? ''
+    : annotation('error', `aisbf-check of ${document.cluster} is inconclusive`, [
+        headline.text,
+        ...differencesFor(document).map(differenceLine),
+      ]);
 }
 
 export const githubReporter = {

@@ -10,6 +10,7 @@ import type { Finding } from '../model/finding.js';
 import type { SourceLocation, Spec } from '../model/spec.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Assessment } from './assessment.js';
+import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { renderFinding } from './finding-text.js';
 import { headlineOf } from './headline.js';
@@ -108,7 +109,7 @@ function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: 
   fillResult(testCase, verdict, failure === undefined ? verdict.reason : failureText(failure), excuse);
 }
 
-function fillFinding(testCase: TestCase, finding: Finding, recordPath: string | null, excuse: string | undefined): void {
+function fillFinding(testCase: TestCase, finding: Finding, document: Document, excuse: string | undefined): void {
   const { id, title } = finding;
   testCase.className(id).name(title);
   if (excuse !== undefined) {
@@ -116,7 +117,14 @@ function fillFinding(testCase: TestCase, finding: Finding, recordPath: string | 
     return;
   }
   const plainStyle = styleOf(/* color */ false);
-  const text = terminalText(renderFinding(finding, { style: plainStyle, width: TEXT_WIDTH, record: recordPath }));
+  const text = terminalText(
+    renderFinding(finding, {
+      style: plainStyle,
+      width: TEXT_WIDTH,
+      record: document.record,
+      differences: differencesFor(document, finding),
+    }),
+  );
   testCase.failure(title, id).stacktrace(cdataText(text));
 }
 
@@ -171,7 +179,7 @@ export function renderJUnit(view: RunView, document: Document, causes = causesOf
   // Earlier versions wrote findings only as properties, and some pipelines still read those.
   for (const { id, title, severity, waived } of document.findings)
     findingsSuite.property(id, `${waived === null ? severity : 'waived'}: ${title}`);
-  for (const finding of document.findings) fillFinding(findingsSuite.testCase(), finding, document.record, tolerated.finding(finding));
+  for (const finding of document.findings) fillFinding(findingsSuite.testCase(), finding, document, tolerated.finding(finding));
   fillInconclusive(findingsSuite, document);
   if (document.comparison !== undefined) fillComparison(report.testSuite().name('comparison'), document.comparison);
   for (const { id, verdict, reason } of document.checks) {

@@ -4,6 +4,8 @@ import type { Finding } from '../model/finding.js';
 import { spentBy } from '../record/spent.js';
 import { renderComparisonMarkdown } from './comparison/comparison-markdown.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
+import { differencesMarkdown } from './differences/difference-markdown.js';
+import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { groupSimilarCases } from './failing-cases.js';
 import {
@@ -35,9 +37,9 @@ function collapsible(summary: string, blocks: readonly string[]): string {
   return shown.length === 0 ? '' : [`<details><summary>${summary}</summary>`, ...shown, '</details>'].join('\n\n');
 }
 
-function renderFinding(finding: Finding, recordPath: string | null): string {
+function renderFinding(finding: Finding, document: Document): string {
   const { severity, title, symptom, layer, fix, waived, firstCheck, next, id } = finding;
-  const reproduce = reproduceCommand(finding, recordPath);
+  const reproduce = reproduceCommand(finding, document.record);
   const fields: readonly (readonly [label: string, text: string])[] = [
     ['evidence', evidenceLines(finding).map(markdownText).join('<br>')],
     ['specs', explainedSpecLines(finding).map(markdownText).join('<br>')],
@@ -55,6 +57,7 @@ function renderFinding(finding: Finding, recordPath: string | null): string {
   const rows = fields.filter(([, text]) => text !== '').map(([label, text]) => markdownRow([label, text]));
   return [
     `### ${(waived === null ? severity : 'waived').toUpperCase()}: ${markdownText(title)}`,
+    ...differencesMarkdown(differencesFor(document, finding)),
     [markdownRow(['', '']), markdownRow(['---', '---']), ...rows].join('\n'),
     'Next:',
     markdownCode(next, 'sh'),
@@ -153,8 +156,9 @@ export function renderMarkdown(view: RunView, document: Document): string {
     `## aisbf-check ${markdownText(document.cluster)}: ${VERDICT_LABELS[document.verdict]}`,
     markdownText(singleNodeText(view)),
     headlineText(view, document),
+    ...differencesMarkdown(differencesFor(document)),
     document.proxy === undefined ? '' : `Proxy: ${markdownText(proxyText(document.proxy))}`,
-    ...[...unwaived, ...waived].map((finding) => renderFinding(finding, document.record)),
+    ...[...unwaived, ...waived].map((finding) => renderFinding(finding, document)),
     renderComparisonMarkdown(view, document),
     renderSpecsMarkdown(view, document),
     collapsible('Results by check and node', [renderGrid(view), renderConvergence(view)]),

@@ -1,5 +1,7 @@
 import type { RunView } from '../judge/run-view.js';
 import { changeLines } from '../model/change-lines.js';
+import { differenceLine } from './differences/difference-text.js';
+import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { evidenceLines, explainedSpecLines, reproduceCommand, waivedText } from './finding-text.js';
 import { headlineOf } from './headline.js';
@@ -16,10 +18,11 @@ const MAX_EVIDENCE_LINES = 3;
 /** The limit is high so that commands, which users copy, are not truncated. */
 const MAX_LINE_LENGTH = 2_000;
 
-function findingLines(finding: Document['findings'][number]): readonly string[] {
-  const evidence = evidenceLines(finding).slice(0, MAX_EVIDENCE_LINES);
+function findingLines(finding: Document['findings'][number], compared: readonly string[]): readonly string[] {
+  const evidence = evidenceLines(finding).slice(0, MAX_EVIDENCE_LINES - compared.length);
   return [
     `${finding.severity.toUpperCase()}  ${finding.title}`,
+    ...compared,
     ...evidence.map((line, index) => (index === 0 ? `evidence: ${line}` : line)),
     ...(finding.specs === undefined ? [] : [`specs: ${explainedSpecLines(finding).join('; ')}`]),
     ...(finding.changes === undefined ? [] : [`changed: ${changeLines(finding.changes).join('; ')}`]),
@@ -50,7 +53,9 @@ export function renderShort(view: RunView, document: Document): string {
   const truncation = truncationWarningOf(view);
   const headline = truncation === undefined ? headlineOf(document) : { word: 'TRUNCATED', text: truncation };
   const header = headline === undefined ? [] : [`${headline.word}  ${oneLine(headline.text)}`];
-  const details = firstFinding === undefined ? [] : findingLines(firstFinding);
+  const differences = [...differencesFor(document), ...(firstFinding === undefined ? [] : differencesFor(document, firstFinding))];
+  const compared = differences.slice(0, 1).map(differenceLine);
+  const details = firstFinding === undefined ? compared : findingLines(firstFinding, compared);
   const reproduce = firstFinding && reproduceCommand(firstFinding, document.record);
   const recordLine = reproduce === undefined ? `record: ${document.record}` : `reproduce: ${reproduce}`;
   const footer = document.record === null ? [versionsLine(view, document)] : [recordLine, versionsLine(view, document)];

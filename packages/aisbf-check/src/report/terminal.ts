@@ -3,6 +3,8 @@ import type { RunView } from '../judge/run-view.js';
 import { type Addition, suggestedAdditionsOf } from './additions.js';
 import { additionLines, stepAfterPass } from './additions-text.js';
 import { renderComparison } from './comparison/comparison-terminal.js';
+import { differenceLines } from './differences/difference-terminal.js';
+import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { renderFailingCases, renderFailureSummary } from './failing-cases.js';
 import { findingHeadline, renderFinding, reproduceCommand } from './finding-text.js';
@@ -111,11 +113,15 @@ function renderResult(report: Report, { fullFindings, briefFindings }: Detail): 
   // All findings have the same `reproduce` command, so it is shown only once.
   const reproducible = findings.find((finding) => reproduceCommand(finding, document.record) !== undefined);
   return joinBlocks(
-    headline === undefined ? '' : renderHeadline(headline.word, `${label}${headline.text}`, report),
+    joinLines(
+      headline === undefined ? '' : renderHeadline(headline.word, `${label}${headline.text}`, report),
+      ...differenceLines(differencesFor(document), style, width),
+    ),
     renderProxy(document, style, width),
     ...findings.slice(0, briefFindings).map((finding, index) => {
       const recordPath = finding === reproducible ? document.record : null;
-      return renderFinding(withoutShownFailures(finding, view), { style, width, record: recordPath, brief: index >= fullFindings });
+      const options = { style, width, record: recordPath, brief: index >= fullFindings, differences: differencesFor(document, finding) };
+      return renderFinding(withoutShownFailures(finding, view), options);
     }),
     joinLines(...findings.slice(briefFindings).map((finding) => findingHeadline(finding, style, width))),
   );

@@ -12,7 +12,7 @@ export async function writeAllureResults(folder: string, assessment: Assessment,
   const { createStepResult, createTestResult, FileSystemWriter } = await import('allure-js-commons/sdk/reporter');
   await clearAllure(folder);
   const writer = new FileSystemWriter({ resultsDir: folder });
-  const input = { ...assessment, checks, record: assessment.document.record };
+  const input = { ...assessment, checks, record: assessment.document.record, differences: assessment.document.differences };
   const writeAttachment = ({ name, type, content }: AllureAttachment): Attachment => {
     const source = `${randomUUID()}-attachment${ALLURE_EXTENSIONS[type] ?? ''}`;
     writer.writeAttachment(source, Buffer.from(content));

@@ -47,6 +47,7 @@ export const listedAssessment = memoizePerObject((original: Assessment): Assessm
   const assessment = { view, causes, explained, standings, document: { ...listed.document, findings } };
   const settlement = { ...settleAssessment(assessment, {}), exitCode: original.document.exitCode };
   const options = { checks, record: original.document.record, comparison: listed.document.comparison };
-  const document = buildDocument(view, { findings, explained }, options, settlement);
+  const causeList = [...causes].flatMap(([id, ofCase]) => ofCase.map((finding) => ({ finding, cells: [id] })));
+  const document = buildDocument(view, { findings, explained, causes: causeList }, options, settlement);
   return { ...assessment, document: { ...document, ...pick(original.document, ['verdict', 'tests', 'spent']) } };
 });

@@ -1,5 +1,6 @@
 import { isPlainObject, omit, pick } from 'es-toolkit';
 import { optionalPartsOf } from '../../contracts/release-limits.js';
+import { cacheMarker, MARKER_IN_JSON } from '../../model/cache-marker.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 import { redactedAs } from '../../model/redacted.js';
@@ -26,7 +27,10 @@ export function listedChat(body: unknown, facts: PublicFacts): Readonly<Record<s
   const fields = isPlainObject(body) ? body : {};
   const { model, stream, max_tokens: limit } = fields;
   const parts = optionalPartsOf(fields);
-  const text = redactedAs(`text${facts.numberOf(JSON.stringify(omit(fields, ['model', 'stream'])))}`);
+  const sent = JSON.stringify(omit(fields, ['model', 'stream']));
+  const unmarked = sent.replace(MARKER_IN_JSON, '');
+  // A chat keeps a cache marker, so that chats which differ only in theirs can still be compared.
+  const text = `${redactedAs(`text${facts.numberOf(unmarked)}`)}${unmarked === sent ? '' : cacheMarker(facts.numberOf(sent))}`;
   const content = parts.includes('images') ? [{ type: 'text', text }, { type: 'image_url' }] : text;
   const isRoute = typeof model === 'string' && (facts.isName(model) || model.split(/[/:]/).every(facts.isName));
   return {

@@ -92,12 +92,13 @@ function listedHttpResponse(request: ProbeRequest, http: HttpResponse, facts: Pu
   const { headers, servedBy } = http;
   const type = CONTENT_TYPES.find((known) => headers['content-type']?.startsWith(known));
   const knownHeaders = Object.entries(headers).filter(([name, value]) => facts.wasReceived(headerLine(name, value)));
+  const knownUpstream = knownHeaders.find(([, value]) => value === servedBy?.raw)?.[1] ?? TEXT_REMOVED;
   return {
     ...pick(http, ['kind', 'status', 'truncated', 'headersMs', 'incomplete', 'undecodable', 'arrivalsMs', 'firstTokenMs']),
     headers: { ...(type && { 'content-type': type }), ...Object.fromEntries(knownHeaders) },
     body: listedBody(request, http, facts),
     whole: { bytes: bodyBytes(http), sha256: String(facts.numberOf(http.body)) },
-    ...(servedBy?.node !== undefined && { servedBy: { raw: servedBy.node, node: servedBy.node } }),
+    ...(servedBy && { servedBy: servedBy.node === undefined ? { raw: knownUpstream } : { raw: servedBy.node, node: servedBy.node } }),
   };
 }
 

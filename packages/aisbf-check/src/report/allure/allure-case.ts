@@ -1,9 +1,12 @@
+import type { Difference } from '../../compare/difference.js';
 import type { Check } from '../../engine/check.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import type { Spec } from '../../model/spec.js';
 import type { Severity } from '../../model/test-case.js';
 import type { ResultStatus } from '../../model/test-result.js';
+import { differenceList } from '../differences/difference-markdown.js';
+import { differencesFor } from '../differences/run-differences.js';
 import { renderFinding } from '../finding-text.js';
 import { markdownText } from '../markdown-text.js';
 import { repeatCommand } from '../repeat.js';
@@ -49,6 +52,7 @@ export interface AllureInput {
   readonly causes: ReadonlyMap<string, readonly Finding[]>;
   /** The path of the run record, as given on the command line. */
   readonly record?: string | null;
+  readonly differences?: readonly Difference[] | undefined;
 }
 
 const ALLURE_STATUS: Readonly<Record<Exclude<ResultStatus, 'not-applicable'>, AllureCase['status']>> = {
@@ -104,12 +108,23 @@ function timeSpanOf({ verdict }: JudgedCase, { seen, record }: RunView): { reado
   return { start, stop: start + Math.round(decisive?.durationMs ?? 0) };
 }
 
-function descriptionOf(check: Check | undefined, causes: readonly Finding[]): string {
+/** A test whose request has no result also gets the differences of the headline. */
+function differencesOf({ verdict }: JudgedCase, causes: readonly Finding[], differences: readonly Difference[]): readonly Difference[] {
+  if (verdict.status === 'pass') return [];
+  const headline = verdict.status === 'fail' || verdict.evidence.length === 0 ? [] : differencesFor({ differences });
+  return [...headline, ...causes.flatMap((finding) => differencesFor({ differences }, finding))];
+}
+
+function descriptionOf(check: Check | undefined, causes: readonly Finding[], differences: readonly Difference[]): string {
   const lines = causes.map(
     ({ title, firstCheck, id, waived }) =>
       `**${waived === null ? 'Cause' : 'Waived'}:** ${markdownText(title)} (\`${id}\`)\n\n**First check:** ${markdownText(firstCheck)}`,
   );
-  return [...lines, ...(check === undefined ? [] : [`This test case is part of testing whether ${check.title}.`])].join('\n\n');
+  return [
+    ...differences.map(differenceList),
+    ...lines,
+    ...(check === undefined ? [] : [`This test case is part of testing whether ${check.title}.`]),
+  ].join('\n\n');
 }
 
 function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view: RunView): AllureCase {
@@ -167,7 +182,7 @@ export function allureGap(check: Check, view: RunView): AllureCase | undefined {
 }
 
 /** Returns undefined if the test case is not applicable. */
-export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureInput): AllureCase | undefined {
+export function allureCase(judged: JudgedCase, { view, checks, causes, differences = [] }: AllureInput): AllureCase | undefined {
   const { id, cell, verdict } = judged;
   if (verdict.status === 'not-applicable') return undefined;
   const check = checks.find((candidate) => candidate.id === cell.check);
@@ -185,7 +200,7 @@ export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureI
     historyId: id,
     testCaseId: `${encodeURIComponent(cluster)}/${id}`,
     titlePath: [cluster, cell.check, targetNameOf(judged)],
-    description: descriptionOf(check, findings),
+    description: descriptionOf(check, findings, differencesOf(judged, findings, differences)),
     labels: labelsOf(judged, check, findings, cluster),
     parameters: parametersOf(judged),
     steps: requestSteps(judged, view),
@@ -197,7 +212,10 @@ export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureI
 
 const TEXT_WIDTH = 100;
 
-export function allureAttachments(judged: JudgedCase, { view, causes, record }: AllureInput): readonly AllureAttachment[] {
+export function allureAttachments(
+  judged: JudgedCase,
+  { view, causes, record, differences = [] }: AllureInput,
+): readonly AllureAttachment[] {
   const findings = causes.get(judged.id) ?? [];
   const command = repeatCommand(judged, view);
   const plainStyle = styleOf(/* color */ false);
@@ -205,7 +223,9 @@ export function allureAttachments(judged: JudgedCase, { view, causes, record }: 
     ...findings.map((finding) => ({
       name: `finding: ${finding.title}`,
       type: 'text/plain',
-      content: terminalText(renderFinding(finding, { style: plainStyle, width: TEXT_WIDTH, record })),
+      content: terminalText(
+        renderFinding(finding, { style: plainStyle, width: TEXT_WIDTH, record, differences: differencesFor({ differences }, finding) }),
+      ),
     })),
     ...(command === undefined ? [] : [{ name: 'repeat it', type: 'text/plain', content: `${command}\n` }]),
     ...responseAttachments(judged, view),

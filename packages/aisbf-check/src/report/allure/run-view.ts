@@ -1,4 +1,5 @@
 import type { RunView } from '../../judge/run-view.js';
+import { differencesFor } from '../differences/run-differences.js';
 import type { Document } from '../document.js';
 import { renderFinding } from '../finding-text.js';
 import { styleOf } from '../style.js';
@@ -21,7 +22,14 @@ export function allureRun(view: RunView, document: Document): AllureRun {
   return {
     errors: unwaived.map((finding) => ({
       message: `${finding.severity.toUpperCase()}: ${finding.title} (${formatFailureCounts(finding)})`,
-      trace: terminalText(renderFinding(finding, { style: plainStyle, width: TEXT_WIDTH, record: document.record })),
+      trace: terminalText(
+        renderFinding(finding, {
+          style: plainStyle,
+          width: TEXT_WIDTH,
+          record: document.record,
+          differences: differencesFor(document, finding),
+        }),
+      ),
     })),
     attachments: [
       { name: 'diagnosis', type: 'text/plain', content: renderTerminal(view, document, { color: false, width: TEXT_WIDTH }) },

@@ -1,6 +1,8 @@
 import { html } from 'hono/html';
+import type { Difference } from '../../compare/difference.js';
 import { changeLines } from '../../model/change-lines.js';
 import type { Finding } from '../../model/finding.js';
+import { differenceTables } from '../differences/difference-html.js';
 import {
   ACCEPT_ADVICE,
   acceptTextOf,
@@ -40,8 +42,8 @@ function fieldsOf(finding: Finding, recordPath: string | null): readonly Field[]
   return fields.filter((field) => field !== undefined);
 }
 
-export function findingSection(finding: Finding, recordPath: string | null): Markup {
+export function findingSection(finding: Finding, recordPath: string | null, differences: readonly Difference[]): Markup {
   const kind = finding.waived === null ? finding.severity : 'waived';
   const fields = fieldsOf(finding, recordPath).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);
-  return html`<article class="${kind}"><h2><span class="${kind}">${kind.toUpperCase()}</span> ${finding.title}</h2><dl>${fields}</dl></article>`;
+  return html`<article class="${kind}"><h2><span class="${kind}">${kind.toUpperCase()}</span> ${finding.title}</h2>${differenceTables(differences)}<dl>${fields}</dl></article>`;
 }

@@ -2,6 +2,8 @@ import { html, raw } from 'hono/html';
 import type { RunView } from '../../judge/run-view.js';
 import { spentBy } from '../../record/spent.js';
 import type { Assessment } from '../assessment.js';
+import { differenceTables } from '../differences/difference-html.js';
+import { differencesFor } from '../differences/run-differences.js';
 import type { Document } from '../document.js';
 import { durationText } from '../duration-text.js';
 import { groupSimilarCases } from '../failing-cases.js';
@@ -78,7 +80,7 @@ function renderHeader({ view, document }: Assessment): Markup {
     `exit code ${document.exitCode}`,
   ];
   const paragraph = text === '' ? EMPTY_MARKUP : html`<p>${text}</p>`;
-  return html`<header><h1>${document.cluster}: <span class="${cssClass}">${label}</span></h1>${paragraph}<p class="dim">${facts.join(' · ')}</p></header>`;
+  return html`<header><h1>${document.cluster}: <span class="${cssClass}">${label}</span></h1>${paragraph}${differenceTables(differencesFor(document))}<p class="dim">${facts.join(' · ')}</p></header>`;
 }
 
 /** `sections` is extra HTML from the caller, which is inserted unescaped. */
@@ -89,7 +91,7 @@ async function renderPage(assessment: Assessment, all: boolean, sections: readon
   const page = await html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>${document.cluster}: ${VERDICT_DISPLAY[document.verdict].label}</title><style>${raw(STYLE)}</style></head>
 <body>${renderHeader(assessment)}
-<main>${[...unwaived, ...waived].map((finding) => findingSection(finding, document.record))}
+<main>${[...unwaived, ...waived].map((finding) => findingSection(finding, document.record, differencesFor(document, finding)))}
 ${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}${comparisonSection(view, document)}${specsSection(view, document, all)}
 <h2>Checks</h2>${gridTable(view)}
 ${nodeDifferencesSection(view)}

@@ -8,7 +8,7 @@ import type { AllureDetails } from './test-outcome.js';
 const AUTOMATIC_LABELS = new Set(['host', 'thread', 'framework']);
 
 export function caseDetails(judged: JudgedCase, { view, causes, document }: Assessment): AllureDetails | undefined {
-  const input = { view, checks: view.checks ?? [], causes, record: document.record };
+  const input = { view, checks: view.checks ?? [], causes, record: document.record, differences: document.differences };
   const details = allureCase(judged, input);
   if (details === undefined) return undefined;
   const { name: title, historyId, testCaseId, description, parameters, steps } = details;

@@ -5,6 +5,7 @@ import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { runnable } from '../../model/runnable.js';
+import { differencesFor } from '../../report/differences/run-differences.js';
 import { renderFinding, waivedText } from '../../report/finding-text.js';
 import { MAX_SHORT_COMMAND_LENGTH } from '../../report/repeat.js';
 import { styleOf } from '../../report/style.js';
@@ -27,7 +28,11 @@ function outcomeOf(finding: Finding, cases: readonly CaseId[], outcomes: CaseOut
   const { view, document } = outcomes.assessment;
   if (failsRun(finding, outcomes.options.failOn)) {
     const next = finding.next.length > MAX_SHORT_COMMAND_LENGTH ? rerunDiagnoseCommand(view, {}) : finding.next;
-    const text = renderFinding({ ...finding, next }, { style: styleOf(USE_COLOR), width: TEXT_WIDTH, record: document.record });
+    const differences = differencesFor(document, finding);
+    const text = renderFinding(
+      { ...finding, next },
+      { style: styleOf(USE_COLOR), width: TEXT_WIDTH, record: document.record, differences },
+    );
     return sharedOutcome(finding, cases, outcomes) ?? { state: 'failed', message: terminalText(runnable(text)) };
   }
   const advice = finding.id === 'spec-unclear' ? finding.evidence.facts.join('; ') : runnable(finding.firstCheck);

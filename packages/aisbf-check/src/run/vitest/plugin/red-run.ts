@@ -5,6 +5,8 @@ import { shellQuote } from '../../../model/shell-quote.js';
 import { BestEffortRecord } from '../../../record/best-effort-record.js';
 import type { RunEvent } from '../../../record/events.js';
 import { recordFileName } from '../../../record/file-name.js';
+import { differenceLines } from '../../../report/differences/difference-terminal.js';
+import { differencesFor, differencesOfRun } from '../../../report/differences/run-differences.js';
 import { renderCause, reproduceCommand } from '../../../report/finding-text.js';
 import { styleOf } from '../../../report/style.js';
 import { terminalText } from '../../../report/terminal-text.js';
@@ -32,13 +34,20 @@ export const pathForUser = (path: string, { userFolder = process.cwd() }: RunJob
   isAbsolute(path) ? path : relative(userFolder, path);
 
 /** Returns the lines that end the output of a run that failed. The blocks of its failed tests are often longer than a screen. */
-export function closingLines({ assessment: { document }, options, settlement }: CaseOutcomes): readonly string[] {
+export function closingLines({ assessment, options, settlement }: CaseOutcomes): readonly string[] {
   if (settlement.exitCode === 0) return [];
-  const { findings, record } = document;
+  const { findings, record } = assessment.document;
+  // Vitest may fail a run that the commands pass, whose document has no differences.
+  const differences = differencesOfRun({ ...assessment, findings }, settlement);
+  const style = styleOf(USE_COLOR);
   const causes = findings.filter((finding) => failsRun(finding, options.failOn));
-  const shown = causes.slice(0, MAX_CAUSES).map((finding) => renderCause(finding, styleOf(USE_COLOR), TEXT_WIDTH));
+  const shown = causes
+    .slice(0, MAX_CAUSES)
+    .map((finding) => renderCause(finding, differencesFor({ differences }, finding), style, TEXT_WIDTH));
   const more = causes.length > shown.length ? [`... and ${plural(causes.length - shown.length, 'more finding')}`] : [];
-  const lines = [...shown, ...more].map((text) => terminalText(runnable(text)));
+  const lines = [...differenceLines(differencesFor({ differences }), style, TEXT_WIDTH), ...shown, ...more].map((text) =>
+    terminalText(runnable(text)),
+  );
   if (record === null) return lines;
   const command = (name: string): string => `${runnable(`aisbf-check ${name}`)} ${shellQuote(record)}`;
   const canReproduce = causes.some((finding) => reproduceCommand(finding, record) !== undefined);

@@ -1,0 +1,138 @@
+import { minBy, partition, sortBy } from 'es-toolkit';
+import { providersOf, unique } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
+import { describeGroup } from './describe-group.js';
+import type { Difference } from './difference.js';
+import { groupsWithDifferences, isError, type RequestGroup, type Variant } from './request-groups.js';
+import { type Sample, samplesOf } from './samples.js';
+
+/** Tests that did not pass, and that a report shows together. */
+export interface Failure {
+  /** The fingerprint of the finding that explains them, or null. */
+  readonly finding: string | null;
+  readonly tests: readonly JudgedCase[];
+}
+
+const MAX_PER_FAILURE = 3;
+/** Each failure takes one pass over the groups, so this limit keeps the cost linear. */
+const MAX_FAILURES = 20;
+
+/** How a group bears on a failure, the closest first. */
+const RELEVANCE = { specRequest: 0, control: 1, testRequest: 2, sideRequest: 3 } as const;
+
+interface Candidate {
+  readonly group: RequestGroup;
+  /** The unexpected responses that bear on the failure. */
+  readonly variants: readonly Variant[];
+  readonly relevance: number;
+}
+
+const unexpectedIn = ({ variants }: RequestGroup): readonly Variant[] => variants.filter(({ isExpected }) => !isExpected);
+
+const signaturesOf = (variants: readonly Variant[]): readonly string[] => variants.map(({ signature }) => signature);
+
+const hasFailure = ({ samples }: Variant): boolean => samples.some(({ isFailure }) => isFailure);
+
+const nodesAndTargetOf = ({ target, via }: Sample): readonly string[] => (via === undefined ? [target] : [target, via]);
+
+function candidatesFor({ tests }: Failure, groups: readonly RequestGroup[], view: RunView): readonly Candidate[] {
+  const ids = new Set(tests.map(({ id }) => id));
+  const chats = tests.flatMap(({ verdict }) => {
+    const request = view.seen.get(verdict.evidence[0] ?? '')?.question;
+    return (request?.kind === 'http' && request.chat) || [];
+  });
+  const providers = new Set([...tests.flatMap(providersOf), ...chats.flatMap((chat) => chat.providers ?? [])]);
+  const mayReachAnyProvider = chats.some((chat) => chat.providers === undefined);
+  const targets = new Set(tests.flatMap(({ factors }) => (factors.entry === 'balancer' ? 'balancer' : (factors.node ?? []))));
+  const isCited = ({ failedTests }: Sample): boolean => failedTests.some(({ id }) => ids.has(id));
+  const [own, others] = partition(groups.flatMap(unexpectedIn), ({ samples }) => samples.some(isCited));
+  const ownSignatures = new Set(signaturesOf(own));
+  const failuresOfOthers = new Set(signaturesOf(others.filter(hasFailure)).filter((signature) => !ownSignatures.has(signature)));
+  const relevanceOf = ({ first: { request, spec }, variants }: RequestGroup, variant: Variant): number | undefined => {
+    const { signature, samples } = variant;
+    const isOwn = samples.some(isCited);
+    if (isOwn && spec !== undefined) return RELEVANCE.specRequest;
+    if (!isOwn && (hasFailure(variant) || failuresOfOthers.has(signature))) return undefined;
+    const { chat } = request;
+    if (chat?.kind === 'direct' && (mayReachAnyProvider || chat.providers?.some((name) => providers.has(name)))) return RELEVANCE.control;
+    if (isOwn) return RELEVANCE.testRequest;
+    const isOnFailingTarget = samples.flatMap(nodesAndTargetOf).some((name) => targets.has(name));
+    return isOnFailingTarget && variants.some(({ isExpected }) => isExpected) ? RELEVANCE.sideRequest : undefined;
+  };
+  return groups.flatMap((group) => {
+    const relevant = unexpectedIn(group).flatMap((variant) => {
+      const relevance = relevanceOf(group, variant);
+      return relevance === undefined ? [] : { variant, relevance };
+    });
+    const closest = minBy(relevant, ({ relevance }) => relevance);
+    return closest === undefined ? [] : { group, variants: relevant.map(({ variant }) => variant), relevance: closest.relevance };
+  });
+}
+
+const sightingsOf = (variants: readonly Variant[], includes: (sample: Sample) => boolean = () => true): readonly string[] =>
+  unique(variants.flatMap(({ signature, samples }) => samples.filter(includes).map(({ target }) => `${target} ${signature}`)));
+
+const sightingsOnNodes = (variants: readonly Variant[]): readonly string[] =>
+  sightingsOf(variants, ({ request }) => request.to.kind === 'node');
+
+/** Side requests are a fallback, because no test judged them. */
+function ranked(candidates: readonly Candidate[]): readonly Candidate[] {
+  const isJudged = ({ relevance }: Candidate): boolean => relevance < RELEVANCE.sideRequest;
+  const hasJudgedError = candidates.some(
+    (candidate) => isJudged(candidate) && candidate.variants.some(({ response }) => isError(response)),
+  );
+  const ranks = (hasJudgedError ? candidates.filter(isJudged) : candidates).map((candidate) => {
+    const controls = candidate.group.variants.filter(({ isExpected }) => isExpected);
+    return {
+      candidate,
+      relevance: candidate.relevance,
+      decidedNothing: Number(!candidate.variants.some(hasFailure)),
+      lacksControl: Number(controls.length === 0),
+      breadth: -sightingsOf(candidate.variants).length,
+      isInvalidRequest: Number(controls.some(({ response }) => isError(response))),
+    };
+  });
+  return sortBy(ranks, ['relevance', 'decidedNothing', 'lacksControl', 'breadth', 'isInvalidRequest']).map(({ candidate }) => candidate);
+}
+
+/** Chooses the fewest groups that show each unexpected response, and then those that show it on further nodes. */
+function choose(candidates: readonly Candidate[]): readonly Candidate[] {
+  const chosen = new Set<Candidate>();
+  for (const newsOf of [signaturesOf, sightingsOnNodes]) {
+    const shown = new Set([...chosen].flatMap(({ variants }) => newsOf(variants)));
+    for (const candidate of candidates) {
+      const news = newsOf(candidate.variants).filter((item) => !shown.has(item));
+      if (news.length === 0 || chosen.size === MAX_PER_FAILURE) continue;
+      for (const item of news) shown.add(item);
+      chosen.add(candidate);
+    }
+  }
+  return candidates.filter((candidate) => chosen.has(candidate));
+}
+
+function countSimilar(group: RequestGroup, others: readonly Candidate[]): number {
+  const own = new Set(sightingsOf(unexpectedIn(group)));
+  const isShown = ({ signature, samples }: Variant): boolean =>
+    samples.every((sample) => nodesAndTargetOf(sample).some((name) => own.has(`${name} ${signature}`)));
+  return others.filter((other) => unexpectedIn(other.group).every(isShown)).length;
+}
+
+/**
+ * Compares the responses to equal requests, and returns the few differences that bear on each failure. It knows no faults, so it also shows
+ * causes that no rule of the diagnosis foresaw.
+ */
+export function findDifferences(view: RunView, failures: readonly Failure[]): readonly Difference[] {
+  if (failures.length === 0) return [];
+  const groups = groupsWithDifferences(samplesOf(view));
+  const order = new Map(view.ctx.cluster.nodes.map(({ id }, index) => [id, index]));
+  return failures.slice(0, MAX_FAILURES).flatMap((failure) => {
+    const candidates = candidatesFor(failure, groups, view);
+    const chosen = choose(ranked(candidates));
+    const others = candidates.filter((candidate) => !chosen.includes(candidate));
+    return chosen.map(({ group }) => ({
+      finding: failure.finding,
+      ...describeGroup(group, order),
+      similarRequests: countSimilar(group, others),
+    }));
+  });
+}

@@ -1,0 +1,59 @@
+import { isPlainObject, pick } from 'es-toolkit';
+import { MARKER_IN_JSON } from '../model/cache-marker.js';
+import { omitUndefined } from '../model/omit-undefined.js';
+import type { HttpRequest } from '../model/probe-request.js';
+import type { RequestOutline } from './difference.js';
+
+/** A run makes prompts, queries and names unique with hexadecimal digests of at least this length. */
+const DIGEST = /[0-9a-f]{8,}/g;
+
+const fieldsOf = ({ body }: HttpRequest): Readonly<Record<string, unknown>> => (isPlainObject(body) ? body : {});
+
+function callerOf({ bearer, jar }: HttpRequest): string | undefined {
+  switch (bearer.kind) {
+    case 'none':
+      return jar === undefined ? undefined : 'a dashboard user';
+    case 'identity':
+      return bearer.id;
+    case 'neighbour':
+      return `the token of ${bearer.name}`;
+    case 'wrong':
+      return 'a wrong token';
+    case 'rate-limit':
+      return 'the token for the rate limit';
+    case 'ephemeral':
+      return 'a new token';
+  }
+}
+
+/** Returns a text that is the same for equal requests. They may differ in their target, and in what the run adds to make them unique. */
+export function equalityKeyOf(request: HttpRequest, spec: string | undefined): string {
+  const { method, path, headers, form, rawBody, bodyBytes, chat, step } = request;
+  const isBuiltInChat = chat !== undefined && step === undefined;
+  const body = isBuiltInChat ? pick(fieldsOf(request), ['model', 'stream']) : request.body;
+  const content = JSON.stringify([path, headers, body, form, rawBody, bodyBytes]).replace(MARKER_IN_JSON, '').replace(DIGEST, '');
+  return JSON.stringify([method, callerOf(request), spec, content]);
+}
+
+function optionsOf(request: HttpRequest): readonly string[] {
+  const { headers = {}, bodyBytes, step } = request;
+  return [
+    ...(fieldsOf(request)['stream'] === true ? ['streamed'] : []),
+    ...(bodyBytes === undefined ? [] : [`${bodyBytes} bytes`]),
+    // The headers of a spec may hold a customer's data.
+    ...Object.entries(headers)
+      .slice(0, 1)
+      .map(([name, value]) => (step === undefined ? `${name}: ${value}` : `with ${Object.keys(headers).join(', ')}`)),
+  ];
+}
+
+export function outlineRequest(request: HttpRequest, spec: string | undefined): RequestOutline {
+  const { model } = fieldsOf(request);
+  const options = optionsOf(request);
+  return {
+    method: request.method,
+    path: request.path.replace(/\?.*/s, ''),
+    ...omitUndefined({ model: typeof model === 'string' ? model : undefined, caller: callerOf(request), spec }),
+    ...(options.length > 0 && { options }),
+  };
+}

@@ -1,0 +1,99 @@
+import { maxBy, pick } from 'es-toolkit';
+import { groupedBy } from '../judge/result-queries.js';
+import { omitUndefined } from '../model/omit-undefined.js';
+import type { ResponseOutline } from './difference.js';
+import { equalityKeyOf } from './outline-request.js';
+import { withoutVolatileParts } from './outline-response.js';
+import type { Sample } from './samples.js';
+
+/** Equal responses to equal requests. */
+export interface Variant {
+  /** It is the same for equal responses, also to other requests. */
+  readonly signature: string;
+  readonly response: ResponseOutline;
+  readonly samples: readonly Sample[];
+  readonly isExpected: boolean;
+}
+
+/** Equal requests, divided by their responses. */
+export interface RequestGroup {
+  readonly first: Sample;
+  readonly variants: readonly Variant[];
+}
+
+/** These fields differ in a healthy cluster too, for example with the member that a rotation chooses. */
+const DETAILS = ['provider', 'model', 'finishReason', 'upstream'] as const;
+type Detail = (typeof DETAILS)[number];
+
+/** No built-in check asks for such a response. */
+const isBroken = ({ status, error, defect }: ResponseOutline): boolean =>
+  status === undefined || status >= 500 || defect !== undefined || (status < 300 && error !== undefined);
+
+export const isError = (response: ResponseOutline): boolean => isBroken(response) || (response.status ?? 0) >= 300;
+
+function outcomeOf({ request, response: { status, errorClass, error = '', defect, location = '' } }: Sample): string {
+  // A redirect that keeps the path is the same redirect for every path.
+  const [path = ''] = request.path.split('?', 1);
+  const destination = location.endsWith(path) ? location.slice(0, -path.length) : location;
+  return errorClass ?? [status, defect, withoutVolatileParts(`${error} ${destination.replace(/\/$/, '')}`)].join(' ');
+}
+
+/** Returns the values of a detail that only failed responses have. As in Diffy, a value that passing responses have too is noise. */
+function tellingValues(successes: readonly Sample[], detail: Detail): ReadonlySet<unknown> {
+  const valuesOf = (list: readonly Sample[]) => new Set(list.map(({ response }) => response[detail]));
+  const accepted = valuesOf(successes.filter(({ isAccepted }) => isAccepted));
+  const telling = [...valuesOf(successes.filter(({ isFailure }) => isFailure))].filter((value) => !accepted.has(value));
+  return new Set(telling.length < valuesOf(successes).size ? telling : []);
+}
+
+function commonResponse([first, ...others]: readonly Sample[], details: readonly Detail[]): ResponseOutline {
+  const response = first?.response ?? {};
+  const isCommon = (field: keyof ResponseOutline): boolean => others.every((other) => other.response[field] === response[field]);
+  const { error, location } = response;
+  return {
+    ...pick(response, ['status', 'errorClass', 'defect', ...details.filter(isCommon)]),
+    ...omitUndefined({
+      error: isCommon('error') ? error : withoutVolatileParts(error ?? ''),
+      location: isCommon('location') ? location : withoutVolatileParts(location?.replace(/^\w+:\/\/[^/]*/, '') ?? ''),
+    }),
+  };
+}
+
+/** @param isIntended whether the run asked for the error of a sample */
+function variantsOf(samples: readonly Sample[], isIntended: (sample: Sample) => boolean): readonly Variant[] {
+  const successes = samples.filter(({ response }) => !isError(response));
+  const telling = DETAILS.map((detail) => ({ detail, values: tellingValues(successes, detail) })).filter(({ values }) => values.size > 0);
+  const signatureOf = (sample: Sample): string => {
+    const { response } = sample;
+    const details = isError(response) ? [] : telling.filter(({ detail, values }) => values.has(response[detail]));
+    return JSON.stringify([outcomeOf(sample), details.map(({ detail }) => [detail, response[detail]])]);
+  };
+  const bySignature = groupedBy(samples, signatureOf);
+  // If no test and no success shows the right response, the most frequent of the intended errors does.
+  const hasReference = successes.length > 0 || samples.some(({ isAccepted }) => isAccepted);
+  const intended = [...bySignature.values()].filter((equal) => !hasReference && equal.every(isIntended));
+  const reference = maxBy(intended, (equal) => equal.length);
+  const areExpected = (equal: readonly Sample[], response: ResponseOutline): boolean => {
+    if (isBroken(response)) return equal.every(({ isAccepted, spec }) => isAccepted && spec !== undefined);
+    if (equal === reference || equal.some(({ isAccepted }) => isAccepted)) return true;
+    return !isError(response) && !equal.some(({ isFailure }) => isFailure);
+  };
+  return [...bySignature].map(([signature, equal]) => {
+    const hasError = equal.some(({ response }) => isError(response));
+    const response = commonResponse(equal, hasError ? ['upstream'] : telling.map(({ detail }) => detail));
+    return { signature, response, samples: equal, isExpected: areExpected(equal, response) };
+  });
+}
+
+/** Returns the groups of equal requests that got an unexpected error, or a response that failed a test and differs from the others. */
+export function groupsWithDifferences(samples: readonly Sample[]): readonly RequestGroup[] {
+  const refusalKeyOf = (sample: Sample): string => JSON.stringify([sample.request.bearer, outcomeOf(sample)]);
+  const failures = new Set(samples.filter(({ isFailure, mayBeIntendedError }) => isFailure && !mayBeIntendedError).map(refusalKeyOf));
+  const isIntended = (sample: Sample): boolean => sample.mayBeIntendedError && !failures.has(refusalKeyOf(sample));
+  return [...groupedBy(samples, ({ request, spec }) => equalityKeyOf(request, spec)).values()].flatMap((equal) => {
+    const [first] = equal;
+    const variants = variantsOf(equal, isIntended);
+    const isRemarkable = ({ isExpected, response }: Variant): boolean => !isExpected && (variants.length > 1 || isError(response));
+    return first !== undefined && variants.some(isRemarkable) ? { first, variants } : [];
+  });
+}

@@ -1,0 +1,44 @@
+import { uniqBy } from 'es-toolkit';
+import type { Difference } from '../../compare/difference.js';
+import { findDifferences } from '../../compare/find-differences.js';
+import type { Settlement } from '../../diagnose/policy/settle.js';
+import { groupedBy, isPassedCase } from '../../judge/result-queries.js';
+import type { Finding } from '../../model/finding.js';
+import { fingerprintOf } from '../../model/fingerprint.js';
+import { blocksRun } from '../../model/standing.js';
+import type { Assessment } from '../assessment.js';
+
+interface DiagnosedRun extends Pick<Assessment, 'view' | 'causes'> {
+  readonly findings: readonly Finding[];
+}
+
+const HEADLINE = '';
+
+/** Returns the differences for the tests that make a run inconclusive, and for each finding that is not waived. A run that passed has none. */
+export function differencesOfRun({ view, findings, causes }: DiagnosedRun, { tests, exitCode }: Settlement): readonly Difference[] {
+  if (exitCode === 0) return [];
+  const unwaived = new Set(findings.filter(({ waived }) => waived === null).map(fingerprintOf));
+  const explanations = tests.flatMap(({ testCase, standing }) => {
+    const fingerprints = isPassedCase(testCase) ? [] : (causes.get(testCase.id) ?? []).map(fingerprintOf);
+    // Only an inconclusive run has a headline. In a failed run, a test without a result is an effect of a finding.
+    const owners = exitCode === 2 && blocksRun(standing) ? [HEADLINE, ...fingerprints] : fingerprints;
+    return owners.map((owner) => ({ owner, testCase }));
+  });
+  const byOwner = groupedBy(explanations, ({ owner }) => owner);
+  const failures = [HEADLINE, ...unwaived].flatMap((owner) => {
+    const explained = byOwner.get(owner)?.map(({ testCase }) => testCase);
+    return explained === undefined ? [] : { finding: owner === HEADLINE ? null : owner, tests: explained };
+  });
+  return uniqBy(findDifferences(view, failures), ({ finding, request, responses }) =>
+    JSON.stringify([exitCode === 1 && finding, request, responses]),
+  );
+}
+
+/** Returns the differences that belong under a finding, or under the headline if there is none. */
+export function differencesFor(
+  { differences = [] }: { readonly differences?: readonly Difference[] },
+  finding?: Finding,
+): readonly Difference[] {
+  const fingerprint = finding === undefined ? null : fingerprintOf(finding);
+  return differences.filter((difference) => difference.finding === fingerprint);
+}
