@@ -113,6 +113,27 @@ test.each([
   }
 });
 
+test.each([
+  [0, 3],
+  [1, 0],
+])('after a refused spec that left a count of %i on a member, the next spec is sent %i times', async (count, expectedCalls) => {
+  const content = [
+    "All providers in rotation 'support' failed after 5 attempts. Details:",
+    `• alpha: Available (failures: ${count})`,
+    '• beta: Available (failures: 0)',
+  ].join('\n');
+  const refusal = { id: 'error-support-1', object: 'chat.completion', error_details: [], aisbf_error: true, rotation_id: 'support' };
+  const respond = (request: Received): Reply => {
+    if (request.method === 'GET') return { json: request.url === '/api/rotations' ? ROTATIONS : { status: 'ok' } };
+    if (!String(request.body).includes('refused')) return completion({ content: 'ok' });
+    return { status: 429, json: { ...refusal, attempted_count: 2, choices: [{ message: { role: 'assistant', content } }] } };
+  };
+  const specs = ['refused', 'accepted'].map((word) => SPEC.replace('name: support', `name: ${word}`).replace('prompt: hi', `prompt: ${word}`));
+  const { received, exitCode } = await runSpecs(specs.join('\n'), respond, { allow: ['spends'] });
+  expect(received.filter(({ body }) => String(body).includes('accepted'))).toHaveLength(expectedCalls);
+  expect(exitCode).toBe(1);
+});
+
 test('a cooldown that the run starts is reported once, with its end, and accuses no other node', async () => {
   const content =
     "All providers in rotation 'support' failed. Details:\n• alpha: Rate limited (cooldown: 120s remaining, failures: 0)\n• beta: Rate limited (cooldown: 120s remaining, failures: 0)";

@@ -1,7 +1,7 @@
 import { uniqBy } from 'es-toolkit';
 import type { RunRecord } from '../record/events.js';
 import { possibleTargetsOf } from './scheduler/required-locks.js';
-import { chatResultOf } from './targets/chat-result.js';
+import { chatResultOf, isUncounted } from './targets/chat-result.js';
 import { countsAgainstProvider, type FailedCall } from './targets/provider-guard.js';
 
 /** A later run avoids these pairs of node and provider, because further failures would start a cooldown. */
@@ -12,7 +12,8 @@ export function failedCalls({ started, observations }: Pick<RunRecord, 'started'
     if (result === undefined || !countsAgainstProvider(result)) return [];
     // If the providers behind a route are unknown, the name of the route stands in for them.
     const { sentinel } = question.chat;
-    const providers = question.chat.providers ?? (sentinel === undefined ? [] : [sentinel]);
+    const reachable = question.chat.providers ?? (sentinel === undefined ? [] : [sentinel]);
+    const providers = reachable.filter((provider) => !isUncounted(result, provider));
     const servedBy = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
     const nodes = servedBy === undefined ? possibleTargetsOf(question, started.cluster) : [servedBy];
     return nodes.flatMap((node) => providers.map((provider) => ({ node, provider })));

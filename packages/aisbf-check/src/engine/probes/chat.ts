@@ -45,6 +45,8 @@ export interface ChatOptions {
 /** Returns a cluster-wide name for a user's provider, by which the runner tracks its failures. Two users may use the same provider id. */
 export const userProviderName = (identity: Identity, id: string): string => `user/${identity.username ?? identity.id}/${id}`;
 
+export const isUserProviderName = (provider: string): boolean => provider.startsWith('user/');
+
 export { modelName };
 
 /** Returns a prompt that is unique to this run. The same destination, identity, model and `nth` always give the same prompt. */

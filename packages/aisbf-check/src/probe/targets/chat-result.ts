@@ -1,3 +1,4 @@
+import { difference } from 'es-toolkit';
 import type { ChatMeaning } from '../../contracts/contract.js';
 import { interpretResponse } from '../../contracts/reading.js';
 import { asksForStream } from '../../contracts/stream-only.js';
@@ -15,6 +16,8 @@ export type ChatResult =
       readonly failedOver?: boolean;
       /** The members of a failed rotation against which the node has counted failures. */
       readonly countedProviders?: readonly string[];
+      /** The other members of that rotation, whose counts the node gives as 0. */
+      readonly uncountedProviders?: readonly string[];
       /** The provider rejected a plain chat, and said that its model only streams. */
       readonly needsStream?: boolean;
     }
@@ -46,9 +49,14 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
     ...(late ? { late } : {}),
     ...(meaning.failedOver === true ? { failedOver: true } : {}),
     ...(meaning.countedProviders && { countedProviders: meaning.countedProviders }),
+    ...(meaning.failedProviders && { uncountedProviders: difference(meaning.failedProviders, meaning.countedProviders ?? []) }),
     ...(request.chat?.stream !== true && asksForStream(meaning) && { needsStream: true }),
   };
 }
+
+/** True if the response says that the node has counted no failure of this provider. */
+export const isUncounted = (result: ChatResult, provider: string): boolean =>
+  result.kind === 'meaning' && result.uncountedProviders?.includes(provider) === true;
 
 export const isLateCompletion = (result: ChatResult | undefined): boolean =>
   result?.kind === 'meaning' && result.code === 'completed' && result.late === true;

@@ -60,6 +60,16 @@ it('hidden rejections add up, and a chat that could be the last one waits for a 
   expect(send(guard, 'n1', declared('n1'))).toBe(true);
 });
 
+it("a failed chat stops no further chat to a user's own provider, except a stream or after a time-out", () => {
+  const guard = new ProviderGuard(false);
+  const own = (id: string, nth: number): HttpRequest => direct(id, 'user/alice/home', nth);
+  for (const nth of [0, 1]) guard.record(own('n1', nth), ['n1'], DOWN);
+  expect(send(guard, 'n1', own('n1', 2))).toBe(true);
+  expect(send(guard, 'n1', { ...own('n1', 2), body: { stream: true } })).toBe(false);
+  guard.record(own('n2', 0), ['n2'], { kind: 'unanswered', class: 'headers-timeout' });
+  expect(send(guard, 'n2', own('n2', 1))).toBe(false);
+});
+
 it('a late provider gets one more direct chat, and none after a second late one', () => {
   const guard = guardWith({ 'n1/alpha': { ...OK, late: true } });
   expect([direct('n1', 'alpha', 1), declared('n1')].map((request) => send(guard, 'n1', request))).toEqual([true, false]);

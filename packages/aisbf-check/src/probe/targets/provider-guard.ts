@@ -1,10 +1,12 @@
+import { isPlainObject } from 'es-toolkit';
 import { COOLDOWN_FAILURES, failuresIfBroken, failuresIfRejected } from '../../contracts/failure-counts.js';
 import type { Failover } from '../../engine/chat/failover.js';
+import { isUserProviderName } from '../../engine/probes/chat.js';
 import { failureText } from '../../model/failure-text.js';
 import { destinationName } from '../../model/key.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
-import { type ChatResult, isLateCompletion, NEVER_SENT } from './chat-result.js';
+import { type ChatResult, isLateCompletion, isUncounted, NEVER_SENT } from './chat-result.js';
 import { LateChats } from './late-chats.js';
 import { UnknownProviderGuard } from './unknown-provider-guard.js';
 
@@ -111,7 +113,7 @@ export class ProviderGuard {
     const links = this.#linksOf(request, targets);
     if (countsAgainstProvider(result)) {
       if (chat.declared) this.#failedRoutes.add(routeKey(chat.declared.route, request));
-      for (const link of links) {
+      for (const link of links.filter(({ provider }) => !isUncounted(result, provider))) {
         link.failures += failuresIfBroken(chat);
         link.failure = { why: describeFailure(chat, result), trouble: troubleOf(result) };
       }
@@ -196,11 +198,7 @@ export class ProviderGuard {
     if (failure === undefined && !this.#lateChats.allows(link.name, request, isPlain(request)))
       return `${provider} already completed a chat too late on ${target}`;
     if (isPlain(request) && link.failures + failuresIfBroken({ kind: 'direct' }) < COOLDOWN_FAILURES) return undefined;
-    if (failure !== undefined) {
-      // A route does not call a provider in cooldown.
-      const isHarmless = failure.trouble === 'cooldown' ? isRouteCall(request) : failure.trouble === 'needs-stream' && request.chat?.stream;
-      return isHarmless ? undefined : `${provider} ${failure.why} on ${target}`;
-    }
+    if (failure !== undefined) return isHarmlessAfter(failure, provider, request) ? undefined : `${provider} ${failure.why} on ${target}`;
     // A reset that is still due is sent before the chat.
     const lacksReset = isNearCooldown(link, request) && link.reset === undefined;
     if (isWorking(link)) return lacksReset ? `${provider} may have rejected the last chats on ${target}` : undefined;
@@ -241,6 +239,15 @@ export class ProviderGuard {
     this.#links.set(provider, byTarget.set(target, link));
     return link;
   }
+}
+
+function isHarmlessAfter({ trouble }: Failure, provider: string, request: HttpRequest): boolean {
+  // A route does not call a provider in cooldown.
+  if (trouble === 'cooldown') return isRouteCall(request);
+  if (trouble === 'needs-stream' && request.chat?.stream === true) return true;
+  // A node counts the failures of a user's own provider anew for each request, and only a stream can reach 3 by itself.
+  const isStream = isPlainObject(request.body) && request.body['stream'] === true;
+  return trouble === 'error' && isUserProviderName(provider) && !isStream;
 }
 
 /** A provider that completed a control chat accepts the other built-in chats too. It may reject a stream, or what the user wrote. */
