@@ -32,20 +32,29 @@ function gate(clusterFile: string, options: RunChecksOptions = {}) {
 const README = readFileSync(join(import.meta.dirname, '../../README.md'), 'utf8');
 const readmeBlock = (name: string) => parse(README.split(`\`\`\`yaml\n# ${name}\n`)[1]?.split('```')[0] ?? '');
 
-/** README's cluster file and spec, with the lab's addresses and the stores that README tells the reader to add. */
+const { identities: BOTH_TOKENS } = readmeBlock('aisbf-check.yaml');
+const USER_TOKEN_ONLY = BOTH_TOKENS.filter(({ kind }: { kind?: string }) => kind !== 'global');
+
+/**
+ * README's cluster file and spec, with the lab's addresses and the stores that README tells the reader to add. By default it lacks the
+ * global token, because the same faults must be found without one.
+ */
 function readmeFile(keys: object = {}): string {
   const { mysql, redis } = parse(lab.clusterFile);
   return JSON.stringify({
     ...readmeBlock('aisbf-check.yaml'),
     nodes: lab.nodes.map(({ url }) => url),
+    identities: USER_TOKEN_ONLY,
     specs: readmeBlock('specs/support-bot.yaml'),
     mysql: pick(mysql, ['url']),
     redis: pick(redis, ['url', 'cachePrefix', 'responsePrefix']),
     ...keys,
-  }).replace('ADMIN_TOKEN', 'AISBF_TOKEN_ADMIN');
+  }).replaceAll(/\b(ADMIN|OPS)_TOKEN/g, 'AISBF_TOKEN_$1');
 }
 
 await lab.upstreams.script([{ when: { contains: 'order 4711' }, toolCall: { name: 'get_order' } }]);
+
+const NO_PREVENTION = 'cannot prevent a cooldown behind autoselect/coding-default: add a global token';
 
 describe("README's file on a healthy cluster", () => {
   const { neighbours } = parse(lab.clusterFile);
@@ -60,6 +69,15 @@ describe("README's file on a healthy cluster", () => {
     expect([sent('order 4711?').length, sent('order 4711?"').length]).toEqual([3, 0]);
     const ofNodes = view.cells.filter(({ cell }) => cell.check === 'shared-database' && cell.node !== undefined);
     expect(ofNodes.map(({ verdict }) => verdict.status)).toEqual(['pass', 'pass', 'pass']);
+  });
+
+  test.each([
+    ['without a global token', USER_TOKEN_ONLY, ['spends'], [NO_PREVENTION]],
+    ['with a global token', BOTH_TOKENS, ['spends'], []],
+    ['without chats', USER_TOKEN_ONLY, [], []],
+  ] as const)('says whether it can prevent a cooldown, %s', async (_, identities, allow, remarks) => {
+    const { document } = await gate(readmeFile({ ...prefixes, identities, require: undefined }), { allow });
+    expect([document.exitCode, document.remarks ?? []]).toEqual([0, remarks]);
   });
 
   test('passes with a budget for the spec alone, and says what that left out', async () => {
@@ -81,28 +99,37 @@ describe("README's file on a healthy cluster", () => {
   });
 });
 
-test.each([
+const SYMPTOMS = [
   ['every other request fails', 'node-errors', { on: 'aisbf-2' }, /node-2 .*completion/],
   ['a dashboard change is not visible', 'node-on-other-database-server', { on: 'aisbf-2' }, /node-2 uses a copy/],
   ['the cache returns data of another environment', 'shared-prefix', {}, /staging .*prefix/i],
   ['a token works on one endpoint but not another', 'token-scope-mcp', { on: 'admin' }, /admin.*scope|scope.*admin/],
-] as const)("the plugin finds with README's file that %s", async (_symptom, fault, target, title) => {
-  await lab.inject(fault, target);
-  for (const [name, value] of Object.entries(lab.env)) vi.stubEnv(name, value);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  writeFileSync(cluster, readmeFile(pick(parse(lab.clusterFile), ['neighbours'])));
-  const { testsOf } = await runSpecs(
-    {
-      options: { cluster, allow: ['spends'], checks: 'all', quick: true },
-      files: [{ file: cluster, namePattern: undefined }],
-      sessionFolder: mkdtempSync(`${cluster}-session-`),
-      withAllure: false,
-      isWatching: false,
-    },
-    new AbortController().signal,
-  );
-  const failed = testsOf(cluster).findings.filter(({ outcome }) => outcome.state === 'failed');
-  expect(failed.map(({ name }) => name)).toEqual([expect.stringMatching(title)]);
+] as const;
+
+describe.each([
+  ["README's file", BOTH_TOKENS],
+  ["README's file without its global token", USER_TOKEN_ONLY],
+])('with %s', (_, identities) => {
+  test.each(SYMPTOMS)('the plugin finds that %s', async (_symptom, fault, target, title) => {
+    await lab.inject(fault, target);
+    for (const [name, value] of Object.entries(lab.env)) vi.stubEnv(name, value);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    writeFileSync(cluster, readmeFile({ ...pick(parse(lab.clusterFile), ['neighbours']), identities }));
+    const { testsOf, notices } = await runSpecs(
+      {
+        options: { cluster, allow: ['spends'], checks: 'all', quick: true },
+        files: [{ file: cluster, namePattern: undefined }],
+        sessionFolder: mkdtempSync(`${cluster}-session-`),
+        withAllure: false,
+        isWatching: false,
+      },
+      new AbortController().signal,
+    );
+    const failed = testsOf(cluster).findings.filter(({ outcome }) => outcome.state === 'failed');
+    expect(failed.map(({ name }) => name)).toEqual([expect.stringMatching(title)]);
+    // The nodes reject a token without the scope, so no chat of it reaches a provider.
+    expect(notices.includes(`Note: ${NO_PREVENTION}.`)).toBe(identities === USER_TOKEN_ONLY && fault !== 'token-scope-mcp');
+  });
 });
 
 const summaryOf = ({ document }: Awaited<ReturnType<typeof gate>>) =>

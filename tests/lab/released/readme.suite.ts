@@ -26,7 +26,13 @@ test("README's path on released nodes: the spec is sent, passes, and fails on a 
   const script = [{ when: { contains: 'order 4711' }, toolCall: { name: 'get_order' } }];
   await using lab = await startLab({ engine: 'native', nodeKind: 'real', script });
   const urls = lab.nodes.map(({ url }) => url);
-  const env = { PATH: process.env['PATH'] ?? '', HOME: place.folder, NO_COLOR: '1', ADMIN_TOKEN: lab.token('admin') };
+  const env = {
+    PATH: process.env['PATH'] ?? '',
+    HOME: place.folder,
+    NO_COLOR: '1',
+    OPS_TOKEN: lab.token('ops'),
+    ADMIN_TOKEN: lab.token('admin'),
+  };
   const npx = (...words: readonly string[]) =>
     execa('npx', ['--no-install', ...words], {
       cwd: project,
@@ -36,12 +42,12 @@ test("README's path on released nodes: the spec is sent, passes, and fails on a 
       all: true,
     });
 
-  const init = ['init', '--suite', '--from', ...urls, '--user', 'admin', '--user-token-env', 'ADMIN_TOKEN'];
+  const init = ['init', '--suite', '--from', ...urls, '--token-env', 'OPS_TOKEN', '--user', 'admin', '--user-token-env', 'ADMIN_TOKEN'];
   const written = await npx('aisbf-check', ...init);
   expect(written.exitCode, written.all).toBe(0);
   const shownCluster = shownAfter('# aisbf-check.yaml');
-  const { specs, require } = parse(shownCluster);
-  expect(parse(await read('aisbf-check.yaml'))).toMatchObject({ specs, require });
+  const { identities, specs, require } = parse(shownCluster);
+  expect(parse(await read('aisbf-check.yaml'))).toMatchObject({ identities, specs, require });
   const codeLines = (await read('vitest.config.ts')).split('\n').filter((line) => /^\w/.test(line));
   expect(codeLines.join('\n')).toBe(shownAfter('// vitest.config.ts'));
 

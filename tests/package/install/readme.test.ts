@@ -33,7 +33,10 @@ let user: OrdinaryUser;
 beforeAll(async () => {
   const script = [{ when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: {} } }];
   lab = await startLab({ nodes: 3, engine: 'native', script });
-  user = await anOrdinaryUser({ ADMIN_TOKEN: lab.token('admin') }, { node: process.env['AISBF_CHECK_USER_NODE'] });
+  user = await anOrdinaryUser(
+    { OPS_TOKEN: lab.token('ops'), ADMIN_TOKEN: lab.token('admin') },
+    { node: process.env['AISBF_CHECK_USER_NODE'] },
+  );
   // The shell would silently take another Node.js if the user could not read this one.
   expect(await user.succeed('command -v node', user.home)).toBe(user.node);
   await packInto(user.home);
@@ -87,7 +90,7 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
   test("README's spec gives the cluster's verdict, beside the project's own tests", async () => {
     const addresses = lab.nodes.map(({ url }) => url);
     await user.succeed(
-      `npx --no-install aisbf-check init --suite --from ${addresses.join(' ')} --user admin --user-token-env ADMIN_TOKEN && rm -f specs/*`,
+      `npx --no-install aisbf-check init --suite --from ${addresses.join(' ')} --token-env OPS_TOKEN --user admin --user-token-env ADMIN_TOKEN && rm -f specs/*`,
       project,
     );
     const clusterFile = shown('README.md', '# aisbf-check.yaml').replace(/https?:[^"]+/g, () => addresses.shift() ?? '');

@@ -128,7 +128,9 @@ test.each([
     if (!String(request.body).includes('refused')) return completion({ content: 'ok' });
     return { status: 429, json: { ...refusal, attempted_count: 2, choices: [{ message: { role: 'assistant', content } }] } };
   };
-  const specs = ['refused', 'accepted'].map((word) => SPEC.replace('name: support', `name: ${word}`).replace('prompt: hi', `prompt: ${word}`));
+  const specs = ['refused', 'accepted'].map((word) =>
+    SPEC.replace('name: support', `name: ${word}`).replace('prompt: hi', `prompt: ${word}`),
+  );
   const { received, exitCode } = await runSpecs(specs.join('\n'), respond, { allow: ['spends'] });
   expect(received.filter(({ body }) => String(body).includes('accepted'))).toHaveLength(expectedCalls);
   expect(exitCode).toBe(1);

@@ -1,9 +1,14 @@
 import { DEFAULT_COOLDOWN_SECONDS } from '../contracts/failure-counts.js';
+import { interpretResponse } from '../contracts/reading.js';
 import { providerControlsOf, providerStatuses } from '../diagnose/facts/controls.js';
 import { ownCooldownsOf } from '../diagnose/facts/own-cooldowns.js';
 import { joinAllNames } from '../diagnose/phrases/suspect-names.js';
+import { globalIdentities } from '../engine/nodes.js';
 import { unique } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
+import { isTimeout } from '../model/lost-connection.js';
+import type { Observation } from '../model/observation.js';
+import { plural } from './words.js';
 
 function remarkOnOwnCooldowns(view: RunView): readonly string[] {
   const cooldowns = ownCooldownsOf(view);
@@ -32,4 +37,29 @@ function remarkOnCountedFailures(view: RunView): readonly string[] {
   return [`repair or restart ${nodes} before the next run: one more failed chat there puts ${providers} into cooldown on all nodes`];
 }
 
-export const remarksOnCooldowns = (view: RunView): readonly string[] => [...remarkOnOwnCooldowns(view), ...remarkOnCountedFailures(view)];
+function mayHaveReachedProvider({ question, outcome }: Observation): boolean {
+  if (outcome.kind === 'unanswered') return isTimeout(outcome.class);
+  return outcome.kind === 'answered' && interpretResponse(question, outcome).meaning.reachedProvider;
+}
+
+/** A user's own routes are left out, because the failures of their members do not add up on a node. */
+export function remarkOnUnknownMembers({ ctx, record }: RunView): readonly string[] {
+  if (ctx.cluster.allow.includes('harm')) return [];
+  const routes = record.observations.flatMap((observation) => {
+    const route = observation.question.kind === 'http' ? observation.question.chat?.sentinel : undefined;
+    if (route === undefined || !mayHaveReachedProvider(observation)) return [];
+    const kind = ctx.contract.parseModel(route)?.kind;
+    return kind === 'rotation' || kind === 'autoselect' ? [route] : [];
+  });
+  const [route, ...others] = unique(routes).toSorted();
+  if (route === undefined) return [];
+  const names = others.length === 0 ? route : `${route} and ${plural(others.length, 'other route')}`;
+  const why = globalIdentities(ctx.cluster).length === 0 ? 'add a global token' : 'a node did not list the members';
+  return [`cannot prevent a cooldown behind ${names}: ${why}`];
+}
+
+export const remarksOnCooldowns = (view: RunView): readonly string[] => [
+  ...remarkOnOwnCooldowns(view),
+  ...remarkOnCountedFailures(view),
+  ...remarkOnUnknownMembers(view),
+];
