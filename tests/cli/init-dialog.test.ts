@@ -215,6 +215,11 @@ test("with only a user's token, offers the routes that the nodes list and presel
     ['token of alice', 'ALICE_TOKEN'],
   ]);
   const answers = await run(script, { ALICE_TOKEN: USER.token });
+  expect(script.seen.filter((line) => /global token|Name of a user/.test(line))).toEqual([
+    expect.stringContaining('with a global token'),
+    expect.stringMatching(/^The file has no global token, .* cooldown\.$/),
+    expect.stringContaining('Name of a user'),
+  ]);
   expect(script.seen.at(-1)).toBe('Routes that your apps call: rotation/support');
   expect(answers.routes).toEqual([]);
   expect(draftProblem({ ...answers, routes: ['rotation/support'] }, {}, FILE)).toBeUndefined();

@@ -5,7 +5,7 @@ import type { ClusterDiscovery } from './discovery/discover-cluster.js';
 import type { DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
 import { isUserToken } from './discovery/tokens.js';
 import { machineCountOf } from './dns-entries.js';
-import { balancerProblem, countWithNoun, nodeLine, quotedList, tokenLine, upstreamLine, userLine } from './messages.js';
+import { balancerProblem, countWithNoun, NO_GLOBAL_TOKEN, nodeLine, quotedList, tokenLine, upstreamLine, userLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
 import { prefixDoubt, proposePrefixes } from './propose-prefixes.js';
@@ -88,7 +88,7 @@ function namedNodes(entered: readonly EnteredNode[], upstream: UpstreamProposal 
 
 async function checkGlobalToken({ options, discovery, report, reachableUrls }: Context): Promise<readonly TokenResult[]> {
   if (options.globalToken === undefined) {
-    report('left-out', 'The file has no global token. To use one, add --token-env VARIABLE.');
+    report('left-out', `${NO_GLOBAL_TOKEN} To use one, add --token-env VARIABLE.`);
     return [];
   }
   if (reachableUrls.length === 0) {

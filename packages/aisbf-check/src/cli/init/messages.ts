@@ -14,6 +14,8 @@ export function tokenLine(label: string, results: readonly TokenResult[]): strin
   return [`${label}: accepted by ${ratio}`, ...refusing.map(({ url, why }) => `  ${url}: ${why}`)].join('\n');
 }
 
+export const NO_GLOBAL_TOKEN = 'The file has no global token, so a run cannot list the members of a route and keep them from a cooldown.';
+
 export const quotedList = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(', ');
 
 export function userLine(username: string, role: string | undefined, routes: readonly string[]): string {

@@ -7,7 +7,7 @@ import { askForRedis } from './ask-redis.js';
 import { askForUser, type UserDialogResult } from './ask-user.js';
 import { askForVariable, type DialogContext } from './dialog-context.js';
 import type { DiscoveredNode, TokenResult } from './discovery/observations.js';
-import { countWithNoun, tokenLine } from './messages.js';
+import { countWithNoun, NO_GLOBAL_TOKEN, tokenLine } from './messages.js';
 import type { EnteredNode } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
 import { isCallable, mayBeCallable, proposeRoutes, type RouteProposal, routesToWrite } from './propose-routes.js';
@@ -58,7 +58,7 @@ async function askForGlobalToken(
   for (;;) {
     const name = await askForVariable(
       context,
-      "Environment variable with a global token (listed in the nodes' configuration; empty for none)",
+      'Environment variable with a global token (from auth.tokens in aisbf.json; a run needs it to prevent cooldowns)',
       'AISBF_CHECK_TOKEN',
       context.earlierAnswers?.globalToken,
     );
@@ -121,7 +121,8 @@ export async function runInitDialog(context: DialogContext, onAnswer: (answers: 
     }),
   });
   const token = await askForGlobalToken(context, reachableUrls);
-  if (token.name !== undefined) save({ globalToken: token.name });
+  if (token.name === undefined) dialog.say('info', NO_GLOBAL_TOKEN);
+  else save({ globalToken: token.name });
   const user: UserDialogResult = await askForUser(context, reachable, (answer) => save({ user: answer }));
   const mysql = await askForVariable(
     context,
