@@ -1,9 +1,21 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync, utimesSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmdirSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { renewLock, waitUntilFree } from '../../../packages/nightly/src/history/lock.js';
+import { WriteLock, waitUntilFree } from '../../../packages/nightly/src/history/lock.js';
+import { HistoryStore } from '../../../packages/nightly/src/history/store.js';
 
 const QUICK = { expiryMs: 100, minWatchMs: 10, maxWaitMs: 60_000 };
 const DAY_MS = 86_400_000;
@@ -48,18 +60,61 @@ test.each([
 });
 
 test('a lock that is renewed is not taken', async () => {
-  lockFrom(DAY_MS);
-  const renewal = setInterval(() => renewLock(file), 1);
+  using lock = WriteLock.take(file, 0);
+  utimesSync(`${file}.lock`, 0, 0);
+  const renewal = setInterval(() => lock.renew(), 1);
   onTestFinished(() => clearInterval(renewal));
   await expect(waitUntilFree(file, { ...QUICK, maxWaitMs: 300 })).rejects.toThrow('another command has kept it locked');
   expect(existsSync(`${file}.lock`)).toBe(true);
 });
 
-test('a command that was killed while it took over a lock blocks nobody', async () => {
-  lockFrom(DAY_MS);
-  mkdirSync(`${file}.lock-${statSync(`${file}.lock`).mtimeMs}`);
+test('a command that was killed while it wrote its copy blocks nobody', async () => {
+  writeFileSync(WriteLock.take(file, 0).copyFile(), 'half');
   await waitUntilFree(file, QUICK);
   expect(existsSync(`${file}.lock`)).toBe(false);
+});
+
+test('a writer whose lock expired changes neither the file nor the lock of the next writer', async () => {
+  writeFileSync(file, 'before');
+  const frozen = WriteLock.take(file, 0);
+  const copy = frozen.copyFile();
+  writeFileSync(copy, 'of the frozen writer');
+  await waitUntilFree(file, QUICK);
+  using next = WriteLock.take(file, 0);
+
+  expect(() => frozen.renew()).toThrow('another one took its lock');
+  expect(() => frozen.replaceFileWith(copy)).toThrow('ENOENT');
+  expect(() => frozen.copyFile()).toThrow('ENOENT');
+  frozen[Symbol.dispose]();
+  expect(readFileSync(file, 'utf8')).toBe('before');
+  expect(() => next.assertHeld()).not.toThrow();
+  expect(WriteLock.takeIfFree(file)).toBeUndefined();
+});
+
+test('a transaction that loses its lock is dropped, and that of the other command stays', () => {
+  using frozen = new HistoryStore(file);
+  using other = new HistoryStore(file);
+  const loseLockWhileWriting = () => {
+    frozen.addUploads('bucket', ['lost']);
+    rmSync(`${file}.lock`, { recursive: true });
+    other.addUploads('bucket', ['kept']);
+    mkdirSync(`${file}.lock`);
+  };
+  expect(() => frozen.inTransaction(loseLockWhileWriting)).toThrow('another one took its lock');
+  expect(readdirSync(folder).toSorted()).toEqual(['history.sqlite', 'history.sqlite.lock']);
+  rmdirSync(`${file}.lock`);
+  expect(frozen.uploads('bucket')).toEqual(['kept']);
+});
+
+test('open histories see the writes of each other, also through a symbolic link', () => {
+  using first = new HistoryStore(file);
+  symlinkSync(file, join(folder, 'link.sqlite'));
+  using second = new HistoryStore(join(folder, 'link.sqlite'));
+  expect(first.uploads('bucket')).toEqual([]);
+  second.addUploads('bucket', ['a']);
+  expect(first.uploads('bucket')).toEqual(['a']);
+  first.addUploads('bucket', ['b']);
+  expect(second.uploads('bucket')).toEqual(['a', 'b']);
 });
 
 test.each([

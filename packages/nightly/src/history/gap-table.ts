@@ -1,4 +1,4 @@
-import type { Database } from 'node-sqlite3-wasm';
+import type { DatabaseFile } from './database-file.js';
 
 /** A period in which the runs of one nightly job could not test. Such runs may leave no record. */
 export interface TestingGap {
@@ -15,18 +15,18 @@ export interface TestingGap {
 export const GAP_TABLE = 'CREATE TABLE IF NOT EXISTS gaps (job TEXT PRIMARY KEY, gap TEXT NOT NULL) WITHOUT ROWID;';
 
 export class GapTable {
-  readonly #database: Database;
+  readonly #file: DatabaseFile;
 
-  constructor(database: Database) {
-    this.#database = database;
+  constructor(file: DatabaseFile) {
+    this.#file = file;
   }
 
   get(job: string): TestingGap | undefined {
-    const row = this.#database.get('SELECT gap FROM gaps WHERE job = ?', [job]);
+    const row = this.#file.current.get('SELECT gap FROM gaps WHERE job = ?', [job]);
     return row === null ? undefined : JSON.parse(String(row['gap']));
   }
 
   set(job: string, gap: TestingGap): void {
-    this.#database.run('INSERT OR REPLACE INTO gaps VALUES (?, ?)', [job, JSON.stringify(gap)]);
+    this.#file.write((database) => database.run('INSERT OR REPLACE INTO gaps VALUES (?, ?)', [job, JSON.stringify(gap)]));
   }
 }

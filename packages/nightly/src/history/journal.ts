@@ -1,5 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
-import { open, readFile, rm } from 'node:fs/promises';
+import { open, readFile } from 'node:fs/promises';
 
 // The format is in https://www.sqlite.org/fileformat2.html#the_rollback_journal.
 const MAGIC = Buffer.from('d9d505f920a163d7', 'hex');
@@ -37,22 +36,18 @@ function* savedPages(journal: Buffer): Generator<{ readonly position: number; re
 }
 
 /**
- * Undoes the transaction of a killed process. The caller must hold the lock of the database.
+ * Undoes the transaction of a killed process in `file`.
  * SQLite normally does this itself, but node-sqlite3-wasm takes its own lock for that of a live writer, and reads the half-written file.
  */
-export async function rollBack(file: string): Promise<void> {
-  if (!existsSync(journalOf(file))) return;
-  const journal = await readFile(journalOf(file));
-  // SQLite completes the header before it changes the database. The journal of a deleted database is void.
-  if (hasHeaderAt(journal, 0) && statSync(file, { throwIfNoEntry: false })?.size) {
-    const database = await open(file, 'r+');
-    try {
-      await database.truncate(journal.readUInt32BE(HEADER.databasePages) * journal.readUInt32BE(HEADER.pageSize));
-      for (const { position, page } of savedPages(journal)) await database.write(page, 0, page.length, position);
-      await database.sync();
-    } finally {
-      await database.close();
-    }
+export async function rollBack(file: string, journalFile: string): Promise<void> {
+  const journal = await readFile(journalFile);
+  // SQLite completes the header before it changes the database.
+  if (!hasHeaderAt(journal, 0)) return;
+  const database = await open(file, 'r+');
+  try {
+    await database.truncate(journal.readUInt32BE(HEADER.databasePages) * journal.readUInt32BE(HEADER.pageSize));
+    for (const { position, page } of savedPages(journal)) await database.write(page, 0, page.length, position);
+  } finally {
+    await database.close();
   }
-  await rm(journalOf(file));
 }

@@ -1,4 +1,19 @@
-import { existsSync, mkdirSync, rmdirSync, statSync, utimesSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import {
+  closeSync,
+  copyFileSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+  utimesSync,
+} from 'node:fs';
+import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clamp } from 'es-toolkit';
 import { journalOf, rollBack } from './journal.js';
@@ -14,48 +29,120 @@ export interface LockTimes {
 const LOCK_TIMES: LockTimes = { expiryMs: 20_000, minWatchMs: 1_000, maxWaitMs: 30_000 };
 const POLL_MS = 50;
 
-/** The SQLite driver creates this folder for each statement or transaction. */
+/** The SQLite driver creates this folder too, for each statement that reads. */
 const lockOf = (file: string): string => `${file}.lock`;
 
 const renewalTimeOf = (file: string): number | undefined => statSync(lockOf(file), { throwIfNoEntry: false })?.mtimeMs;
 
-/** Shows that the owner is alive. Call it during a long transaction. */
-export function renewLock(file: string): void {
-  const now = new Date();
-  if (existsSync(lockOf(file))) utimesSync(lockOf(file), now, now);
-}
+const stillLocked = (waitMs: number): Error => new Error(`another command has kept it locked for ${waitMs / 1000} s`);
 
-/** Returns false if the folder exists. Of several processes, only one gets true. */
-function claim(folder: string): boolean {
+/** Returns undefined if another command has just created, filled or removed the folder that `operation` works on. */
+function unlessOvertaken<T>(operation: () => T): T | undefined {
   try {
-    mkdirSync(folder);
-    return true;
+    return operation();
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'EEXIST') return false;
+    if (error instanceof Error && 'code' in error && ['EEXIST', 'ENOENT', 'ENOTEMPTY'].includes(String(error.code))) return undefined;
     throw error;
   }
 }
 
-/** Several commands may find the same expired lock. A second folder, named after that lock, decides which one gets it. */
-function takeOver(file: string, renewedMs: number): boolean {
-  const marker = `${lockOf(file)}-${renewedMs}`;
-  const hasMarker = claim(marker);
-  const isUnchanged = renewalTimeOf(file) === renewedMs;
-  // The loser renews the lock too, so that the marker of a killed winner blocks nobody.
-  if (isUnchanged) renewLock(file);
-  if (hasMarker) rmdirSync(marker);
-  return hasMarker && isUnchanged;
-}
+/**
+ * The right to replace a file. Its owner changes a copy in a private folder inside the lock, and renames the copy over the file.
+ * Whoever ends an expired lock deletes that folder. So an owner that was frozen, at whatever moment, can change nothing when it resumes.
+ */
+export class WriteLock implements Disposable {
+  readonly #folder: string;
 
-async function rollBackAndUnlock(file: string): Promise<void> {
-  try {
-    await rollBack(file);
-  } finally {
-    rmdirSync(lockOf(file));
+  private constructor(readonly file: string) {
+    this.#folder = join(lockOf(file), randomUUID());
+  }
+
+  static takeIfFree(file: string): WriteLock | undefined {
+    const lock = new WriteLock(file);
+    const owners = unlessOvertaken(() => {
+      mkdirSync(lockOf(file));
+      mkdirSync(lock.#folder);
+      return readdirSync(lockOf(file));
+    });
+    // After a freeze between the two `mkdir` calls, the lock may be that of another command.
+    if (owners?.length === 1 && existsSync(lock.#folder)) return lock;
+    lock[Symbol.dispose]();
+    return undefined;
+  }
+
+  /** Blocks the process while it waits, as SQLite does. */
+  static take(file: string, maxWaitMs: number): WriteLock {
+    const deadline = performance.now() + maxWaitMs;
+    do {
+      const lock = WriteLock.takeIfFree(file);
+      if (lock !== undefined) return lock;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)), 0, 0, POLL_MS);
+    } while (performance.now() < deadline);
+    throw stillLocked(maxWaitMs);
+  }
+
+  /** Returns the path of the private copy. */
+  copyFile(): string {
+    const copy = join(this.#folder, basename(this.file));
+    if (existsSync(this.file)) copyFileSync(this.file, copy);
+    return copy;
+  }
+
+  replaceFileWith(copy: string): void {
+    const descriptor = openSync(copy, 'r+');
+    try {
+      fsyncSync(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
+    renameSync(copy, this.file);
+  }
+
+  assertHeld(cause?: unknown): void {
+    if (!existsSync(this.#folder)) throw new Error('this command paused for so long that another one took its lock', { cause });
+  }
+
+  /** Shows that the owner is alive. Call it during a long write. */
+  renew(): void {
+    this.assertHeld();
+    const now = new Date();
+    utimesSync(lockOf(this.file), now, now);
+  }
+
+  [Symbol.dispose](): void {
+    if (existsSync(this.#folder)) removeLock(this.file, [basename(this.#folder)]);
   }
 }
 
-/** Waits until no other command writes the database, and repairs what a killed one left. */
+/** The lock stays if it has another owner by now, because `rmdir` removes only an empty folder. */
+function removeLock(file: string, owners: readonly string[]): void {
+  unlessOvertaken(() => {
+    for (const owner of owners) rmSync(join(lockOf(file), owner), { recursive: true, force: true });
+    rmdirSync(lockOf(file));
+  });
+}
+
+function removeUnlessRenewed(file: string, renewedMs: number): void {
+  const owners = unlessOvertaken(() => readdirSync(lockOf(file)));
+  if (owners !== undefined && renewalTimeOf(file) === renewedMs) removeLock(file, owners);
+}
+
+/** Earlier versions wrote into the file itself, and left a journal if they were killed. Returns false if the lock is taken. */
+async function undoUnfinishedWrite(file: string): Promise<boolean> {
+  if (!existsSync(journalOf(file))) return true;
+  using lock = WriteLock.takeIfFree(file);
+  if (lock === undefined) return false;
+  // The journal of a deleted database is void.
+  if (existsSync(journalOf(file)) && statSync(file, { throwIfNoEntry: false })?.size) {
+    const copy = lock.copyFile();
+    await rollBack(copy, journalOf(file));
+    lock.replaceFileWith(copy);
+  }
+  rmSync(journalOf(file), { force: true });
+  return true;
+}
+
+/** Waits until no other command writes the database, and removes what a killed or frozen one left. */
 export async function waitUntilFree(file: string, { expiryMs, minWatchMs, maxWaitMs } = LOCK_TIMES): Promise<void> {
   const deadline = performance.now() + maxWaitMs;
   let watched: { readonly renewedMs: number; readonly expiresAt: number } | undefined;
@@ -63,11 +150,10 @@ export async function waitUntilFree(file: string, { expiryMs, minWatchMs, maxWai
     const renewedMs = renewalTimeOf(file);
     const now = performance.now();
     if (renewedMs === undefined) {
-      if (!existsSync(journalOf(file))) return;
-      if (claim(lockOf(file))) return rollBackAndUnlock(file);
+      if (await undoUnfinishedWrite(file)) return;
     } else if (renewedMs !== watched?.renewedMs) {
       watched = { renewedMs, expiresAt: now + clamp(renewedMs + expiryMs - Date.now(), minWatchMs, expiryMs) };
-    } else if (now >= watched.expiresAt && takeOver(file, renewedMs)) return rollBackAndUnlock(file);
-    if (now >= deadline) throw new Error(`another command has kept it locked for ${maxWaitMs / 1000} s`);
+    } else if (now >= watched.expiresAt) removeUnlessRenewed(file, renewedMs);
+    if (now >= deadline) throw stillLocked(maxWaitMs);
   }
 }

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { makeFolder, messageOf } from 'aisbf-check/commands';
+import { realPathOf } from './database-file.js';
 import { waitUntilFree } from './lock.js';
 import { HistoryStore } from './store.js';
 
@@ -18,7 +19,7 @@ export class HistoryError extends Error {
 export async function openHistory(file: string): Promise<HistoryStore> {
   try {
     makeFolder(dirname(file));
-    await waitUntilFree(file);
+    await waitUntilFree(realPathOf(file));
     return new HistoryStore(file);
   } catch (cause) {
     throw new HistoryError(file, cause);

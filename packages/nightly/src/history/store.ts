@@ -1,23 +1,16 @@
-import { createRequire } from 'node:module';
 import type { ClusterState } from 'aisbf-check/runs';
 import { countBy, groupBy, maxBy } from 'es-toolkit';
-import type sqlite from 'node-sqlite3-wasm';
+import type { Database } from 'node-sqlite3-wasm';
 import type { SentAlert } from '../alerts/sent-alert.js';
+import { DatabaseFile, IN_MEMORY } from './database-file.js';
 import type { CaseFailureCounts } from './flakiness.js';
 import { GAP_TABLE, GapTable } from './gap-table.js';
-import { renewLock } from './lock.js';
 import type { RunChange, RunFinding, RunSummary } from './run-summary.js';
 import type { ClusterAndFilter, Series } from './series.js';
 import { addSpecs, forgetSpecs, readSpecLists, SPEC_TABLES } from './spec-tables.js';
 
-// With `import`, Node would first scan the whole driver for its exports, which costs 10% of the command's run time.
-const wasm: typeof sqlite = createRequire(import.meta.url)('node-sqlite3-wasm');
-
 /** As a `since` argument, this includes every run, because the empty string sorts before all ISO 8601 times. */
 export const ALL_TIME = '';
-
-/** A statement waits this long for the transaction of another command. */
-const BUSY_TIMEOUT_MS = 10_000;
 
 const monthOf = (isoTime: string): string => isoTime.slice(0, 7);
 
@@ -110,30 +103,38 @@ export interface PastSeries extends Series {
 }
 
 export class HistoryStore implements Disposable {
-  readonly #database: InstanceType<typeof wasm.Database>;
+  readonly #databaseFile: DatabaseFile;
   readonly gaps: GapTable;
 
   /** @param file is created if it does not exist; `:memory:` stores nothing on disk. Commands open a file with `openHistory` */
   constructor(readonly file: string) {
-    this.#database = new wasm.Database(file);
-    this.gaps = new GapTable(this.#database);
+    this.#databaseFile = new DatabaseFile(file);
+    this.gaps = new GapTable(this.#databaseFile);
     try {
-      this.#database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
       // Running the CREATE statements on an up-to-date file would cost 10% of the command's run time.
-      if (this.#database.get('PRAGMA user_version')?.['user_version'] !== TABLES_VERSION)
-        this.#inTransaction(() => this.#database.exec(TABLES));
+      const isUpToDate = this.#databaseFile.exists && this.#database.get('PRAGMA user_version')?.['user_version'] === TABLES_VERSION;
+      if (!isUpToDate) this.inTransaction(() => this.#database.exec(TABLES));
     } catch (error) {
-      this.#database.close();
+      this[Symbol.dispose]();
       throw error;
     }
   }
 
+  get #database(): Database {
+    return this.#databaseFile.current;
+  }
+
   get isInMemory(): boolean {
-    return this.file === ':memory:';
+    return this.file === IN_MEMORY;
   }
 
   [Symbol.dispose](): void {
-    this.#database.close();
+    this.#databaseFile[Symbol.dispose]();
+  }
+
+  /** Each transaction copies the file, so a loop of writes belongs into one. */
+  inTransaction<T>(work: () => T): T {
+    return this.#databaseFile.write(work);
   }
 
   /** Returns whether a record was ever added, even if its run has since been forgotten. */
@@ -147,10 +148,11 @@ export class HistoryStore implements Disposable {
 
   /** Adds runs, which must be in chronological order. It skips those that another command has just added. */
   add(runs: readonly { readonly file: string; readonly summary: RunSummary }[]): void {
-    this.#inTransaction(() => {
+    if (runs.length === 0) return;
+    this.#databaseFile.write((_, renewLock) => {
       for (const { file, summary } of runs) {
         if (!this.has(file)) this.#addOne(file, summary);
-        renewLock(this.file);
+        renewLock();
       }
     });
   }
@@ -161,23 +163,11 @@ export class HistoryStore implements Disposable {
   }
 
   addChanges(series: string, changes: readonly RunChange[], state: ClusterState): void {
-    this.#inTransaction(() => {
+    this.inTransaction(() => {
       this.#database.run('INSERT OR REPLACE INTO states VALUES (?, ?)', [series, JSON.stringify(state)]);
       for (const { since, seen, text, findings } of changes)
         this.#database.run('INSERT INTO changes VALUES (?, ?, ?, ?, ?)', [series, since, seen, text, JSON.stringify(findings)]);
     });
-  }
-
-  #inTransaction(work: () => void): void {
-    this.#database.exec('BEGIN');
-    try {
-      work();
-      this.#database.exec('COMMIT');
-    } catch (error) {
-      // On a full disk, SQLite has rolled back already.
-      if (this.#database.inTransaction) this.#database.exec('ROLLBACK');
-      throw error;
-    }
   }
 
   /**
@@ -213,7 +203,9 @@ export class HistoryStore implements Disposable {
   }
 
   addAddresses(name: string, cluster: string, addresses: readonly string[]): void {
-    for (const address of addresses) this.#database.run('INSERT OR IGNORE INTO addresses VALUES (?, ?, ?)', [name, cluster, address]);
+    this.inTransaction(() => {
+      for (const address of addresses) this.#database.run('INSERT OR IGNORE INTO addresses VALUES (?, ?, ?)', [name, cluster, address]);
+    });
   }
 
   #addOne(file: string, summary: RunSummary): void {
@@ -339,7 +331,8 @@ export class HistoryStore implements Disposable {
   }
 
   addAlert(channel: string, { cluster, fingerprint, kind, severity, at }: SentAlert & { readonly cluster: string }): void {
-    this.#database.run('INSERT OR REPLACE INTO alerts VALUES (?, ?, ?, ?, ?, ?)', [cluster, channel, fingerprint, kind, severity, at]);
+    const values = [cluster, channel, fingerprint, kind, severity, at];
+    this.inTransaction(() => this.#database.run('INSERT OR REPLACE INTO alerts VALUES (?, ?, ?, ?, ?, ?)', values));
   }
 
   alerts(seriesId: string, channel: string): readonly SentAlert[] {
@@ -356,7 +349,9 @@ export class HistoryStore implements Disposable {
   }
 
   addUploads(target: string, files: readonly string[]): void {
-    for (const file of files) this.#database.run('INSERT OR IGNORE INTO uploads VALUES (?, ?)', [target, file]);
+    this.inTransaction(() => {
+      for (const file of files) this.#database.run('INSERT OR IGNORE INTO uploads VALUES (?, ?)', [target, file]);
+    });
   }
 
   uploads(target: string): readonly string[] {
@@ -364,21 +359,22 @@ export class HistoryStore implements Disposable {
   }
 
   removeUpload(target: string, file: string): void {
-    this.#database.run('DELETE FROM uploads WHERE target = ? AND file = ?', [target, file]);
+    this.inTransaction(() => this.#database.run('DELETE FROM uploads WHERE target = ? AND file = ?', [target, file]));
   }
 
   /** Forgets the runs before a time, and the results of earlier months. @returns the number of forgotten runs */
   forget(before: string): number {
-    const database = this.#database;
-    database.run('DELETE FROM findings WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
-    database.run('DELETE FROM replaced_findings WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
-    database.run('DELETE FROM failed_checks WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
-    database.run('DELETE FROM permissions WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
-    forgetSpecs(database, before);
-    database.run('DELETE FROM changes WHERE seen < ?', [before]);
-    database.run('DELETE FROM results WHERE month < ?', [monthOf(before)]);
-    // The rows of `runs` are only marked, not deleted. The record files may still exist, and must not be added again.
-    return database.run('UPDATE runs SET is_forgotten = 1 WHERE at < ? AND is_forgotten = 0', [before]).changes;
+    return this.#databaseFile.write((database) => {
+      database.run('DELETE FROM findings WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
+      database.run('DELETE FROM replaced_findings WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
+      database.run('DELETE FROM failed_checks WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
+      database.run('DELETE FROM permissions WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
+      forgetSpecs(database, before);
+      database.run('DELETE FROM changes WHERE seen < ?', [before]);
+      database.run('DELETE FROM results WHERE month < ?', [monthOf(before)]);
+      // The rows of `runs` are only marked, not deleted. The record files may still exist, and must not be added again.
+      return database.run('UPDATE runs SET is_forgotten = 1 WHERE at < ? AND is_forgotten = 0', [before]).changes;
+    });
   }
 }
 

@@ -1,0 +1,87 @@
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type sqlite from 'node-sqlite3-wasm';
+import type { Database } from 'node-sqlite3-wasm';
+import { WriteLock } from './lock.js';
+
+// With `import`, Node would first scan the whole driver for its exports, which costs 10% of the command's run time.
+const wasm: typeof sqlite = createRequire(import.meta.url)('node-sqlite3-wasm');
+
+/** A read or a write waits this long for the lock of another command. */
+const BUSY_TIMEOUT_MS = 10_000;
+
+export const IN_MEMORY = ':memory:';
+
+/** A write replaces the file, and must not replace a symbolic link to it. */
+export const realPathOf = (file: string): string => (existsSync(file) ? realpathSync(file) : file);
+
+/** An SQLite database whose file is never changed in place: each transaction replaces it. {@link WriteLock} says why. */
+export class DatabaseFile implements Disposable {
+  readonly #file: string;
+  #reader: { readonly database: Database; readonly version: string } | undefined;
+  /** The copy that a transaction is changing, or the database in memory. */
+  #writer: Database | undefined;
+
+  constructor(file: string) {
+    this.#file = realPathOf(file);
+    if (file === IN_MEMORY) this.#writer = new wasm.Database(file);
+  }
+
+  get exists(): boolean {
+    return this.#writer !== undefined || existsSync(this.#file);
+  }
+
+  /** The newest state. It is read-only outside of {@link write}. */
+  get current(): Database {
+    if (this.#writer !== undefined) return this.#writer;
+    const { ino, mtimeMs } = statSync(this.#file);
+    const version = `${ino} ${mtimeMs}`;
+    if (this.#reader?.version === version) return this.#reader.database;
+    this.#closeReader();
+    const database = new wasm.Database(this.#file, { readOnly: true });
+    this.#reader = { database, version };
+    database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
+    return database;
+  }
+
+  /** Runs one transaction, or joins the one that is running. It copies the file, so put many changes into one call. */
+  write<T>(work: (database: Database, renewLock: () => void) => T): T {
+    if (this.#writer !== undefined) return work(this.#writer, () => undefined);
+    this.#closeReader();
+    using lock = WriteLock.take(this.#file, BUSY_TIMEOUT_MS);
+    try {
+      const copy = lock.copyFile();
+      const result = this.#change(copy, (database) => work(database, () => lock.renew()));
+      lock.replaceFileWith(copy);
+      return result;
+    } catch (error) {
+      lock.assertHeld(error);
+      throw error;
+    }
+  }
+
+  #change<T>(copy: string, work: (database: Database) => T): T {
+    const database = new wasm.Database(copy);
+    this.#writer = database;
+    try {
+      // The copy is flushed once, before it replaces the file.
+      database.exec('PRAGMA synchronous = OFF; BEGIN');
+      const result = work(database);
+      database.exec('COMMIT');
+      return result;
+    } finally {
+      this.#writer = undefined;
+      database.close();
+    }
+  }
+
+  #closeReader(): void {
+    this.#reader?.database.close();
+    this.#reader = undefined;
+  }
+
+  [Symbol.dispose](): void {
+    this.#closeReader();
+    this.#writer?.close();
+  }
+}
