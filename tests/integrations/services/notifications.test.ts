@@ -162,6 +162,54 @@ test('a card stays below 28 KB', async () => {
   expect(await sendNotifications({ teams: secret(service.url) }, [large])).toBe('1 message sent to teams\n');
 });
 
+describe('many findings in one run', () => {
+  const many = (count: number, base = finding) =>
+    Array.from({ length: count }, (_, n) => ({ ...base, fingerprint: `spec ${n}`, title: `${n} ${base.title}` }));
+
+  test('are one message in a chat or a mail, and one event each for a webhook', async () => {
+    await using receivers = await startReceivers();
+    const url = secret(receivers.url);
+    const channels = { slack: url, teams: url, webhook: { url }, ...emailAt(receivers.smtp) };
+    const counts = async (episodes: readonly FindingEpisode[]) =>
+      (await sendNotifications(channels, episodes)).split('\n').filter(Boolean).toSorted();
+    const expected = ['1 message sent to email', '1 message sent to slack', '1 message sent to teams', '20 messages sent to webhook'];
+    expect(await counts(many(20))).toEqual(expected);
+    expect(receivers.mails).toEqual([expect.stringMatching(/^Subject: New in shop: 20 findings\r?$.*^New: 19 n3 is down/ms)]);
+    expect(await counts(many(20))).toEqual([]);
+    expect(await counts(many(20).map(resolved))).toEqual(expected);
+  });
+
+  test('show the most urgent one in full, count each kind, and stay due until they are delivered', async () => {
+    const statuses = [400];
+    await using service = await startService(() => [statuses.pop() ?? 200]);
+    const slack = { slack: secret(service.url) };
+    expect(await sendNotifications(slack, many(20))).toContain('Failed to send "20 findings" to slack');
+    await sendNotifications(slack, [...many(20).slice(0, 18), ...many(20).slice(18).map(resolved), { ...another, severity: 'critical' }]);
+    const [lines = []] = service.accepted.map((body) => z.object({ text: z.string() }).parse(JSON.parse(body)).text.split('\n'));
+    expect([...lines.slice(0, 4), lines.at(-1)]).toEqual([
+      'New in shop: 19 findings; resolved: 2',
+      'New in shop: n4 is down',
+      'critical, since 2026-12-01 02:00 UTC, in 1 run',
+      'New: 0 n3 is down',
+      'The report and the history have 5 more findings.',
+    ]);
+  });
+
+  test('fit into one card of 28 KB, however long their titles are', async () => {
+    await using service = await startService((body) => [Buffer.byteLength(body) > 28_000 ? 413 : 202]);
+    expect(await sendNotifications({ teams: secret(service.url) }, many(200, { ...large, title: '節'.repeat(2_000) }))).toBe(
+      '1 message sent to teams\n',
+    );
+  });
+
+  test('keep their own keys in PagerDuty, so that each is resolved alone', async () => {
+    await using service = await startPagerDuty();
+    await sendNotifications(pagerdutyAt(service.url), many(5));
+    await sendNotifications(pagerdutyAt(service.url), many(4).map(resolved));
+    expect([...service.open]).toEqual(['shop/spec 4']);
+  });
+});
+
 test('a rejected message is not repeated, blocks no other, and shows no secret', async () => {
   await using service = await startService((body, { url }) => (body.includes('n4') ? [400, `bad ${url}`] : [200]));
   const stderr = await sendNotifications({ slack: secret(`${service.url}/T0/secret-path`) }, [

@@ -13,8 +13,9 @@ const TITLE_PREFIXES: Readonly<Record<AlertKind, string>> = {
 
 const toMinute = (isoTime: string): string => isoTime.slice(0, 16).replace('T', ' ');
 
-export const alertTitle = ({ kind, reopened, cluster, title }: Alert): string =>
-  `${reopened ? 'Reopened' : TITLE_PREFIXES[kind]} in ${cluster}: ${title}`;
+export const titlePrefixOf = ({ kind, reopened }: Alert): string => (reopened ? 'Reopened' : TITLE_PREFIXES[kind]);
+
+export const alertTitle = (alert: Alert): string => `${titlePrefixOf(alert)} in ${alert.cluster}: ${alert.title}`;
 
 const MAX_SPECS = 3;
 const MAX_SPEC_LINE_LENGTH = 500;
@@ -32,17 +33,10 @@ const MAX_PROBLEMS = 5;
 const problemLines = (problems: Alert['problems'] = []): readonly string[] =>
   limitLines(problems, MAX_PROBLEMS, (rest) => `The log has ${plural(rest, 'more problem')}.`);
 
-export function alertDetailLines({
-  severity,
-  since,
-  runs,
-  specs,
-  clusters = [],
-  changed = [],
-  problems,
-  firstCheck,
-  next,
-}: Alert): readonly string[] {
+export const nextLines = ({ next }: Alert): readonly string[] => (next === undefined ? [] : [runnable(`Next: ${next}`)]);
+
+export function alertDetailLines(alert: Alert): readonly string[] {
+  const { severity, since, runs, specs, clusters = [], changed = [], problems, firstCheck } = alert;
   return [
     `${severity}, since ${toMinute(since)} UTC, in ${plural(runs, 'run')}`,
     ...(clusters.length === 0 ? [] : [`Clusters: ${clusters.join(', ')}`]),
@@ -50,6 +44,14 @@ export function alertDetailLines({
     ...(changed.length === 0 ? [] : [`Changed ${changed.join('; ')}`]),
     ...problemLines(problems),
     ...(firstCheck === undefined ? [] : [runnable(`First check: ${firstCheck}`)]),
-    ...(next === undefined ? [] : [runnable(`Next: ${next}`)]),
+    ...nextLines(alert),
   ];
 }
+
+/** What a person reads in a chat or a mail. */
+export interface Message {
+  readonly title: string;
+  readonly lines: readonly string[];
+}
+
+export const messageOfAlert = (alert: Alert): Message => ({ title: alertTitle(alert), lines: alertDetailLines(alert) });

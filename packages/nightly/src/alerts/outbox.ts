@@ -11,8 +11,8 @@ export interface Outbox {
   readonly due: readonly Alert[];
   /** Returns the last alert about the same finding. An alert that could not be delivered takes precedence. */
   previous(alert: Alert): SentAlert | undefined;
-  accepted(alert: Alert): void;
-  failed(alert: Alert): void;
+  accepted(alerts: readonly Alert[]): void;
+  failed(alerts: readonly Alert[]): void;
 }
 
 const isResolution = ({ kind }: Pick<Alert, 'kind'>): boolean => kind === 'resolved' || kind === 'untested';
@@ -41,16 +41,17 @@ export function openOutbox(
   const resolutionsOfUndelivered = findDueAlerts(undelivered, channel).filter(isResolution);
   const due = uniqBy([...regularAlerts, ...resolutionsOfUndelivered], ({ fingerprint }) => fingerprint);
   const sameFindingAs = (alert: Alert) => (one: SentAlert) => one.fingerprint === alert.fingerprint;
+  const noteEach = (note: (alert: Alert) => void) => (alerts: readonly Alert[]) => store.inTransaction(() => alerts.forEach(note));
   return {
     due: sortBy(due, [urgencyRank, ({ severity }) => -severityRank(severity)]),
     previous: (alert) => undelivered.find(sameFindingAs(alert)) ?? sent.find(sameFindingAs(alert)),
-    accepted(alert) {
+    accepted: noteEach((alert) => {
       store.addAlert(channel, { ...alert, at });
       if (undelivered.some(sameFindingAs(alert))) store.addAlert(undeliveredChannel, { ...alert, kind: SUPERSEDED, at });
-    },
-    failed(alert) {
+    }),
+    failed: noteEach((alert) => {
       // A failed resolution is not stored, because its kind would be mistaken for SUPERSEDED.
       if (!isResolution(alert)) store.addAlert(undeliveredChannel, { ...alert, at });
-    },
+    }),
   };
 }

@@ -43,9 +43,9 @@ export class RunProblems {
   addTo(outbox: Outbox, channel: string, redactor: Redactor): Outbox {
     const problems = this.#messages.map((message) => shorten(redactor.text(message), MAX_PROBLEM_LENGTH));
     if (outbox.due.some(({ kind }) => URGENT_KINDS.includes(kind))) this.#toldCountByChannel.set(channel, problems.length);
-    const tolerant = (note: (alert: Alert) => void) => (alert: Alert) => {
+    const tolerant = (note: Outbox['accepted']) => (alerts: readonly Alert[]) => {
       try {
-        note(alert);
+        note(alerts);
       } catch (cause) {
         this.storageFailed(
           `Failed to note an alert in the history: ${messageOf(cause)}. Please check the disk's free space and the permissions.`,

@@ -1,8 +1,10 @@
 import { type SendContext, sendRequest } from 'aisbf-check/runs';
 import type { Alert } from '../alert-schema.js';
+import { type Message, messageOfAlert } from '../alert-text.js';
+import { digestOf } from '../digest-text.js';
 import type { SentAlert } from '../sent-alert.js';
 
-interface ChannelContext extends SendContext {
+export interface ChannelContext extends SendContext {
   /** Reports that an accepted alert did not reach every recipient. */
   warn(sentence: string): void;
 }
@@ -16,7 +18,23 @@ export interface Channel {
    * @throws {ServiceError} if the service did not accept the alert
    */
   send(alert: Alert, context: ChannelContext, previous: SentAlert | undefined): Promise<void>;
+  /** Like `send`, for many alerts in one message. A service that tracks each finding by a key does not have it. */
+  readonly sendDigest?: (alerts: readonly [Alert, ...Alert[]], context: ChannelContext) => Promise<void>;
 }
+
+/**
+ * Makes a channel that people read.
+ * @param maxListed the number of findings that a digest lists
+ */
+export const messageChannel = (
+  name: string,
+  maxListed: number,
+  post: (message: Message, context: ChannelContext) => Promise<void>,
+): Channel => ({
+  name,
+  send: (alert, context) => post(messageOfAlert(alert), context),
+  sendDigest: (alerts, context) => post(digestOf(alerts, maxListed), context),
+});
 
 export async function postJson(
   url: string,

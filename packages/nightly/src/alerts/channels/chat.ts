@@ -1,8 +1,7 @@
 import type { Secret } from 'aisbf-check';
 import { terminalText } from 'aisbf-check/commands';
-import type { Alert } from '../alert-schema.js';
-import { alertDetailLines, alertTitle } from '../alert-text.js';
-import { type Channel, postJson } from './channel.js';
+import type { Message } from '../alert-text.js';
+import { type Channel, messageChannel, postJson } from './channel.js';
 import { shorten } from './shorten.js';
 
 /**
@@ -21,15 +20,17 @@ export const cardText = (text: string, style: { readonly weight?: 'Bolder' } = {
   inlines: [{ type: 'TextRun', text: terminalText(text), ...style }],
 });
 
-export const slack = (url: Secret): Channel => ({
-  name: 'slack',
-  send: (alert, context) =>
-    postJson(
-      url.reveal(),
-      JSON.stringify({ text: slackText([alertTitle(alert), ...alertDetailLines(alert)].join('\n')), mrkdwn: false }),
-      context,
-    ),
-});
+/** With this many titles, a usual digest stays below the 4,000 characters that Slack recommends. */
+const MAX_LISTED_FINDINGS = 15;
+
+/** Slack cuts a text at 40,000 characters (https://docs.slack.dev/reference/methods/chat.postMessage), so one line must not fill it. */
+const MAX_SLACK_LINE_LENGTH = 4_000;
+
+export const slack = (url: Secret): Channel =>
+  messageChannel('slack', MAX_LISTED_FINDINGS, ({ title, lines }, context) => {
+    const text = slackText([title, ...lines].map((line) => shorten(line, MAX_SLACK_LINE_LENGTH)).join('\n'));
+    return postJson(url.reveal(), JSON.stringify({ text, mrkdwn: false }), context);
+  });
 
 /**
  * Teams limits a message to 28 KB, which fits 5 lines of this length and those of the specs at 3 bytes per character
@@ -37,20 +38,18 @@ export const slack = (url: Secret): Channel => ({
  */
 const MAX_CARD_LINE_LENGTH = 1_400;
 
-const cardOf = (alert: Alert) => ({
+const cardOf = ({ title, lines }: Message) => ({
   type: 'AdaptiveCard',
   $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
   version: '1.4',
   body: [
-    cardText(shorten(alertTitle(alert), MAX_CARD_LINE_LENGTH), { weight: 'Bolder' }),
-    ...alertDetailLines(alert).map((text) => cardText(shorten(text, MAX_CARD_LINE_LENGTH))),
+    cardText(shorten(title, MAX_CARD_LINE_LENGTH), { weight: 'Bolder' }),
+    ...lines.map((text) => cardText(shorten(text, MAX_CARD_LINE_LENGTH))),
   ],
 });
 
-export const teams = (url: Secret): Channel => ({
-  name: 'teams',
-  send: (alert, context) => {
-    const attachments = [{ contentType: 'application/vnd.microsoft.card.adaptive', content: cardOf(alert) }];
+export const teams = (url: Secret): Channel =>
+  messageChannel('teams', MAX_LISTED_FINDINGS, (message, context) => {
+    const attachments = [{ contentType: 'application/vnd.microsoft.card.adaptive', content: cardOf(message) }];
     return postJson(url.reveal(), JSON.stringify({ type: 'message', attachments }), context);
-  },
-});
+  });

@@ -3,8 +3,7 @@ import { connect } from 'node:net';
 import type { Cluster } from 'aisbf-check';
 import { terminalText } from 'aisbf-check/commands';
 import { causeOf, ServiceError } from 'aisbf-check/runs';
-import { alertDetailLines, alertTitle } from '../alert-text.js';
-import type { Channel } from './channel.js';
+import { type Channel, messageChannel } from './channel.js';
 
 /** Reduces a text to one line, because a line break would start another mail header (https://www.rfc-editor.org/rfc/rfc5322#section-2.2). */
 export const mailHeader = (text: string): string => terminalText(text).replace(/\s+/g, ' ').trim();
@@ -44,9 +43,11 @@ function toServiceError(cause: unknown): ServiceError {
   );
 }
 
-export const email = ({ smtp, from, to }: Email): Channel => ({
-  name: 'email',
-  async send(alert, { signal: timeLimit, warn }) {
+/** A mail server must accept 64 KB (RFC 5321, 4.5.3.1.7 "Message Content"), which holds this many usual titles. */
+const MAX_LISTED_FINDINGS = 300;
+
+export const email = ({ smtp, from, to }: Email): Channel =>
+  messageChannel('email', MAX_LISTED_FINDINGS, async ({ title, lines }, { signal: timeLimit, warn }) => {
     if (!/^smtps?:\/\//i.test(smtp.reveal())) throw new ServiceError('not a valid address: it must begin with smtps:// or smtp://');
     const finished = new AbortController();
     const signal = AbortSignal.any([timeLimit, finished.signal]);
@@ -54,8 +55,8 @@ export const email = ({ smtp, from, to }: Email): Channel => ({
     const mail = {
       from,
       to: [...to],
-      subject: mailHeader(alertTitle(alert)),
-      text: terminalText(`${alertDetailLines(alert).join('\n')}\n`),
+      subject: mailHeader(title),
+      text: terminalText(`${lines.join('\n')}\n`),
     };
     try {
       signal.throwIfAborted();
@@ -70,5 +71,4 @@ export const email = ({ smtp, from, to }: Email): Channel => ({
       transport.close();
       finished.abort();
     }
-  },
-});
+  });
