@@ -1,4 +1,4 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { aWorkspace } from '../../cli/command-line.js';
@@ -44,4 +44,30 @@ test('--keep-records deletes old records, but not the last green one, the baseli
   await night();
   await night('--keep-records', '30d');
   expect(await oldFiles()).toEqual([...ofOthers, nameOn('08')]);
+});
+
+test('--keep-records follows a cluster whose nodes move, and spares another of the same name and the files that it was given', async () => {
+  await using workspace = await aWorkspace();
+  await using node = await startTinyNode();
+  await workspace.write('aisbf-check.yaml', `${tinyClusterFile([node])}specs: [a.yaml]\n`);
+  await workspace.write('a.yaml', '- { name: root, request: GET /, expect: { status: 201 } }\n');
+  await workspace.run('diagnose', '--check', 'specs', '--record', 'new.ndjson');
+  const record = await readFile(join(workspace.folder, 'new.ndjson'), 'utf8');
+  const [first = '', ...rest] = record.split('\n');
+  function store(day: string, ...urls: readonly string[]) {
+    const start = JSON.parse(first);
+    const nodes = urls.map((url, index) => ({ ...start.cluster.nodes[0], id: `n${index + 1}`, url }));
+    const moved = { ...start, at: `2020-01-${day}T00:00:00.000Z`, cluster: { ...start.cluster, nodes } };
+    return workspace.write(`reports/${nameOn(day)}`, [JSON.stringify(moved), ...rest].join('\n'));
+  }
+  await store('01', 'http://production.test');
+  await store('02', 'http://retired.test');
+  await store('03', 'http://retired.test', node.url);
+  await store('04', node.url);
+  await symlink(join(workspace.folder, 'reports', nameOn('04')), join(workspace.folder, 'baseline.ndjson'));
+
+  const { stderr } = await workspace.run('nightly', '--check', 'specs', '--keep-records', '30d', '--baseline', 'baseline.ndjson');
+  expect(stderr).toContain('2 run records deleted');
+  const oldFiles = (await readdir(join(workspace.folder, 'reports'))).filter((name) => name.includes('2020-01'));
+  expect(oldFiles.toSorted()).toEqual([nameOn('01'), nameOn('04')]);
 });

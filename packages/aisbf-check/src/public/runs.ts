@@ -4,6 +4,7 @@ export { changesBetween, touchesAny } from '../changes/changes-between.js';
 export { type ClusterState, stateOf as clusterStateOf, updatedState } from '../changes/state.js';
 export { allChecks } from '../checks/registry.js';
 export { expiredRecords, type Retention } from '../cli/changes/expired-records.js';
+export { runsIn } from '../cli/changes/stored-runs.js';
 export { plannedTimeout } from '../cli/cluster-run/planned-timeout.js';
 export { narrowedBy, select } from '../cli/cluster-run/select.js';
 export { compareRuns } from '../cli/compare/compare-runs.js';

@@ -27,6 +27,7 @@ import { type FleetRun, notifyOfCauses } from '../fleet/notify-of-causes.js';
 import { runFleet } from '../fleet/run-fleet.js';
 import { backfillAddresses } from '../history/backfill-addresses.js';
 import { BestEffortHistory } from '../history/best-effort-history.js';
+import { HISTORY_FILE } from '../history/open-history.js';
 import { nameWithoutRecord } from '../history/run-summary.js';
 import { downloadLatestRecords } from '../storage/download-records.js';
 import { openBucket, type S3Bucket } from '../storage/s3-bucket.js';
@@ -41,7 +42,7 @@ const REPORTS_FOLDER = 'reports';
 async function saveAndNotify(fleetRun: FleetRun, { failOn, upload }: FleetOptions, bucket: S3Bucket | undefined, io: Io): Promise<void> {
   const folder = resolve(io.cwd, REPORTS_FOLDER);
   const { fleet, outcomes, problems } = fleetRun;
-  const history = new BestEffortHistory(join(folder, 'history.sqlite'), problems.storageFailed);
+  const history = new BestEffortHistory(join(folder, HISTORY_FILE), problems.storageFailed);
   const runs = outcomes.flatMap(({ run }) => run ?? []);
   await history.use(async (store) => {
     // A history from an earlier version lacks the addresses that distinguish clusters with the same name.

@@ -6,7 +6,7 @@ import { historyOf } from '../history/history.js';
 import { historyText } from '../history/history-text.js';
 import { chooseDefaultSeries } from '../history/main-series.js';
 import { newRecordsIn } from '../history/new-records.js';
-import { openHistory } from '../history/open-history.js';
+import { HISTORY_FILE, openHistory } from '../history/open-history.js';
 import type { HistoryStore } from '../history/store.js';
 
 export interface HistoryOptions {
@@ -33,7 +33,7 @@ export async function history(path: string, { clusterName, since, keep, json }: 
   if (!existsSync(absolutePath))
     throw new UsageError(`Failed to read ${path}: it does not exist. Please name a folder with run records, or a history file.`);
   const isFolder = statSync(absolutePath).isDirectory();
-  using store = await openHistory(isFolder ? join(absolutePath, 'history.sqlite') : absolutePath);
+  using store = await openHistory(isFolder ? join(absolutePath, HISTORY_FILE) : absolutePath);
   const added = isFolder ? await addNewRecords(store, absolutePath, io) : 0;
   const forgotten = keep === undefined ? 0 : store.forget(daysBefore(io.now(), keep));
   io.stderr.write(`${plural(added, 'run')} added${forgotten === 0 ? '' : `, ${forgotten} forgotten`}\n`);

@@ -15,6 +15,7 @@ import {
   select,
   startTimeLimit,
 } from 'aisbf-check/runs';
+import { compact } from 'es-toolkit';
 import { notifyOfChanges } from '../alerts/notify-of-changes.js';
 import { notifyOfGap, obstacleOfError, obstacleOfRun } from '../alerts/notify-of-gap.js';
 import { notifyOfProblems } from '../alerts/notify-of-problems.js';
@@ -25,7 +26,8 @@ import { BestEffortHistory } from '../history/best-effort-history.js';
 import { daysBefore } from '../history/days.js';
 import { isFlaky } from '../history/flakiness.js';
 import { historySection } from '../history/history-section.js';
-import { CLUSTER_PAGE, htmlReportPathFor } from '../history/page-of-run.js';
+import { HISTORY_FILE } from '../history/open-history.js';
+import { htmlReportPathFor } from '../history/page-of-run.js';
 import { clusterAndFilterOf } from '../history/series.js';
 import type { HistoryStore } from '../history/store.js';
 import { pruneRecords } from '../storage/prune-records.js';
@@ -33,8 +35,6 @@ import { openBucket } from '../storage/s3-bucket.js';
 import { uploadRecords } from '../storage/upload-records.js';
 import { bestEffort } from './best-effort.js';
 import type { NightlyOptions } from './nightly-options.js';
-
-const HISTORY_FILE = 'history.sqlite';
 
 /** The history lies beside the record. A run with `--record` would otherwise lose the cluster's open alerts in silence. */
 function noteOtherHistory(used: string, { cwd, stderr }: Io): void {
@@ -49,14 +49,17 @@ function noteOtherHistory(used: string, { cwd, stderr }: Io): void {
 const HTML_REPORT = { format: 'html', option: '--report html=FILE' } as const;
 const STDOUT_TARGET = '-';
 
-function withHtmlReport({ report: requestedReports = [], ...options }: RunCommandOptions, defaultPath: string): RunCommandOptions {
-  const isRequested = requestedReports.some(({ format }) => format === HTML_REPORT.format);
-  const reports = isRequested ? requestedReports : [...requestedReports, HTML_REPORT];
-  return {
-    ...options,
-    report: reports.map((report) => (report.format === HTML_REPORT.format ? { target: defaultPath, ...report } : report)),
-  };
+async function withHtmlReport(options: RunCommandOptions, choosePath: () => Promise<string>): Promise<RunCommandOptions> {
+  const { report: requested = [] } = options;
+  const reports: typeof requested = requested.some(({ format }) => format === HTML_REPORT.format) ? requested : [...requested, HTML_REPORT];
+  const lacksPath = ({ format, target }: (typeof reports)[number]): boolean => format === HTML_REPORT.format && target === undefined;
+  if (!reports.some(lacksPath)) return options;
+  const target = await choosePath();
+  return { ...options, report: reports.map((report) => (lacksPath(report) ? { ...report, target } : report)) };
 }
+
+const filesNamedIn = ({ baseline, against, record, summary, report = [] }: RunCommandOptions): readonly string[] =>
+  compact([baseline, against, record, summary, ...report.map(({ target }) => target)]);
 
 const HISTORY_DAYS = 30;
 
@@ -114,14 +117,13 @@ async function runAndNotify({ upload, keepRecords, ...options }: NightlyOptions,
   const selection = select(checks, cluster, options, io.cwd);
   const subject = { name: cluster.name, addresses: addressesOf(cluster), scope: scopeOf(narrowedBy(selection, options.vantage), checks) };
   if (keepRecords !== undefined)
-    await pruneRecords({ clusterName: cluster.name, checks, days: keepRecords, baseline: options.baseline }, io).catch(
+    await pruneRecords({ cluster: subject, checks, days: keepRecords, givenFiles: filesNamedIn(options) }, io).catch(
       problems.storageFailed,
     );
   noteOtherHistory(history.file, io);
   const record = options.record ?? join(RECORDS_FOLDER, recordFileName(cluster.name, io.now()));
-  // A failure of the history is reported only if it still occurs after the run.
-  const page = await htmlReportPathFor(subject, history.file).catch(() => CLUSTER_PAGE);
-  const result = await run({ ...withHtmlReport(options, page), record }, checks, night, io);
+  const withPage = await withHtmlReport(options, () => htmlReportPathFor(subject, history.file, io.cwd));
+  const result = await run({ ...withPage, record }, checks, night, io);
   if (result === undefined) return;
 
   const { document } = assessmentFor('service', result);

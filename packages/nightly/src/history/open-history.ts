@@ -4,6 +4,8 @@ import { realPathOf } from './database-file.js';
 import { waitUntilFree } from './lock.js';
 import { HistoryStore } from './store.js';
 
+export const HISTORY_FILE = 'history.sqlite';
+
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
 

@@ -1,28 +1,43 @@
-import { dirname, join } from 'node:path';
+import { createHash } from 'node:crypto';
+import { dirname, join, resolve } from 'node:path';
+import { RECORDS_FOLDER } from 'aisbf-check/commands';
 import { backfillAddresses } from './backfill-addresses.js';
 import { areAllAddressesLocal } from './is-local.js';
 import { openHistory } from './open-history.js';
+import { claimPage, type PageOwner } from './page-owner.js';
 import type { ClusterAndFilter } from './series.js';
 
-export const CLUSTER_PAGE = 'reports/report.html';
+const HASH_LENGTH = 8;
 
-const fileName = (id: string): string => `${id.replace(/[^A-Za-z0-9._]+/g, '-')}.html`;
+const pageNamed = (name: string): string => join(RECORDS_FOLDER, `${name.replace(/[^A-Za-z0-9._]+/g, '-')}.html`);
 
-/**
- * Returns the path of a run's HTML report. The main report should show the whole cluster, so a filtered run or a run in a local test lab
- * gets a separate file. The exception is a history without any unfiltered run: every run then writes the main report.
- *
- * @param clusterAndFilter the run's cluster, and its filter such as `--node aisbf-3`
- * @param historyFile the path of the history database, which lies beside the saved runs
- */
-export async function htmlReportPathFor(clusterAndFilter: ClusterAndFilter, historyFile: string): Promise<string> {
+const MAIN_PAGE = pageNamed('report');
+
+async function placeInHistory(subject: ClusterAndFilter, historyFile: string): Promise<{ id: string; isSideRun: boolean }> {
   using store = await openHistory(historyFile);
   await backfillAddresses(store, dirname(historyFile));
-  const { id, scope } = store.seriesOf(clusterAndFilter);
-  // The main report belongs to the cluster with the earliest unfiltered run.
+  const { id, scope } = store.seriesOf(subject);
   const mainSeriesId = store.firstCluster();
-  const mainReportIsTaken = mainSeriesId !== undefined && mainSeriesId !== id;
-  const isFiltered = scope !== '';
-  const needsSeparateFile = mainReportIsTaken && (isFiltered || areAllAddressesLocal(clusterAndFilter.addresses));
-  return needsSeparateFile ? join(dirname(CLUSTER_PAGE), fileName(id)) : CLUSTER_PAGE;
+  const hasOtherMainSeries = mainSeriesId !== undefined && mainSeriesId !== id;
+  return { id, isSideRun: hasOtherMainSeries && (scope !== '' || areAllAddressesLocal(subject.addresses)) };
+}
+
+/**
+ * Returns the path of a run's HTML report. The main page belongs to the first cluster that writes it, and every other cluster gets a separate
+ * file. So does a filtered run or a run in a local test lab, once the history has an unfiltered run.
+ *
+ * @param subject the run's cluster, and its filter such as `--node aisbf-3`
+ */
+export async function htmlReportPathFor(subject: ClusterAndFilter, historyFile: string, cwd: string): Promise<string> {
+  const { name, addresses, scope } = subject;
+  // A failure of the history is reported only if it still occurs after the run.
+  const { id, isSideRun } = await placeInHistory(subject, historyFile).catch(() => ({ id: `${name} ${scope}`.trim(), isSideRun: false }));
+  // People try a lab first, which must not keep the main page from their real cluster.
+  const isEarlierLab = (owner: PageOwner): boolean => areAllAddressesLocal(owner.addresses) && !areAllAddressesLocal(addresses);
+  if (!isSideRun && (await claimPage(resolve(cwd, MAIN_PAGE), subject, isEarlierLab))) return MAIN_PAGE;
+  const ownPage = pageNamed(id);
+  if (ownPage !== MAIN_PAGE && (await claimPage(resolve(cwd, ownPage), subject, () => false))) return ownPage;
+  // Different ids can give the same file name, and separate histories can give the same id.
+  const hash = createHash('sha256').update(`${id} ${addresses[0]}`).digest('hex');
+  return pageNamed(`${id} ${hash.slice(0, HASH_LENGTH)}`);
 }

@@ -1,7 +1,8 @@
 import type { ClusterState } from 'aisbf-check/runs';
-import { countBy, groupBy, maxBy } from 'es-toolkit';
+import { groupBy } from 'es-toolkit';
 import type { Database } from 'node-sqlite3-wasm';
 import type { SentAlert } from '../alerts/sent-alert.js';
+import { clusterIdOf, type KnownAddress } from './cluster-id.js';
 import { DatabaseFile, IN_MEMORY } from './database-file.js';
 import type { CaseFailureCounts } from './flakiness.js';
 import { GAP_TABLE, GapTable } from './gap-table.js';
@@ -170,28 +171,17 @@ export class HistoryStore implements Disposable {
     });
   }
 
-  /**
-   * Returns the id of a run's cluster. The name alone is not enough, because several clusters may share a name. The addresses may also change
-   * as nodes are added or moved. So among the stored clusters with this name, the cluster with the most matching addresses is chosen.
-   * If no address matches, the cluster is new. Its id is its name, or `NAME at FIRST_ADDRESS` if the name is already an id.
-   */
-  #clusterOf({ name, addresses }: Pick<ClusterAndFilter, 'name' | 'addresses'>): string {
-    const addressRows = this.#database.all('SELECT cluster, address FROM addresses WHERE name = ?', [name]);
-    const [first] = addresses;
-    if (addressRows.length === 0 || first === undefined) return name;
-    const commonAddressCounts = countBy(
-      addressRows.filter((row) => addresses.includes(text(row, 'address'))),
-      (row) => text(row, 'cluster'),
-    );
-    const [likeliest] = maxBy(Object.entries(commonAddressCounts), ([, count]) => count) ?? [];
-    if (likeliest !== undefined) return likeliest;
-    return addressRows.some((row) => row['cluster'] === name) ? `${name} at ${first}` : name;
+  /** Returns the addresses of all clusters with a name. */
+  knownAddresses(name: string): readonly KnownAddress[] {
+    return this.#database
+      .all('SELECT cluster, address FROM addresses WHERE name = ?', [name])
+      .map((row) => ({ cluster: text(row, 'cluster'), address: text(row, 'address') }));
   }
 
   /** The series may not have any runs yet. */
   seriesOf(clusterAndFilter: ClusterAndFilter): Series {
-    const cluster = this.#clusterOf(clusterAndFilter);
     const { name, scope } = clusterAndFilter;
+    const cluster = clusterIdOf(clusterAndFilter, this.knownAddresses(name));
     return { id: scope === '' ? cluster : `${cluster} ${scope}`, name, cluster, scope };
   }
 

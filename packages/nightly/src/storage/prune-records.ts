@@ -1,19 +1,27 @@
-import { rm } from 'node:fs/promises';
+import { realpath, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { type Io, messageOf, plural } from 'aisbf-check/commands';
 import { expiredRecords, type Retention } from 'aisbf-check/runs';
 import { daysBefore } from '../history/days.js';
+import { recordsOfCluster } from '../history/records-of-cluster.js';
+import type { ClusterAndFilter } from '../history/series.js';
 
-interface Pruning extends Omit<Retention, 'before'> {
+interface Pruning extends Pick<Retention, 'checks'> {
+  readonly cluster: Pick<ClusterAndFilter, 'name' | 'addresses'>;
   readonly days: number;
-  /** The record of `--baseline`, which every run needs. */
-  readonly baseline: string | undefined;
+  /** The files that the command line names, such as the record of `--baseline`. They stay. */
+  readonly givenFiles: readonly string[];
 }
 
-/** Deletes old run records. It needs neither the history nor free space, so that it can free a full disk. */
-export async function pruneRecords({ days, baseline, ...cluster }: Pruning, { cwd, now, stderr }: Io): Promise<void> {
-  const expired = await expiredRecords({ ...cluster, before: daysBefore(now(), days) }, cwd, now());
-  const files = expired.map((path) => resolve(cwd, path)).filter((file) => baseline === undefined || file !== resolve(cwd, baseline));
+/** Deletes a cluster's old run records. It needs neither the history nor free space, so that it can free a full disk. */
+export async function pruneRecords({ cluster, checks, days, givenFiles }: Pruning, { cwd, now, stderr }: Io): Promise<void> {
+  // A file may be named through a symbolic link.
+  const realPathOf = (path: string): Promise<string> => realpath(resolve(cwd, path)).catch(() => resolve(cwd, path));
+  const given = new Set(await Promise.all(givenFiles.map(realPathOf)));
+  const own = await recordsOfCluster(cluster, cwd);
+  const files: string[] = [];
+  for (const path of await expiredRecords({ clusterName: cluster.name, checks, before: daysBefore(now(), days) }, cwd, now()))
+    if (own.has(path) && !given.has(await realPathOf(path))) files.push(resolve(cwd, path));
   const outcomes = await Promise.allSettled(files.map((file) => rm(file, { force: true })));
   const failures = outcomes.filter((outcome) => outcome.status === 'rejected');
   const deleted = files.length - failures.length;

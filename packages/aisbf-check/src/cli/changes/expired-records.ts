@@ -15,8 +15,8 @@ export interface Retention {
 }
 
 /**
- * Returns the paths of a cluster's expired records, relative to `cwd`. It leaves out the last green run of each filter, because later runs
- * are compared with it, and every file that a user has named.
+ * Returns the paths of the expired records of all clusters with one name, relative to `cwd`. It leaves out the last green run of each cluster
+ * and filter, because later runs are compared with it, and every file whose name a user has chosen.
  */
 export async function expiredRecords({ clusterName, checks, before }: Retention, cwd: string, now: Date): Promise<readonly string[]> {
   const archive = { folder: RECORDS_FOLDER, cwd, checks };
