@@ -9,6 +9,9 @@ export const SPECS_CHECK = 'specs';
 /** The JMESPath expression for a whole response body. */
 export const WHOLE_BODY = '@';
 
+/** Returns the words for what an expression selects. `whole` stands for `@`, which a reader need not know. */
+export const selectionName = (expression: string, whole = 'the body'): string => (expression.trim() === WHOLE_BODY ? whole : expression);
+
 /** The usual names of a folder with specs, beside the cluster file. */
 export const SPEC_FOLDERS = ['specs', 'spec', 'aisbf-specs'];
 

@@ -9,7 +9,7 @@ import { absenceOf } from '../engine/missing-fields.js';
 import { sharedAcrossCases } from '../engine/shared.js';
 import { structuralDiff } from '../engine/structural-diff.js';
 import type { Destination } from '../model/probe-request.js';
-import { type SpecStep, WHOLE_BODY } from '../model/spec.js';
+import { type SpecStep, selectionName } from '../model/spec.js';
 import type { Json } from '../model/test-result.js';
 import { comparedValueName } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
@@ -24,8 +24,6 @@ import { fillExpression } from './variables.js';
 export type CallFor = (to: Destination) => StepCall;
 
 const MAX_LISTED = 3;
-
-const nameOf = (expression: string): string => (expression === WHOLE_BODY ? 'the body' : expression);
 
 const listNodes = (nodes: readonly string[]): string =>
   nodes.length <= MAX_LISTED ? nodes.join(', ') : `${nodes.slice(0, MAX_LISTED).join(', ')} and ${nodes.length - MAX_LISTED} more`;
@@ -63,7 +61,7 @@ const comparisonOf = sharedAcrossCases(
 /** All nodes agree on what none of them has. */
 function evaluateSharedValue(value: Json, expression: string, { response }: CallResult, { expect }: SpecStep): Evaluation {
   const absence = response && absenceOf(expression, toJson(jsonIn(response)));
-  if (value === null || absence?.isMisspelt) return mismatch(`a value of ${nameOf(expression)} to compare`, absence?.text ?? 'none');
+  if (value === null || absence?.isMisspelt) return mismatch(`a value of ${selectionName(expression)} to compare`, absence?.text ?? 'none');
   if (absence !== undefined)
     return metWithWarning(
       `${expression} finds ${absence.text}, so the nodes agree on nothing there. If absence is meant, test it under json with exists: false`,
@@ -72,7 +70,7 @@ function evaluateSharedValue(value: Json, expression: string, { response }: Call
   const describesBody = expect.some(({ kind }) => kind === 'json' || kind === 'schema' || kind === 'shippedSchema');
   if (lengthOf(value) !== 0 || describesBody) return MET;
   return metWithWarning(
-    `${nameOf(expression)} is ${quote(value)} on all nodes, so there is nothing to compare. If that is meant, say so under json`,
+    `${selectionName(expression)} is ${quote(value)} on all nodes, so there is nothing to compare. If that is meant, say so under json`,
   );
 }
 
@@ -87,11 +85,11 @@ function evaluateAgreement(callResult: CallResult, expression: string, compariso
   const hasMajority = largestGroup.nodes.length * 2 > answered;
   if (!hasMajority) {
     const values = groups.slice(0, MAX_LISTED).map((group) => `${quote(group.value)} on ${listNodes(group.nodes)}`);
-    return mismatch(`${nameOf(expression)} to be the same on all nodes`, values.join('; '));
+    return mismatch(`${selectionName(expression)} to be the same on all nodes`, values.join('; '));
   }
   if (isEqual(value, largestGroup.value)) return MET;
   const differences = mismatch(
-    `${nameOf(expression)} to be the same as on ${listNodes(largestGroup.nodes)}`,
+    `${selectionName(expression)} to be the same as on ${listNodes(largestGroup.nodes)}`,
     structuralDiff(largestGroup.value, value).join('; '),
   );
   return { ...differences, diff: { expected: largestGroup.value, received: value } };

@@ -3,11 +3,11 @@ import { patternSource, SlowPatternError } from '../../contracts/user-pattern.js
 import { toJson } from '../../engine/json.js';
 import { absenceOf } from '../../engine/missing-fields.js';
 import type { Response } from '../../model/observation.js';
-import type { Capture } from '../../model/spec.js';
+import { type Capture, selectionName } from '../../model/spec.js';
 import { type Evaluation, metWithWarning, mismatch, undecided } from './mismatch.js';
 
 function describeSource(from: Capture['from']): string {
-  if (from.kind === 'json') return from.expression;
+  if (from.kind === 'json') return selectionName(from.expression);
   return from.kind === 'header' ? `the header ${from.name}` : `the ${from.kind}`;
 }
 

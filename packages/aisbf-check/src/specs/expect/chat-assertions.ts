@@ -4,6 +4,7 @@ import type { ChatMeaning } from '../../contracts/contract.js';
 import type { HttpResponse } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { ExpectedOf, Matcher } from '../../model/spec.js';
+import { selectionName } from '../../model/spec.js';
 import { fillExpression, fillMatcher, fillText, type Variables } from '../variables.js';
 import { evaluateBan, evaluateOtherCalls, evaluateRequiredCall } from './expected-calls.js';
 import {
@@ -63,7 +64,12 @@ function evaluateJsonContent(completion: Completion, expected: ExpectedOf<'conte
   if (answer === undefined) return withConditions(mismatch('JSON content', describeAnswer(completion)), ['is JSON']);
   if (expected.kind === 'contentSchema') return evaluateSchema('content', answer, expected.schema);
   const expression = fillExpression(expected.expression, variables);
-  return evaluateSelected(`${expression} in the answer`, expression, answer, fillMatcher(expected.matcher, variables));
+  return evaluateSelected(
+    `${selectionName(expression, 'the JSON')} in the answer`,
+    expression,
+    answer,
+    fillMatcher(expected.matcher, variables),
+  );
 }
 
 /** The members of a route do not tell, because a node may use a member that it does not list. */

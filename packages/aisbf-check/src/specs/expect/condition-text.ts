@@ -1,10 +1,12 @@
-import type { Capture, Expected, ExpectedCall, Matcher } from '../../model/spec.js';
+import { type Capture, type Expected, type ExpectedCall, type Matcher, selectionName } from '../../model/spec.js';
 import { testMatcher } from './matchers.js';
 
 const wordingOf = (matcher: Matcher): string => testMatcher(matcher, { value: '', exists: true }).wording;
 
 function callText({ name, arguments: matchers = {} }: ExpectedCall): string {
-  const conditions = Object.entries(matchers).map(([expression, matcher]) => `${expression} ${wordingOf(matcher)}`);
+  const conditions = Object.entries(matchers).map(
+    ([expression, matcher]) => `${selectionName(expression, 'the arguments')} ${wordingOf(matcher)}`,
+  );
   return `call of ${name}${conditions.length === 0 ? '' : `, with ${conditions.join(' and ')}`}`;
 }
 
@@ -19,9 +21,9 @@ export function conditionText(expected: Expected | Capture): string {
     case 'header':
       return `header ${expected.name} ${wordingOf(expected.matcher)}`;
     case 'json':
-      return `${expected.expression} ${wordingOf(expected.matcher)}`;
+      return `${selectionName(expected.expression)} ${wordingOf(expected.matcher)}`;
     case 'contentJson':
-      return `${expected.expression} of the content ${wordingOf(expected.matcher)}`;
+      return `${selectionName(expected.expression, 'the JSON')} of the content ${wordingOf(expected.matcher)}`;
     case 'finishReason':
       return `the finish reason ${wordingOf(expected.matcher)}`;
     case 'body':
@@ -37,7 +39,7 @@ export function conditionText(expected: Expected | Capture): string {
     case 'contentSchema':
       return 'content that fits the schema';
     case 'sameOnAllNodes':
-      return `${expected.expression} to be the same on all nodes`;
+      return `${selectionName(expected.expression)} to be the same on all nodes`;
     case 'toolCall':
       return `a ${callText(expected)}`;
     case 'forbiddenToolCall':

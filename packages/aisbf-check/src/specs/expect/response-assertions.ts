@@ -6,6 +6,7 @@ import { describeResponseBody } from '../../contracts/http-response.js';
 import { toJson } from '../../engine/json.js';
 import type { HttpResponse, Response } from '../../model/observation.js';
 import type { ExpectedOf, Matcher } from '../../model/spec.js';
+import { selectionName } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import { DROPPED_HEADERS } from '../../record/redact.js';
 import { fillExpression, fillMatcher, type Variables } from '../variables.js';
@@ -48,8 +49,8 @@ export function evaluateHeader({ headers }: HttpResponse, name: string, matcher:
 function evaluateExpression({ response, variables }: ResponseToEvaluate, template: string, matcher: Matcher): Evaluation {
   const expression = fillExpression(template, variables);
   const json = jsonIn(response);
-  if (json === undefined) return mismatch(describeExpected(expression, matcher), describeNonJson(response));
-  return evaluateSelected(expression, expression, toJson(json), matcher);
+  if (json === undefined) return mismatch(describeExpected(selectionName(expression), matcher), describeNonJson(response));
+  return evaluateSelected(selectionName(expression), expression, toJson(json), matcher);
 }
 
 const TTL = { eternal: -1, missing: -2 } as const;
