@@ -138,6 +138,21 @@ test.each([
   expect(exitCode).toBe(0);
 });
 
+test('the printed commands keep the cluster file, the configuration and the project of their run', async () => {
+  const nodes = await startNodes(BAD);
+  const project = await projectWith(nodes, {
+    'my staging.yaml': `${tinyClusterFile(nodes)}specs: [specs/]\n`,
+    'aisbf-check.yaml': 'nodes: ["http://production.invalid"]',
+    'staging.config.mjs': pluginConfig("{ cluster: 'my staging.yaml' }").replace('test: {', "test: { name: 'staging',"),
+    'specs/a.yaml': COLOURS,
+  });
+  const { all } = await project.vitest('run', '--config', 'staging.config.mjs');
+  const options = ['--config=staging.config.mjs', '--project=staging', 'specs/a.yaml:1'];
+  expect(all).toContain(`Repeat it with: AISBF_CHECK_CLUSTER='my staging.yaml' npx vitest run ${options.join(' ')}\n`);
+  expect(all).toMatch(/^Full report: .* judge \S+ --cluster 'my staging.yaml'$/m);
+  expect((await project.vitest('run', ...options)).all).toMatch(/FAIL .*the colours are listed > on n1/);
+});
+
 test('watch mode runs saved specs, but neither it nor a retry calls a provider that has failed', async () => {
   await using node = await startFakeAisbf();
   node.behave({ kind: 'status', status: 500 }, 'alpha');

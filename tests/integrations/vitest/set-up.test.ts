@@ -63,8 +63,15 @@ test('watch mode runs the files that a change affects', async () => {
   expect(await eventsAfter('root.json')).toEqual(['change one.yaml']);
   expect(await eventsAfter('specs/two.yaml')).toEqual([]);
   for (const path of ['aisbf-check.yaml', 'checks/own.mjs']) expect(await eventsAfter(path)).toEqual(ALL);
-  specFiles.haveMistakes = true;
+  const two = join(folder, 'specs/two.yaml');
+  specFiles.noteRun([two], { wasBlocked: true });
+  expect(await eventsAfter('specs/two.yaml')).toEqual(['change two.yaml']);
+  expect(await eventsAfter('root.json')).toEqual(['change one.yaml', 'change two.yaml']);
+  specFiles.noteRun([...specFiles.all], { wasBlocked: true });
   for (const path of ['specs/two.yaml', 'root.json']) expect(await eventsAfter(path)).toEqual(ALL);
+  specFiles.noteRun([...specFiles.all], { wasBlocked: false });
+  expect(await eventsAfter('specs/two.yaml')).toEqual([]);
+  specFiles.noteRun([two], { wasBlocked: true });
   await write('specs/new.yaml', '- { name: c, request: GET / }');
   expect(await eventsAfter('notes.txt')).toEqual([]);
   expect(await eventsAfter('specs/new.yaml')).toEqual(['add new.yaml']);

@@ -282,7 +282,7 @@ export interface Notify {
 
 /** A validated cluster file with its variables resolved. Every secret in it is wrapped in a {@link Secret}. */
 export interface Cluster {
-  /** The path that the user gave with `--cluster`. It is absent if the file was found without that option. */
+  /** The path that the user gave with `--cluster` or `$AISBF_CHECK_CLUSTER`. Suggested commands repeat it. */
   readonly file?: string;
   readonly name: string;
   /** The cluster's own environment name, default `production`. */

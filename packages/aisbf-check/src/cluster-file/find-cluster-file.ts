@@ -1,9 +1,13 @@
 import { access } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { isAbsolute, relative, resolve } from 'node:path';
+import { shellQuote } from '../model/shell-quote.js';
 import { ClusterFileError } from './problem.js';
 
 export const DEFAULT_CLUSTER_FILE = 'aisbf-check.yaml';
 export const CLUSTER_VARIABLE = 'AISBF_CHECK_CLUSTER';
+
+/** The lab sets this to its own cluster file, which it deletes when it ends. */
+const LAB_CLUSTER_VARIABLE = 'AISBF_LAB_CLUSTER';
 
 export interface ClusterFileLookup {
   readonly option?: string | undefined;
@@ -31,10 +35,20 @@ export async function findClusterFile({ option, env, cwd }: ClusterFileLookup): 
     return path;
   } catch (cause) {
     const isDefaultFile = option === undefined && fromVariable === undefined;
-    const initArgument = isDefaultFile ? '' : ` ${written}`;
+    const initArgument = isDefaultFile ? '' : ` ${shellQuote(written)}`;
     throw new ClusterFileError(path, [], {
       cause,
       summary: `Failed to find the cluster file: ${whyNotFound(option, fromVariable, cwd)}. Please write one with aisbf-check init${initArgument}, or name one with --cluster FILE (aisbf-check explain cluster-file describes every key).`,
     });
   }
+}
+
+/**
+ * Returns the path by which a command in `cwd` must name a cluster file. It is undefined for the default file, and for that of a lab,
+ * whose shell has the variable.
+ */
+export function fileForCommands(file: string, cwd: string, env: ClusterFileLookup['env']): string | undefined {
+  const path = relative(cwd, resolve(cwd, file));
+  if (path === DEFAULT_CLUSTER_FILE || file === env[LAB_CLUSTER_VARIABLE]) return undefined;
+  return isAbsolute(file) && path.startsWith('..') ? file : path;
 }

@@ -18,10 +18,10 @@ export function periodOf({ since, seen }: Pick<ClusterChange, 'since' | 'seen'>)
 const MAX_LINES = 3;
 
 /** Formats the cluster changes that belong to a finding, one per line. A line omits the period if the previous line has the same one. */
-export function changeLines(changes: readonly ClusterChange[] = []): readonly string[] {
+export function changeLines(changes: readonly ClusterChange[] = [], command = 'aisbf-check changes'): readonly string[] {
   const lines = changes.slice(0, MAX_LINES).map((change, index) => {
     const hasPreviousPeriod = change.since === changes[index - 1]?.since;
     return hasPreviousPeriod ? change.text : `${periodOf(change)}: ${change.text}`;
   });
-  return changes.length > MAX_LINES ? [...lines, `and ${changes.length - MAX_LINES} more: aisbf-check changes`] : lines;
+  return changes.length > MAX_LINES ? [...lines, `and ${changes.length - MAX_LINES} more: ${command}`] : lines;
 }

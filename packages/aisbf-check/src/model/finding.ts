@@ -133,4 +133,6 @@ export interface Finding {
   readonly waived: Waived | null;
   /** The changes since the last green run that affect the suspects. It is absent if there are none, or if there is no such run. */
   readonly changes?: readonly ClusterChange[];
+  /** The command that lists all changes. It is absent if `aisbf-check changes` finds the cluster file by itself. */
+  readonly changesCommand?: string;
 }

@@ -11,6 +11,7 @@ import { dataStrings, groupedBy } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Allowance } from '../model/effect.js';
 import type { TestCase } from '../model/test-case.js';
+import { toolCommand } from '../model/tool-command.js';
 import { type Coverage, EVERY_IDENTITY, type NotCovered } from './coverage-summary.js';
 import type { CheckSummary } from './document.js';
 import { needsSetting } from './remedies.js';
@@ -18,10 +19,10 @@ import { untestedForms } from './request-forms.js';
 import { isOverBudget, isStoreUntested, withUntestedStore } from './untested-stores.js';
 import { plural } from './words.js';
 
-const needsPermission = (area: string, allow: Allowance): NotCovered => ({
+const needsPermission = (cluster: Cluster, area: string, allow: Allowance): NotCovered => ({
   area,
   declare: `--allow ${allow}`,
-  example: `aisbf-check diagnose --allow ${allow}`,
+  example: toolCommand(cluster, 'diagnose --allow', allow),
   remedy: `--allow ${allow}`,
 });
 
@@ -49,14 +50,14 @@ function databaseCoverage(ctx: CheckContext): readonly NotCovered[] {
   if (mysql === undefined) return [needsSetting('database', 'mysql')];
   const missingSetting = settingMissingForCanary(ctx);
   if (missingSetting !== undefined) return [needsSetting('database writes', missingSetting)];
-  return allow.includes('mutates') ? [] : [needsPermission('database writes', 'mutates')];
+  return allow.includes('mutates') ? [] : [needsPermission(ctx.cluster, 'database writes', 'mutates')];
 }
 
 function cacheCoverage(cluster: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
   const { redis, allow } = cluster;
   if (isResponseCacheInMysql(cluster)) return [untestable('response cache', 'it is in MySQL, where it is not read', 'shared-cache')];
   if (redis === undefined) return [needsSetting('cache', 'redis')];
-  return allow.includes('spends') ? missingSettingOf('cache', cases) : [needsPermission('cache', 'spends')];
+  return allow.includes('spends') ? missingSettingOf('cache', cases) : [needsPermission(cluster, 'cache', 'spends')];
 }
 
 function cachedAnswerCoverage(cases: readonly JudgedCase[]): readonly NotCovered[] {
@@ -81,7 +82,7 @@ const redisCoverage = (cases: readonly JudgedCase[]): readonly NotCovered[] =>
 function routeCoverage(cluster: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
   const { routes, allow } = cluster;
   if (routes.length === 0) return specCalls(cluster).some(({ isChat }) => isChat) ? [] : [needsSetting('routes', 'routes')];
-  if (!allow.includes('spends')) return [needsPermission('routes', 'spends')];
+  if (!allow.includes('spends')) return [needsPermission(cluster, 'routes', 'spends')];
   return missingSettingOf('routes', cases);
 }
 
@@ -107,7 +108,7 @@ function budgetCoverage(view: RunView): readonly NotCovered[] {
     .map(([check, { length }]) => ({
       area: `${plural(length, 'test case')} of the check ${check}`,
       declare: 'the budget is too small',
-      example: 'aisbf-check gate --plan',
+      example: toolCommand(view.ctx.cluster, 'gate --plan'),
       remedy: null,
     }));
 }
@@ -124,11 +125,11 @@ function skippedBy(option: string, skipped: readonly TestCase[], example: string
   return [{ area, declare: `${option} skipped ${plural(skipped.length, 'test case')}`, example, remedy: null }];
 }
 
-export function stageCoverage({ record, cells }: RunView): readonly NotCovered[] {
+export function stageCoverage({ ctx, record, cells }: RunView): readonly NotCovered[] {
   const cutShort = cells.filter(wasCutShort).map(({ cell }) => cell);
   return [
-    ...skippedBy('--quick', record.planned?.leftOut ?? [], 'aisbf-check gate'),
-    ...skippedBy('--timeout', cutShort, 'aisbf-check gate --timeout 1h'),
+    ...skippedBy('--quick', record.planned?.leftOut ?? [], toolCommand(ctx.cluster, 'gate')),
+    ...skippedBy('--timeout', cutShort, toolCommand(ctx.cluster, 'gate --timeout 1h')),
   ];
 }
 
@@ -168,7 +169,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
         hasReason('one-node-only'),
         untestable('other nodes behind the balancer', 'all requests from this machine reach the same node', 'balancer-parity'),
       ),
-      ...onlyIf(hasReason('no-process-mark'), needsPermission('nodes as separate processes', 'mutates')),
+      ...onlyIf(hasReason('no-process-mark'), needsPermission(cluster, 'nodes as separate processes', 'mutates')),
       ...onlyIf(hasReason('no-login-count'), untestable('nodes as separate processes', 'no login count to compare', 'separate-processes')),
       ...onlyIf(hasSeveralWorkers, untestable('each worker by itself', 'a request cannot choose its worker', 'separate-processes')),
       ...onlyIf(hasReason('reload-of-one-worker'), untestable('dashboard changes', 'a reload reaches one worker', 'config-convergence')),

@@ -91,6 +91,7 @@ const finding = z.looseObject({
   rivals: z.array(z.array(suspect)),
   waived: waiver.nullable(),
   changes: z.array(change).exactOptional().describe('Changes in the cluster since the last passing run that affect its suspects.'),
+  changesCommand: z.string().exactOptional().describe('The command that lists all changes, if the run named a cluster file.'),
 });
 
 const status = z.enum(['pass', 'fail', 'unknown', 'not-evaluated', 'not-applicable']);

@@ -101,7 +101,7 @@ export function renderFinding(finding: Finding, { style, width, record, brief = 
   };
   add('evidence', ...evidenceLines(finding).slice(0, brief ? MAX_BRIEF_LINES : undefined));
   add('specs', ...explainedSpecLines(finding, brief ? MAX_BRIEF_LINES : MAX_SPECS));
-  add('changed', ...changeLines(finding.changes));
+  add('changed', ...changeLines(finding.changes, finding.changesCommand));
   if (!brief && finding.symptom !== null) add('symptom', SYMPTOM_WORDS[finding.symptom]);
   if (!brief && finding.layer !== null) add('layer', finding.layer);
   if (finding.fix !== null) add('fix', FIX_WORDS[finding.fix]);

@@ -49,7 +49,7 @@ function findingAnnotation(finding: Finding, document: Document, folder: string)
     ...differencesFor(document, finding).map(differenceLine),
     ...evidenceLines(finding),
     ...explainedSpecLines(finding).map((line) => `spec: ${line}`),
-    ...changeLines(finding.changes).map((line) => `changed: ${line}`),
+    ...changeLines(finding.changes, finding.changesCommand).map((line) => `changed: ${line}`),
     `cluster: ${cluster}`,
     ...adviceLines(finding),
     `next: ${finding.next}`,

@@ -6,6 +6,7 @@ import type { Check } from '../engine/check.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { decodePermissionSets, type PermissionSets } from '../model/permission-sets.js';
+import { toolCommand } from '../model/tool-command.js';
 import { allowOptions, isBuiltIn, permissionSetsOf } from './remedies.js';
 
 /** A required check that neither passed nor failed. */
@@ -38,7 +39,6 @@ const HINTS: Readonly<Record<string, string>> = {
   'would-trip-cooldown': 'Fix the earlier provider failure, or send it anyway with --allow harm.',
   'waited-too-long': 'Repair what was slow or timed out, and run it again.',
   'known-slow': 'Repair the slow node, or exclude it with nodes[].drain.',
-  'not-asked': 'The record lacks its probes: make a new one with aisbf-check diagnose --record FILE.',
   busy: 'Run it again when this machine is less busy, or on another one.',
   interrupted: 'Run it again and let it finish. Raise --timeout if it needs more time.',
   'node-left': `If no rollout removed that node, read its log: the request may have crashed it. ${RERUN_AFTER_ROLLOUT}`,
@@ -64,9 +64,11 @@ function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]):
     return testsDeclaredRoute(view, testCase) ? 'Add that line to the cluster file.' : addSettingOrDropCheckHint(cell.check);
   const allow = missingPermissionsOf(testCase, view, checks);
   if (allow.flat().length > 0) return `Run it with ${allowOptions(allow)}.`;
-  if (verdict.data['class'] === 'store-denied') return 'Grant the permission: aisbf-check doctor prints the line.';
-  if (verdict.code === 'store-access') return 'Correct the account in the cluster file: aisbf-check doctor tests it.';
+  const { cluster } = view.ctx;
+  if (verdict.data['class'] === 'store-denied') return `Grant the permission: ${toolCommand(cluster, 'doctor')} prints the line.`;
+  if (verdict.code === 'store-access') return `Correct the account in the cluster file: ${toolCommand(cluster, 'doctor')} tests it.`;
   const { because } = verdict.data;
+  if (because === 'not-asked') return `The record lacks its probes: make a new one with ${toolCommand(cluster, 'diagnose --record FILE')}.`;
   const hint = typeof because === 'string' ? HINTS[because] : undefined;
   if (hint !== undefined) return hint;
   if (verdict.code === 'in-cooldown') return 'Run it again when the cooldown of the provider has ended.';

@@ -43,7 +43,7 @@ function renderFinding(finding: Finding, document: Document): string {
   const fields: readonly (readonly [label: string, text: string])[] = [
     ['evidence', evidenceLines(finding).map(markdownText).join('<br>')],
     ['specs', explainedSpecLines(finding).map(markdownText).join('<br>')],
-    ['changed', changeLines(finding.changes).map(markdownText).join('<br>')],
+    ['changed', changeLines(finding.changes, finding.changesCommand).map(markdownText).join('<br>')],
     ['symptom', symptom === null ? '' : SYMPTOM_WORDS[symptom]],
     ['layer', layer ?? ''],
     ['fix', fix === null ? '' : FIX_WORDS[fix]],

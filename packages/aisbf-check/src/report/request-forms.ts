@@ -5,6 +5,7 @@ import { isSkippedForMissingSetting } from '../engine/results.js';
 import { casesOfCheck, isConclusive } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import type { HttpRequest } from '../model/probe-request.js';
+import { toolCommand } from '../model/tool-command.js';
 import { isFilteredOrShard } from '../record/gaps.js';
 import type { NotCovered } from './coverage-summary.js';
 import { needsSetting } from './remedies.js';
@@ -113,6 +114,6 @@ export function untestedForms(view: RunView): readonly NotCovered[] {
     const isUntestedEverywhere = untested.length === usedEntries.length;
     const area = isUntestedEverywhere ? name : `${name} ${ENTRY_LABELS[firstUntested.entry]}`;
     if (setting) return needsSetting(area, setting);
-    return { area, declare: 'this run sent none', example: 'aisbf-check diagnose --all', remedy: null };
+    return { area, declare: 'this run sent none', example: toolCommand(view.ctx.cluster, 'diagnose --all'), remedy: null };
   });
 }

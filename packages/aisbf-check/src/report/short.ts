@@ -25,7 +25,7 @@ function findingLines(finding: Document['findings'][number], compared: readonly 
     ...compared,
     ...evidence.map((line, index) => (index === 0 ? `evidence: ${line}` : line)),
     ...(finding.specs === undefined ? [] : [`specs: ${explainedSpecLines(finding).join('; ')}`]),
-    ...(finding.changes === undefined ? [] : [`changed: ${changeLines(finding.changes).join('; ')}`]),
+    ...(finding.changes === undefined ? [] : [`changed: ${changeLines(finding.changes, finding.changesCommand).join('; ')}`]),
     ...(finding.likely === undefined ? [] : [`likely: ${finding.likely.map(({ cause }) => cause).join('; ')}`]),
     `first check: ${finding.firstCheck}`,
     `next: ${finding.next}`,

@@ -2,7 +2,7 @@ import { loadBuiltInAndOwnChecks } from '../checks/own/load-own-checks.js';
 import { OwnCheckError } from '../checks/own/own-check-error.js';
 import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
-import { findClusterFile } from '../cluster-file/find-cluster-file.js';
+import { fileForCommands, findClusterFile } from '../cluster-file/find-cluster-file.js';
 import { loadClusterFile } from '../cluster-file/load.js';
 import { formatProblem } from '../cluster-file/problem.js';
 import { dnsChangesOf } from '../cluster-file/resolve-nodes.js';
@@ -61,7 +61,8 @@ export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
       `the id ${SPECS_CHECK} of your own check is needed for the specs that this file names`,
       'give the check another id',
     );
-  const withFilePath = cluster === undefined ? loaded : { ...loaded, file: cluster };
+  const namedFile = cluster ?? fileForCommands(file, cwd, env);
+  const withFilePath = namedFile === undefined ? loaded : { ...loaded, file: namedFile };
   return { cluster: applyOptions(withFilePath), checks: checks ?? availableChecks ?? allChecks };
 }
 

@@ -40,7 +40,9 @@ export async function writeLabFiles(lab: Lab, userFile?: UserClusterFile): Promi
   const mysqlLogin = join(labFolder(lab), 'my.cnf');
   // The variables of the user's real cluster file are emptied, so that a command cannot load that file by mistake.
   const emptied = Object.fromEntries((userFile?.variables ?? []).map((name) => [name, '']));
-  const env = { ...emptied, ...lab.env, ...playbookVariables(lab), MYSQL_LOGIN: mysqlLogin, AISBF_CHECK_CLUSTER: clusterFile };
+  // The second variable keeps this temporary path out of the commands that a report suggests.
+  const clusterVariables = { AISBF_CHECK_CLUSTER: clusterFile, AISBF_LAB_CLUSTER: clusterFile };
+  const env = { ...emptied, ...lab.env, ...playbookVariables(lab), MYSQL_LOGIN: mysqlLogin, ...clusterVariables };
   const lines = Object.entries(env).map(([name, value]) => `export ${name}=${shellQuote(value)}\n`);
   await writeFile(mysqlLogin, mysqlClientOptions(lab), { mode: OWNER_ONLY_MODE });
   await writeFile(envFile, lines.join(''), { mode: OWNER_ONLY_MODE });

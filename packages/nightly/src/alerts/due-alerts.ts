@@ -58,7 +58,10 @@ export function dueAlerts(
   }: {
     readonly now: Date;
     readonly remindAfterHours: number;
-    readonly findings: ReadonlyMap<string, Partial<Pick<Finding, 'firstCheck' | 'next' | 'changes'>> & Pick<Alert, 'specs'>>;
+    readonly findings: ReadonlyMap<
+      string,
+      Partial<Pick<Finding, 'firstCheck' | 'next' | 'changes' | 'changesCommand'>> & Pick<Alert, 'specs'>
+    >;
   },
 ): readonly Alert[] {
   const latestEpisodes = uniqBy(episodes, ({ fingerprint }) => fingerprint);
@@ -69,7 +72,7 @@ export function dueAlerts(
     if (kind === undefined) return [];
     const finding = kind === 'resolved' ? undefined : findings.get(fingerprint);
     const advice = finding === undefined ? {} : { firstCheck: finding.firstCheck, next: finding.next };
-    const changed = finding?.changes === undefined ? {} : { changed: [...changeLines(finding.changes)] };
+    const changed = finding?.changes === undefined ? {} : { changed: [...changeLines(finding.changes, finding.changesCommand)] };
     const specs = finding?.specs?.length ? { specs: finding.specs } : {};
     const reopened = kind === 'new' && episode.before > 0 ? ({ reopened: true } as const) : {};
     return [{ kind, ...reopened, cluster, fingerprint, title, severity, since: episode.from, runs, ...changed, ...specs, ...advice }];

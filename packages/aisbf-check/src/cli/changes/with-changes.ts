@@ -2,6 +2,7 @@ import { changesBetween, touchesAny } from '../../changes/changes-between.js';
 import { stateOf } from '../../changes/state.js';
 import type { Check } from '../../engine/check.js';
 import type { Finding } from '../../model/finding.js';
+import { toolCommand } from '../../model/tool-command.js';
 import { RECORDS_FOLDER } from '../../record/file-name.js';
 import { messageOf } from '../../record/record-error.js';
 import type { Assessment } from '../../report/assessment.js';
@@ -17,6 +18,8 @@ const MAX_EVALUATED_RUNS = 10;
  */
 export async function withChanges<Run extends Assessment>(run: Run, checks: readonly Check[], { cwd, stderr }: Io): Promise<Run> {
   const { view, document, causes } = run;
+  const { cluster } = view.ctx;
+  const command = cluster.file === undefined ? {} : { changesCommand: toolCommand(cluster, 'changes') };
   try {
     const lastGreenRun = await lastGreenBefore(view.record.started, { folder: RECORDS_FOLDER, cwd, checks }, MAX_EVALUATED_RUNS);
     if (lastGreenRun === undefined) return run;
@@ -24,7 +27,7 @@ export async function withChanges<Run extends Assessment>(run: Run, checks: read
     const annotated = new Map(
       document.findings.map((finding): [Finding, Finding] => {
         const changes = allChanges.filter((change) => touchesAny(change, finding.culprits));
-        return [finding, changes.length === 0 ? finding : { ...finding, changes }];
+        return [finding, changes.length === 0 ? finding : { ...finding, changes, ...command }];
       }),
     );
     const annotate = (finding: Finding): Finding => annotated.get(finding) ?? finding;
@@ -34,7 +37,9 @@ export async function withChanges<Run extends Assessment>(run: Run, checks: read
       causes: new Map([...causes].map(([id, findings]) => [id, findings.map(annotate)])),
     };
   } catch (error) {
-    stderr.write(`Failed to compare with the last green run: ${messageOf(error)}. Please see aisbf-check changes --debug.\n`);
+    stderr.write(
+      `Failed to compare with the last green run: ${messageOf(error)}. Please see ${toolCommand(cluster, 'changes --debug')}.\n`,
+    );
     return run;
   }
 }

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { NO_PROXY_AT_ALL, saidProxy } from '../../cluster-file/with-proxy.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
+import { toolCommand } from '../../model/tool-command.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { runDoctor } from '../doctor/run.js';
 import { shortPath } from '../output/short-path.js';
@@ -114,8 +115,7 @@ async function discoverAnswers(
   return answersFromDiscovery(given, createDiscovery(io.env, interrupt.signal, discoveryOptions), say);
 }
 
-const nextCommand = (command: string, file: string): string =>
-  `aisbf-check ${command}${file === 'aisbf-check.yaml' ? '' : ` --cluster ${file}`}`;
+const nextCommand = (command: string, file: string): string => toolCommand(file === 'aisbf-check.yaml' ? {} : { file }, command);
 
 /**
  * Prints the path of the new file and the next step. Returns true if all variables that the file refers to are set.

@@ -71,7 +71,7 @@ export function listedFinding(finding: Finding, diagnoses: Diagnoses): Finding {
   const [spec] = finding.specs ?? [];
   return {
     ...pick(finding, ['id', 'severity', 'symptom', 'layer', 'fix', 'pattern', 'checks', 'failedChecks', 'specs']),
-    ...pick(finding, ['attribution', 'waived', 'changes']),
+    ...pick(finding, ['attribution', 'waived', 'changes', 'changesCommand']),
     ...(finding.about !== undefined && hasOnlyNames(fingerprintOf(finding)) && { about: finding.about }),
     ...(finding.replaces && { replaces: finding.replaces.filter(hasOnlyNames) }),
     culprits,

@@ -8,6 +8,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
 import { shellQuote, shellRedisUrl, shellSecret } from '../../model/shell-quote.js';
 import type { TestCase } from '../../model/test-case.js';
+import { toolCommand } from '../../model/tool-command.js';
 import { commentOnFirstFailure } from '../facts/expectation.js';
 import { curlTarget } from './curl.js';
 
@@ -142,17 +143,14 @@ export function redisCli({ ctx: { cluster } }: RunView, command: string): string
   return `redis-cli -u "${redis === undefined ? '' : shellRedisUrl(redis)}" ${command}`;
 }
 
-const toolCommand = ({ ctx: { cluster } }: RunView, ...words: readonly string[]): string =>
-  ['aisbf-check', ...words, ...(cluster.file === undefined ? [] : ['--cluster', shellQuote(cluster.file)])].join(' ');
-
-export const rerunDoctorCommand = (view: RunView): string => toolCommand(view, 'doctor', ...proxyOption(view.ctx.cluster));
+export const rerunDoctorCommand = (view: RunView): string => toolCommand(view.ctx.cluster, 'doctor', ...proxyOption(view.ctx.cluster));
 
 /** Without `--allow`, a new run would send no chats. */
 const allowOption = ({ ctx: { cluster } }: RunView): readonly string[] =>
   cluster.allow.length === 0 ? [] : ['--allow', shellQuote(cluster.allow.join(','))];
 
 export const rerunGateCommand = (view: RunView): string =>
-  toolCommand(view, 'gate', ...allowOption(view), ...proxyOption(view.ctx.cluster));
+  toolCommand(view.ctx.cluster, 'gate', ...allowOption(view), ...proxyOption(view.ctx.cluster));
 
 /** The filters that narrow a run. An empty selection runs everything. */
 export interface Selection {
@@ -168,7 +166,7 @@ export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: 
     ...(spec === undefined ? [] : ['--spec', shellQuote(spec)]),
   ];
   return toolCommand(
-    view,
+    view.ctx.cluster,
     'diagnose',
     ...filterOptions,
     ...allowOption(view),

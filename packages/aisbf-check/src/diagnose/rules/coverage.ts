@@ -2,6 +2,7 @@ import { isAuthenticationOff } from '../../engine/choices.js';
 import { DECLARATIONS } from '../../engine/declare.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
+import { shellQuote } from '../../model/shell-quote.js';
 import { isFilteredOrShard } from '../../record/gaps.js';
 import { describeFinding } from '../claims/describe-finding.js';
 
@@ -23,7 +24,7 @@ export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): reado
           'a node that fell back to its own SQLite file passes all of them',
         ],
       },
-      next: 'aisbf-check init --force',
+      next: `aisbf-check init --force${cluster.file === undefined ? '' : ` ${shellQuote(cluster.file)}`}`,
       checks: [],
       attribution: 'attributed',
       rivals: [],

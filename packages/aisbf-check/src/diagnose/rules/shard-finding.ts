@@ -1,6 +1,7 @@
 import { didNotPass, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
+import { toolCommand } from '../../model/tool-command.js';
 import type { Shard } from '../../record/events.js';
 import { describeFinding } from '../claims/describe-finding.js';
 import type { NamedFinding } from '../claims/named-finding.js';
@@ -30,7 +31,7 @@ export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readon
       outside: { failed: 0, of: 0 },
       facts: [failureCounts(failures)],
     },
-    next: 'aisbf-check merge RECORD...',
+    next: toolCommand(view.ctx.cluster, 'merge RECORD...'),
     checks: unique(failures.map(({ cell }) => cell.check)),
     attribution: 'unattributed',
     rivals: [],

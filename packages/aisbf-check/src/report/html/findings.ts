@@ -26,7 +26,7 @@ function fieldsOf(finding: Finding, recordPath: string | null): readonly Field[]
   const fields: readonly (Field | undefined)[] = [
     ['evidence', paragraphs(evidenceLines(finding))],
     finding.specs && ['specs', paragraphs(explainedSpecLines(finding))],
-    finding.changes && ['changed', paragraphs(changeLines(finding.changes))],
+    finding.changes && ['changed', paragraphs(changeLines(finding.changes, finding.changesCommand))],
     symptom === null ? undefined : ['symptom', SYMPTOM_WORDS[symptom]],
     layer === null ? undefined : ['layer', layer],
     fix === null ? undefined : ['fix', FIX_WORDS[fix]],

@@ -1,5 +1,7 @@
 import { ExportResultCode } from '@opentelemetry/core';
 import type { ReadableSpan, SpanExporter } from '@opentelemetry/sdk-trace';
+import { shellQuote } from '../../model/shell-quote.js';
+import { toolCommand } from '../../model/tool-command.js';
 import type { Assessment } from '../assessment.js';
 import { causeAndAdvice, ServiceError } from '../outbound/index.js';
 import { plural } from '../words.js';
@@ -78,7 +80,9 @@ export async function sendTrace(assessment: Assessment): Promise<string> {
     const lines = [
       `Failed to send the trace to ${endpoint}${progressNote}: ${describeExportError(cause)}`,
       ...sdk.warnings,
-      ...(document.record === null ? [] : [`To send it again: aisbf-check judge ${document.record} --report otlp`]),
+      ...(document.record === null
+        ? []
+        : [`To send it again: ${toolCommand(view.ctx.cluster, 'judge', shellQuote(document.record), '--report otlp')}`]),
     ];
     throw new Error(lines.join('\n'), { cause });
   } finally {

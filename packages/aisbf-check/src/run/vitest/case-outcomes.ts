@@ -8,7 +8,6 @@ import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { runnable } from '../../model/runnable.js';
-import { shellQuote } from '../../model/shell-quote.js';
 import type { Spec } from '../../model/spec.js';
 import type { SpecKind } from '../../model/spec-result.js';
 import type { Standing } from '../../model/standing.js';
@@ -30,8 +29,8 @@ export interface OutcomeOptions extends SettleOptions {
   readonly withAllure: boolean;
   /** Adds the failed source lines to each failure. This is needed without our Vitest plugin, because Vitest prints only files that it has loaded. */
   readonly withCodeFrame?: boolean;
-  /** True if Vitest itself can run a spec again, by its file and line. */
-  readonly hasSpecFilesAsTests?: boolean;
+  /** Returns the command by which Vitest itself runs a spec again. Only the plugin has one. */
+  readonly commandForSpec?: (file: string, line: number) => string;
 }
 
 const hasSpecResult = (judged: JudgedCase): judged is JudgedCase & { readonly verdict: TestResult<SpecKind> } => isSpecCase(judged);
@@ -116,7 +115,7 @@ export class CaseOutcomes {
   #repeatCommand(judged: JudgedCase): string {
     const { view } = this.assessment;
     const spec = specOrShortFormOf(judged, view);
-    if (spec !== undefined && this.options.hasSpecFilesAsTests) return `npx vitest run ${shellQuote(`${spec.file}:${spec.at.line}`)}`;
+    if (spec !== undefined && this.options.commandForSpec) return this.options.commandForSpec(spec.file, spec.at.line);
     return runnable(rerunDiagnoseCommand(view, spec && isSpecCase(judged) ? { spec: spec.name } : { checks: [judged.cell.check] }));
   }
 

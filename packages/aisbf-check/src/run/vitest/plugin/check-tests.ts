@@ -1,3 +1,4 @@
+import { rerunGateCommand } from '../../../diagnose/phrases/follow-up.js';
 import type { Check } from '../../../engine/check.js';
 import { casesOfCheck, isPassedCase } from '../../../judge/result-queries.js';
 import { SPECS_CHECK } from '../../../model/spec.js';
@@ -27,11 +28,11 @@ export const inconclusiveTests = ({ assessment: { document, view } }: CaseOutcom
     }));
 
 /** Returns a failing test if the run does not pass and no other test shows that, so that Vitest is never greener than the verdict. */
-export function unshownVerdictTests({ settlement }: CaseOutcomes, runTests: readonly FindingTest[]): readonly FindingTest[] {
+export function unshownVerdictTests({ settlement, assessment }: CaseOutcomes, runTests: readonly FindingTest[]): readonly FindingTest[] {
   const isShown =
     runTests.some(({ outcome }) => outcome.state !== 'skipped') || settlement.tests.some(({ standing }) => blocksRun(standing));
   if (settlement.exitCode === 0 || isShown) return [];
-  const message = 'Failed to complete the run: something required was not tested. Please run aisbf-check gate, which says what.';
+  const message = `Failed to complete the run: something required was not tested. Please run ${rerunGateCommand(assessment.view)}, which says what.`;
   return [{ name: 'the run has a result', outcome: { state: 'broken', message }, cases: [] }];
 }
 

@@ -1,6 +1,5 @@
 // Vitest's default reporter lists no passed or skipped test, so the plugin prints these lines before the results.
 import { failsRun } from '../../../diagnose/policy/exit-code.js';
-import { shellQuote } from '../../../model/shell-quote.js';
 import type { Severity } from '../../../model/test-case.js';
 import type { Assessment } from '../../../report/assessment.js';
 import { stageCoverage } from '../../../report/coverage.js';
@@ -13,7 +12,8 @@ import { terminalText } from '../../../report/terminal-text.js';
 import { plural } from '../../../report/words.js';
 import { displayPath } from '../../../specs/file/find-spec-files.js';
 import type { FindingTest } from '../test-outcome.js';
-import type { FileSelection } from './protocol.js';
+import type { FileSelection, RunJob } from './protocol.js';
+import { commandForFile } from './red-run.js';
 import type { RunScope } from './run-scope.js';
 import { selectTests } from './selected-tests.js';
 
@@ -64,7 +64,8 @@ function unmatchedFilterNotices({ allSpecs, selectedChecks }: RunScope, selectio
 }
 
 /** Names the tests of the cluster file that are left out, because a user who filters spec files may not think of them. */
-function leftOutNotices(scope: RunScope, { filesOfOtherShards = [] }: FileSelection): readonly string[] {
+function leftOutNotices(scope: RunScope, job: RunJob): readonly string[] {
+  const { filesOfOtherShards = [] } = job;
   const { clusterFile, allSpecs, selectedSpecs, listedChecks, selectedChecks } = scope;
   const selectedNames = new Set(selectedSpecs.map(({ name }) => name));
   const names = allSpecs.filter(({ file, name }) => file === clusterFile && !selectedNames.has(name)).map(({ name }) => `"${name}"`);
@@ -78,10 +79,10 @@ function leftOutNotices(scope: RunScope, { filesOfOtherShards = [] }: FileSelect
   const list = new Intl.ListFormat('en-GB').format(leftOut);
   if (filesOfOtherShards.some(({ file }) => file === clusterFile)) return [`Another shard has ${list}.`];
   return [
-    `The filter excludes ${list}. To run the tests of the cluster file: npx vitest run ${shellQuote(displayPath(clusterFile, process.cwd()))}`,
+    `The filter excludes ${list}. To run the tests of the cluster file: ${commandForFile(job, displayPath(clusterFile, process.cwd()))}`,
   ];
 }
 
 /** `vitest list` selects no file, and gets no notice. */
-export const filterNotices = (scope: RunScope, selection: FileSelection): readonly string[] =>
-  selection.files.length === 0 ? [] : [...unmatchedFilterNotices(scope, selection), ...leftOutNotices(scope, selection)];
+export const filterNotices = (scope: RunScope, job: RunJob): readonly string[] =>
+  job.files.length === 0 ? [] : [...unmatchedFilterNotices(scope, job), ...leftOutNotices(scope, job)];

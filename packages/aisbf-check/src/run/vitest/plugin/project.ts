@@ -14,6 +14,7 @@ import { acceptNamesWithoutSeparator, SelectedFiles } from './selected-files.js'
 import { setupWarnings } from './setup-mistakes.js';
 import { SpecFiles } from './spec-files.js';
 import { defineTags, tagSetsToFilter } from './spec-tags.js';
+import { vitestCommand } from './vitest-command.js';
 import { listenForWorkers } from './worker-socket.js';
 
 /** `vitest list` of Vitest 5 only parses the source of test files, which shows no test of a spec file. */
@@ -59,6 +60,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
     const job = {
       options: { ...options, cluster },
       userFolder: process.cwd(),
+      vitestCommand: vitestCommand(project, cluster, currentEnv()),
       reportsFolder: resolve(root, RECORDS_FOLDER),
       sessionFolder: folder,
       withAllure,
@@ -70,7 +72,10 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
     const newRunner = new RunnerProcess(job, { cwd: root, env: currentEnv() });
     vitest.onCancel(() => newRunner.cancel());
     void newRunner.started.then((reply) => {
-      specFiles.haveMistakes = reply.type === 'error';
+      specFiles.noteRun(
+        job.files.map(({ file }) => file),
+        { wasBlocked: reply.type === 'error' },
+      );
       if (reply.type !== 'run') return;
       closing = reply.closing;
       if (reply.notices.length > 0) printMessage(reply.notices.join('\n'));

@@ -42,6 +42,8 @@ export interface RunJob extends FileSelection {
   readonly knownFiles?: ReadonlySet<string>;
   /** The folder in which the user started Vitest. The runner works in the root of the project, which may be another one. */
   readonly userFolder?: string;
+  /** The start of a command that runs tests of this project on the same cluster. */
+  readonly vitestCommand?: string;
   /** Where a run that fails saves its record, unless the options name a file. */
   readonly reportsFolder?: string;
   readonly sessionFolder: string;

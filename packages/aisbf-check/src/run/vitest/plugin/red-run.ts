@@ -1,7 +1,9 @@
 import { isAbsolute, join, relative } from 'node:path';
+import { fileForCommands } from '../../../cluster-file/find-cluster-file.js';
 import { failsRun } from '../../../diagnose/policy/exit-code.js';
 import { runnable } from '../../../model/runnable.js';
 import { shellQuote } from '../../../model/shell-quote.js';
+import { toolCommand } from '../../../model/tool-command.js';
 import { BestEffortRecord } from '../../../record/best-effort-record.js';
 import type { RunEvent } from '../../../record/events.js';
 import { recordFileName } from '../../../record/file-name.js';
@@ -33,8 +35,14 @@ export function saveRecord(events: readonly RunEvent[], cluster: string, job: Ru
 export const pathForUser = (path: string, { userFolder = process.cwd() }: RunJob): string =>
   isAbsolute(path) ? path : relative(userFolder, path);
 
+/** Returns the command that runs a test file again, or the spec at one of its lines. */
+export function commandForFile(job: RunJob, file: string, line?: number): string {
+  const filter = `${pathForUser(file, job)}${line === undefined ? '' : `:${line}`}`;
+  return `${job.vitestCommand ?? 'npx vitest run'} ${shellQuote(filter)}`;
+}
+
 /** Returns the lines that end the output of a run that failed. The blocks of its failed tests are often longer than a screen. */
-export function closingLines({ assessment, options, settlement }: CaseOutcomes): readonly string[] {
+export function closingLines({ assessment, options, settlement }: CaseOutcomes, job: RunJob): readonly string[] {
   if (settlement.exitCode === 0) return [];
   const { findings, record } = assessment.document;
   // Vitest may fail a run that the commands pass, whose document has no differences.
@@ -49,7 +57,10 @@ export function closingLines({ assessment, options, settlement }: CaseOutcomes):
     terminalText(runnable(text)),
   );
   if (record === null) return lines;
-  const command = (name: string): string => `${runnable(`aisbf-check ${name}`)} ${shellQuote(record)}`;
+  // `judge` needs the cluster file for the custom checks beside it.
+  const file = fileForCommands(job.options.cluster, job.userFolder ?? process.cwd(), process.env);
+  const judge = runnable(toolCommand({ file }, 'judge', shellQuote(record)));
+  const reproduce = `${runnable('aisbf-check reproduce')} ${shellQuote(record)}`;
   const canReproduce = causes.some((finding) => reproduceCommand(finding, record) !== undefined);
-  return [...lines, '', `Full report:  ${command('judge')}`, ...(canReproduce ? [`Reproduce it: ${command('reproduce')}`] : [])];
+  return [...lines, '', `Full report:  ${judge}`, ...(canReproduce ? [`Reproduce it: ${reproduce}`] : [])];
 }

@@ -14,8 +14,8 @@ const escapeGlob = (path: string): string => path.replace(/[()[\]{}*?!+@|\\]/g, 
 export class SpecFiles {
   /** Every spec file seen so far. A file stays here after the cluster file stops naming it, because Vitest still treats it as a test file. */
   readonly all = new Set<string>();
-  /** True while a mistake in one file keeps all files from running. */
-  haveMistakes = false;
+  /** A mistake in one file keeps every file from running. These files were due meanwhile, and run when it is corrected. */
+  readonly #blocked = new Set<string>();
   #current: readonly string[] = [];
   #filesWithDeclaredTests: readonly string[] = [];
   #declaringFile: string;
@@ -33,6 +33,13 @@ export class SpecFiles {
     const files = new SpecFiles(project, clusterFile);
     await files.#refresh();
     return files;
+  }
+
+  noteRun(files: readonly string[], { wasBlocked }: { readonly wasBlocked: boolean }): void {
+    for (const file of files) {
+      if (wasBlocked) this.#blocked.add(file);
+      else this.#blocked.delete(file);
+    }
   }
 
   /** Secrets may be missing until the user's `globalSetup` has run, so none is read. */
@@ -83,9 +90,11 @@ export class SpecFiles {
     };
     const onEvent = async (path: string): Promise<void> => {
       const dependents = this.#dependents.get(path);
-      const affectsAll = this.#isShared(path) || (this.haveMistakes && (this.all.has(path) || dependents !== undefined));
+      const affectsAll = this.#isShared(path);
+      const mayCorrectMistake = this.all.has(path) || dependents !== undefined;
       if (isEmitting || !(affectsAll || dependents !== undefined || /\.(ya?ml|json)$/i.test(path))) return;
-      const affected = this.#current.filter((file) => (affectsAll || dependents?.has(file)) && existsSync(file));
+      const isAffected = (file: string) => affectsAll || dependents?.has(file) || (mayCorrectMistake && this.#blocked.has(file));
+      const affected = this.#current.filter((file) => isAffected(file) && existsSync(file));
       // Vitest is about to run a saved cluster file. The spec files join that run only if they are announced at once.
       emit('change', affected);
       const added = await this.#refresh();

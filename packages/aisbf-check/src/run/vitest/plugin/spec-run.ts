@@ -27,7 +27,7 @@ import { checkTest, deselectedCheckTest, inconclusiveTests, unshownVerdictTests 
 import { fileOfFinding } from './finding-file.js';
 import { coverageNotices, filterNotices, findingNotices } from './notices.js';
 import type { FileTests, RunJob } from './protocol.js';
-import { closingLines, pathForUser, saveRecord } from './red-run.js';
+import { closingLines, commandForFile, pathForUser, saveRecord } from './red-run.js';
 import { type RunScope, runScopeOf } from './run-scope.js';
 import type { ListedSpec } from './selected-tests.js';
 
@@ -130,7 +130,8 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
     settleAssessment(run, settleOptions).exitCode === 0 ? undefined : saveRecord(events, cluster.name, job, onWarning);
   const recordPath = run.recordPath === undefined ? savedIfRed() : pathForUser(run.recordPath, job);
   const result = { ...run, document: { ...run.document, record: recordPath ?? null } };
-  const outcomes = new CaseOutcomes(result, { ...settleOptions, withAllure, hasSpecFilesAsTests: true });
+  const commandForSpec = (file: string, line: number): string => commandForFile(job, file, line);
+  const outcomes = new CaseOutcomes(result, { ...settleOptions, withAllure, commandForSpec });
   const selectedCases = result.view.cells.filter(({ id }) => selectedIds.has(id));
   const runTests = [...findingTests(outcomes), ...inconclusiveTests(outcomes), ...nothingSentTests(outcomes, 'aisbfCheck')];
   runTests.push(...unshownVerdictTests(outcomes, runTests));
@@ -156,7 +157,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
       ...filterNotices(scope, job),
       ...skippedSpecNotices(selectedCases, result.view, 'aisbfCheck'),
     ],
-    closing: closingLines(outcomes),
+    closing: closingLines(outcomes, job),
     testsOf: (file) => ({
       findings: findingsByFile[file] ?? [],
       specs: suitesOf(allSpecs, file, outcomes),
