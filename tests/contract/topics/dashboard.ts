@@ -92,6 +92,27 @@ export function dashboardContract(subject: () => Subject): void {
       expect(await failed(first, '192.0.2.2')).toBe('refused');
     });
 
+    it('a login deletes its own unverified user after a day, and any login deletes unverified sign-ups after 14 days', async () => {
+      const { lab, first } = subject();
+      const users = `${lab.spec.environments.production.schema}.users`;
+      for (const hours of [1, 25, 13 * 24, 15 * 24])
+        await lab.mysql.root(
+          `INSERT INTO ${users} (username, password_hash, tier_id, created_at) VALUES (?, SHA2('made-up', 256), NULL, NOW() - INTERVAL ${hours} HOUR)`,
+          [`unverified-${hours}`],
+        );
+      const logInAs = async (username: string) =>
+        (await send(`${first.url}/dashboard/login`, { timeoutMs: 60_000, form: { username, password: 'made-up' } })).status;
+      try {
+        expect([await logInAs('unverified-1'), await logInAs('unverified-25')]).toEqual([303, 200]);
+        expect(await lab.mysql.root(`SELECT username FROM ${users} WHERE username LIKE 'unverified-%' ORDER BY id`)).toEqual([
+          { username: 'unverified-1' },
+          { username: 'unverified-312' },
+        ]);
+      } finally {
+        await lab.mysql.root(`DELETE FROM ${users} WHERE username LIKE 'unverified-%'`);
+      }
+    });
+
     it('deleting an unknown rotation succeeds, and a save without an id is rejected', async () => {
       const { first } = subject();
       const cookie = await logIn(first);

@@ -1,3 +1,5 @@
+import { releasedTables } from './tables.js';
+
 // These queries behave the same on MySQL and SQLite, except for the case sensitivity of tokens.
 
 export interface TokenOwner {
@@ -6,6 +8,14 @@ export interface TokenOwner {
   readonly username: string;
   readonly role: string;
   readonly scope: string;
+}
+
+interface UserAccount {
+  readonly userId: number;
+  readonly role: string;
+  readonly passwordHash: string;
+  /** `expired`: the e-mail address is still unverified after a day. */
+  readonly verification: 'done' | 'pending' | 'expired';
 }
 
 /** One provider, rotation or autoselect that a user has configured. */
@@ -49,7 +59,10 @@ export interface NodeDatabase {
   /** Returns undefined if the token is unknown or revoked, or its user is inactive. @throws if the database is unavailable */
   tokenOwner(token: string): Promise<TokenOwner | undefined>;
   hasTier(userId: number): Promise<boolean>;
-  userAccount(username: string): Promise<{ readonly userId: number; readonly role: string; readonly passwordHash: string } | undefined>;
+  userAccount(username: string): Promise<UserAccount | undefined>;
+  /** Returns the ids of the unverified users who signed up 14 days ago or earlier, and never logged in. */
+  staleSignUps(): Promise<readonly number[]>;
+  deleteUser(userId: number): Promise<void>;
   userExists(username: string): Promise<boolean>;
   userConfigs(kind: UserConfigKind, userId: number): Promise<readonly UserRow[]>;
   /** Inserts or replaces one of the user's providers, rotations or autoselects. */
@@ -63,6 +76,12 @@ export interface NodeDatabase {
   recordVisit(visit: { readonly method: string; readonly path: string; readonly query: Record<string, string> }): Promise<void>;
   close(): Promise<void>;
 }
+
+/** A table comes before those that it references. */
+const TABLES_OF_USER = releasedTables
+  .filter(({ references }) => references?.['user_id'] === 'users')
+  .map(({ name }) => name)
+  .toReversed();
 
 const num = (value: unknown): number => Number(value);
 const text = (value: unknown): string => String(value ?? '');
@@ -80,6 +99,7 @@ export function nodeDatabase(sql: Sql): NodeDatabase {
   const ownerCondition = (userId: number | null): string => (userId === null ? 'user_id IS NULL' : 'user_id = ?');
   const providerAndOwner = (userId: number | null, providerId: string): readonly SqlValue[] =>
     userId === null ? [providerId] : [providerId, userId];
+  const daysAgo = (days: number): string => (sql.backend === 'mysql' ? `NOW() - INTERVAL ${days} DAY` : `datetime('now', '-${days} days')`);
   return {
     backend: sql.backend,
     async tokenOwner(token) {
@@ -101,9 +121,25 @@ export function nodeDatabase(sql: Sql): NodeDatabase {
       return (await firstRow('SELECT t.id FROM users u JOIN account_tiers t ON t.id = u.tier_id WHERE u.id = ?', [userId])) !== undefined;
     },
     async userAccount(username) {
-      const row = await firstRow('SELECT id, role, password_hash FROM users WHERE username = ? AND is_active = 1', [username]);
+      const row = await firstRow(
+        `SELECT id, role, password_hash, email_verified, created_at < ${daysAgo(1)} AS is_old FROM users WHERE username = ? AND is_active = 1`,
+        [username],
+      );
       if (row === undefined) return undefined;
-      return { userId: num(row['id']), role: text(row['role']), passwordHash: text(row['password_hash']) };
+      const ifUnverified = num(row['is_old']) === 1 ? 'expired' : 'pending';
+      const verification = num(row['email_verified'] ?? 1) === 0 ? ifUnverified : 'done';
+      return { userId: num(row['id']), role: text(row['role']), passwordHash: text(row['password_hash']), verification };
+    },
+    async staleSignUps() {
+      const rows = await sql.query(
+        `SELECT id FROM users
+         WHERE role = 'user' AND created_by IS NULL AND last_login IS NULL AND email_verified = 0 AND created_at <= ${daysAgo(14)}`,
+      );
+      return rows.map((row) => num(row['id']));
+    },
+    async deleteUser(userId) {
+      for (const table of TABLES_OF_USER) await sql.query(`DELETE FROM ${table} WHERE user_id = ?`, [userId]);
+      await sql.query('DELETE FROM users WHERE id = ?', [userId]);
     },
     async userExists(username) {
       return (await firstRow('SELECT id FROM users WHERE username = ?', [username])) !== undefined;

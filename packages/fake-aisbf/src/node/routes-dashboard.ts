@@ -27,31 +27,43 @@ function redirectTo(node: FakeNode, path: string, headers: Readonly<Record<strin
   return new Response(null, { status: 303, headers: { location: `${origin}${path}`, vary: 'Cookie', ...headers } });
 }
 
-/** Checks the users in the database first, then the account in aisbf.json. The fake supports only the older SHA-256 password hashes. */
-async function accountFor(node: FakeNode, username: string, password: string): Promise<SessionData | undefined> {
-  const hash = sha256(password);
-  const user = await node.database.userAccount(username);
-  if (user !== undefined && user.passwordHash === hash) return { username, role: user.role, user_id: user.userId };
-  const { dashboard } = node.config.aisbf;
-  if (username !== dashboard.username || hash !== dashboard.password) return undefined;
-  return { username, role: 'admin', user_id: null };
+/** Real AISBF does this at every login, even a failed one, and hides a failure to do so. */
+async function deleteStaleSignUps(node: FakeNode): Promise<void> {
+  try {
+    for (const userId of await node.database.staleSignUps()) await node.database.deleteUser(userId);
+  } catch (error) {
+    node.log(`Failed to clean up stale signup users: ${error instanceof Error ? error.message : String(error)}`);
+  }
 }
 
+const page = (): Response => new Response('<!DOCTYPE html>', { headers: { 'content-type': 'text/html; charset=utf-8', vary: 'Cookie' } });
+
+/** Checks the users in the database first, then the account in aisbf.json. The fake supports only the older SHA-256 password hashes. */
 async function login(node: FakeNode, c: NodeContext): Promise<Response> {
   const form = new URLSearchParams(await c.req.text());
-  const name = form.get('username') ?? '';
+  const username = form.get('username') ?? '';
+  const hash = sha256(form.get('password') ?? '');
   // Real AISBF trusts the first address in this header from any client.
   const address = c.req.header('x-forwarded-for')?.split(',')[0]?.trim() ?? 'direct';
-  if (node.loginFailures.isLocked(address, name))
+  await deleteStaleSignUps(node);
+  if (node.loginFailures.isLocked(address, username))
     return redirectTo(node, `${LOGIN_PATH}?error=Too+many+failed+attempts.+Please+wait+and+try+again.`);
-  const account = await accountFor(node, name, form.get('password') ?? '');
-  if (account === undefined) {
-    node.loginFailures.note(address, name);
+  const named = await node.database.userAccount(username);
+  const user = named?.passwordHash === hash ? named : undefined;
+  const { dashboard } = node.config.aisbf;
+  if (user === undefined && (username !== dashboard.username || hash !== dashboard.password)) {
+    node.loginFailures.note(address, username);
     return redirectTo(node, `${LOGIN_PATH}?error=Invalid%20username%20or%20password`);
   }
-  node.loginFailures.forget(address, name);
+  node.loginFailures.forget(address, username);
+  if (user?.verification === 'expired') {
+    await node.database.deleteUser(user.userId);
+    return page();
+  }
+  const account = { username, role: user?.role ?? 'admin', user_id: user?.userId ?? null };
   const session = { logged_in: true, ...account, remember_me: false, expires_at: nowSeconds() + SESSION_LIFETIME_SECONDS };
-  return redirectTo(node, '/dashboard', { 'set-cookie': sessionCookie(session, node.config.sessionSecret, nowSeconds()) });
+  const target = user?.verification === 'pending' ? '/dashboard/verify' : '/dashboard';
+  return redirectTo(node, target, { 'set-cookie': sessionCookie(session, node.config.sessionSecret, nowSeconds()) });
 }
 
 /** Returns the response cache's statistics, all 0 in the fake. The admin account in aisbf.json has no user id and gets more fields than a user. */
@@ -101,7 +113,6 @@ export function dashboardRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
     return session === undefined ? redirectTo(node, LOGIN_PATH) : response(session);
   };
   const json = (body: unknown): Response => Response.json(body, { headers: { vary: 'Cookie' } });
-  const page = (): Response => new Response('<!DOCTYPE html>', { headers: { 'content-type': 'text/html; charset=utf-8', vary: 'Cookie' } });
   app.get(LOGIN_PATH, page);
   app.post(LOGIN_PATH, (c) => login(node, c));
   app.get('/dashboard', (c) => behindLogin(c, page));
