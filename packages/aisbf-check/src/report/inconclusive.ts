@@ -37,6 +37,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'slow-pattern': 'Simplify that regular expression.',
   'not-in-response': 'Remove that expectation from the spec, or use a route whose responses show it.',
   'would-trip-cooldown': 'Fix the earlier provider failure, or send it anyway with --allow harm.',
+  'would-delete-account': 'Then run it again. No permission allows this login.',
   'waited-too-long': 'Repair what was slow or timed out, and run it again.',
   'known-slow': 'Repair the slow node, or exclude it with nodes[].drain.',
   busy: 'Run it again when this machine is less busy, or on another one.',
@@ -60,7 +61,7 @@ function missingPermissionsOf({ cell, verdict: { data } }: JudgedCase, view: Run
 function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]): string {
   const { cell, verdict } = testCase;
   // The cluster file lacks a setting. The reason, which is printed before the hint, quotes the line to add.
-  if (isSkippedForMissingSetting(verdict))
+  if (isSkippedForMissingSetting(verdict) && verdict.data['allow'] === undefined)
     return testsDeclaredRoute(view, testCase) ? 'Add that line to the cluster file.' : addSettingOrDropCheckHint(cell.check);
   const allow = missingPermissionsOf(testCase, view, checks);
   if (allow.flat().length > 0) return `Run it with ${allowOptions(allow)}.`;

@@ -5,6 +5,7 @@ import type { CheckContext, Cost, CostPart } from '../engine/check.js';
 import { chatsFor, costOfReads } from '../engine/cost-parts.js';
 import { nodesReachedThrough, probedNodes } from '../engine/nodes.js';
 import { providerRoutingKind } from '../engine/probes/chat.js';
+import { LOGIN_SAFETY_READS } from '../engine/safe-login.js';
 import type { Destination } from '../model/probe-request.js';
 import type { Spec, SpecStep } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
@@ -95,7 +96,13 @@ export function maxCostParts(test: SpecTest): readonly CostPart[] {
   const reloadedNodes = planReloadAfter(test)?.nodes.length ?? 0;
   const attempts = test.spec.passes?.attempts ?? 1;
   const reloadsAndLogins = reloadedNodes * (attempts + 1);
-  return [...allStepsOf(test.spec).flatMap((step, index) => maxCostOfStep(test, step, index)), costOfReads(reloadsAndLogins)];
+  const steps = allStepsOf(test.spec);
+  const accounts = [...steps.map((step) => dashboardAccountOf(test.ctx, step.as ?? test.identity)), planReloadAfter(test)?.account];
+  return [
+    ...steps.flatMap((step, index) => maxCostOfStep(test, step, index)),
+    costOfReads(reloadsAndLogins),
+    ...accounts.flatMap((account) => (account === undefined ? [] : costOfReads(LOGIN_SAFETY_READS, `safe login of ${account.id}`))),
+  ];
 }
 
 /** Returns the most requests that a repeat of this test sends. Its routes are prepared by then, and its accounts logged in. */

@@ -11,7 +11,7 @@ const jarOf = (account: DashboardAccount, node: string): string => `${account.id
 
 /**
  * Builds the request that posts a node's dashboard login form. It counts as a read, although the node stores the time of the login and
- * upgrades an outdated password hash, because every normal login does the same.
+ * upgrades an outdated password hash, because every normal login does the same. Ask `whyNotLogIn` first: a login can delete users.
  */
 export const loginRequest = (ctx: CheckContext, node: string, account: DashboardAccount): HttpRequest =>
   loginAt(ctx, toNode(node), account);

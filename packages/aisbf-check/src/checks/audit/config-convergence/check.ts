@@ -6,6 +6,7 @@ import { attempt, type Judging, together } from '../../../engine/judging.js';
 import { isEffectAllowed, probedNodes, writableUsers } from '../../../engine/nodes.js';
 import { answered } from '../../../engine/responses.js';
 import { mutatesNotAllowed, needMissing, notApplicable, unknown } from '../../../engine/results.js';
+import { LOGIN_SAFETY_READS, whyNotLogIn } from '../../../engine/safe-login.js';
 import type { Watcher } from '../../../model/probe-request.js';
 import type { ProbeResult, TestResult } from '../../../model/test-result.js';
 import { CONNECTIONS, hasSeveralWorkers } from '../separate-processes/workers.js';
@@ -75,12 +76,12 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
     // Each node gets 1 login, and up to `CONNECTIONS.most` new connections that detect its worker processes.
     const requestsPerNode = 1 + CONNECTIONS.most;
     const saveRequests = MAX_ANCHORS * maxSeriesRequests(ctx);
-    return { requests: probedNodes(ctx.cluster).length * requestsPerNode + saveRequests, completions: 0 };
+    return { requests: LOGIN_SAFETY_READS + probedNodes(ctx.cluster).length * requestsPerNode + saveRequests, completions: 0 };
   },
-  *judge({ node = '' }, ctx) {
+  *judge({ node = '' }, ctx): Judging<TestResult<ConfigConvergenceKind>> {
     const user = dashboardTestUser(ctx);
     if (user === undefined) return needMissing('an account', 'no identity of kind dashboard is the account of the dedicated test user');
     if (!isEffectAllowed(ctx, 'mutates')) return mutatesNotAllowed('something is saved');
-    return yield* judgeNode(ctx, user, node);
+    return (yield* whyNotLogIn(ctx, user.account)) ?? (yield* judgeNode(ctx, user, node));
   },
 });

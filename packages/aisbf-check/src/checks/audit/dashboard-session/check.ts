@@ -1,8 +1,11 @@
 import { type Check, defineCheck } from '../../../engine/check.js';
 import { hasStickySessions } from '../../../engine/choices.js';
 import { missingSettingReason } from '../../../engine/declare.js';
+import type { Judging } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { needMissing } from '../../../engine/results.js';
+import { LOGIN_SAFETY_READS, whyNotLogIn } from '../../../engine/safe-login.js';
+import type { TestResult } from '../../../model/test-result.js';
 import { judgeAsBrowser } from './browser.js';
 import { judgeSessionAccepted } from './honoured.js';
 import type { DashboardSessionKind } from './kind.js';
@@ -52,12 +55,14 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
   sharesCost: ({ identity, entry }) => (entry === 'balancer' ? undefined : identity),
   // A test through the balancer sends 1 login, and then 1 request on each new connection.
   worstCase: ({ entry }, ctx) => ({
-    requests: entry === 'balancer' ? 1 + SESSION_CONNECTIONS : maxSessionRequests(probedNodes(ctx.cluster).length),
+    requests: entry === 'balancer' ? 1 + SESSION_CONNECTIONS : LOGIN_SAFETY_READS + maxSessionRequests(probedNodes(ctx.cluster).length),
     completions: 0,
   }),
-  *judge({ node = '', identity, part }, ctx) {
+  *judge({ node = '', identity, part }, ctx): Judging<TestResult<DashboardSessionKind>> {
     const account = ctx.cluster.dashboards?.find(({ id }) => id === identity);
     if (account === undefined) return needMissing('a dashboard identity', `${identity} is not declared`);
+    const unsafe = yield* whyNotLogIn(ctx, account);
+    if (unsafe !== undefined) return unsafe;
     if (part === STICKY) return yield* judgeSticky(ctx, account);
     if (part === BROWSER) return yield* judgeAsBrowser(ctx, account);
     const login = yield* judgeLogin(ctx, node, account);

@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { answered } from '../../../../testing/checks/outcomes.js';
 import { declareWorkers, servedBy } from '../../../../testing/stored/choices.js';
-import { type Edit, http, instead, type Where } from '../../../../testing/stored/edits.js';
-import { healthy } from '../../../../testing/stored/records.js';
+import { type Edit, http, instead, sql, type Where } from '../../../../testing/stored/edits.js';
+import { healthy, withTodaysProbes } from '../../../../testing/stored/records.js';
 import { goesRed, type Red } from '../../../../testing/stored/reds.js';
 import { type RerunOptions, rerun } from '../../../../testing/stored/rerun.js';
+import { returning } from '../../../../testing/stored/store-responses.js';
 import type { Outcome } from '../../../model/observation.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import { sameInventory } from '../../verify/same-inventory/check.js';
@@ -221,4 +222,14 @@ describe('nodes that are one process count once in a comparison', () => {
   test('two such nodes pass if they agree with a third', () => {
     expect(resultsOf(3).get(`same-version/${A}/-/-/-/version`)).toMatchObject({ status: 'pass' });
   });
+});
+
+test.each([
+  [0, 'pass', true],
+  [1, 'not-evaluated', false],
+])('with %i sign-ups that a login would delete, nodes without a fingerprint give %s', (stale, status, logsIn) => {
+  const edits = [showing(HIDDEN), instead(sql(/email_verified/), returning([{ own: 0, stale }]))];
+  const { results, sent } = rerun({ record: withTodaysProbes(healthy()), checks: [separateProcesses], edits });
+  expect([...results.values()].map((result) => result.status)).toEqual([status, status, status]);
+  expect(sent.some((request) => request.kind === 'http' && request.path === LOGIN)).toBe(logsIn);
 });

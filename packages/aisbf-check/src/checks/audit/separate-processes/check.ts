@@ -64,6 +64,8 @@ function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<Separat
         `${separation.nodes.join(', ')} have the same process fingerprint, as 1 in 120 pairs of separate processes does`,
         evidence,
       );
+    case 'no-login':
+      return separation.result;
     case 'uncounted':
       return notApplicable('not-declared', `${node} never locked a name after failed logins`, evidence, { because: 'no-login-count' });
     case 'several':

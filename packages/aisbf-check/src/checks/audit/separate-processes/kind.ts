@@ -1,3 +1,5 @@
+import type { ProbeResult } from '../../../model/test-result.js';
+
 export interface SeparateProcessesKind {
   readonly code: 'one-process' | 'several-processes' | 'not-declared';
   readonly data: {
@@ -18,6 +20,8 @@ export interface SeparateProcessesKind {
 export type Separation =
   /** The node did not respond as AISBF does, so nothing is known. */
   | { readonly kind: 'unseen' }
+  /** Only failed logins could decide, and they would delete a user. */
+  | { readonly kind: 'no-login'; readonly result: ProbeResult }
   /** The node never locked the login name: it does not count failed logins, or several processes share the address. */
   | { readonly kind: 'uncounted' }
   /** Several processes respond at the address. */

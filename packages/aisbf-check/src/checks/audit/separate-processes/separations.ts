@@ -2,6 +2,7 @@ import type { CheckContext } from '../../../engine/check.js';
 import { declaresSeveralWorkers } from '../../../engine/choices.js';
 import type { Judging, Responses } from '../../../engine/judging.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
+import { LOGIN_SAFETY_READS, whyNotLogIn } from '../../../engine/safe-login.js';
 import { sharedAcrossCases } from '../../../engine/shared.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import type { Separation } from './kind.js';
@@ -23,6 +24,8 @@ function canCountLogins(ctx: CheckContext, node: string, mark: ProcessMark | und
   return !showsSeveralWorkers;
 }
 
+const isUndecided = ({ kind }: Separation): boolean => kind === 'alike' || kind === 'unseen';
+
 /** Determines which nodes are one process: first from their marks, then from failed logins if the marks are ambiguous and writes are allowed. */
 export const identifyNodeProcesses = sharedAcrossCases(
   () => '',
@@ -35,6 +38,9 @@ export const identifyNodeProcesses = sharedAcrossCases(
     const ambiguous = nodes.filter((node) => isAnyMarkHidden || marks.get(node)?.kind === 'alike');
     const suspects = ambiguous.filter((node) => canCountLogins(ctx, node, marks.get(node)));
     if (suspects.length === 0 || !isEffectAllowed(ctx, 'mutates')) return fromMarks;
+    const unsafe = yield* whyNotLogIn(ctx);
+    if (unsafe !== undefined)
+      return new Map([...fromMarks].map(([node, mark]) => [node, isUndecided(mark) ? { kind: 'no-login', result: unsafe } : mark]));
     const fromLogins = yield* proveByLogins(ctx, suspects);
     return new Map(
       [...fromMarks].map(([node, fromMark]) => {
@@ -64,4 +70,4 @@ export const evidenceOf = (ctx: CheckContext, responses: Responses, node: string
 const ANY_NODE = '';
 
 export const maxRequestsPerNode = (ctx: CheckContext): number =>
-  markRequests(ctx, ANY_NODE).length + (isEffectAllowed(ctx, 'mutates') ? maxLoginsPerNode(ctx) : 0);
+  markRequests(ctx, ANY_NODE).length + (isEffectAllowed(ctx, 'mutates') ? LOGIN_SAFETY_READS + maxLoginsPerNode(ctx) : 0);

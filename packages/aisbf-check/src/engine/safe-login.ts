@@ -1,0 +1,89 @@
+import type { DashboardAccount } from '../cluster-file/cluster.js';
+import type { Row } from '../model/observation.js';
+import type { SqlRequest } from '../model/probe-request.js';
+import type { ProbeResult } from '../model/test-result.js';
+import type { CheckContext } from './check.js';
+import { type Judging, observe } from './judging.js';
+import { isEffectAllowed } from './nodes.js';
+import { sqlRequest } from './probes/sql.js';
+import { notEvaluated } from './results.js';
+import { withoutResponse } from './without-response.js';
+
+// A dashboard login deletes users whose `email_verified` is 0 (docs/internals/aisbf 6):
+// - the user who logs in, if the account is older than 24 hours
+// - whoever logs in, every sign-up that has not logged in for 14 days
+
+/** A node compares `created_at` with its local time, which may be 14 hours ahead of MySQL's. */
+const EXPIRES_AT_LOGIN = 'is_active = 1 AND created_at < NOW() - INTERVAL 10 HOUR';
+/** The hour covers the rest of the run. */
+const IS_STALE_SIGN_UP = "role = 'user' AND created_by IS NULL AND last_login IS NULL AND created_at < NOW() - INTERVAL '13 23' DAY_HOUR";
+
+const COLUMNS = 'email_verified, created_at, created_by, last_login';
+
+/** The most statements that {@link whyNotLogIn} sends for an account. */
+export const LOGIN_SAFETY_READS = 2;
+
+/** It only counts, so that no customer's name reaches the record. */
+const endangeredUsersRequest = (username: string): SqlRequest => ({
+  ...sqlRequest({
+    title: 'users that a login would delete',
+    sql: `SELECT COUNT(CASE WHEN username = ? AND ${EXPIRES_AT_LOGIN} THEN 1 END) AS own, COUNT(CASE WHEN ${IS_STALE_SIGN_UP} THEN 1 END) AS stale FROM users WHERE email_verified = 0`,
+    params: [username],
+  }),
+  isOptional: true,
+});
+
+const userRequest = (username: string): SqlRequest => ({
+  ...sqlRequest({
+    title: 'whether a login is that of a user',
+    sql: 'SELECT COUNT(*) AS n FROM users WHERE username = ?',
+    params: [username],
+  }),
+  isOptional: true,
+});
+
+function resultIfEndangered({ own, stale }: Row, username: string, key: string): ProbeResult | undefined {
+  const notSent = (why: string) =>
+    notEvaluated('withheld', `no login was sent, because ${why}`, [key], { because: 'would-delete-account' });
+  if (Number(own) > 0)
+    return notSent(`AISBF may delete the unverified user ${username} at its login; verify its address, or set users.email_verified to 1`);
+  if (Number(stale) === 0) return undefined;
+  return notSent(
+    `at any login AISBF deletes unverified sign-ups of 14 days, and users holds ${stale}; set their email_verified to 1, or delete them`,
+  );
+}
+
+/** `declare` keeps this skip from deciding the verdict, unless the cluster file requires the check. */
+const needsPermission = (remedy: string): ProbeResult =>
+  notEvaluated('withheld', `no login was sent, because it deletes an account that is unverified; ${remedy}, or add --allow mutates`, [], {
+    because: 'effect-not-allowed',
+    allow: 'mutates',
+    declare: 'mysql',
+  });
+
+/** A name that `users` lacks can only be the admin account of aisbf.json, which no login deletes. */
+function* isNoUser(username: string): Judging<boolean> {
+  const { outcome } = yield* observe(userRequest(username));
+  return outcome.kind === 'answered' && outcome.answer.kind === 'sql' && Number(outcome.answer.rows[0]?.['n']) === 0;
+}
+
+/**
+ * Returns the result of a test case that must not log in, or undefined if it may. No permission allows a login that MySQL shows to delete
+ * a user. If MySQL cannot tell, the login needs `mutates`.
+ * @param account is left out for a login under a made-up name
+ */
+export function* whyNotLogIn(ctx: CheckContext, account?: DashboardAccount): Judging<ProbeResult | undefined> {
+  if (ctx.legacyReads || !ctx.contract.requiredColumns['users']?.includes('email_verified')) return undefined;
+  const mayMutate = isEffectAllowed(ctx, 'mutates');
+  if (ctx.cluster.mysql === undefined) return mayMutate ? undefined : needsPermission('declare mysql, so that the run can rule that out');
+  const username = account?.username ?? '';
+  const request = endangeredUsersRequest(username);
+  const { outcome } = yield* observe(request);
+  const counts = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows[0] : undefined;
+  if (counts !== undefined) return resultIfEndangered(counts, username, request.key);
+  const failure = withoutResponse(request, outcome);
+  if (outcome.kind === 'withheld') return failure;
+  if (mayMutate) return undefined;
+  if (failure?.code === 'store-unreachable') return failure;
+  return (yield* isNoUser(username)) ? undefined : needsPermission(`grant mysql.url SELECT (${COLUMNS}) on users`);
+}

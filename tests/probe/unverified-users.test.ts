@@ -1,0 +1,98 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
+import type { Lab } from '../../packages/lab/src/lab.js';
+import { startLab } from '../../packages/lab/src/start-lab.js';
+import { runAndReplay } from '../support/live-and-replay.js';
+
+let lab: Lab;
+let folder: string;
+let users: string;
+beforeAll(async () => {
+  lab = await startLab({ nodes: 2, engine: 'native' });
+  users = `${lab.spec.environments.production.schema}.users`;
+  await lab.mysql.script(`CREATE USER narrow IDENTIFIED BY 'made-up-narrow'; GRANT SELECT (id, username) ON ${users} TO narrow`);
+  folder = await mkdtemp(join(tmpdir(), 'aisbf-check-test-'));
+  await writeFile(join(folder, 'a.yaml'), '- { name: statistics, as: desk, request: GET /dashboard/response-cache/stats }');
+});
+afterEach(() => lab.mysql.script(`DELETE FROM ${users} WHERE created_by IS NULL; UPDATE ${users} SET email_verified = 1`));
+afterAll(async () => {
+  await lab?.stop();
+  await rm(folder, { recursive: true, force: true });
+});
+
+const PASSWORD = 'made-up-password';
+
+const addUser = (username: string, hoursOld: number, isVerified: boolean) =>
+  lab.mysql.root(
+    `INSERT INTO ${users} (username, password_hash, email_verified, tier_id, created_at) VALUES (?, SHA2(?, 256), ?, NULL, NOW() - INTERVAL ${hoursOld} HOUR)`,
+    [username, PASSWORD, Number(isVerified)],
+  );
+
+/** Runs the checks that log in, and asserts that the run deleted nobody. */
+async function run(keys: object, checkIds = ['dashboard-session', 'specs']) {
+  const { host, port } = lab.mysql.endpoint;
+  const NARROW = `mysql://narrow:made-up-narrow@${host}:${port}/${lab.spec.environments.production.schema}`;
+  const file = join(folder, 'cluster.yaml');
+  const { nodes, entry } = parse(lab.clusterFile);
+  const identities = [{ id: 'desk', kind: 'dashboard', username: 'desk', password: `\${PASSWORD}` }];
+  await writeFile(file, JSON.stringify({ nodes, entry, identities, specs: ['a.yaml'], limits: { observeMs: 0 }, ...keys }));
+  const before = await lab.mysql.root(`SELECT id FROM ${users}`);
+  const checks = allChecks.filter(({ id }) => checkIds.includes(id));
+  const { view, document } = await runAndReplay({ cluster: file, env: { ...lab.env, PASSWORD, NARROW }, checks });
+  expect(await lab.mysql.root(`SELECT id FROM ${users}`)).toEqual(before);
+  const logins = view.record.observations.filter(({ question }) => question.kind === 'http' && question.path === '/dashboard/login');
+  return {
+    hasLoggedIn: logins.length > 0,
+    exitCode: document.exitCode,
+    reasons: [...new Set(view.cells.map(({ verdict }) => verdict.reason))],
+  };
+}
+
+const mysql = { url: `\${AISBF_MYSQL_URL}` };
+const narrow = { url: `\${NARROW}` };
+const noLogin = (words: string) => ({ hasLoggedIn: false, exitCode: 2, reasons: [expect.stringContaining(words)] });
+const PASSED = { hasLoggedIn: true, exitCode: 0 };
+
+it.for([{ allow: [] }, { allow: ['mutates'] }])('an unverified account of 2 days gets no login with $allow', async ({ allow }) => {
+  await addUser('desk', 48, false);
+  expect(await run({ mysql, allow })).toEqual(noLogin('unverified user desk'));
+});
+
+it("no account logs in while AISBF would delete somebody else's sign-up", async () => {
+  await addUser('desk', 48, true);
+  await addUser('customer', 15 * 24, false);
+  expect(await run({ mysql })).toEqual(noLogin('users holds 1'));
+});
+
+it('the unverified test user saves nothing on the dashboard', async () => {
+  await lab.mysql.root(`UPDATE ${users} SET email_verified = 0, created_at = NOW() - INTERVAL 2 DAY`);
+  expect(await run({ ...parse(lab.clusterFile), specs: [] }, ['config-convergence'])).toEqual(noLogin('unverified user'));
+});
+
+it.for([
+  ['a verified account', 48, true],
+  ['a new account', 1, false],
+] as const)('%s logs in, beside an unverified one that no login of ours deletes', async ([, hoursOld, isVerified]) => {
+  await addUser('desk', hoursOld, isVerified);
+  await addUser('customer', 48, false);
+  expect(await run({ mysql })).toMatchObject(PASSED);
+});
+
+it.for([
+  ['declare mysql', {}],
+  ['grant mysql.url SELECT (email_verified', { mysql: narrow }],
+] as const)('if MySQL cannot tell, a login needs mutates, or: %s', async ([remedy, keys]) => {
+  await addUser('desk', 48, true);
+  expect(await run(keys)).toEqual(noLogin(remedy));
+  expect(await run(keys, ['dashboard-session', 'specs', 'node-models'])).toMatchObject({ hasLoggedIn: false, exitCode: 0 });
+  expect(await run({ ...keys, allow: ['mutates'] })).toMatchObject(PASSED);
+});
+
+it('the admin account of aisbf.json logs in without the grant on email_verified', async () => {
+  const [admin] = parse(lab.clusterFile).identities.filter(({ kind }: { kind: string }) => kind === 'dashboard');
+  expect(await run({ mysql: narrow, identities: [{ ...admin, id: 'desk' }] })).toMatchObject(PASSED);
+});
