@@ -143,6 +143,8 @@ export interface SqlRequest extends Base {
   readonly pauseMs?: number;
   /** Columns that no check needs. A stored result without them is still valid. */
   readonly optionalColumns?: readonly string[];
+  /** Only these columns are recorded. It is for a statement that cannot select its columns. */
+  readonly keptColumns?: readonly string[];
 }
 
 export interface RedisRequest extends Base {

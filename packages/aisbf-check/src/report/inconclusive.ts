@@ -38,6 +38,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'not-in-response': 'Remove that expectation from the spec, or use a route whose responses show it.',
   'would-trip-cooldown': 'Fix the earlier provider failure, or send it anyway with --allow harm.',
   'would-delete-account': 'Then run it again. No permission allows this login.',
+  'replica-lags': 'Set convergence.withinSeconds above the lag, or point mysql.url to the primary.',
   'waited-too-long': 'Repair what was slow or timed out, and run it again.',
   'known-slow': 'Repair the slow node, or exclude it with nodes[].drain.',
   busy: 'Run it again when this machine is less busy, or on another one.',

@@ -99,6 +99,8 @@ export function isStoreUntested(view: RunView, check: string): boolean {
 function obstacleOf(view: RunView, check: string, store: Store): Obstacle {
   const cases = nodeCases(view, check);
   if (cases.length === 0) return { why: `this run skipped the check ${check}`, advice: 'run all checks' };
+  if (cases.some(({ verdict }) => verdict.data['because'] === 'replica-lags'))
+    return { why: 'mysql.url may be a replica that lags', advice: 'set convergence.withinSeconds above the lag' };
   const ofVisit = cases.map(({ verdict }) => VISIT_OBSTACLES.get(verdict.data['visit'])).find(Boolean);
   if (ofVisit !== undefined) return ofVisit;
   const inClusterFile = store.obstacleIn(view.ctx);

@@ -1,6 +1,6 @@
 import { hasReloadedConfig } from '../../../contracts/dashboard.js';
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
-import { whyChangesAreForbidden } from '../../../engine/convergence.js';
+import { convergenceWindowMs, whyChangesAreForbidden } from '../../../engine/convergence.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { attempt, type Judging, together } from '../../../engine/judging.js';
 import { isEffectAllowed, probedNodes, writableUsers } from '../../../engine/nodes.js';
@@ -9,6 +9,7 @@ import { mutatesNotAllowed, needMissing, notApplicable, unknown } from '../../..
 import { LOGIN_SAFETY_READS, whyNotLogIn } from '../../../engine/safe-login.js';
 import type { Watcher } from '../../../model/probe-request.js';
 import type { ProbeResult, TestResult } from '../../../model/test-result.js';
+import { lagResult, possibleLag, REPLICA_READS } from '../../verify/shared-database/replica.js';
 import { CONNECTIONS, hasSeveralWorkers } from '../separate-processes/workers.js';
 import { type ChangeRules, judgeChanges } from './changes.js';
 import { type DashboardUser, dashboardTestUser } from './dashboard-user.js';
@@ -40,7 +41,12 @@ const changeRulesFor = (ctx: CheckContext): ChangeRules => ({
 function* judgeNode(ctx: CheckContext, user: DashboardUser, node: string): Judging<TestResult<ConfigConvergenceKind>> {
   const { lostAttempts, storedAttempt } = yield* saveAndRemoveRotation(ctx, user);
   const lostOnNode = lostAttempts.find(({ anchor }) => anchor === node);
-  if (lostOnNode !== undefined) return yield* judgeLostChange(lostOnNode);
+  const lost = lostOnNode && (yield* judgeLostChange(lostOnNode));
+  if (lost !== undefined && (lost.code !== 'change-not-seen' || storedAttempt !== undefined)) return lost;
+  // No change of any node has arrived, so nothing shows that a replica is up to date.
+  const lag = storedAttempt === undefined ? yield* possibleLag(ctx, CHECK) : undefined;
+  if (lag !== undefined) return lagResult(lag, convergenceWindowMs(ctx));
+  if (lost !== undefined) return lost;
   if (storedAttempt === undefined)
     return needMissing('a save that reached the declared database', 'no dashboard saved into the declared database');
   const { request, anchor } = storedAttempt;
@@ -76,7 +82,10 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
     // Each node gets 1 login, and up to `CONNECTIONS.most` new connections that detect its worker processes.
     const requestsPerNode = 1 + CONNECTIONS.most;
     const saveRequests = MAX_ANCHORS * maxSeriesRequests(ctx);
-    return { requests: LOGIN_SAFETY_READS + probedNodes(ctx.cluster).length * requestsPerNode + saveRequests, completions: 0 };
+    return {
+      requests: LOGIN_SAFETY_READS + REPLICA_READS + probedNodes(ctx.cluster).length * requestsPerNode + saveRequests,
+      completions: 0,
+    };
   },
   *judge({ node = '' }, ctx): Judging<TestResult<ConfigConvergenceKind>> {
     const user = dashboardTestUser(ctx);

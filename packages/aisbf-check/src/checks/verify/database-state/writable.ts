@@ -5,6 +5,8 @@ import { fail, mutatesNotAllowed, pass, skippedForMissingSetting, withData } fro
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { settingMissingForCanary } from '../shared-database/canary-row.js';
+import { possibleLag } from '../shared-database/replica.js';
+import { loggingNode } from '../shared-database/visits.js';
 import type { DatabaseStateKind } from './kind.js';
 import { mysqlRequestsFailedWith } from './refusals.js';
 import { nodesWriteRequest, settingsRequest } from './requests.js';
@@ -56,6 +58,9 @@ export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseSt
   const isCountable = usageBefore !== undefined && !isReadOnly && mysqlRequestsFailedWith(responses, 'store-locked').length === 0;
   let usageFailure: TestResult<DatabaseStateKind> | undefined;
   if (isCountable) usageFailure = yield* judgeUsage(ctx, usageBefore, responses);
+  // A replica need not be read-only.
+  const lag = usageFailure && (yield* possibleLag(ctx, 'usage rows'));
+  if (lag !== undefined && (yield* loggingNode(ctx, undefined)) === undefined) usageFailure = undefined;
   if (!isReadOnly) return usageFailure ?? pass('MySQL takes writes', evidence);
   if (hasAcceptedWrites(responses)) return pass('mysql.url is a read-only replica of the server that takes writes', evidence);
   const reason = 'the server of mysql.url is read-only: a replica, or nodes cannot write either';

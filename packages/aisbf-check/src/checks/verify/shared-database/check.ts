@@ -17,6 +17,7 @@ import type { SharedDatabaseKind } from './kind.js';
 import { knowsActiveToken } from './known-token.js';
 import { maxLateRowRequests, proveByLateRow } from './late-row.js';
 import { chatWithMember, userChatOnGlobalRoute } from './member-chat.js';
+import { REPLICA_READS } from './replica.js';
 import { judgeSchema } from './schema.js';
 import { usageProbe } from './usage-probe.js';
 import { proveByUsageRow } from './usage-proof.js';
@@ -29,9 +30,9 @@ const CHECK = 'shared-database';
 /** The statements delete leftover rows, and then insert, count and delete the canary row. */
 const SQL_STATEMENTS_PER_CANARY = 4;
 /** The usage rows are counted, the chat is sent, and the rows are counted again. */
-const REQUESTS_PER_USAGE_CHAT = 3;
-/** A dashboard page is requested, and its log row is looked up. */
-const REQUESTS_PER_VISIT = 2;
+const REQUESTS_PER_USAGE_CHAT = 3 + REPLICA_READS;
+/** A dashboard page is requested, and its log row is looked up. On a replica, a control does the same, and the row is looked up again. */
+const REQUESTS_PER_VISIT = 2 + REPLICA_READS + 3;
 /** A chat on the route shows which model answers it. That model then gets a direct chat. */
 const CHATS_WITH_MEMBER = 2;
 
@@ -66,13 +67,15 @@ const isConnectionDropped = ({ code, data }: TestResult): boolean =>
 /** Looks for a row that the node writes itself. Returns undefined if the run may not cause one. */
 function* proveByOwnRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   const usage = yield* proveByUsageRow(ctx, node);
-  if (!mayVisit(ctx) || usage?.status === 'pass' || usage?.status === 'fail') return usage;
+  const isProven = usage?.status === 'pass' && usage.data.isRowLate !== true;
+  if (!mayVisit(ctx) || isProven || usage?.status === 'fail') return usage;
   const visited = yield* proveByVisit(ctx, node);
   if (visited.data.visit === undefined) return visited;
   if (usage !== undefined) return usage;
   const member = yield* attempt(chatWithMember(ctx, node));
   const ofMember = member.kind === 'value' && member.value ? yield* proveByUsageRow(ctx, node, member.value) : undefined;
-  return ofMember?.status === 'pass' || ofMember?.status === 'fail' ? ofMember : visited;
+  const saysMore = ofMember?.status === 'pass' || ofMember?.status === 'fail' || ofMember?.data.because === 'replica-lags';
+  return saysMore ? ofMember : visited;
 }
 
 function maxUsageChats(ctx: CheckContext, node: string): number {

@@ -30,6 +30,8 @@ export interface SharedDatabaseKind {
     readonly problems: readonly string[];
     /** The number of usage rows that one chat added. */
     readonly risen: number;
+    /** True if that row took a while, as on a replica. It may then be the row of an earlier chat through another node. */
+    readonly isRowLate: boolean;
     /** The result code of the chat, if it did not complete. */
     readonly chat: string;
     /** Missing columns by table. */

@@ -29,13 +29,13 @@ export class MysqlProbe {
   async send(request: SqlRequest): Promise<Outcome> {
     const account = this.#account(request.account);
     const values = request.params.map((value) => this.tokens.sqlValue(value));
-    const { step } = request;
+    const { step, keptColumns } = request;
     // A cleanup step runs even after an interruption.
     const limit = step && { ms: step.timeoutMs ?? account.timeoutMs, signal: step.cleanup === undefined ? this.signal : undefined };
     try {
       const { result, fields, ...times } = await account.query(request.sql, values, request.fresh, limit);
       if (!Array.isArray(result)) return { kind: 'answered', answer: { kind: 'sql', rows: [], affected: result.affectedRows, ...times } };
-      const table = step === undefined ? { rows: result.map(toRecordableRow) } : toTypedTable(result, fields);
+      const table = step === undefined ? { rows: result.map((row) => toRecordableRow(row, keptColumns)) } : toTypedTable(result, fields);
       return { kind: 'answered', answer: { kind: 'sql', ...table, ...times } };
     } catch (thrown) {
       if (limit?.signal?.aborted === true) return withheldOutcome('interrupted', 'the run ended before the statement did');

@@ -12,8 +12,9 @@ function toRecordableValue(value: unknown): string | number | null {
   return JSON.stringify(value);
 }
 
-export function toRecordableRow(raw: object): Row {
-  return Object.fromEntries(Object.entries(raw).map(([column, value]: [string, unknown]) => [column, toRecordableValue(value)]));
+export function toRecordableRow(raw: object, keptColumns?: readonly string[]): Row {
+  const entries = Object.entries(raw).filter(([column]) => keptColumns?.includes(column) ?? true);
+  return Object.fromEntries(entries.map(([column, value]: [string, unknown]) => [column, toRecordableValue(value)]));
 }
 
 type ColumnType = 'decimal' | 'json' | 'bit';
