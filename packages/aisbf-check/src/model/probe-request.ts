@@ -126,6 +126,8 @@ export interface HttpRequest extends Base {
   readonly health?: boolean;
   /** True for a list request that the node can only serve with Redis. If the request hangs while Redis is down, it is not retried. */
   readonly needsCache?: true;
+  /** True if the response holds the providers' API keys. Only the settings that are compared are kept of it. */
+  readonly readsProviderSettings?: true;
 }
 
 /** A parameter of an SQL statement. The objects refer to an ephemeral token or to an identity's token, which keeps the token out of the record. */

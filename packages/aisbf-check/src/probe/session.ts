@@ -23,6 +23,7 @@ import { DeferredWork } from './scheduler/recording/deferred-work.js';
 import { ListingReducer } from './scheduler/recording/listing-reducer.js';
 import { LiveResponses } from './scheduler/recording/live-responses.js';
 import { QueueTimes } from './scheduler/recording/queue-times.js';
+import { withoutProviderKeys } from './scheduler/recording/settings-only.js';
 import { Ledgers } from './targets/ledger.js';
 import { LoadMonitor } from './targets/local-machine/load-monitor.js';
 import { ProviderGuard } from './targets/provider-guard.js';
@@ -182,7 +183,7 @@ export class Session {
     const waited = this.queueTimes.take(request, sentMs);
     const redacted = this.observationRedactor.redact({
       question: request,
-      outcome: rawOutcome,
+      outcome: withoutProviderKeys(request, rawOutcome),
       attempt,
       ...traced,
       ...omitUndefined({ waited, admission, sideProbe, isRepeatAlone }),

@@ -138,6 +138,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
   const casesOfCheck = (check: string): readonly JudgedCase[] => view.cells.filter(({ cell }) => cell.check === check);
   const hasReason = (why: string, cases = view.cells): boolean => cases.some(({ verdict }) => verdict.data['because'] === why);
   const nodeViaBalancerCases = casesOfCheck('balancer-parity').filter(({ cell }) => cell.node !== undefined);
+  const settingsCases = casesOfCheck('same-inventory').filter(({ cell }) => cell.part === 'settings');
   const hasBalancer = cluster.entry !== undefined;
   const hasGlobalToken = cluster.identities.some(({ kind }) => kind === 'global');
   const hasSeveralWorkers = cluster.nodes.some(({ id }) => declaresSeveralWorkers(cluster, id));
@@ -163,6 +164,11 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
       ...identityCoverage(view),
       ...budgetCoverage(view),
       ...onlyIf(!hasGlobalToken, needsSetting('provider lists', 'global')),
+      ...missingSettingOf('provider settings', settingsCases),
+      ...onlyIf(
+        hasReason('settings-unread'),
+        untestable('provider settings', 'not every node gives them to the global token at /mcp', 'same-inventory'),
+      ),
       ...missingSettingOf('large requests', casesOfCheck('request-size')),
       ...untestedForms(view),
       ...onlyIf(

@@ -27,6 +27,9 @@ const PAGING_ARGUMENTS = { optional: { page: 'integer', limit: 'integer' } };
 const idArgument = (kind: string): Arguments => ({ [`${kind}_id`]: 'string' });
 const idAndDataArguments = (kind: string): Arguments => ({ ...idArgument(kind), [`${kind}_data`]: 'object' });
 
+/** Like real AISBF, it returns the API keys too. Real AISBF reads the file anew, and the fake returns what it has loaded. */
+const providersOf = ({ config }: FakeNode): JsonObject => Object.fromEntries([...config.providers].map(([id, one]) => [id, asJson(one)]));
+
 function rotationsOf({ config }: FakeNode): JsonObject {
   return Object.fromEntries([...config.rotations].map(([id, { model_name, providers }]) => [id, asJson({ model_name, providers })]));
 }
@@ -62,7 +65,7 @@ async function listModels(node: FakeNode): Promise<JsonObject> {
   };
 }
 
-function namedConfig(kind: 'Rotation' | 'Autoselect', configsById: JsonObject, args: JsonObject): JsonObject | undefined {
+function namedConfig(kind: 'Provider' | 'Rotation' | 'Autoselect', configsById: JsonObject, args: JsonObject): JsonObject | undefined {
   const key = `${kind.toLowerCase()}_id`;
   const id = stringOrEmpty(args[key]);
   if (id === '') return undefined;
@@ -113,7 +116,11 @@ const TOOLS: readonly Tool[] = [
   },
   { name: 'get_autoselect_settings', required: idArgument('autoselect') },
   { name: 'get_rotation_settings', required: idArgument('rotation') },
-  { name: 'get_providers_config', optional: idArgument('provider') },
+  {
+    name: 'get_providers_config',
+    optional: idArgument('provider'),
+    call: (node, args) => namedConfig('Provider', providersOf(node), args) ?? { providers: providersOf(node) },
+  },
   ...ROUTE_KINDS.map((kind) => ({ name: `set_${kind}_config`, required: idAndDataArguments(kind) })),
   { name: 'get_server_config' },
   { name: 'set_server_config', required: { server_data: 'object' } },

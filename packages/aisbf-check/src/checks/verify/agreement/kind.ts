@@ -14,6 +14,8 @@ export interface AgreementKind {
     readonly acceptLines: readonly string[];
     /** True if the node has all that the majority has, so it differs by additions only. */
     readonly hasOnlyMore: boolean;
+    /** True if the difference fails no run by itself. */
+    readonly isWarning: boolean;
     /** The nodes that have the same value as this node. */
     readonly nodes: readonly string[];
     /** The nodes whose value `diff` starts from: the largest other group. */

@@ -1,9 +1,11 @@
-import type { Check } from '../../../engine/check.js';
+import type { Check, CheckContext } from '../../../engine/check.js';
 import { attempt } from '../../../engine/judging.js';
+import { probedNodes } from '../../../engine/nodes.js';
 import { agreementCheck } from '../agreement/check.js';
 import { builtInItems } from '../agreement/items.js';
 import type { AgreementKind } from '../agreement/kind.js';
 import { readRotationsListedEmpty } from './empty-rotations.js';
+import { judgeSettings, SETTINGS } from './settings.js';
 
 const baseCheck = agreementCheck({
   id: 'same-inventory',
@@ -12,9 +14,18 @@ const baseCheck = agreementCheck({
   noItemsReason: 'this AISBF release has no listings to compare',
 });
 
+/** The playbook describes no MCP tools. */
+const comparesSettings = ({ contract, legacyReads }: CheckContext): boolean => contract.id !== 'playbook' && !legacyReads;
+
 export const sameInventory: Check<AgreementKind> = {
   ...baseCheck,
+  isBeyondTitle: ({ part }) => part === SETTINGS,
+  cells: (ctx) => [
+    ...baseCheck.cells(ctx),
+    ...(comparesSettings(ctx) ? probedNodes(ctx.cluster).map(({ id }) => ({ check: baseCheck.id, node: id, part: SETTINGS })) : []),
+  ],
   *judge(testCase, ctx) {
+    if (testCase.part === SETTINGS) return yield* judgeSettings(ctx, testCase.node ?? '');
     const result = yield* baseCheck.judge(testCase, ctx);
     // These extra reads give the diagnosis details about empty rotations, and do not change the result.
     if (testCase.part === 'rotations' && testCase.node !== undefined) yield* attempt(readRotationsListedEmpty(ctx, testCase.node));

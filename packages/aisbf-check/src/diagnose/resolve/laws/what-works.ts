@@ -26,6 +26,7 @@ import { absorbing, failuresOf, type Law, replacing, suspectsOf } from './law.js
 
 const FILE_OF_ITEM: Readonly<Record<string, string>> = {
   providers: 'providers.json',
+  settings: 'providers.json',
   rotations: 'rotations.json',
   autoselects: 'autoselect.json',
 };
@@ -64,11 +65,12 @@ function settingOf(view: RunView, difference: JudgedCase): Setting {
 
 /** A version, or a value that the user compares, may matter to any request. */
 const isGeneral = ({ item }: Setting): boolean => FILE_OF_ITEM[item] === undefined;
+const isOfProviders = ({ item }: Setting): boolean => FILE_OF_ITEM[item] === 'providers.json';
 
 function governs(view: RunView, setting: Setting, chat: Exchange): boolean {
   if (isGeneral(setting)) return true;
   const reachesNamedProvider = reachableBy(chat).some((provider) => setting.names.has(provider));
-  if (setting.item === 'providers') return reachesNamedProvider;
+  if (isOfProviders(setting)) return reachesNamedProvider;
   const model = view.ctx.contract.parseModel(modelOfChat(chat) ?? '');
   if (setting.names.has(model?.id ?? '')) return chat.request.chat?.kind !== 'direct';
   const rotations = nodeListings(view).flatMap(({ autoselects }) => autoselects.get(model?.id ?? '')?.rotations ?? []);
@@ -92,10 +94,7 @@ function outcomesOf(view: RunView, setting: Setting, failures: readonly JudgedCa
   // The chat that tests a member of a route has no test case.
   const calls = chatsOf(view).filter(
     (chat) =>
-      setting.item === 'providers' &&
-      chat.request.chat?.kind === 'direct' &&
-      chat.request.to.kind === 'node' &&
-      governs(view, setting, chat),
+      isOfProviders(setting) && chat.request.chat?.kind === 'direct' && chat.request.to.kind === 'node' && governs(view, setting, chat),
   );
   const comparedCalls = [...groupedBy(calls, modelOfChat).values()]
     .filter((same) => same.some(isProviderError) && same.some(isCompleted))
@@ -112,7 +111,7 @@ function isSymptomOf(view: RunView, setting: Setting, claim: Claim): boolean {
   if (claim.rule === 'inventory') return false;
   const failures = failuresOf(view, claim);
   if (failures.length > 0) return failures.every((failure) => mayFollowFrom(view, setting, failure));
-  return setting.item === 'providers' && suspectsOf(claim, 'provider').some((provider) => setting.names.has(provider));
+  return isOfProviders(setting) && suspectsOf(claim, 'provider').some((provider) => setting.names.has(provider));
 }
 
 function blameWhereItFails(view: RunView, claims: readonly Claim[], setting: Setting): readonly Claim[] {
