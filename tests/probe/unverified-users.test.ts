@@ -48,6 +48,7 @@ async function run(keys: object, checkIds = ['dashboard-session', 'specs']) {
   return {
     hasLoggedIn: logins.length > 0,
     exitCode: document.exitCode,
+    notTested: document.coverage?.notCovered.find(({ area }) => area === 'dashboard logins')?.sentence,
     reasons: [...new Set(view.cells.map(({ verdict }) => verdict.reason))],
   };
 }
@@ -87,7 +88,7 @@ it.for([
   ['grant mysql.url SELECT (email_verified', { mysql: narrow }],
 ] as const)('if MySQL cannot tell, a login needs mutates, or: %s', async ([remedy, keys]) => {
   await addUser('desk', 48, true);
-  expect(await run(keys)).toEqual(noLogin(remedy));
+  expect(await run(keys)).toEqual({ ...noLogin(remedy), notTested: expect.stringContaining(remedy) });
   expect(await run(keys, ['dashboard-session', 'specs', 'node-models'])).toMatchObject({ hasLoggedIn: false, exitCode: 0 });
   expect(await run({ ...keys, allow: ['mutates'] })).toMatchObject(PASSED);
 });

@@ -55,11 +55,17 @@ function resultIfEndangered({ own, stale }: Row, username: string, key: string):
 
 /** `declare` keeps this skip from deciding the verdict, unless the cluster file requires the check. */
 const needsPermission = (remedy: string): ProbeResult =>
-  notEvaluated('withheld', `no login was sent, because it deletes an account that is unverified; ${remedy}, or add --allow mutates`, [], {
-    because: 'effect-not-allowed',
-    allow: 'mutates',
-    declare: 'mysql',
-  });
+  notEvaluated(
+    'withheld',
+    `no login was sent, because AISBF deletes an unverified user at a login; ${remedy}, or add --allow mutates`,
+    [],
+    {
+      because: 'effect-not-allowed',
+      allow: 'mutates',
+      declare: 'mysql',
+      isLoginUnchecked: true,
+    },
+  );
 
 /** A name that `users` lacks can only be the admin account of aisbf.json, which no login deletes. */
 function* isNoUser(username: string): Judging<boolean> {

@@ -7,7 +7,7 @@ export interface NotCovered {
   readonly example: string;
   /** Names the setting or option to add, such as `redis:`. It is null if `declare` holds a reason. Older documents lack it. */
   readonly remedy?: string | null;
-  /** Set if the cluster file declares a store, and nothing tested that the nodes use it. It says why, and what to add. */
+  /** Set if nothing tested a declared store or dashboard account. It says why, and what to add. */
   readonly sentence?: string;
 }
 

@@ -1,3 +1,4 @@
+import { upperFirst } from 'es-toolkit';
 import { needsSpecRoute } from '../checks/spec-route-cases.js';
 import { stageOf } from '../checks/stages.js';
 import { settingMissingForCanary } from '../checks/verify/shared-database/canary-row.js';
@@ -113,6 +114,11 @@ function budgetCoverage(view: RunView): readonly NotCovered[] {
     }));
 }
 
+function loginCoverage({ cells }: RunView): readonly NotCovered[] {
+  const skipped = cells.find(({ verdict }) => verdict.data['isLoginUnchecked'] === true);
+  return skipped ? [{ ...needsPermission('dashboard logins', 'mutates'), sentence: `${upperFirst(skipped.verdict.reason)}.` }] : [];
+}
+
 const STAGE_AREAS = { audit: 'security', watch: 'intermittent failures' } as const;
 
 function skippedBy(option: string, skipped: readonly TestCase[], example: string): readonly NotCovered[] {
@@ -163,6 +169,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
       ...routeCoverage(cluster, casesOfCheck('route-matrix')),
       ...identityCoverage(view),
       ...budgetCoverage(view),
+      ...loginCoverage(view),
       ...onlyIf(!hasGlobalToken, needsSetting('provider lists', 'global')),
       ...missingSettingOf('provider settings', settingsCases),
       ...onlyIf(
