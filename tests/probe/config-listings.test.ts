@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { sameInventory } from '../../packages/aisbf-check/src/checks/verify/same-inventory/check.js';
 import { sameUserConfig } from '../../packages/aisbf-check/src/checks/verify/same-user-config/check.js';
 import type { Cluster } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { httpResponseOf } from '../../packages/aisbf-check/src/contracts/http-response.js';
@@ -49,4 +50,36 @@ test('a listing keeps its fields if an own check requests it after a built-in ch
 
 test('a malformed listing stays malformed', async () => {
   expect(await recordedListings([], {}, { providers: { qwen: 'broken' } })).toEqual(['{"providers":{"qwen":"broken"}}']);
+});
+
+const PLANTED = 'plainword';
+const PROVIDERS_FILE = JSON.stringify({
+  result: {
+    providers: {
+      qwen: {
+        default_max_tokens: 3,
+        endpoint: `https://host/${PLANTED}`,
+        headers: { 'x-tenant': PLANTED },
+        auth_config: { nested: [PLANTED] },
+        default_condense_method: PLANTED,
+        cache_ttl: PLANTED,
+        models: [{ name: 'm', max_tokens: '5', default_parameters: { user: PLANTED } }],
+      },
+    },
+  },
+});
+
+test.each([
+  ['whole', PROVIDERS_FILE, '{"result":{"providers":{"qwen":{"default_max_tokens":3,"models":[{"name":"m","max_tokens":5}]}}}}'],
+  ['cut off', PROVIDERS_FILE.slice(0, -5), ''],
+])('of a providers.json that is %s, only the compared settings are recorded', async (_, sent, recorded) => {
+  const listing = JSON.stringify({ providers: { qwen: { endpoint: 'https://host', type: 'qwen' } } });
+  await using server = await httpServer(({ method, url }, response) => {
+    const ofGet = url === '/health' ? '{"status":"ok"}' : listing;
+    response.setHeader('content-type', 'application/json').end(method === 'POST' ? sent : ofGet);
+  });
+  const events = await eventsOf(clusterOf([server.url, server.url]), [sameInventory]);
+  const reads = observationsOf(events).filter(({ question }) => question.kind === 'http' && question.method === 'POST');
+  expect(reads.map((observation) => httpResponseOf(observation)?.body)).toEqual([recorded, recorded]);
+  expect(JSON.stringify(events)).not.toContain(PLANTED);
 });

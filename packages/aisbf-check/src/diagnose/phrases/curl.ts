@@ -86,8 +86,8 @@ interface CurlOptions {
 }
 
 /**
- * The command is safe to paste into a POSIX shell. It is undefined if it would need a redacted value or the text of a file, or if the
- * recorded cluster lacks the destination.
+ * The command is safe to paste into a POSIX shell. It is undefined if it would need a redacted value or the text of a file, if it would
+ * print API keys, or if the recorded cluster lacks the destination.
  */
 export function curlCommandFor(
   request: HttpRequest,
@@ -95,7 +95,7 @@ export function curlCommandFor(
   { statusOnly, asThisTool, keepsPrompt, compressed }: CurlOptions = {},
 ): string | undefined {
   const address = targetAddressOf(request.to, cluster);
-  if (address === undefined || needsFileOrSecret(request)) return undefined;
+  if (address === undefined || needsFileOrSecret(request) || request.readsProviderSettings) return undefined;
   const target = curlTarget(address, request.path, cluster);
   const output = statusOnly ? "-o /dev/null -w '%{http_code}\\n'" : '-i';
   const { requestTimeoutMs } =
