@@ -24,6 +24,8 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 20
+      # The fault node-clock-differs needs libfaketime, which the public image lacks.
+      - run: printf 'FROM node:22-slim\nRUN apt-get update && apt-get install -y libfaketime\n' | docker build --tag node:22-slim -
       - run: sudo -E env "PATH=$PATH" .ci/run ${{ matrix.part }}
       - if: always()
         run: sudo chown -R "$USER" reports
