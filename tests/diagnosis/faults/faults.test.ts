@@ -1,12 +1,22 @@
-// The symptom tests have faults of a node, the database, the cache and a token, and four-inputs.test.ts has a provider.
-// `aisbf-check score` runs the whole catalogue.
-import { it } from 'vitest';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
+// The symptom tests have a fault of a node, the database, the cache and a token. `aisbf-check score` runs the whole catalogue.
+import { afterAll, it } from 'vitest';
+import { ReusableLab } from '../../../packages/lab/src/score/reusable-lab.js';
 import { SEED } from '../../support/seed.js';
 import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 
-it('a node that cannot reach a provider is found, with no false positive', async () => {
-  await using lab = await startLab({ ...SMALL_LAB, disguise: { seed: SEED } });
-  await expectDiagnosed(lab, faultNamed(lab, 'node-cannot-reach-provider:aisbf-3/alpha'));
+const labs = new ReusableLab({ nodes: 3, engine: 'native', disguise: { seed: SEED } });
+afterAll(() => labs.drop());
+
+it.for([
+  'balancer-drops-authorization',
+  'mysql-read-only',
+  'redis-lacks-replicas',
+  'provider-down:beta',
+  'node-cannot-reach-provider:aisbf-3/alpha',
+  'node-hangs:aisbf-2',
+])('%s is found, with no false positive', async (name, { onTestFailed }) => {
+  // A failed test may leave the lab broken, so the next test gets a new one.
+  onTestFailed(() => labs.drop());
+  const lab = await labs.get();
+  await expectDiagnosed(lab, faultNamed(lab, name));
 });
