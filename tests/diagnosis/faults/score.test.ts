@@ -39,8 +39,14 @@ describe('aisbf-check score', () => {
     expect(unforeseen.exitCode).toBe(0);
   });
 
-  it('prints a table, and exits 1 if a fault could not be injected', async () => {
-    const { stdout, stderr, exitCode } = await score('--fault', 'token-scope-mcp:bob', '--release', '0.99.92', '--jobs', '1');
+  it('prints a table, and exits 1 if a fault could not be injected, unless that miss is allowed', async () => {
+    const words = ['--fault', 'token-scope-mcp:bob', '--release', '0.99.92', '--jobs', '1'];
+    const [byCount, byName, { stdout, stderr, exitCode }] = await Promise.all([
+      score(...words, '--allow-misses', '1'),
+      score(...words, '--known-miss', 'token-scope-mcp'),
+      score(...words, '--known-miss', 'token-scope-mcp:alice'),
+    ]);
+    for (const allowed of [byCount, byName]) expect(allowed).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('Misses:') });
     expect(stdout).toMatch(/token-scope-mcp .* bob/);
     expect(stdout).toContain('faults: 0 of 1 right');
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 1 });

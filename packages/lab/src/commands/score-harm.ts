@@ -1,5 +1,6 @@
 import { type Io, onInterrupt } from 'aisbf-check/commands';
 import { knownFaults } from '../faults/registry.js';
+import { isAllowed } from '../score/allowance.js';
 import { caseName, type FaultCase } from '../score/case.js';
 import { type Harm, harmLabOptions, measureHarm } from '../score/harm.js';
 import { faultCases } from '../score/plan.js';
@@ -46,5 +47,6 @@ export async function scoreHarm(options: ScoreCommandOptions, { stdout, stderr }
   const summary = `a working route was down after ${totals.harmed} of ${totals.faults} faults; in ${totals.ofProviders} of them a provider fails on every node\n`;
   const document = { version: 1, seed: plan.seed, totals, faults: outcomes };
   stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : outcomes.filter(isWrong).map(lineOf).join('') + summary);
-  return outcomes.length === total && outcomes.filter(isWrong).length <= options.allowMisses ? 0 : 1;
+  const misses = outcomes.filter(isWrong).map((fault) => ({ fault }));
+  return outcomes.length === total && isAllowed(misses, options) ? 0 : 1;
 }

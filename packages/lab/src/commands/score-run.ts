@@ -4,6 +4,7 @@ import type { Io } from 'aisbf-check/commands';
 import { onInterrupt, takesColor } from 'aisbf-check/commands';
 import type { EngineName, NodeKindName } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
+import { type Allowance, isAllowed } from '../score/allowance.js';
 import { caseName, isFaultCasePassed, isHealthyCasePassed, sizeText } from '../score/case.js';
 import type { ScoreOptions } from '../score/plan.js';
 import { runScore, type ScoreProgress } from '../score/run-score.js';
@@ -11,7 +12,7 @@ import { scoreText, scoreTotals } from '../score/score-text.js';
 import { unforeseenText, unforeseenTotals } from '../score/unforeseen-text.js';
 import { scoreWithMatchingRulesDisabled, type UnforeseenOutcome } from '../score/without-signature.js';
 
-export interface ScoreCommandOptions {
+export interface ScoreCommandOptions extends Allowance {
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
   readonly release?: string;
@@ -32,7 +33,6 @@ export interface ScoreCommandOptions {
   /** The budget of chat completions for each run. */
   readonly completions?: number;
   readonly jobs?: number;
-  readonly allowMisses: number;
   readonly records?: string;
   /** A folder of stored runs. See {@link scoreStoredRuns}. */
   readonly withoutSignature?: string;
@@ -126,6 +126,7 @@ export async function score(options: ScoreCommandOptions, io: Io): Promise<numbe
   const document = { version: 1, seed, engine, nodeKind, release: options.release ?? null, totals: scoreTotals(result), ...result };
   io.stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : scoreText(result, takesColor(io.stdout, io.env)));
   const finished = interrupt.signal.aborted === false;
-  const misses = [...result.faults.map(isFaultCasePassed), ...result.healthy.map(isHealthyCasePassed)].filter((passed) => !passed);
-  return finished && misses.length <= options.allowMisses ? 0 : 1;
+  const missedFaults = result.faults.filter((outcome) => !isFaultCasePassed(outcome)).map((fault) => ({ fault }));
+  const falseAlarms = result.healthy.filter((outcome) => !isHealthyCasePassed(outcome)).map(() => ({}));
+  return finished && isAllowed([...missedFaults, ...falseAlarms], options) ? 0 : 1;
 }

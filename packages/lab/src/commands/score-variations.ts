@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { type Io, onInterrupt } from 'aisbf-check/commands';
 import { LabUsageError } from '../errors.js';
+import { isAllowed } from '../score/allowance.js';
 import {
   notRunVariationOutcome,
   outcomeText,
@@ -77,5 +78,5 @@ export async function scoreVariations(options: ScoreCommandOptions, { stdout, st
   const document = { version: 1, seed, nodeKind, planned: cases.length, totals: variationTotals(outcomes), variations: outcomes };
   stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : variationsText(outcomes));
   const misses = outcomes.filter(({ result }) => result !== 'right');
-  return outcomes.length === cases.length && misses.length <= options.allowMisses ? 0 : 1;
+  return outcomes.length === cases.length && isAllowed(misses, options) ? 0 : 1;
 }

@@ -39,6 +39,7 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
     .option('--completions <n>', 'the budget of completions of each run: a small one lets fewer identities call each route', toCount)
     .option('--jobs <n>', 'labs at once (default: by cores, memory and kind of node)', toCount)
     .option('--allow-misses <n>', 'exit with 0 if at most n cases are judged wrongly', toCount, 0)
+    .option('--known-miss <id[:target]>', 'a fault or variation whose misses do not count (repeatable)', collect, [])
     .option('--records <dir>', 'keep the run records in this folder')
     .option(
       '--without-signature <dir>',
