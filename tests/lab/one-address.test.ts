@@ -16,9 +16,10 @@ const withOneAddress = (...command: readonly string[]) =>
 
 const canRun = process.env['CI'] === 'true' || !(await withOneAddress('true')).failed;
 
-test.runIf(canRun)('a shared cache is found where loopback has only one address, as on macOS', async () => {
+// MySQL and Redis tell the nodes apart by their addresses, so only these two symptoms depend on them.
+test.runIf(canRun)('the symptoms of the stores are found where loopback has only one address, as on macOS', async () => {
   const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--project', 'quick', '--reporter', 'verbose'];
-  const { exitCode, all } = await withOneAddress(process.execPath, ...vitest, 'tests/symptoms/symptoms.test.ts', '-t', 'cache');
-  expect(all).toContain('Tests  1 passed');
+  const { exitCode, all } = await withOneAddress(process.execPath, ...vitest, 'tests/symptoms/symptoms.test.ts', '-t', 'dashboard|cache');
+  expect(all).toContain('Tests  2 passed');
   expect(exitCode).toBe(0);
 });

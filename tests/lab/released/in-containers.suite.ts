@@ -10,7 +10,7 @@ import { REAL_TIMEOUT_MS } from './released.js';
 describe('released nodes in containers, with MariaDB', { timeout: REAL_TIMEOUT_MS }, () => {
   let lab: Lab;
   beforeAll(async () => {
-    lab = await startLab({ nodes: 1, engine: 'docker', nodeKind: 'real' });
+    lab = await startLab({ nodes: 2, engine: 'docker', nodeKind: 'real' });
   }, REAL_TIMEOUT_MS);
   afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
 
@@ -25,5 +25,11 @@ describe('released nodes in containers, with MariaDB', { timeout: REAL_TIMEOUT_M
       expect(existsSync(join(home, '.aisbf', 'aisbf.db'))).toBe(false);
       expect(existsSync(join(home, '.local', 'var', 'log', 'aisbf', 'aisbf.log'))).toBe(true);
     }
+  });
+
+  it('a killed node is detected', async () => {
+    await lab.node('aisbf-2').kill();
+    const { findings } = await diagnoseBriefly(lab);
+    expect(findings.map(({ culprits }) => culprits)).toEqual([[{ factor: 'node', level: 'aisbf-2' }]]);
   });
 });

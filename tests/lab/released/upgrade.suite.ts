@@ -5,18 +5,21 @@ import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
-import { readOnly } from '../../support/read-only.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
 const NEW = DEFAULT_RELEASE;
 const OLD = releaseBefore(NEW);
 
-const summarize = ({ findings, exitCode }: Document): unknown => ({
+const summarize = ({ findings, exitCode, spent }: Document): unknown => ({
+  hasSentChats: spent.completions > 0,
   findings: findings.map(({ id, layer, culprits, fix }) => ({ id, layer, culprits, fix })),
   exitCode,
 });
 
+const HEALTHY = { hasSentChats: true, findings: [], exitCode: 0 };
+
 const skew = (node: string): unknown => ({
+  hasSentChats: true,
   findings: [{ id: 'node-other-version', layer: 'node', culprits: [{ factor: 'node', level: node }], fix: 'infrastructure' }],
   exitCode: 1,
 });
@@ -35,8 +38,12 @@ describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }
     const node = lab.node(id);
     node.setup.put('upgrade', (setup) => ({ ...setup, release: NEW }));
     await node.restart();
-    return diagnoseBriefly({ clusterFile: readOnly(lab.clusterFile), env: lab.env });
+    return diagnoseBriefly(lab);
   };
+
+  it('gives no finding before the upgrade', async () => {
+    expect(summarize(await diagnoseBriefly(lab))).toEqual(HEALTHY);
+  });
 
   it('reports the first upgraded node for its different version', async () => {
     expect(summarize(await upgradeAndDiagnose('aisbf-1'))).toEqual(skew('aisbf-1'));
@@ -47,6 +54,6 @@ describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }
   });
 
   it('gives no finding after the last node is upgraded', async () => {
-    expect(summarize(await upgradeAndDiagnose('aisbf-3'))).toEqual({ findings: [], exitCode: 0 });
+    expect(summarize(await upgradeAndDiagnose('aisbf-3'))).toEqual(HEALTHY);
   });
 });
