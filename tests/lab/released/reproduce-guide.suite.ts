@@ -78,7 +78,7 @@ test("the guide's test is red and then green: a wrong weight, one node's file, a
     execa(path(`node_modules/.bin/${program}`), words, { cwd: project.folder, env: { NO_COLOR: '1', ...env }, reject: false, all: true });
   await symlink(join(root, 'node_modules'), path('node_modules'));
   await writeFiles(project, true);
-  await project.write('specs/request.json', block('json'));
+  await project.write('specs/ticket.curl', block('bash'));
   await project.write('specs/returns.yaml', block('yaml') + stringify(OTHER_SPECS));
   {
     const config = [path('aisbf'), `aisbf-2=${path('second-node')}`];

@@ -105,6 +105,9 @@ export interface ChatAction {
   readonly model: string;
   /** True if `model` comes from a logged request. It is then sent as it is spelt, and no other name is tried. */
   readonly isModelLogged?: true;
+  /** The path and the headers of a curl command. Without them, the path follows the token. */
+  readonly path?: string;
+  readonly headers?: Readonly<Record<string, string>>;
   /** The other fields of the OpenAI request. The loader has turned `prompt` into `messages`. */
   readonly fields: { readonly [field: string]: Json };
   /** True if the spec says `cache: allow`. Otherwise a unique marker is added to the chat, so that no cached response can answer it. */

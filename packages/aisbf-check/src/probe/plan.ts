@@ -7,6 +7,7 @@ import { testsSpecStreams } from '../engine/streaming-specs.js';
 import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { InapplicableCheck, Planned } from '../record/events.js';
+import { specNameOfCachedAnswer } from '../specs/cached-answer-case.js';
 import { declaredSpecNameOf, specNameOf } from '../specs/short-forms.js';
 import { contractRequests, declaredContract, testsTokens } from './detect-contract.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
@@ -32,7 +33,7 @@ export interface Plan {
 }
 
 const fieldOf = (testCase: TestCase, name: string): string | undefined => {
-  if (name === 'spec') return specNameOf(testCase);
+  if (name === 'spec') return specNameOf(testCase) ?? specNameOfCachedAnswer(testCase);
   const fields: Readonly<Record<string, string | undefined>> = { ...testCase };
   return fields[name];
 };

@@ -10,6 +10,7 @@ import { failureText } from '../model/failure-text.js';
 import type { Finding } from '../model/finding.js';
 import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
+import { remarkOnBypassedCache } from './bypassed-cache.js';
 import { remarksOnCooldowns } from './cooldown-remarks.js';
 import { remarkOnSpelling } from './respelt-models.js';
 import { plural } from './words.js';
@@ -63,11 +64,12 @@ function remarkOnSentTokens({ ctx, record }: RunView): readonly string[] {
   ];
 }
 
-/** A remark is a sentence about a cooldown, failed probes, a slow provider, a defect of the release or a model's spelling. It changes no result. */
+/** A remark is a sentence about a cooldown, failed probes, a slow provider, a defect of the release, a model's spelling or the cache. It changes no result. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
   ...remarksOnCooldowns(view),
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
   ...remarksOnSlowProviders(view, diagnosis.findings),
   ...remarkOnSentTokens(view),
   ...remarkOnSpelling(view),
+  ...remarkOnBypassedCache(view),
 ];

@@ -1,6 +1,7 @@
 import { uniq } from 'es-toolkit';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { SPECS_CHECK, type Spec } from '../model/spec.js';
+import { CACHE_CHECK, isLoggedChat } from './cached-answer-case.js';
 import { checksByShortForm } from './short-forms.js';
 
 export interface SpecFilter {
@@ -20,7 +21,10 @@ export function checksOfSpecs(cluster: Cluster | undefined, names: readonly stri
     const shortFormChecks = cluster && checksByShortForm(cluster).get(name);
     return shortFormChecks ?? [SPECS_CHECK];
   };
-  const checks = uniq(names.flatMap(checksOfName));
+  const selected = new Set(names);
+  // A ticket's request may fail only because of the answer that the cache holds for it.
+  const looksIntoCache = cluster?.redis !== undefined && cluster.specs?.some((spec) => selected.has(spec.name) && isLoggedChat(spec));
+  const checks = uniq([...names.flatMap(checksOfName), ...(looksIntoCache ? [CACHE_CHECK] : [])]);
   // An empty list would select every check.
   return checks.length === 0 ? [SPECS_CHECK] : checks;
 }

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { shellQuote } from '../files/shell-quote.js';
 import { writeClusterFile } from '../files/write-cluster-file.js';
 import type { Lab } from '../lab.js';
 import { type UserClusterFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
@@ -18,10 +19,6 @@ export interface LabFiles {
 const OWNER_ONLY_MODE = 0o600;
 
 const labFolder = (lab: Lab): string => lab.internals.warden.dir;
-
-function shellQuote(value: string): string {
-  return `'${value.replaceAll("'", `'\\''`)}'`;
-}
 
 async function writeDefaultClusterFile(lab: Lab): Promise<string> {
   const file = join(labFolder(lab), 'aisbf-check.yaml');

@@ -1,8 +1,9 @@
+import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import process from 'node:process';
 import { type Assessment, allChecks, assess, type RunRecord } from 'aisbf-check';
-import { type Io, shortPath } from 'aisbf-check/commands';
-import { escapeControls, readNamedRecord } from 'aisbf-check/runs';
+import { type Io, shortPath, UsageError } from 'aisbf-check/commands';
+import { escapeControls, readNamedRecord, readStart } from 'aisbf-check/runs';
 import { LabUsageError } from '../errors.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
@@ -62,10 +63,21 @@ async function searchAndWrite(plan: ReproductionPlan, folder: string, options: R
   return { ...search, test: join(folder, 'repro.test.ts') };
 }
 
+/** A newcomer gives this command the ticket itself, so that error says how to get a record. */
+async function readRecordOfFailure(path: string): Promise<RunRecord> {
+  try {
+    return await readNamedRecord(path, process.cwd());
+  } catch (cause) {
+    if (!existsSync(path) || (await readStart(resolve(path))) !== undefined || !(cause instanceof Error)) throw cause;
+    const guide = 'To start from a curl command or a request, make it a spec and record its failure: aisbf-check explain reproduce';
+    throw new UsageError(`${cause.message}\n${guide}`, { cause });
+  }
+}
+
 /** @returns 0 if the failures are reproduced or replayed, otherwise 1 */
 export async function reproduce(path: string, options: ReproduceCommandOptions, { stdout, stderr }: Io): Promise<number> {
   const log = (line: string): void => void stderr.write(`reproduce: ${line}\n`);
-  const assessment = assessWorstVantage(await readNamedRecord(path, process.cwd()));
+  const assessment = assessWorstVantage(await readRecordOfFailure(path));
   const { vantage } = assessment.view.record.started;
   if (vantage !== undefined) log(`as it was seen from ${vantage}`);
   if (assessment.document.findings.length === 0) {

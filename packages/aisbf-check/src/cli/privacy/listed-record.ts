@@ -19,6 +19,7 @@ function listedAction(action: Action, facts: PublicFacts): Action {
       return {
         ...pick(action, ['kind', 'model', 'allowsCache', 'forceStream', 'isModelLogged']),
         fields: listedChat(action.fields, facts),
+        ...(action.path !== undefined && { path: listedPath(action.path, facts), headers: { 'x-removed': marker } }),
       };
     case 'request':
       return { kind: 'request', method: action.method, path: listedPath(action.path, facts), headers: { 'x-removed': marker } };

@@ -12,7 +12,8 @@ import { attemptsOf } from './repeat-counts.js';
 // Tests that send the same request to different routes are each other's controls.
 
 export function withoutRoute(action: Action): unknown {
-  if (action.kind === 'chat') return Object.entries(action.fields).toSorted(([a], [b]) => a.localeCompare(b));
+  if (action.kind === 'chat')
+    return [action.path, action.headers, Object.entries(action.fields).toSorted(([a], [b]) => a.localeCompare(b))];
   if (action.kind !== 'request' || action.body?.kind !== 'json' || !isJsonObject(action.body.value)) return action;
   return { ...action, body: omit(action.body.value, ['model']) };
 }

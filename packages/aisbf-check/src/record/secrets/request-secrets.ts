@@ -155,13 +155,17 @@ export class RequestSecrets {
   }
 
   #action(action: Action): Action {
-    if (action.kind === 'chat') return { ...action, fields: this.#fields(action.fields) };
-    if (action.kind !== 'request') return action;
-    const { path, query, headers, body } = action;
+    if (action.kind !== 'chat' && action.kind !== 'request') return action;
+    const pathAndHeaders = {
+      ...(action.path !== undefined && !this.keepsUrls && { path: this.text(action.path) }),
+      ...(action.headers && { headers: this.headers(action.headers) }),
+    };
+    if (action.kind === 'chat') return { ...action, ...pathAndHeaders, fields: this.#fields(action.fields) };
+    const { query, body } = action;
     return {
       ...action,
-      ...(!this.keepsUrls && { path: this.text(path), ...(query && { query: this.#texts(query) }) }),
-      ...(headers && { headers: this.headers(headers) }),
+      ...pathAndHeaders,
+      ...(query && !this.keepsUrls && { query: this.#texts(query) }),
       ...(body && { body: this.#body(body) }),
     };
   }

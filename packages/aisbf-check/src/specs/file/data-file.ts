@@ -15,7 +15,7 @@ type Parsed =
   | { readonly value: unknown; valueAt(path: Path): SourcePosition }
   | { readonly problem: SourcePosition & { readonly message: string } };
 
-function positionAt(text: string, offset: number): SourcePosition {
+export function positionAt(text: string, offset: number): SourcePosition {
   const lines = text.slice(0, offset).split(/\r\n?|\n/);
   return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
 }
@@ -71,12 +71,25 @@ export interface DataFile {
   read<T>(schema: z.ZodType<T>, value: unknown): T | undefined;
 }
 
-export function readDataFile(field: Field, file: string): DataFile | undefined {
+export function readDataText(field: Field, file: string): string | undefined {
   const bytes = readReferencedFile(field, file);
   if (bytes === undefined) return undefined;
   if (encodingOf(bytes) === 'utf-8' && !isUtf8(bytes)) return field.fail(`${file} is not a text in UTF-8 or UTF-16; save it as UTF-8`);
-  const parsed = (/\.ya?ml$/i.test(file) ? parseYaml : parseJson)(decodeText(bytes));
-  const failAt = ({ line, column }: SourcePosition, message: string): undefined => field.fail(`${file}:${line}:${column} ${message}`);
+  return decodeText(bytes);
+}
+
+export const isYamlFile = (file: string): boolean => /\.ya?ml$/i.test(file);
+
+/** @param start the position of `text` in the file, if it is only a part of it */
+export function parseDataFile(
+  field: Field,
+  file: string,
+  text: string,
+  start: SourcePosition = { line: 1, column: 1 },
+): DataFile | undefined {
+  const parsed = (isYamlFile(file) ? parseYaml : parseJson)(text);
+  const failAt = ({ line, column }: SourcePosition, message: string): undefined =>
+    field.fail(`${file}:${start.line + line - 1}:${line === 1 ? start.column + column - 1 : column} ${message}`);
   if ('problem' in parsed) return failAt(parsed.problem, parsed.problem.message);
   const fail = (path: Path, message: string): undefined =>
     failAt(parsed.valueAt(path), path.length === 0 ? message : `${z.core.toDotPath(path)} ${message}`);

@@ -1,11 +1,13 @@
-import { omitBy } from 'es-toolkit';
+import { attempt, mapValues, omit, omitBy } from 'es-toolkit';
 import { z } from 'zod';
 import { modelNameSchema, nonEmptyString } from '../../cluster-file/value-schemas.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { ChatAction } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
-import { readDataFile } from './data-file.js';
+import { type CurlRequest, failIfUnresolved, holdsCurlCommand, readCurlCommand } from './curl-command.js';
+import { type DataFile, isYamlFile, parseDataFile, positionAt, readDataText } from './data-file.js';
 import type { Field } from './field.js';
+import { CommandError } from './shell-command.js';
 import { chatSchema } from './spec-schema.js';
 import { escapeVariables, isMap } from './variables.js';
 
@@ -43,9 +45,7 @@ function whyNoRequest(value: unknown): string {
   return wrapper === undefined ? 'it has no messages' : `keep only the request that is under "${wrapper}"`;
 }
 
-/** Reads the body of a chat request as an application logs it, without the `overridden` fields. */
-export function readLoggedRequest(field: Field, path: string, overridden: readonly string[]): Fields | undefined {
-  const file = readDataFile(field, path);
+function fieldsOf(file: DataFile | undefined, overridden: readonly string[]): Fields | undefined {
   if (file === undefined) return undefined;
   const { value } = file;
   const isTemplate = overridden.includes('messages') && isMap(value) && 'model' in value && !('choices' in value);
@@ -60,9 +60,42 @@ export function readLoggedRequest(field: Field, path: string, overridden: readon
   return fields && literalFields(fields);
 }
 
+export type LoggedRequest = Pick<ChatAction, 'fields' | 'path' | 'headers'>;
+
+/** @throws {CommandError} if a field that is sent has a variable without a value */
+function curlFieldsOf({ body }: CurlRequest, parse: () => DataFile | undefined, overridden: readonly string[]): Fields | undefined {
+  const [, value] = attempt((): unknown => JSON.parse(body.text));
+  const sent = isMap(value) ? JSON.stringify(omit(value, overridden)) : body.text;
+  failIfUnresolved({ ...body, text: sent }, ', or write that field beside file');
+  return fieldsOf(parse(), overridden);
+}
+
+function readCurlFile(field: Field, file: string, text: string, overridden: readonly string[]): LoggedRequest | undefined {
+  try {
+    const curl = readCurlCommand(text);
+    const fields = curlFieldsOf(curl, () => parseDataFile(field, file, curl.body.text, positionAt(text, curl.body.offset + 1)), overridden);
+    const path = curl.path.text.split('{{username}}').map(escapeVariables).join('{{username}}');
+    return fields && { fields, path, headers: mapValues(curl.headers, escapeVariables) };
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    const { line, column } = positionAt(text, error.offset);
+    return field.fail(`${file}:${line}:${column} ${error.message}`);
+  }
+}
+
+/** Reads a curl command, or the body of a chat request as an application logs it, without the `overridden` fields. */
+export function readLoggedRequest(field: Field, file: string, overridden: readonly string[]): LoggedRequest | undefined {
+  const text = readDataText(field, file);
+  if (text === undefined) return undefined;
+  if (!isYamlFile(file) && holdsCurlCommand(text)) return readCurlFile(field, file, text.replaceAll('\r\n', '\n'), overridden);
+  const fields = fieldsOf(parseDataFile(field, file, text), overridden);
+  return fields && { fields };
+}
+
 /** Reads a file that holds the list itself, or a request that has it. */
 export function readLoggedList(field: Field, path: string, key: keyof typeof LISTS): Json | undefined {
-  const file = readDataFile(field, path);
+  const text = readDataText(field, path);
+  const file = text === undefined ? undefined : parseDataFile(field, path, text);
   if (file === undefined) return undefined;
   const schema: z.ZodType<Json> = LISTS[key];
   const { value } = file;

@@ -1,5 +1,6 @@
 import { zip } from 'es-toolkit';
 import type { z } from 'zod';
+import type { Cluster } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { modelNameSchema } from '../../cluster-file/value-schemas.js';
 import { parseModel } from '../../contracts/model-grammar.js';
@@ -8,7 +9,7 @@ import type { ChatAction } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import { checkVariables, type VariableScope } from './check-variables.js';
 import type { Field } from './field.js';
-import { readLoggedList, readLoggedRequest } from './logged-request.js';
+import { type LoggedRequest, readLoggedList, readLoggedRequest } from './logged-request.js';
 import { readTextFile } from './referenced-files.js';
 import { chatSchema, stepSchema, textFileSchema } from './spec-schema.js';
 import { soleVariableIn, variablesIn } from './variables.js';
@@ -73,13 +74,21 @@ function readMessages(chat: Field, { prompt, messages }: WrittenChat, scope: Var
   });
 }
 
-function readRequestFile(chat: Field, path: string): ChatAction['fields'] {
+/** A node's address in the cluster file already has the path under which a proxy serves it. */
+function withoutBasePath(path: string, { entry, nodes }: Cluster): string {
+  const bases = [...(entry === undefined ? [] : [entry]), ...nodes].map(({ url }) => new URL(url).pathname.replace(/\/$/, ''));
+  return path.slice(bases.find((base) => base !== '' && path.startsWith(`${base}/api/`))?.length ?? 0);
+}
+
+function readRequestFile(chat: Field, file: string, scope: VariableScope): LoggedRequest {
   const overridden = chat.keys.map((key) => (key === 'prompt' ? 'messages' : key));
-  const fields = readLoggedRequest(chat.get('file'), path, overridden) ?? {};
-  const dropped = Object.keys(fields).filter((key) => !PASSED_ON.includes(key));
+  const request = readLoggedRequest(chat.get('file'), file, overridden) ?? { fields: {} };
+  const dropped = Object.keys(request.fields).filter((key) => !PASSED_ON.includes(key));
   // The application loses these fields too, so the spec still tests what it should.
   if (dropped.length > 0) chat.get('file').warn(`released nodes do not pass ${dropped.join(', ')} on to providers`);
-  return fields;
+  if (request.path === undefined) return request;
+  checkVariables(chat.get('file').withText(request.path), scope);
+  return { ...request, path: withoutBasePath(request.path, scope.cluster) };
 }
 
 export function readChat(chat: Field, scope: VariableScope): ChatAction | undefined {
@@ -98,8 +107,9 @@ export function readChat(chat: Field, scope: VariableScope): ChatAction | undefi
   const { file, prompt: _prompt, messages: _messages, ...others } = written;
   const { tools } = written;
   const toolList = tools === undefined || Array.isArray(tools) ? tools : readLoggedList(chat.get('tools').get('file'), tools.file, 'tools');
+  const logged = file === undefined ? undefined : readRequestFile(chat, file, scope);
   const { model, ...fields }: ChatAction['fields'] = {
-    ...(file !== undefined && readRequestFile(chat, file)),
+    ...logged?.fields,
     ...omitUndefined({ messages: readMessages(chat, written, scope) }),
     ...others,
     ...omitUndefined({ tools: toolList }),
@@ -109,5 +119,5 @@ export function readChat(chat: Field, scope: VariableScope): ChatAction | undefi
   if (chat.get('model').exists && variablesIn(model).length === 0) chat.get('model').read(modelNameSchema);
   const declaredModels = scope.cluster.routes.map((route) => route.model);
   warnOfMisspeltModel(chat.get('model').or(chat.get('file')), model, declaredModels);
-  return { kind: 'chat', model, ...(!chat.get('model').exists && { isModelLogged: true }), fields };
+  return { kind: 'chat', model, ...(!chat.get('model').exists && { isModelLogged: true }), ...logged, fields };
 }

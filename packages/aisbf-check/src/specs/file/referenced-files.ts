@@ -10,7 +10,7 @@ import type { Field } from './field.js';
 import { withReferencedSchemas } from './schema-references.js';
 
 /** A lab puts large requests into such files, beside its cluster file. */
-const REQUEST_FILE_OF_LAB = /^recorded-request-\w+\.json$/;
+const REQUEST_FILE_OF_LAB = /^recorded-request-\w+\.(json|curl)$/;
 
 /** The path is relative to the folder of the spec file. */
 export function readReferencedFile(field: Field, path: string): Buffer | undefined {

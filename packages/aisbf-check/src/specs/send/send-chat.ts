@@ -5,7 +5,7 @@ import { needMissing } from '../../engine/results.js';
 import { isJsonObject } from '../../model/json-value.js';
 import type { ChatAction } from '../../model/spec.js';
 import type { SentStep, StepCall } from '../step-call.js';
-import { fillJson, fillText } from '../variables.js';
+import { fillJson, fillPath, fillText, fillTexts } from '../variables.js';
 import { withTokenLimit, withUniqueMarker } from './chat-body.js';
 import { callerOf } from './route-members.js';
 import { sendInference } from './send-inference.js';
@@ -24,6 +24,7 @@ function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging
       partsFor: (targetCall) => ({
         method: 'POST',
         path: target.path,
+        ...(action.headers && { headers: fillTexts(action.headers, call.variables) }),
         body: action.allowsCache ? fields : withUniqueMarker(fields, targetCall, model),
       }),
     },
@@ -40,6 +41,15 @@ export function* sendChatStep(action: ChatAction, call: StepCall): Judging<SentS
   const modelName = fillText(action.model, call.variables);
   const model = contract.parseModel(modelName);
   const caller = callerOf(call);
+  if (action.path !== undefined)
+    return yield* sendTo(
+      {
+        path: fillPath(action.path, call.variables),
+        model: action.isModelLogged || model === undefined ? modelName : contract.spellModel(model),
+      },
+      action,
+      call,
+    );
   if (action.isModelLogged)
     return yield* sendTo({ path: contract.chatPath(caller.kind === 'user' ? caller.username : undefined), model: modelName }, action, call);
   const targets = model === undefined ? [] : contract.chatWays(model, caller);

@@ -12,6 +12,7 @@ import { memoizePerObject } from '../../../model/once.js';
 import type { Destination } from '../../../model/probe-request.js';
 import { NOBODY, type Spec } from '../../../model/spec.js';
 import type { TestResult } from '../../../model/test-result.js';
+import { cachedAnswerCaseOf } from '../../../specs/cached-answer-case.js';
 import { whyNotRun } from '../../../specs/permissions.js';
 import { runTest } from '../../../specs/run-test.js';
 import type { SpecTest } from '../../../specs/step-call.js';
@@ -29,7 +30,7 @@ export const specsByPart = memoizePerObject((ctx: CheckContext): ReadonlyMap<str
   );
   // A spec with `passes` accepts some wrong answers, and the cache may hold one of those.
   const specs = marked.map(({ spec }) => spec).filter((spec) => isSingleStepReadSpec(spec) && spec.passes === undefined);
-  return new Map(specs.map((spec) => [`spec ${spec.name}`, spec]));
+  return new Map(specs.map((spec) => [cachedAnswerCaseOf(spec.name).part, spec]));
 });
 
 function* firstPassedTest(ctx: CheckContext, spec: Spec): Judging<{ test: SpecTest; evidence: readonly string[] } | undefined> {

@@ -6,6 +6,7 @@ import { shortageOf } from '../../../cluster-file/dns-names.js';
 import type { CaseId } from '../../../model/case-id.js';
 import { durationMs } from '../../../model/duration.js';
 import type { RunEvent } from '../../../record/events.js';
+import { remarkOnBypassedCache } from '../../../report/bypassed-cache.js';
 import { remarkOnUnknownMembers } from '../../../report/cooldown-remarks.js';
 import { remarkOnSpelling } from '../../../report/respelt-models.js';
 import { rolloutText } from '../../../report/rollout-text.js';
@@ -152,7 +153,9 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
     notices: [
       ...warnings,
       ...findingNotices(result.document, failOn),
-      ...[...remarkOnUnknownMembers(result.view), ...remarkOnSpelling(result.view)].map((remark) => terminalText(`Note: ${remark}.`)),
+      ...[...remarkOnUnknownMembers(result.view), ...remarkOnSpelling(result.view), ...remarkOnBypassedCache(result.view)].map((remark) =>
+        terminalText(`Note: ${remark}.`),
+      ),
       ...coverageNotices(result, scope, checkTests),
       ...filterNotices(scope, job),
       ...skippedSpecNotices(selectedCases, result.view, 'aisbfCheck'),

@@ -1,0 +1,92 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the variable syntax of the shell
+
+import { expect, test } from 'vitest';
+import { holdsCurlCommand, readCurlCommand } from './curl-command.js';
+import { CommandError } from './shell-command.js';
+
+const PATH = '/api/v1/chat/completions';
+const BODY = { model: 'a/b', messages: [{ role: 'user', content: 'It\'s $5, "or" `so`!\nC:\\x' }] };
+const JSON_TEXT = JSON.stringify(BODY);
+const SINGLE = `'${JSON_TEXT.replaceAll("'", "'\\''")}'`;
+const DOUBLE = `"${JSON_TEXT.replace(/["$`\\]/g, '\\$&')}"`;
+const ANSI = `$'${JSON_TEXT.replace(/['\\]/g, '\\$&').replace('!', '\\u0021')}'`;
+const TYPE = "-H 'Content-Type: application/json'";
+
+function read(text: string) {
+  expect(holdsCurlCommand(text)).toBe(true);
+  const { path, headers, body } = readCurlCommand(text);
+  return { path: path.text, headers, body: JSON.parse(body.text) };
+}
+
+test.each([
+  ['a terminal', `curl -sS -X POST https://ai.example.com${PATH} -H "Authorization: Bearer sk-1" ${TYPE} -d ${SINGLE}`],
+  [
+    'a browser',
+    `curl 'https://ai.example.com${PATH}' \\\n  ${TYPE} \\\n  -b 'session=1' \\\n  -H 'x-api-key: 1' \\\n  --data-raw ${ANSI} \\\n  --compressed`,
+  ],
+  ['a loop', `for node in $NODES; do\n  curl -sS -o /dev/null -w "$node %{http_code}\\n" "$node${PATH}" \\\n ${TYPE} -d ${DOUBLE}\ndone`],
+  [
+    'a ticket',
+    `When I run curl it fails:\n\`\`\`\nme@host:~$ curl <HOST>${PATH} \\ \n> -H "$AUTH" ${TYPE} -d${SINGLE} 2>&1 | jq .\n{"detail": "it's wrong"}\n\`\`\``,
+  ],
+  [
+    'options in other forms',
+    `curl --location --retry-delay 2 --cacert a/b.pem --url=\${URL:-http://a}${PATH}?key=1 -sSu a:b --json ${SINGLE} # 500`,
+  ],
+  ['variables', `export BASE="http://a/api/v1"\nBODY=${SINGLE}\ncurl -H "X-Forwarded-For: $IP" ${TYPE} $BASE/chat/completions -d "$BODY"`],
+  ['a here-document', `curl localhost:17765${PATH} ${TYPE} --data-binary @- <<'EOF' | jq\n${JSON_TEXT}\nEOF`],
+  ['inline code', `Try \`curl http://a${PATH} ${TYPE} -d ${SINGLE}\` twice.`],
+])('reads a command from %s', (_, text) => {
+  expect(read(text)).toEqual({ path: PATH, headers: { 'content-type': 'application/json' }, body: BODY });
+});
+
+test.each([
+  ['$API_USER', '{{username}}'],
+  ['<name>', '{{username}}'],
+  ['YOUR_USERNAME', '{{username}}'],
+  ['alice', 'alice'],
+])('the user %s in a path becomes %s', (written, user) => {
+  expect(read(`curl "$URL/api/u/${written}/chat/completions?a=1&api_key=2" -d '{}'`).path).toBe(`/api/u/${user}/chat/completions?a=1`);
+});
+
+test("keeps other headers, and curl's own content type", () => {
+  expect(read(`curl http://a${PATH} -A bot/1 -H 'X-Tenant: shop' -H 'Host: a' -d '{}'`).headers).toEqual({
+    'content-type': 'application/x-www-form-urlencoded',
+    'user-agent': 'bot/1',
+    'x-tenant': 'shop',
+  });
+});
+
+test.each([
+  [`curl http://a${PATH} \\\n -d '{"a": 1}`, 2, 'this quote is never closed'],
+  [`curl http://a${PATH}\n -d '{}'`, 1, 'each line but the last must end with a backslash'],
+  [`curl http://a${PATH} \\\n -d @/etc/hostname`, 2, 'the body is in another file'],
+  [`curl http://a${PATH} \\\n -H "X-Tenant: $TENANT" -d '{}'`, 2, '$TENANT has no value'],
+  [`curl http://a${PATH} \\\n -H "X-Id: $(date +%s)" -d '{}'`, 2, 'no shell runs this command'],
+  [`curl http://a${PATH} \\\n -d ‘{}’`, 2, 'an editor has changed a quote'],
+  [`curl ^"http://a${PATH}^" ^\n -d ^"{}^"`, 1, 'written for Windows'],
+  [`curl http://a${PATH} -d '{}'\ncurl http://b${PATH} -d '{}'`, 2, 'a second curl command'],
+  ['curl $BASE/chat/completions -d {}', 1, 'a part of the path is in $BASE'],
+  ['curl "$URL" -d {}', 1, 'no address with a path'],
+  ['curl "$node/api/u/$USER/models"', 1, 'write request: GET /api/u/{{username}}/models'],
+  ['curl http://a/dashboard/api/rotation -d {}', 1, 'this is no chat'],
+])('says where it cannot read %j', (text, line, message) => {
+  const error = (() => {
+    try {
+      return readCurlCommand(text);
+    } catch (thrown) {
+      return thrown;
+    }
+  })();
+  expect(error).toMatchObject({ message: expect.stringContaining(message) });
+  expect(error instanceof CommandError && text.slice(0, error.offset).split('\n')).toHaveLength(line);
+});
+
+test('a JSON body that quotes a command is no command', () => {
+  expect(holdsCurlCommand('{"messages": [{"content": "Why does curl -v fail?"}]}')).toBe(false);
+});
+
+test('reads a body of 4 MB', () => {
+  const content = 'a "b" '.repeat(400_000);
+  expect(read(`curl http://a${PATH} -d "${JSON.stringify({ content }).replace(/["\\]/g, '\\$&')}"`).body.content).toBe(content);
+});

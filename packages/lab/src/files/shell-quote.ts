@@ -1,0 +1,1 @@
+export const shellQuote = (value: string): string => `'${value.replaceAll("'", `'\\''`)}'`;
