@@ -144,7 +144,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
   const casesOfCheck = (check: string): readonly JudgedCase[] => view.cells.filter(({ cell }) => cell.check === check);
   const hasReason = (why: string, cases = view.cells): boolean => cases.some(({ verdict }) => verdict.data['because'] === why);
   const nodeViaBalancerCases = casesOfCheck('balancer-parity').filter(({ cell }) => cell.node !== undefined);
-  const settingsCases = casesOfCheck('same-inventory').filter(({ cell }) => cell.part === 'settings');
+  const settingsCases = casesOfCheck('same-inventory').filter(({ cell }) => cell.part === 'provider-settings');
   const hasBalancer = cluster.entry !== undefined;
   const hasGlobalToken = cluster.identities.some(({ kind }) => kind === 'global');
   const hasSeveralWorkers = cluster.nodes.some(({ id }) => declaresSeveralWorkers(cluster, id));

@@ -94,12 +94,13 @@ function claimForDrift(view: RunView, { node, differences, alsoExplains }: Drift
     view,
     all.map((drift) => drift.node),
   );
+  const items = comparedItemsOf(differences).join(', ');
   const missingRoutes = unique(chatsOverMissingRoutes(view, node).flatMap(({ cell }) => cell.route ?? []));
   return makeClaim('inventory', {
     finding: { id: differences.some(isVersion) ? 'node-other-version' : 'node-config-differs', variant: undefined },
     suspects: [nodeSuspect(node)],
     facts: [
-      `${node} differs in: ${comparedItemsOf(differences).join(', ') || 'the routes it knows'}`,
+      ...(items === 'provider-settings' ? [] : [`${node} differs in: ${items || 'the routes it knows'}`]),
       ...(missingRoutes.length > 0 ? [`${node} does not know: ${missingRoutes.join(', ')}`] : []),
     ],
     explains: [...differences, ...alsoExplains, ...effectsOfDrift(view, node, differences), ...failedReads],

@@ -29,7 +29,8 @@ test.each([
 ])('%j is a warning that names the key and both values', (alpha, fact) => {
   const { findings } = diagnosedRerun(differing(alpha));
   expect(findings).toMatchObject([{ id: 'node-config-differs', severity: 'warning', culprits: [{ level: 'aisbf-2' }] }]);
-  expect(findings[0]?.evidence.facts).toContainEqual(expect.stringContaining(fact));
+  // A report with several findings shows only the first 2 facts of a warning.
+  expect(findings[0]?.evidence.facts.slice(0, 2)).toContainEqual(expect.stringContaining(fact));
   // That command would print the API keys.
   expect(JSON.stringify(findings)).not.toContain('get_providers_config');
 });
@@ -51,7 +52,7 @@ test.each([
 ])('%s are no difference', (_, alpha) => {
   const run = rerun(differing(alpha));
   expect(oddities(run)).toEqual([]);
-  expect(run.results.get('same-inventory/aisbf-2/-/-/-/settings')?.status).toBe('pass');
+  expect(run.results.get('same-inventory/aisbf-2/-/-/-/provider-settings')?.status).toBe('pass');
 });
 
 test('acceptedDifferences accepts a setting', () => {
@@ -64,14 +65,14 @@ test.each([
   ["returns the release's example", file({ example: {} })],
 ])('a node that %s is not compared, and not blamed', (_, outcome) => {
   const options = differing({}, instead(http({ node: 'aisbf-2', path: PATH }), outcome));
-  expect(rerun(options).results.get('same-inventory/aisbf-2/-/-/-/settings')?.status).toBe('not-applicable');
+  expect(rerun(options).results.get('same-inventory/aisbf-2/-/-/-/provider-settings')?.status).toBe('not-applicable');
   expect(diagnosedRerun(options).findings).toEqual([]);
 });
 
 test("without a global token, no user's token reads the settings", () => {
   const identities = healthy().started.cluster.identities.filter(({ kind }) => kind === 'user');
   const { results, sent } = rerun({ ...differing({}), cluster: { identities } });
-  expect(results.get('same-inventory/aisbf-2/-/-/-/settings')).toMatchObject({
+  expect(results.get('same-inventory/aisbf-2/-/-/-/provider-settings')).toMatchObject({
     status: 'not-evaluated',
     data: { missingSetting: 'global' },
   });

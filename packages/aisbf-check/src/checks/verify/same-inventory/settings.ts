@@ -18,7 +18,7 @@ import { entriesToAccept } from '../agreement/intended-differences.js';
 import type { AgreementItem } from '../agreement/items.js';
 import type { AgreementKind } from '../agreement/kind.js';
 
-export const SETTINGS = 'settings';
+export const SETTINGS = 'provider-settings';
 
 /** `acceptedDifferences` names a setting as a field of a provider. */
 const ITEM: AgreementItem = {

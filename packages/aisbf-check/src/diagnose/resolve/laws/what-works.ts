@@ -26,7 +26,7 @@ import { absorbing, failuresOf, type Law, replacing, suspectsOf } from './law.js
 
 const FILE_OF_ITEM: Readonly<Record<string, string>> = {
   providers: 'providers.json',
-  settings: 'providers.json',
+  'provider-settings': 'providers.json',
   rotations: 'rotations.json',
   autoselects: 'autoselect.json',
 };
