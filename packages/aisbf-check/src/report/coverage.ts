@@ -114,9 +114,11 @@ function budgetCoverage(view: RunView): readonly NotCovered[] {
     }));
 }
 
-function loginCoverage({ cells }: RunView): readonly NotCovered[] {
+function loginCoverage({ cells, ctx }: RunView): readonly NotCovered[] {
   const skipped = cells.find(({ verdict }) => verdict.data['isLoginUnchecked'] === true);
-  return skipped ? [{ ...needsPermission('dashboard logins', 'mutates'), sentence: `${upperFirst(skipped.verdict.reason)}.` }] : [];
+  return skipped
+    ? [{ ...needsPermission(ctx.cluster, 'dashboard logins', 'mutates'), sentence: `${upperFirst(skipped.verdict.reason)}.` }]
+    : [];
 }
 
 const STAGE_AREAS = { audit: 'security', watch: 'intermittent failures' } as const;
