@@ -46,7 +46,7 @@ async function gate(chat: object, keys: object = {}, spec: object = {}, env: obj
   return {
     findings: document.findings.map(({ id }) => id),
     unmarkedChats: unmarkedChats.length,
-    notTested: notTestedSentences(document, true).filter((sentence) => sentence.includes('cached answer')),
+    notTested: notTestedSentences(document, true).filter((sentence) => sentence.includes('cached responses to')),
   };
 }
 

@@ -63,7 +63,7 @@ function cacheCoverage(cluster: Cluster, cases: readonly JudgedCase[]): readonly
 
 function cachedAnswerCoverage(cases: readonly JudgedCase[]): readonly NotCovered[] {
   const unsent = cases.filter(({ verdict }) => verdict.data['because'] === 'may-fill-cache');
-  const area = `cached answers to ${plural(unsent.length, 'spec')}`;
+  const area = `cached responses to ${plural(unsent.length, 'spec')}`;
   return unsent.slice(0, 1).map(({ verdict }) => untestable(area, verdict.reason, 'shared-cache'));
 }
 

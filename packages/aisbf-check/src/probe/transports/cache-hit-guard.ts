@@ -52,7 +52,7 @@ export async function skipUnlessCacheHit(session: Session, request: HttpRequest,
     const hasOtherParameters = (await scanForText(session, body))?.keys?.some((other) => routeOfKey(other) === routeOfKey(key));
     return hasOtherParameters
       ? uncertain("that text is cached with other parameters; give the spec the application's temperature, max_tokens and tools")
-      : withheldOutcome('not-cached', 'the cache holds no answer to this text');
+      : withheldOutcome('not-cached', 'the cache holds no response to this text');
   }
   if (ttl !== TTL_NO_EXPIRY && ttl < MIN_TTL_SECONDS) return uncertain('the entry was about to expire; run again, or add cache: allow');
   const { to, chat } = request;
