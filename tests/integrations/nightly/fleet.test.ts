@@ -53,7 +53,7 @@ describe('a fleet', () => {
     expect(stdout).toMatch(/^ +result +region +causes\n +eu-1 +FAIL +eu +#1 #2\n[\s\S]*\n +us-3 +WARN +us +#2\n/);
     expect(stdout).toMatch(/^ +broken +NOT RUN +broken\.yaml:2:8 nodes: must be a list, not a number$/m);
     expect(stdout).toMatch(
-      /^#1 {2}ERROR {2}Failures correlate with a node\n +clusters +3 of 6: eu-1 \(eu-1-3\), eu-2 \(eu-2-3\), eu-3 \(eu-3-3\)$/m,
+      /^#1 {2}ERROR {2}A node fails GET \/api\/models\n +clusters +3 of 6: eu-1 \(eu-1-3\), eu-2 \(eu-2-3\), eu-3 \(eu-3-3\)$/m,
     );
     expect(stdout).toMatch(/^ +correlates +with region eu: 3 of 3 clusters; 0 of 3 others$/m);
     expect(stdout).toMatch(/\nFAIL {2}7 clusters: 3 fail, 1 not run, 3 passed; 2 causes$/);
@@ -75,10 +75,10 @@ describe('a fleet', () => {
   });
 
   it('sends one message per root cause, not per cluster, and a separate one for a filtered run', () => {
-    const cause = 'Failures correlate with a node \\(3 clusters\\)\\n[\\s\\S]*\\nClusters: eu-1, eu-2, eu-3\\n';
+    const clusters = ' \\(3 clusters\\)\\n[\\s\\S]*\\nClusters: eu-1, eu-2, eu-3\\n';
     expect(messages()).toMatchObject(
-      ['New in shops: ', 'New in shops --check node-models: '].map((title) => ({
-        text: expect.stringMatching(new RegExp(`^${title}${cause}`)),
+      ['New in shops: A node fails GET /api/models', 'New in shops --check node-models: Failures correlate with a node'].map((title) => ({
+        text: expect.stringMatching(new RegExp(`^${title}${clusters}`)),
       })),
     );
   });
@@ -99,6 +99,6 @@ describe('a fleet', () => {
     });
     expect(messages()).toMatchObject([{}, {}, { text: expect.stringMatching(/^Resolved in shops: /) }]);
     const { stdout } = await workspace.run('history', '--cluster-name', 'eu-2');
-    expect(stdout).toMatch(/^eu-2: 2 runs [\s\S]*^RESOLVED +error +Failures correlate with node eu-2-3 /m);
+    expect(stdout).toMatch(/^eu-2: 2 runs [\s\S]*^RESOLVED +error +eu-2-3 fails GET \/api\/models /m);
   });
 });
