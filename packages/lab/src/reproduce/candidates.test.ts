@@ -18,8 +18,10 @@ test('finds candidates for any identities and routes, but none that need a missi
   }
 });
 
-function candidatesFor(nodes: readonly string[], check: string, code: string) {
-  const finding = aFinding({ id: 'never-seen-before', culprits: nodes.map((level) => ({ factor: 'node', level })) });
+const suspectsOf = (factor: 'node' | 'provider', levels: readonly string[]) => levels.map((level) => ({ factor, level }));
+
+function candidatesFor(nodes: readonly string[], check: string, code: string, id = 'never-seen-before', providers: string[] = []) {
+  const finding = aFinding({ id, culprits: [...suspectsOf('node', nodes), ...suspectsOf('provider', providers)] });
   const symptoms = { finding, suspects: [finding.culprits], failures: [{ check, code }] };
   return listCandidateFaults(symptoms, labSpec({ nodes: 3 }), { engine: 'native', nodeKind: 'fake' }).map(({ faults }) =>
     faults.map(faultName),
@@ -35,4 +37,20 @@ test('places a fault that is known for the failures at each suspect', () => {
 
 test('lists no fault if none can give the failures', () => {
   expect(candidatesFor(['aisbf-2'], 'specs', 'unmet-expectation')).toEqual([]);
+});
+
+test('starts with the faults that give the finding, although their stored records have other codes', () => {
+  const candidates = candidatesFor(['aisbf-1', 'aisbf-2'], 'shared-database', 'another-code', 'node-on-another-database');
+  expect(candidates[0]).toEqual(['node-on-other-database-server:aisbf-1', 'node-on-other-database-server:aisbf-2']);
+  expect(candidates).toContainEqual(['node-on-sqlite:aisbf-1', 'node-on-sqlite:aisbf-2']);
+});
+
+test('places a fault of a node and a provider at several nodes', () => {
+  const [first] = candidatesFor(['aisbf-1', 'aisbf-3'], 'route-matrix', 'upstream-failed', 'node-cannot-reach-provider', ['beta']);
+  expect(first).toEqual(['node-cannot-reach-provider:aisbf-1/beta', 'node-cannot-reach-provider:aisbf-3/beta']);
+});
+
+test('tries each provider if the finding names only the node', () => {
+  const candidates = candidatesFor(['aisbf-2'], 'route-matrix', 'upstream-failed', 'node-cannot-reach-provider');
+  expect(candidates).toEqual(expect.arrayContaining(['alpha', 'beta'].map((id) => [`node-cannot-reach-provider:aisbf-2/${id}`])));
 });

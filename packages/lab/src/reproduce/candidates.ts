@@ -1,6 +1,7 @@
-import { type Finding, type Suspect, suspectsName } from 'aisbf-check';
-import { groupBy, orderBy, union, uniq } from 'es-toolkit';
+import { type Finding, suspectsName } from 'aisbf-check';
+import { groupBy, intersection, orderBy, union, uniq, uniqBy } from 'es-toolkit';
 import type { Fault } from '../faults/define-fault.js';
+import type { Suspect } from '../faults/expect.js';
 import { knownFaults } from '../faults/registry.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
@@ -25,6 +26,8 @@ export interface PlacedFault {
 export interface Candidate {
   /** One fault, at one or more targets. */
   readonly faults: readonly PlacedFault[];
+  /** Whether the fault gives the recorded finding in the lab's own cluster. */
+  readonly givesFinding: boolean;
   /** Whether the fault is known for the finding, or for little else than its failures. */
   readonly isLikely: boolean;
 }
@@ -52,6 +55,12 @@ export const possibleFaults = (spec: LabSpec, { engine, nodeKind }: LabKind): re
     .filter((fault) => (fault.engine ?? engine) === engine && (nodeKind === 'fake' || fault.released))
     .flatMap((fault) => possibleTargets(fault, spec).map((target) => ({ fault, target })));
 
+const givesFinding = ({ id }: Fault, finding: Pick<Finding, 'id'> | undefined): boolean =>
+  finding !== undefined && faultTraces[id]?.findings.includes(finding.id) === true;
+
+const overlap = (left: readonly string[], right: readonly string[]): number =>
+  intersection(uniq(left), right).length / Math.max(1, union(left, right).length);
+
 /** Returns how well a fault fits, whatever its target. It is 0 if the fault cannot give these failures. */
 function fitOf(fault: Fault, { finding, failures }: RecordedSymptoms): number {
   const traces = faultTraces[fault.id];
@@ -60,42 +69,69 @@ function fitOf(fault: Fault, { finding, failures }: RecordedSymptoms): number {
   const known = failures.flatMap(
     ({ check, code }) => traces.failures.find((trace) => trace.endsWith(`${check === SPECS_CHECK ? '' : check} ${code}`)) ?? [],
   );
-  const hasFinding = finding !== undefined && traces.findings.includes(finding.id);
   const knownShare = known.length / Math.max(1, failures.length);
-  const isUntraced = traces.failures.length === 0 || failures.length === 0;
-  if (knownShare < MIN_KNOWN_FAILURES && !(hasFinding && (knownShare > 0 || isUntraced))) return 0;
-  return 2 * Number(hasFinding) + knownShare + uniq(known).length / Math.max(1, union(known, traces.failures).length);
+  const fit = knownShare + overlap(known, traces.failures);
+  if (!givesFinding(fault, finding)) return knownShare < MIN_KNOWN_FAILURES ? 0 : fit;
+  // With another cluster file, the same checks fail with other codes.
+  const tracedChecks = traces.failures.map((trace) => trace.split(' ')[0] ?? '');
+  return (
+    fit +
+    overlap(
+      failures.map(({ check }) => check),
+      tracedChecks,
+    )
+  );
 }
 
-/** Returns the ways to place one fault so that it breaks the suspects: at one target, at one for each suspect, or at all nodes. */
-function placements(targets: readonly PlacedFault[], spec: LabSpec, { suspects }: RecordedSymptoms): readonly (readonly PlacedFault[])[] {
-  const breaking = (group: readonly Suspect[]) =>
-    targets.filter(({ fault, target }) => suspectsName(fault.expect(spec, target).culprits) === suspectsName(group));
-  const singles = uniq(suspects.flatMap(breaking)).map((placed) => [placed]);
-  const [culprits = []] = suspects;
-  if (culprits[0]?.factor === 'everything' && targets[0]?.fault.at === 'node') return [targets];
-  const atEach = culprits.flatMap((suspect) => breaking([suspect]).slice(0, 1));
-  return culprits.length > 1 && atEach.length === culprits.length ? [atEach] : singles;
+type Placement = readonly PlacedFault[];
+
+const isNode = ({ factor }: Suspect): boolean => factor === 'node';
+const isAmong = (suspects: readonly Suspect[], { factor, level }: Suspect): boolean =>
+  suspects.some((one) => one.factor === factor && one.level === level);
+
+/** Returns the ways to break exactly these suspects with one fault: at one target, or else at one target for each of them. */
+function breakingAll(targets: Placement, culpritsOf: (placed: PlacedFault) => readonly Suspect[], suspects: readonly Suspect[]) {
+  const inside = targets.filter((placed) => culpritsOf(placed).every((one) => isAmong(suspects, one)));
+  const breaksAll = (placement: Placement): boolean =>
+    placement.length > 0 && suspects.every((one) => isAmong(placement.flatMap(culpritsOf), one));
+  const singles = inside.map((placed): Placement => [placed]).filter(breaksAll);
+  return singles.length > 0 ? singles : [uniqBy(inside, (placed) => suspectsName(culpritsOf(placed)))].filter(breaksAll);
+}
+
+/** Returns the ways to place one fault so that it breaks one set of suspects. */
+function placements(targets: Placement, spec: LabSpec, { suspects }: RecordedSymptoms, isOfFinding: boolean): readonly Placement[] {
+  const culpritsOf = ({ fault, target }: PlacedFault): readonly Suspect[] => fault.expect(spec, target).culprits;
+  const at = targets[0]?.fault.at;
+  if (suspects[0]?.[0]?.factor === 'everything' && at === 'node') return [targets];
+  const exact = suspects.flatMap((set) => breakingAll(targets, culpritsOf, set));
+  if (exact.length > 0 || !isOfFinding) return exact;
+  if (at !== 'node' && at !== 'node/provider') return targets.map((placed) => [placed]);
+  // Which provider or route a finding names beside its nodes depends on what the cluster file declares.
+  const alike = Object.values(groupBy(targets, (placed) => suspectsName(culpritsOf(placed).filter((one) => !isNode(one)))));
+  const nodesOf = (placed: PlacedFault): readonly Suspect[] => culpritsOf(placed).filter(isNode);
+  return suspects.flatMap((set) => alike.flatMap((some) => breakingAll(some, nodesOf, set.filter(isNode))));
 }
 
 /** Returns the ids of the faults that give a finding in the lab's own cluster. */
-export const faultsKnownFor = ({ id }: Pick<Finding, 'id'>): readonly string[] =>
-  knownFaults.filter((fault) => faultTraces[fault.id]?.findings.includes(id)).map((fault) => fault.id);
+export const faultsKnownFor = (finding: Pick<Finding, 'id'>): readonly string[] =>
+  knownFaults.filter((fault) => givesFinding(fault, finding)).map((fault) => fault.id);
 
-/** Lists the faults of this lab that could give the recorded symptoms, the most likely first. */
+/** Lists the faults of this lab that could give the recorded symptoms: those that give the finding, then the others, each by their fit. */
 export function listCandidateFaults(symptoms: RecordedSymptoms, spec: LabSpec, kind: LabKind): readonly Candidate[] {
+  const hasOnlyCodes = symptoms.finding === undefined || symptoms.failures.every(({ check }) => check === SPECS_CHECK);
   const candidates = Object.values(groupBy(possibleFaults(spec, kind), ({ fault }) => fault.id)).flatMap((targets) => {
     const fault = targets[0]?.fault;
-    const fit = fault === undefined ? 0 : fitOf(fault, symptoms);
-    if (fault === undefined || fit === 0) return [];
-    const placed = placements(targets, spec, symptoms);
-    // A fault with one target needs no suspect to place it.
-    const isOfFinding = targets.length === 1 && faultTraces[fault.id]?.findings.includes(symptoms.finding?.id ?? '') === true;
-    return placed.length === 0 && isOfFinding ? [{ faults: targets, fit: fit / 2 }] : placed.map((faults) => ({ faults, fit }));
+    if (fault === undefined) return [];
+    const fit = fitOf(fault, symptoms);
+    const isOfFinding = givesFinding(fault, symptoms.finding);
+    if (fit === 0 && !isOfFinding) return [];
+    const isLikely = isOfFinding || (hasOnlyCodes && fit > UNTRACED_FIT) || fit >= LIKELY_FIT;
+    return uniqBy(placements(targets, spec, symptoms, isOfFinding), (faults) => faults.map(faultName).join()).map((faults) => ({
+      faults,
+      givesFinding: isOfFinding,
+      isLikely,
+      fit,
+    }));
   });
-  const hasOnlyCodes = symptoms.finding === undefined || symptoms.failures.every(({ check }) => check === SPECS_CHECK);
-  return orderBy(candidates, ['fit'], ['desc']).map(({ faults, fit }) => ({
-    faults,
-    isLikely: (hasOnlyCodes && fit > UNTRACED_FIT) || fit >= LIKELY_FIT,
-  }));
+  return orderBy(candidates, [(one) => Number(one.givesFinding), 'fit'], ['desc']);
 }

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { plural, readableCaseId, shellQuote } from 'aisbf-check/commands';
-import { groupBy, uniq } from 'es-toolkit';
+import { difference, groupBy, uniq } from 'es-toolkit';
+import { parseRequest } from '../faults/find-fault.js';
 import type { Replay, ReplayedResponse } from '../replay/replay.js';
 import { faultsKnownFor } from './candidates.js';
 import type { FailureSimilarity } from './likeness.js';
@@ -79,7 +80,17 @@ function causeLines(best: Attempt, routes: readonly string[]): readonly string[]
   return [lostToolsLines(best)[0] ?? 'the tests contradict the routes of all nodes, or need data that the lab lacks'];
 }
 
-function whyNotReproduced({ best, trials, untried }: Search): string {
+/** Returns the ids of the faults that were injected, at whatever targets. */
+const faultsTried = ({ trials }: Search): readonly string[] =>
+  uniq(trials.flatMap(({ faults, failed }) => (failed === undefined ? faults.map((name) => parseRequest(name).id) : [])));
+
+function triedRows(search: Search): readonly string[] {
+  const faults = faultsTried(search);
+  return rows('tried', [faults.length === 0 ? 'no fault' : `${plural(faults.length, 'fault')}: ${faults.join(', ')}`]);
+}
+
+function whyNotReproduced(search: Search): string {
+  const { best, trials, untried } = search;
   if (untried > 0) return `the time ran out with ${plural(untried, 'trial')} left. Please raise --within`;
   const failure = trials.every(({ failed }) => failed !== undefined) ? trials[0]?.failed : undefined;
   if (failure !== undefined) return `the record's tests could not run in the lab. ${failure.replaceAll(/\s*\n\s*/g, ' ')}`;
@@ -87,13 +98,15 @@ function whyNotReproduced({ best, trials, untried }: Search): string {
   const shown = findings.filter(({ outcome }) => outcome !== 'not-reproduced');
   if (best !== undefined && shown.length > 0)
     return `the lab shows only ${shown.length} of ${plural(findings.length, 'finding')}, with ${trialName(best.trial)}`;
-  const replay = trials.some(({ replays }) => replays) ? 'nor did the recorded responses' : 'and they have no HTTP response to replay';
-  return `no fault that was tried gave these failures in a lab of this cluster's shape, ${replay}`;
+  const hasReplayed = trials.some(({ replays }) => replays);
+  const replay = hasReplayed ? 'nor did the recorded responses' : 'and they have no HTTP response to replay';
+  if (faultsTried(search).length > 0) return `no fault that was tried gave these failures in a lab of this cluster's shape, ${replay}`;
+  return `the lab has no fault that fits these failures in a cluster of this shape, ${hasReplayed ? 'and the recorded responses did not give them' : replay}`;
 }
 
 /** A fault may need something that this lab lacks, such as containers or another kind of route. */
-function knownFaultRows({ findings }: ReproductionTrial): readonly string[] {
-  const faults = uniq(findings.filter(({ outcome }) => outcome === 'not-reproduced').flatMap(faultsKnownFor));
+function knownFaultRows({ findings }: ReproductionTrial, tried: readonly string[]): readonly string[] {
+  const faults = difference(uniq(findings.filter(({ outcome }) => outcome === 'not-reproduced').flatMap(faultsKnownFor)), tried);
   const lines = faults.map((fault) => `the fault ${fault} gives such a finding in the lab's own cluster: aisbf-check explain ${fault}`);
   return rows('known', lines, MAX_LISTED);
 }
@@ -116,7 +129,8 @@ export function searchLines(search: Search, recorded: RecordedResults, { test, v
       `NOT REPRODUCED: ${whyNotReproduced(search)}`,
       ...rows('closest', best === undefined ? [] : [trialLine(best.trial)]),
       ...findingRows(best?.trial ?? emptyTrial(recorded)),
-      ...knownFaultRows(best?.trial ?? emptyTrial(recorded)),
+      ...triedRows(search),
+      ...knownFaultRows(best?.trial ?? emptyTrial(recorded), faultsTried(search)),
       ...commands,
     ];
   }
@@ -129,6 +143,7 @@ export function searchLines(search: Search, recorded: RecordedResults, { test, v
     ...rows('replays', replayLines(setup.replay ?? {}), MAX_LISTED),
     ...rows('matches', [describeMatch(trial)]),
     ...findingRows(trial),
+    ...triedRows(search),
     ...commands,
   ];
 }

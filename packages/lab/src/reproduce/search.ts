@@ -30,15 +30,17 @@ export interface Search {
   readonly untried: number;
 }
 
-/** This many faults are tried for each finding before its responses are replayed. The others follow only if the replay misses. */
+/** This many likely faults are tried for each finding before its responses are replayed, and all that give the finding itself. */
 const FAULTS_BEFORE_REPLAY = 3;
 
-function symptomsOf({ finding, failures }: RecordedFinding, byFinding: boolean): RecordedSymptoms {
+function symptomsOf({ finding, failures }: RecordedFinding, spec: LabSpec, byFinding: boolean): RecordedSymptoms {
   const { culprits, rivals, specs } = finding;
   // The finding of a spec may name the spec or its route beside the component that is at fault, or in its place.
-  const [node, ...otherNodes] = uniq(failures.map(({ id }) => decodeURIComponent(id.split('/')[1] ?? '-'))).filter((id) => id !== '-');
-  const place: Suspect = node === undefined ? { factor: 'entry', level: 'balancer' } : { factor: 'node', level: node };
-  const atPlace = otherNodes.length > 0 ? [] : [[place], ...culprits.map((one) => [one, place])];
+  const nodes = uniq(failures.map(({ id }) => decodeURIComponent(id.split('/')[1] ?? '-'))).filter((id) => id !== '-');
+  const place: readonly Suspect[] =
+    nodes.length === 0 ? [{ factor: 'entry', level: 'balancer' }] : nodes.map((level) => ({ factor: 'node', level }));
+  const failsEverywhere = nodes.length > 1 && nodes.length >= spec.nodes.length;
+  const atPlace = failsEverywhere ? [] : [place, ...culprits.map((one) => [one, ...place])];
   return {
     finding: byFinding ? finding : undefined,
     suspects: [culprits, ...rivals, ...(specs === undefined ? [] : [...culprits.map((one) => [one]), ...atPlace])],
@@ -106,8 +108,11 @@ export async function searchFaults(
 
   async function tryFaults(findings: readonly RecordedFinding[], which: 'likely' | 'all'): Promise<void> {
     for (const finding of findings) {
-      const all = listCandidateFaults(symptomsOf(finding, byFinding), spec, options);
-      for (const candidate of which === 'all' ? all : all.filter(({ isLikely }) => isLikely).slice(0, FAULTS_BEFORE_REPLAY)) {
+      const all = listCandidateFaults(symptomsOf(finding, spec, byFinding), spec, options);
+      for (const [index, candidate] of all.filter(({ isLikely }) => isLikely || which === 'all').entries()) {
+        // Half of the time is kept for the replay.
+        const hasTime = performance.now() < endsAt - withinMs / 2;
+        if (which === 'likely' && index >= FAULTS_BEFORE_REPLAY && !(candidate.givesFinding && hasTime)) break;
         const faults: readonly PlacedFault[] = uniqWith([...kept.faults, ...candidate.faults], isEqual);
         const wasTried = attempts.some(({ trial }) => isEqual(trial.faults, faults.map(faultName)));
         if (open.includes(finding) && !wasTried) await attempt({ ...kept, faults });
