@@ -31,7 +31,7 @@ export const renderCause = (finding: Finding, differences: readonly Difference[]
   [
     findingHeadline(finding, style, width),
     ...differenceLines(differences, style, width),
-    ...evidenceLines(finding)
+    ...evidenceBeside(differences, finding)
       .slice(0, 1)
       .map((line) => renderField('evidence', line, style, width)),
     renderField('first check', finding.firstCheck, style, width),
@@ -44,6 +44,12 @@ export function evidenceLines(finding: Finding): readonly string[] {
   const factsBeginWithCounts = facts[0] === counts;
   const lines = inside.of === 0 || factsBeginWithCounts ? shownFacts : [counts, ...shownFacts];
   return quote === undefined ? lines : [quote, ...lines.filter((line) => line !== quote)];
+}
+
+/** Leaves out the quoted error if the comparison shows it already. */
+function evidenceBeside(differences: readonly Difference[], finding: Finding): readonly string[] {
+  const errors = differences.flatMap(({ responses }) => responses.flatMap(({ error }) => error ?? []));
+  return evidenceLines(finding).filter((line) => line !== finding.evidence.quote || !errors.some((error) => line.includes(`"${error}"`)));
 }
 
 export function explainedSpecLines({ specs = [] }: Finding, limit = MAX_SPECS): readonly string[] {
@@ -99,7 +105,7 @@ export function renderFinding(finding: Finding, { style, width, record, brief = 
   const addCommand = (label: string, command: string): void => {
     lines.push(`  ${style.dim(label.padEnd(LABEL_WIDTH))}${command}`);
   };
-  add('evidence', ...evidenceLines(finding).slice(0, brief ? MAX_BRIEF_LINES : undefined));
+  add('evidence', ...evidenceBeside(differences, finding).slice(0, brief ? MAX_BRIEF_LINES : undefined));
   add('specs', ...explainedSpecLines(finding, brief ? MAX_BRIEF_LINES : MAX_SPECS));
   add('changed', ...changeLines(finding.changes, finding.changesCommand));
   if (!brief && finding.symptom !== null) add('symptom', SYMPTOM_WORDS[finding.symptom]);
