@@ -1,28 +1,32 @@
-import type { Finding } from 'aisbf-check';
+import { type Finding, fingerprintOf } from 'aisbf-check';
 import { componentsOf } from '../../packages/lab/src/score/judge-component.js';
 import type { Wanted, WantedFinding } from './wanted.js';
 
 interface Report {
   readonly exitCode: number;
   readonly findings: readonly Finding[];
+  readonly differences?: readonly { readonly finding: string | null }[];
   readonly coverage: { readonly notCovered: readonly { readonly area: string }[] };
 }
 
 const componentOf = ({ culprits, layer }: Finding): string => componentsOf(culprits, layer).join(' and ');
 
-function fieldMismatches(finding: Finding, wanted: WantedFinding): readonly string[] {
+function fieldMismatches(finding: Finding, wanted: WantedFinding, differences: Report['differences'] = []): readonly string[] {
   const { title, evidence, firstCheck } = finding;
+  const compared = differences
+    .filter((difference) => difference.finding === fingerprintOf(finding))
+    .map((difference) => JSON.stringify(difference));
   return [
     ...(['layer', 'fix', 'severity'] as const).flatMap((field) =>
       wanted[field]?.includes(finding[field] ?? '') === false ? `${field} is not ${wanted[field].join(' or ')}` : [],
     ),
-    ...(wanted.says?.test([title, ...evidence.facts].join('\n')) === false ? [`does not say ${wanted.says.source}`] : []),
+    ...(wanted.says?.test([title, ...evidence.facts, ...compared].join('\n')) === false ? [`does not say ${wanted.says.source}`] : []),
     ...(wanted.first?.test(firstCheck) === false ? [`first check lacks ${wanted.first.source}`] : []),
   ];
 }
 
 /** Compares the report of a run with the model-labelled expectation for its record, and returns one line for each mismatch. */
-export function departures({ exitCode, findings, coverage }: Report, wanted: Wanted): readonly string[] {
+export function departures({ exitCode, findings, differences, coverage }: Report, wanted: Wanted): readonly string[] {
   const pairs = wanted.findings.map((expected) => ({
     expected,
     found: findings.find((finding) => expected.component.includes(componentOf(finding))),
@@ -33,7 +37,7 @@ export function departures({ exitCode, findings, coverage }: Report, wanted: Wan
   return [
     ...(wanted.exit.includes(exitCode) ? [] : [`exit code is not ${wanted.exit.join(' or ')}`]),
     ...pairs.flatMap(({ expected, found }) => {
-      if (found !== undefined) return fieldMismatches(found, expected);
+      if (found !== undefined) return fieldMismatches(found, expected, differences);
       return expected.optional ? [] : `misses ${expected.component[0]}`;
     }),
     ...others.flatMap(({ id, culprits, layer }) => {

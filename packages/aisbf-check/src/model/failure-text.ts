@@ -22,5 +22,3 @@ const TEXTS: ReadonlyMap<string, string> = new Map([
 
 /** Words a result code, the meaning of a chat or the class of a connection error for a report. */
 export const failureText = (code: string): string => TEXTS.get(code) ?? code.replaceAll('-', ' ');
-
-export const failureList = (codes: readonly string[]): string => [...new Set(codes.map(failureText))].join(', ');

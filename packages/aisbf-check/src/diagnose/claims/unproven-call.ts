@@ -3,7 +3,6 @@ import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.j
 import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { errorTextOf, majorityErrorClass, quotedStatusIn } from '../facts/stated-error.js';
-import { quoteResponses } from '../phrases/quote-responses.js';
 import type { Claim } from '../rule.js';
 import { makeClaim } from './make-claim.js';
 
@@ -28,7 +27,7 @@ export function ambiguousUnlessCalled(view: RunView, claim: Claim, errors: reado
     finding: { id: 'provider-down', variant: 'no-response-quoted' },
     isHarmless: severity === 'warning',
     suspects: culprits,
-    facts: [`responses: ${quoteResponses(errors)}`, 'only specs got this error, and it quotes no response of a provider'],
+    facts: ['only specs got this error, and it quotes no response of a provider'],
     explains,
     attribution: 'ambiguous',
     rivals: [...routes.map((level): readonly Suspect[] => [{ factor: 'route', level }]), ...rivals],

@@ -1,29 +1,17 @@
 import { isEqual, omit, pick } from 'es-toolkit';
-import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { describeFinding, hasPlural } from '../claims/describe-finding.js';
-import { errorResponseFacts } from '../phrases/quote-responses.js';
 import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import { OWN_VALUES, wordingIn } from '../resolve/laws/equal-claims.js';
-import { failuresOf, suspectsOf } from '../resolve/laws/law.js';
+import { suspectsOf } from '../resolve/laws/law.js';
 import type { Claim } from '../rule.js';
 
 /** The evidence of further suspects would only repeat that of these. */
 const MAX_SUSPECTS_WITH_FACTS = 3;
 
 /** Returns the lines of evidence that the rules gave. */
-export function factsOf(view: RunView, { finding, merged }: Claim): readonly string[] {
-  if (merged === undefined) return finding.facts;
-  const quoteOf = (claims: readonly Claim[]) =>
-    errorResponseFacts(
-      view,
-      claims.flatMap((claim) => failuresOf(view, claim)),
-    );
-  // Each part counts only its own responses.
-  return merged.parts
-    .slice(0, MAX_SUSPECTS_WITH_FACTS)
-    .flatMap((part) => factsOf(view, part).flatMap((fact) => (quoteOf([part]).includes(fact) ? quoteOf(merged.parts) : fact)));
-}
+export const factsOf = ({ finding, merged }: Claim): readonly string[] =>
+  merged === undefined ? finding.facts : merged.parts.slice(0, MAX_SUSPECTS_WITH_FACTS).flatMap(factsOf);
 
 /** Words a claim from its definition. A claim of a user's rule has none, and keeps its texts. */
 export function textsOf(claim: Claim): Pick<Finding, 'title' | 'likely' | 'firstCheck'> {

@@ -11,7 +11,6 @@ import { suspectNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
 import { acceptLinesOf } from './accept-lines.js';
-import { bothResponsesFacts } from './both-responses.js';
 import { factsOf, textsOf } from './claim-texts.js';
 import { decisiveRequestCommand } from './decisive-request.js';
 import { differenceTitle } from './difference-title.js';
@@ -37,18 +36,10 @@ const specificTitle = (view: RunView, claim: Claim): string | undefined =>
 export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Finding {
   const ownView = isSpecClaim(claim) ? view : ruleView;
   const { title, ...ownAdvice } = textsOf(claim);
-  const ownFacts = [...factsOf(view, claim), ...valueFacts(view, claim), ...storeFacts(view, claim)];
+  const ownFacts = [...factsOf(claim), ...valueFacts(view, claim), ...storeFacts(view, claim)];
   const { quote = claim.quote, advice } = quotedErrorOf(ownView, claim, ownFacts) ?? {};
   const { pattern, fact: patternFact } = isSpecClaim(claim) ? {} : patternOfClaim(ruleView, claim);
-  const [firstFact, ...otherFacts] = compact([quote, ...ownFacts]);
-  const facts = [
-    firstFact,
-    ...bothResponsesFacts(ownView, claim),
-    ...otherFacts,
-    patternFact,
-    ...timeoutFacts(view, claim),
-    ...sparedTargetFacts(view, claim),
-  ];
+  const facts = [quote, ...ownFacts, patternFact, ...timeoutFacts(view, claim), ...sparedTargetFacts(view, claim)];
   const denied = denialAdvice(ownView, claim);
   const usualAdvice = () => advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck };
   const next = once(() => claim.finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim));

@@ -1,11 +1,12 @@
+import { isEqual, minBy } from 'es-toolkit';
 import { denialOf } from '../../contracts/denials.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import { dataString, servingNodeOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { destinationName } from '../../model/key.js';
 import { hasStockAdvice } from '../claims/describe-finding.js';
 import { decisiveChat, modelOfChat } from '../facts/answerers.js';
+import { balancerErrorsOf } from '../facts/balancer-errors.js';
 import { missingMemberOf } from '../facts/chat-members.js';
 import { denialOfCase } from '../facts/denials.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
@@ -17,7 +18,6 @@ import { failuresOf, suspectsOf } from '../resolve/laws/law.js';
 import type { Claim } from '../rule.js';
 import { possibleAnswerers } from '../specs/equal-requests.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
-import { differingResponses, requestLine } from './both-responses.js';
 
 const HANGS_UP =
   'accepts connections and closes them. Look for a port forward with nothing behind it, a firewall, or a listener that expects TLS or PROXY protocol.';
@@ -52,11 +52,11 @@ function adviceForLoss(claim: Claim, failures: readonly JudgedCase[]): string | 
   return advice && `The address of ${joinAllNames(suspectsOf(claim, 'node')) || 'the balancer'} ${advice}`;
 }
 
-/** What a gateway's own status says about its way to the nodes. */
+/** Where to look for each status that a gateway returns itself. */
 const GATEWAY_ADVICE: Readonly<Record<number, string>> = {
-  502: 'It gets no valid response from its upstream: compare the host, port and scheme in its configuration with the declared nodes, and read its error log.',
-  503: 'It has no upstream for the request: read its statistics, and the result of its health checks. A health check of /health without a token gets 401.',
-  504: 'It gives up waiting: compare its timeouts with that delay, and check that its upstream addresses can be reached from its machine.',
+  502: "Compare the host, port and scheme of the balancer's upstreams with the declared nodes, and read its error log.",
+  503: "Read the balancer's statistics, and the result of its health checks. A health check of /health without a token gets 401.",
+  504: "Compare the balancer's timeouts with the time that a node takes, and check that its upstream addresses can be reached from its machine.",
 };
 
 function alteredPart({ request, http, reading }: ExchangeWithResponse): string {
@@ -74,17 +74,12 @@ function alteredPart({ request, http, reading }: ExchangeWithResponse): string {
     : "something that makes the node fail: read the traceback in the node's log";
 }
 
-function adviceForBalancer(view: RunView, claim: Claim): string | undefined {
-  const pair = differingResponses(view, claim);
-  if (pair === undefined) return undefined;
-  const { failed, direct } = pair;
-  const { status } = failed.http;
-  const control = `${destinationName(direct.request.to)} returns ${direct.http.status} directly`;
-  if (!failed.reading.isFromGateway)
-    return `A node itself returns ${status} to ${requestLine(failed.request)} through the balancer, and ${control}. So the balancer alters ${alteredPart(failed)}.`;
-  const advice = GATEWAY_ADVICE[status];
-  const time = status === 504 ? ` after ${Math.round(failed.tookMs)} ms` : '';
-  return advice && `The balancer itself returns ${status} to ${requestLine(failed.request)}${time}, and ${control}. ${advice}`;
+function adviceForBalancer(view: RunView, failures: readonly JudgedCase[]): string | undefined {
+  // The response to a real request says more than that to an empty chat.
+  const failed = minBy(balancerErrorsOf(view, failures), ({ request }) => Number(isEqual(request.body, {})));
+  if (failed === undefined) return undefined;
+  if (failed.reading.isFromGateway) return GATEWAY_ADVICE[failed.http.status];
+  return `Check which upstream got the request. If it is a declared node, the balancer may alter ${alteredPart(failed)}.`;
 }
 
 /** For a response that misses an expectation, and follows no component. */
@@ -100,11 +95,13 @@ function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): stri
     return `The nodes report "${unknownModel}" as unknown. Compare that name with the models that a node lists for this caller.`;
   const crashed = common(failures, (failure) => {
     const exchange = decisiveExchange(view, failure);
-    return exchange && isBareServerError(exchange) ? (modelOfChat(exchange) ?? requestLine(exchange.request)) : undefined;
+    return exchange && isBareServerError(exchange)
+      ? (modelOfChat(exchange) ?? `${exchange.request.method} ${exchange.request.path.replace(/\?.*/, '')}`)
+      : undefined;
   });
   if (crashed !== undefined) {
     const nodes = joinAllNames(unique(failures.flatMap((failure) => servingNodeOf(failure) ?? [])).toSorted());
-    return `The nodes themselves fail on ${crashed}, and do not say why. Read the traceback in the log of ${nodes || 'a node'}.`;
+    return `The nodes fail on ${crashed}, and do not say why. Read the traceback in the log of ${nodes || 'a node'}.`;
   }
   const answerer = common(failures, (failure) => {
     const chat = decisiveChat(view, failure);
@@ -131,6 +128,6 @@ export function denialAdvice(view: RunView, claim: Claim): string | undefined {
 export function knownAdvice(view: RunView, claim: Claim): string | undefined {
   if (claim.wording === undefined || !hasStockAdvice(claim.wording)) return undefined;
   const failures = failuresOf(view, claim);
-  if (suspectsOf(claim, 'entry').length > 0) return adviceForBalancer(view, claim) ?? adviceForLoss(claim, failures);
+  if (suspectsOf(claim, 'entry').length > 0) return adviceForBalancer(view, failures) ?? adviceForLoss(claim, failures);
   return suspectsOf(claim, 'node').length > 0 ? adviceForLoss(claim, failures) : adviceForResponse(view, failures);
 }

@@ -96,7 +96,7 @@ it('an unknown error gets its quote and the log to read, and nothing else', () =
   expect(finding).not.toHaveProperty('likely');
 });
 
-it('a login of the balancer is shown with its challenge, beside the response of a node', () => {
+it('a login of the balancer is shown with its challenge', () => {
   const headers = { 'content-type': 'text/html', server: 'nginx', 'www-authenticate': 'Basic realm="staff"' };
   const login = patched(http({ balancer: true }), () => ({ status: 401, headers, body: '<title>401</title>' }));
   const { findings } = diagnosedRerun({ checks, edits: [login] });
@@ -106,5 +106,4 @@ it('a login of the balancer is shown with its challenge, beside the response of 
       evidence: { quote: expect.stringContaining('WWW-Authenticate: Basic realm="staff"') },
     },
   ]);
-  expect(findings[0]?.evidence.facts.join()).toMatch(/HTTP 401 \S+ from the balancer or a proxy; on aisbf-\d it got HTTP 200/);
 });

@@ -27,6 +27,8 @@ interface QuotedError {
   readonly parties: Parties;
   readonly isRelayed: boolean;
   readonly isRuledOut?: boolean;
+  /** True if most responses give no reason, so that they change no advice. */
+  readonly isVague?: boolean;
 }
 
 const STORE_NAMES = { mysql: 'MySQL', redis: 'Redis' } as const;
@@ -96,6 +98,7 @@ const FACTOR_OF_AUTHOR: Readonly<Partial<Record<Author, FactorName>>> = {
   balancer: 'entry',
   store: 'store',
   node: 'node',
+  proxy: 'node',
 };
 
 function errorOfResponses(view: RunView, claim: Claim): QuotedError | undefined {
@@ -106,13 +109,18 @@ function errorOfResponses(view: RunView, claim: Claim): QuotedError | undefined 
     finding.culprits.some(({ factor }) => factor === FACTOR_OF_AUTHOR[reading.author]);
   const responses = errorsOf(view, claim).filter(isRelevant);
   const majority = majorityErrorClass(responses);
-  if (majority === undefined) return undefined;
-  const { id, errors } = majority;
+  // Other bodies without a reason may hold an answer, or echo the request.
+  const withoutReason = responses.filter(
+    ({ http, reading }) => http.status >= 500 || (reading.isFromGateway && !http.incomplete) || http.body === '',
+  );
+  const { id = 'unknown', errors = withoutReason } = majority ?? {};
+  if (errors.length === 0) return undefined;
   const response = mostFrequentResponse(errors);
   return {
     errorClass: id,
+    isVague: majority === undefined,
     words: response?.challenge ?? response?.quotation ?? `HTTP ${response?.status}`,
-    fact: `responses: ${quoteResponses(responses)}`,
+    fact: `responses: ${quoteResponses(majority === undefined ? errors : responses)}`,
     parties: partiesOf(id, errors, suspectsOf(claim, 'node')[0]),
     isRelayed: areRelayed(id, errors),
     isRuledOut: finding.culprits.every(({ factor }) => factor === 'provider') && isRuledOutByControl(view, errors),
@@ -161,7 +169,7 @@ export function quotedErrorOf(view: RunView, claim: Claim, facts: readonly strin
   const error = errorOfStore(view, claim) ?? errorOfResponses(view, claim);
   if (error === undefined) return undefined;
   const { finding, adviceFits = 'any' } = claim;
-  const isFitting = adviceFits === 'any' || adviceFits.some((errorClass) => errorClass === error.errorClass);
+  const isFitting = error.isVague || adviceFits === 'any' || adviceFits.some((errorClass) => errorClass === error.errorClass);
   const advice = adviceFor(error, finding.fix);
   const [first, ...others] = suspectsOf(claim, 'node');
   const rest = others.length > 0 && error.parties.caller === first ? ` The same goes for ${joinAllNames(others)}.` : '';

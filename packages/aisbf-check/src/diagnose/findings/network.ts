@@ -28,8 +28,7 @@ export const everyNodeDropsConnections = {
   layer: 'network',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck:
-    'Repeat the run from another machine: if nothing is lost there, the link from here is the cause (a VPN, a NAT table, a proxy).',
+  firstCheck: 'Repeat the run from another machine: if nothing is lost there, look at the link from here (a VPN, a NAT table, a proxy).',
   detect: {
     component: 'cluster',
     codes: ['no-answer'],
@@ -47,10 +46,7 @@ export const everyNodeDropsConnections = {
       ...blockedCases(match),
       ...affectedBalancerReads(match),
     ],
-    facts: ({ view, failures }) => [
-      factIfDefined`${countText(failures, 'request')} got no response on all nodes, while each node responded to others`,
-      singleIdentityFact(view, failures),
-    ],
+    facts: ({ view, failures }) => [singleIdentityFact(view, failures)],
     attribution: 'attributed',
     comparedWith: 'same-checks',
   },
@@ -114,7 +110,7 @@ export const nothingResponds = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck:
-    'Send a request to one node from another machine on the same network: if it responds there, this machine is the cause, not the cluster.',
+    'Send a request to one node from another machine on the same network: if it responds there, look at this machine and its link.',
   variants: {
     'no-tls': {
       title: 'No node uses TLS at its declared address',

@@ -11,7 +11,7 @@ import { areOnEveryWorkingNode, areSpecificToNode } from '../facts/node-comparis
 import { hasOneNode, isOnBrokenNode } from '../facts/node-of-case.js';
 import { isClientRateLimited } from '../facts/partial-failures.js';
 import { nodeSuspect, settingSuspect } from '../facts/suspects.js';
-import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../phrases/fact-text.js';
+import { distinctValues, factIfDefined, joinDistinct, listFromFailures, noFacts } from '../phrases/fact-text.js';
 import { singleIdentityFact } from '../phrases/identity-text.js';
 import type { FindingDefinition, Match } from './definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases } from './effects.js';
@@ -53,9 +53,7 @@ export const nodeRateLimits = {
       ...affectedBalancerChats(match, (chat) => isClientRateLimited(chat) || failedWith(chat, 'gateway-error')),
       ...affectedBalancerReads(match),
     ],
-    facts: ({ failures }) => [
-      factIfDefined`${nodeNames(failures)} rejected ${countText(failures, 'request')} with 429; other nodes accepted the same requests`,
-    ],
+    facts: noFacts,
     comparedWith: 'same-checks',
   },
   variants: {
@@ -90,11 +88,6 @@ function limitedCallers({ view, failures }: Match): string {
   return identity === undefined || others.length > 0 ? 'requests' : `the token of "${identity}"`;
 }
 
-const rejectionFacts = ({ view, failures }: Match) => [
-  factIfDefined`${countText(failures, 'request')} were rate-limited, on every node`,
-  singleIdentityFact(view, failures),
-];
-
 export const everyNodeRateLimits = {
   id: 'every-node-rate-limits',
   title: 'Every node rate-limits {callers} (HTTP 429)',
@@ -121,7 +114,7 @@ export const everyNodeRateLimits = {
     ],
     facts: (match) => [
       `before the first 429, the nodes had accepted ${plural(acceptedBeforeLimit(match), 'request')} of this run under that limit`,
-      ...rejectionFacts(match),
+      singleIdentityFact(match.view, match.failures),
     ],
     comparedWith: 'same-checks',
   },
@@ -141,7 +134,7 @@ export const everyNodeRateLimits = {
       title: 'An edge in front of every node rate-limits this run (HTTP 429)',
       layer: 'balancer',
       fix: 'harness',
-      facts: rejectionFacts,
+      facts: ({ view, failures }) => [singleIdentityFact(view, failures)],
       firstCheck:
         "Read the rate limit of the proxy that the nodes' addresses lead to, and exempt the address of this machine, or send less.",
     },

@@ -7,8 +7,7 @@ import { missingMemberOf } from '../facts/chat-members.js';
 import { denialOfCase } from '../facts/denials.js';
 import { declaredItems, itemName, kindsThatNoNodeHas, nodeListings } from '../facts/node-listings.js';
 import { settingSuspect } from '../facts/suspects.js';
-import { countText, factIfDefined, joinDistinct } from '../phrases/fact-text.js';
-import { errorResponseFacts } from '../phrases/quote-responses.js';
+import { factIfDefined, joinDistinct, noFacts } from '../phrases/fact-text.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { FindingDefinition, Match } from './definition.js';
 import { blockedCases } from './effects.js';
@@ -31,7 +30,6 @@ function nodesListingRoute({ view, failures }: Match): readonly string[] {
 }
 
 const factsOfListedRoute = (match: Match) => [
-  ...errorResponseFacts(match.view, match.failures),
   factIfDefined`${modelNames(match)} itself is listed by ${joinNamesShort(nodesListingRoute(match)) || undefined}`,
 ];
 
@@ -56,7 +54,7 @@ export const routeMissing = {
       ...match.cases.filter(isChat).filter(isUnknownRoute),
       ...blockedCases(match).filter((testCase) => isOfCheck(testCase, 'route-matrix')),
     ],
-    facts: (match) => [factIfDefined`${countText(match.nodes, 'node')} reported ${modelNames(match)} as unknown`],
+    facts: noFacts,
   },
   values: { model: modelNames, missing: missingMembers },
   variants: {

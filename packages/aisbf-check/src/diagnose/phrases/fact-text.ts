@@ -1,6 +1,5 @@
-import { type DataField, groupedBy, isList, isMap, plural, unique } from '../../judge/result-queries.js';
+import { type DataField, isList, isMap, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
-import { failureText } from '../../model/failure-text.js';
 import type { Json } from '../../model/test-result.js';
 import { joinAllNames } from './suspect-names.js';
 
@@ -14,6 +13,9 @@ export const factIfDefined = (parts: TemplateStringsArray, ...values: readonly (
   values.includes(undefined) ? undefined : String.raw({ raw: parts }, ...values);
 
 export const factIf = (condition: boolean, line: string | undefined): string | undefined => (condition ? line : undefined);
+
+/** For a finding whose evidence is the comparison of the responses, which every report shows. */
+export const noFacts = (): readonly string[] => [];
 
 export const firstDistinctLines = (limit: number, lines: readonly (string | undefined)[]): readonly string[] =>
   unique(lines.filter((line) => line !== undefined)).slice(0, limit);
@@ -74,12 +76,6 @@ export function countText(items: readonly unknown[], noun?: string): string | un
 export const nodeNames = (cases: Cases): string | undefined => joinDistinctWithAnd(cases, ({ cell }) => cell.node);
 
 export const identityNames = (cases: Cases): string | undefined => joinDistinctWithAnd(cases, ({ cell }) => cell.identity);
-
-export const failureKinds = (cases: Cases): string | undefined => joinDistinct(cases, ({ verdict }) => failureText(verdict.code));
-
-/** Example: `3 x too slow, 1 x no response`. */
-export const failureCounts = (cases: readonly JudgedCase[]): string =>
-  [...groupedBy(cases, ({ verdict }) => failureText(verdict.code))].map(([text, { length }]) => `${length} x ${text}`).join(', ');
 
 export const reasonsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.map(({ verdict }) => verdict.reason));
 

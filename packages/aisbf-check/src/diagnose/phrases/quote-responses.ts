@@ -1,7 +1,6 @@
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { plural } from '../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
+import { mostFrequentResponse } from '../facts/error-responses.js';
 
 const WITHOUT_TEXT = {
   empty: 'with an empty body',
@@ -22,9 +21,4 @@ export function quoteResponses(exchanges: readonly ExchangeWithResponse[]): stri
     ...(server === undefined ? [] : [`(server: ${server})`]),
     ...(otherCount === 0 ? [] : [`and ${plural(otherCount, 'other')}`]),
   ].join(' ');
-}
-
-export function errorResponseFacts(view: RunView, cases: readonly JudgedCase[]): readonly string[] {
-  const errors = errorResponsesOf(view, cases);
-  return errors.length === 0 ? [] : [`responses: ${quoteResponses(errors)}`];
 }

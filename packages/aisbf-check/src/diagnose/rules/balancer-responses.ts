@@ -25,7 +25,6 @@ import { brokenNodes } from '../facts/node-states.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import { constantDelayFacts } from '../phrases/balancer-text.js';
 import { balancerLoopCommand, balancerReadLoopCommand, uncachedChatCommand } from '../phrases/follow-up.js';
-import { quoteResponses } from '../phrases/quote-responses.js';
 import { scopeFacts } from '../phrases/scope-text.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimAgainstBalancer } from './balancer-claim.js';
@@ -50,8 +49,6 @@ const MAX_SUGGESTED_REQUESTS = 100;
 const WANTED_ERROR_COUNT = 4;
 /** The number of requests for each node in a suggested command that pauses between requests. */
 const PAUSED_REQUESTS_PER_NODE = 4;
-
-const NODES_RESPOND_FACT = 'the nodes respond to the same requests when they are probed directly';
 
 /** True if the node also fails when it is probed directly, with no response or the same status. The balancer then only relays that failure. */
 function isRelayedFromNode(view: RunView, { http }: ExchangeWithResponse): boolean {
@@ -97,9 +94,6 @@ function trafficThroughBalancer(view: RunView): BalancerTraffic {
   return { all, errors };
 }
 
-const errorShareFact = ({ all }: BalancerTraffic, errors: readonly ExchangeWithResponse[]): string =>
-  `${errors.length} of ${all.length} responses through the balancer are errors that did not come from AISBF: ${quoteResponses(errors)}`;
-
 const claimIfAnyFailed = (
   view: RunView,
   errors: readonly ExchangeWithResponse[],
@@ -134,7 +128,7 @@ function rateLimitClaims(view: RunView, traffic: BalancerTraffic, errors: readon
   const statuses = unique(errors.map(({ http }) => http.status)).join(', ');
   return claimIfAnyFailed(view, errors, {
     finding: { id: 'balancer-rate-limits', values: { status: statuses } },
-    facts: [errorShareFact(traffic, errors), 'no node rejected a request this way when it was probed directly'],
+    facts: [],
     next: balancerLoopCommand(view, requestsToTriggerLimit(acceptedCount)),
   });
 }
@@ -188,19 +182,13 @@ function errorsOfSameTimeout(errors: readonly ExchangeWithResponse[], timedOut: 
   return errors.filter(({ http, tookMs }) => statuses.has(http.status) && tookMs >= SIMILAR_DURATION_RATIO * limitMs);
 }
 
-function timeoutClaims(
-  view: RunView,
-  traffic: BalancerTraffic,
-  timedOut: readonly AbortedChat[],
-  errors: readonly ExchangeWithResponse[],
-): readonly Claim[] {
+function timeoutClaims(view: RunView, timedOut: readonly AbortedChat[], errors: readonly ExchangeWithResponse[]): readonly Claim[] {
   const [first] = timedOut;
   if (first === undefined) return [];
   const gaveUpMs = errors.map(({ tookMs }) => tookMs);
   return claimIfAnyFailed(view, errors, {
     finding: { id: 'balancer-times-out' },
     facts: [
-      errorShareFact(traffic, errors),
       `these errors came after ${formatRangeMs(gaveUpMs)}; nodes complete the same chats after ${formatRangeMs(timedOut.map(({ directMs }) => directMs))}`,
     ],
     next: uncachedChatCommand(view, first.exchange.request),
@@ -253,13 +241,7 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
         }
       : { id: 'balancer-fails', variant: isRejection ? 'rejects' : 'every-request', refinement: classifyBalancerErrors(errors, scope) },
     suspects: [balancerSuspect, ...(node === undefined ? [] : [nodeSuspect(node)])],
-    facts: [
-      errorShareFact(traffic, errors),
-      ...constantDelayFacts(errors),
-      ...scopeFacts(scope),
-      ...(node ? [`all of them on requests that it sent to ${node}`] : []),
-      NODES_RESPOND_FACT,
-    ],
+    facts: [...constantDelayFacts(errors), ...scopeFacts(scope)],
     // To reproduce errors after idling, the command waits twice as long between requests, in seconds.
     next: pauseMs
       ? balancerLoopCommand(view, PAUSED_REQUESTS_PER_NODE * probedNodesOf(view).length, Math.ceil((2 * pauseMs) / 1000))
@@ -283,7 +265,7 @@ export const balancerResponses: Rule = {
     const isCausedByBalancer = (error: ExchangeWithResponse): boolean => !isRelayedFromNode(view, error);
     return [
       ...rateLimitClaims(view, traffic, limitErrors.filter(isCausedByBalancer)),
-      ...timeoutClaims(view, traffic, timedOut, timeoutErrors),
+      ...timeoutClaims(view, timedOut, timeoutErrors),
       ...otherErrorClaims(view, traffic, remainingErrors.filter(isCausedByBalancer)),
     ];
   },

@@ -1,5 +1,4 @@
 import {
-  allOf,
   balancerReadsCase,
   balancerRequestCountsOf,
   dataObject,
@@ -13,7 +12,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { balancerChatsExplainedBy, balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
-import { balancerVsDirectFacts } from '../phrases/balancer-text.js';
+import { periodFacts } from '../phrases/balancer-text.js';
 import { balancerLoopCommand } from '../phrases/follow-up.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimAgainstBalancer } from './balancer-claim.js';
@@ -60,13 +59,7 @@ function claimsForCutOffNodes(view: RunView): readonly Claim[] {
     claimAgainstBalancer('balancer-upstreams', view, {
       finding: { id: 'balancer-cannot-reach-node' },
       suspects: [balancerSuspect, ...cutOffNodes.map(nodeSuspect)],
-      facts: [
-        ...cutOffNodes.map(
-          (node) =>
-            `${allOf(balancerRequestCountsOf(view, node).of, 'request')} that the balancer sent to ${node} failed; ${node} responds when probed directly`,
-        ),
-        ...balancerVsDirectFacts(readsCase),
-      ],
+      facts: periodFacts(readsCase),
       next: balancerLoopCommand(view, followUpRequests),
       explains: [
         ...balancerReadsExplainedBy(view, cutOffNodes),

@@ -1,4 +1,3 @@
-import { refusalText } from '../../contracts/refusals.js';
 import {
   casesOfCheck,
   dataString,
@@ -8,7 +7,6 @@ import {
   isOfCheck,
   isPassedCase,
   isUser,
-  plural,
   probedNodesOf,
   tokenAcceptanceCases,
   unique,
@@ -24,7 +22,6 @@ import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '.
 import { mysqlSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { ownerFacts, ownerOf } from '../facts/token-owners.js';
 import { identityProbeCommand } from '../phrases/follow-up.js';
-import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimsForSwappedTokens } from './exchanged-tokens.js';
 
@@ -116,20 +113,15 @@ function claimFor(
   authFacts: AuthFacts,
   id: string,
   mistake: CredentialMistake,
-  cases: readonly JudgedCase[],
   { mayBeClusterWide }: { readonly mayBeClusterWide: boolean },
 ): Claim {
   const [node = ''] = probedNodesOf(view);
-  const refusals = mistake.refusals.filter((refusal) => cases.some((testCase) => wasRejectedAs(testCase, refusal)));
   // With one user and no database to read, a revoked token looks like nodes that have all lost their database.
   const mayBeDatabase = mayBeClusterWide && isUser(view, id) && view.ctx.cluster.mysql === undefined;
   return makeClaim('credentials', {
     finding: mayBeDatabase ? { id: 'token-unknown-everywhere', variant: 'only-user' } : findingFor(view, id, mistake),
     suspects: [{ factor: 'identity', level: id }],
-    facts: [
-      `${cases.length} of ${plural(probedNodesOf(view).length, 'node')} rejected the token declared for ${id} (${refusals.map(refusalText).join(', ')}); none accepted it`,
-      ...ownerFacts(view, id),
-    ],
+    facts: ownerFacts(view, id),
     next: identityProbeCommand(view, node, id),
     explains: explainedCases(view, authFacts, id, mistake.refusals),
     ...(mayBeClusterWide ? MAY_BE_CLUSTER_WIDE : {}),
@@ -141,7 +133,7 @@ function claimsForIdentity(view: RunView, authFacts: AuthFacts, id: string, mist
   const cases = tokenAcceptanceCases(view).filter(({ cell }) => cell.identity === id && authFacts.authenticatingNodes.has(cell.node ?? ''));
   const refused = cases.filter((testCase) => wasRejectedAs(testCase, ...mistake.refusals));
   if (refused.length === 0 || cases.some(isPassedCase)) return [];
-  if (mistake.id !== 'token-unknown-everywhere') return [claimFor(view, authFacts, id, mistake, refused, { mayBeClusterWide: false })];
+  if (mistake.id !== 'token-unknown-everywhere') return [claimFor(view, authFacts, id, mistake, { mayBeClusterWide: false })];
 
   // A node on another database rejects the token of every user, so it says nothing about this token.
   const relevantRefusals = isUser(view, id)
@@ -153,7 +145,7 @@ function claimsForIdentity(view: RunView, authFacts: AuthFacts, id: string, mist
   const isPeerAccepted = peers.some((other) => authFacts.accepted.has(other.id));
   // If all of several users are rejected, no single token is the cause.
   if (isUser(view, id) && peers.length > 0 && !isPeerAccepted) return [];
-  return [claimFor(view, authFacts, id, mistake, relevantRefusals, { mayBeClusterWide: !isPeerAccepted })];
+  return [claimFor(view, authFacts, id, mistake, { mayBeClusterWide: !isPeerAccepted })];
 }
 
 /** True if a node rejected a user's token as unknown outside `/api/u/`. A proxy that changes only `/api/u/` is then not the cause. */
@@ -177,10 +169,7 @@ function claimsForAllUsers(view: RunView, authFacts: AuthFacts): readonly Claim[
     makeClaim('credentials', {
       finding: { id: 'token-unknown-everywhere', variant: 'every-user' },
       suspects: [{ factor: 'store', level: 'mysql' }],
-      facts: [
-        `every node rejects the tokens of ${joinAllNames(users)} as unknown`,
-        'the nodes accept a new token in the declared database',
-      ],
+      facts: ['the nodes accept a new token in the declared database'],
       explains: [
         ...users.flatMap((id) => explainedCases(view, authFacts, id, ['unknown-token'])),
         ...view.cells.filter((testCase) => wasRejectedAs(testCase, 'unknown-token') && dataString(testCase, 'kind') === 'user'),

@@ -7,8 +7,6 @@ import { errorResponsesOf } from '../facts/error-responses.js';
 import { brokenNodes, timedOut } from '../facts/node-states.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
-import { failureCounts } from '../phrases/fact-text.js';
-import { errorResponseFacts } from '../phrases/quote-responses.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -81,10 +79,7 @@ function propose(view: RunView): readonly Claim[] {
     makeClaim('every-chat-fails', {
       finding: { id: 'every-chat-fails', variant },
       suspects: [wholeClusterSuspect],
-      facts: [
-        `${plural(failures.length, 'chat')} with ${joinAllNames(providers)} failed, and none completed on any node (${failureCounts(failures)})`,
-        ...errorResponseFacts(view, failures),
-      ],
+      facts: [],
       explains: [
         ...view.cells.filter((testCase) => isFailure(testCase) && (testCase.cell.route !== undefined || isSlowOrTimedOut(testCase))),
         ...view.cells.filter(isBlockedByOtherFailure),

@@ -24,7 +24,6 @@ import { mostFrequentResponse } from '../facts/error-responses.js';
 import { scopeOfErrors } from '../facts/failure-scope.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
 import { nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
-import { quoteResponses } from '../phrases/quote-responses.js';
 import { scopeFacts } from '../phrases/scope-text.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -75,8 +74,7 @@ function refinementFor(errorsByProxy: readonly (readonly ExchangeWithResponse[])
 
 /** Makes one claim for proxy errors on every node. The cause is a shared firewall or proxy, or one that blocks this machine. */
 function claimForEveryNode(view: RunView, nodes: readonly string[]): Claim {
-  const responses = [...nodes, 'balancer'].flatMap((target) => exchangesWith(view, target));
-  const errors = responses.filter(isProxyError);
+  const errors = [...nodes, 'balancer'].flatMap((target) => exchangesWith(view, target)).filter(isProxyError);
   const blocked = blockedPaths(view, nodes);
   const refinement = refinementFor([errors]);
   return makeClaim('node-proxy', {
@@ -85,7 +83,7 @@ function claimForEveryNode(view: RunView, nodes: readonly string[]): Claim {
         ? { id: 'node-proxy-returns-errors', variant: 'every-node', refinement }
         : { id: 'node-proxy-returns-errors', variant: 'closes-paths', refinement, values: { paths: blocked.join(', ') } },
     suspects: [blocked.length === 0 ? wholeClusterSuspect : { factor: 'setting', level: 'nodes' }],
-    facts: [`${errors.length} of ${responses.length} responses are errors that did not come from AISBF: ${quoteResponses(errors)}`],
+    facts: [],
     explains: [
       ...casesFailedBy(view, errors, view.cells),
       ...view.cells.filter(isBlockedByOtherFailure),
@@ -126,14 +124,9 @@ export const nodeProxy: Rule = {
           refinement,
         },
         suspects: affectedNodes.map(nodeSuspect),
-        facts: affectedNodes.flatMap((node) => {
-          const responses = exchangesWith(view, node);
-          const errors = responses.filter(isProxyError);
-          return [
-            `${errors.length} of ${responses.length} responses from ${node} are errors that did not come from AISBF: ${quoteResponses(errors)}`,
-            ...scopeFacts(scopeOfErrors(errors, responses)),
-          ];
-        }),
+        facts: affectedNodes.flatMap((node) =>
+          scopeFacts(scopeOfErrors(exchangesWith(view, node).filter(isProxyError), exchangesWith(view, node))),
+        ),
         explains: [
           ...affectedNodes.flatMap((node) => [
             ...proxyFailuresOn(view, node),

@@ -6,7 +6,6 @@ import { disabledInMysql } from '../facts/disabled-in-mysql.js';
 import { brokenNodes, nodesFailingEveryChat } from '../facts/node-states.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { nodeSuspect } from '../facts/suspects.js';
-import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 function directCallsTo(view: RunView, provider: string, nodes: readonly string[]): readonly Observation[] {
@@ -43,7 +42,6 @@ function claimFor(view: RunView, status: ProviderStatus, node: string): Claim {
     },
     suspects: [nodeSuspect(node), { factor: 'provider', level: status.provider }],
     facts: [
-      `${node} reports ${status.provider} as disabled or in cooldown; the provider works on ${joinAllNames(status.working)}`,
       isConfirmed
         ? `other nodes completed chats with ${status.provider} before and after ${node} rejected it`
         : 'a cluster-wide cooldown may have ended between these requests; run again to rule that out',

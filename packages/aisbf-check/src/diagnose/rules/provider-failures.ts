@@ -1,18 +1,16 @@
-import { isFailedCase, plural, probedNodesOf, type ResultCode, unique } from '../../judge/result-queries.js';
+import { probedNodesOf, type ResultCode, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { failureList } from '../../model/failure-text.js';
 import { routesReachingProviders } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
 import { ambiguousUnlessCalled } from '../claims/unproven-call.js';
 import type { ProviderStatus } from '../facts/controls.js';
-import { commonPermanentCause, commonStatusOf, failedCallsTo, isUsersProvider, modelsOf } from '../facts/provider-calls.js';
+import { commonPermanentCause, commonStatusOf, failedCallsTo, isUsersProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { isCoveredByRotations, routesCallingDirectly, routesSurviveWithout, routesWithoutProvider } from '../facts/rotations.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { ERROR_ADVICE } from '../phrases/error-advice.js';
-import { errorResponseFacts, quoteResponses } from '../phrases/quote-responses.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
@@ -85,15 +83,6 @@ function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly:
     : { id: 'provider-down-covered', variant: isCalledDirectly ? 'called-directly-with-error' : 'with-error', values: { error } };
 }
 
-function probesFact(group: readonly ProviderStatus[], { id, isUserOwned }: FailureKind): string {
-  const names = joinAllNames(group.map(({ provider }) => provider));
-  const nodes = plural(unique(group.flatMap(({ failing }) => failing)).length, 'node');
-  const codes = failureList(group.flatMap((status) => status.codes));
-  if (id === 'provider-too-expensive') return `probed directly, ${names} exceeds the cost limit on ${nodes} and meets it on none`;
-  if (group.length === 1) return `probed directly, ${names} fails on ${nodes} and works on none (${codes})`;
-  return `every probed ${isUserOwned ? 'user provider' : 'provider in providers.json'} fails the same way on ${nodes}: ${names} (${codes})`;
-}
-
 const listFact = (label: string, items: readonly string[]): readonly string[] =>
   items.length === 0 ? [] : [`${label}: ${items.join(', ')}`];
 
@@ -108,8 +97,6 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
   const indirectRoutes = routesReachingProviders(view, providers).filter((route) => !directRoutes.includes(route));
   const deadRoutes = isError(kind) ? routesWithoutProvider(view, broken).filter((route) => indirectRoutes.includes(route)) : [];
   const explains = unique(providers.flatMap((provider) => casesExplainedByProvider(view, provider)));
-  const errorFactsOfCases = errorResponseFacts(view, explains.filter(isFailedCase));
-  const errorFacts = errorFactsOfCases.length > 0 || calls.length === 0 ? errorFactsOfCases : [`responses: ${quoteResponses(calls)}`];
   const nodesInCooldown = unique(group.flatMap((status) => status.cooling));
   const [node, ...otherNodes] = unique(group.flatMap(({ failing }) => failing));
   // If the failure was seen through only one node, that node's link to the provider may be the cause.
@@ -121,9 +108,6 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
     suspects,
     facts: [
       ...listFact('declared routes that have no working provider left', deadRoutes),
-      probesFact(group, kind),
-      ...(kind.isEmpty ? [`${plural(calls.length, 'response')} had status 200 but no text, tool call or explanation`] : errorFacts),
-      ...(kind.cause === 'model' || kind.cause === 'not-found' ? listFact('requested', modelsOf(calls)) : []),
       ...(nodesInCooldown.length > 0 ? [`in cooldown on ${joinAllNames(nodesInCooldown)}`] : []),
       ...(rotationsHaveSubstitute ? ['every rotation that uses it has another member that works'] : []),
       ...listFact('declared routes that call it directly', directRoutes),

@@ -14,7 +14,6 @@ import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { uncachedChatCommand } from '../phrases/follow-up.js';
-import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] =>
@@ -85,7 +84,6 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
       suspects: suspectedNode === undefined ? providerOnly : linkSuspects,
       facts: [
         `${failures.length} of ${calls.length} direct calls failed, the first with "${firstFailure.lost === undefined ? firstFailure.reading.meaning.detail : failureText(firstFailure.lost)}"`,
-        `${provider} failed on ${joinAllNames(failingNodes)}; other calls succeeded on ${joinAllNames(nodesIn(completed))}`,
       ],
       next: uncachedChatCommand(view, firstFailure.request),
       explains,

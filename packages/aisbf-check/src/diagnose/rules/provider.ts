@@ -1,6 +1,5 @@
-import { failedWith, isFailedCase, plural, probedNodesOf } from '../../judge/result-queries.js';
+import { failedWith, probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { failureList } from '../../model/failure-text.js';
 import { asWarningIfSpareServes } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses, separateOverpriced, streamControlsOf } from '../facts/controls.js';
@@ -9,8 +8,6 @@ import { isOwnError } from '../facts/own-error.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
-import { errorResponseFacts } from '../phrases/quote-responses.js';
-import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 import { failingProvidersClaim, groupsByCause } from './provider-failures.js';
 
@@ -28,9 +25,7 @@ function streamClaim(view: RunView, status: ProviderStatus): Claim {
   return makeClaim('provider', {
     finding: { id: 'provider-malformed-responses', variant: 'streams', refinement: isRejected ? 'rejected-streams' : undefined },
     suspects: [providerSuspect(status.provider)],
-    facts: [
-      `streams from ${status.provider} fail on ${plural(status.failing.length, 'node')} and complete on none (${failureList(status.codes)}); its plain chats complete`,
-    ],
+    facts: [`plain chats with ${status.provider} complete`],
     explains: casesExplainedByProvider(view, status.provider),
   });
 }
@@ -43,10 +38,7 @@ function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
       values: { node, provider: status.provider },
     },
     suspects: [nodeSuspect(node), providerSuspect(status.provider)],
-    facts: [
-      `${status.provider} fails on ${node} (${failureList(status.codes)}) but works on ${joinAllNames(status.working)}`,
-      ...errorResponseFacts(view, casesExplainedByProvider(view, status.provider, node).filter(isFailedCase)),
-    ],
+    facts: [],
     explains: casesExplainedByProvider(view, status.provider, node),
   });
 }

@@ -1,4 +1,3 @@
-import { innermostMessage } from '../../contracts/error-message.js';
 import { casesOfCheck, dataString, dataStrings, directChats, failedWith, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
@@ -9,7 +8,6 @@ import { providerControlsOf } from '../facts/controls.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { nodeSuspect } from '../facts/suspects.js';
-import { errorResponseFacts } from '../phrases/quote-responses.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -39,7 +37,6 @@ function suspectsOf(cases: readonly JudgedCase[]): readonly string[] {
 
 function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
   const suspects = suspectsOf(cases);
-  const routes = unique(cases.flatMap(({ cell }) => cell.route ?? []));
   const nodes = unique(cases.flatMap(({ cell }) => cell.node ?? []));
   const [node = ''] = nodes;
   // One failure starts a cooldown on all nodes. Chats that then fail because of the cooldown are only an effect.
@@ -54,16 +51,12 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
   const evidence = {
     suspects: suspects.map((provider): Suspect => ({ factor: 'provider', level: provider })),
     facts: [
-      `responses from ${joinAllNames(nodes)} for ${joinAllNames(routes)} report that ${joinAllNames(suspects)} failed and name no member that succeeded`,
       ...(chatsInCooldown.length > 0
         ? [`in cooldown on ${joinAllNames(unique(chatsInCooldown.flatMap(({ cell }) => cell.node ?? [])))}`]
         : []),
       ...(skippedChats.length > 0
         ? [`skipped ${plural(skippedChats.length, 'more chat')} on ${joinAllNames(stoppedRoutes)} to protect the providers`]
         : []),
-      ...unique(cases.flatMap((testCase) => dataString(testCase, 'lastError') ?? [])).map(
-        (message) => `last error that the node reported: ${innermostMessage(message)}`,
-      ),
     ],
     explains: [...cases, ...chatsInCooldown, ...skippedChats],
     ...(nodes.length > 1 ? {} : { attribution: 'aliased' as const, rivals: [nodes.map(nodeSuspect)] }),
@@ -72,7 +65,7 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
     return makeClaim('rotation-members', {
       ...evidence,
       finding: { id: 'provider-down', variant: 'not-called' },
-      facts: errorResponseFacts(view, cases),
+      facts: [],
     });
   const failing = makeClaim('rotation-members', {
     ...evidence,

@@ -1,12 +1,12 @@
-import { didNotPass, isFailedCase, unique } from '../../judge/result-queries.js';
+import { didNotPass, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { failureText } from '../../model/failure-text.js';
 import type { Finding } from '../../model/finding.js';
 import { toolCommand } from '../../model/tool-command.js';
 import type { Shard } from '../../record/events.js';
 import { describeFinding } from '../claims/describe-finding.js';
 import type { NamedFinding } from '../claims/named-finding.js';
 import type { Cause, Diagnosis } from '../diagnosis.js';
-import { failureCounts } from '../phrases/fact-text.js';
 import { findingsOfMissingNodes } from './dns-nodes.js';
 
 function findingFor(shard: Shard, failureCount: number): NamedFinding {
@@ -29,7 +29,9 @@ export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readon
       // Without suspects there is no control group (`outside`), so all test cases count as `inside`.
       inside: { failed: failures.length, of: view.cells.length },
       outside: { failed: 0, of: 0 },
-      facts: [failureCounts(failures)],
+      facts: [
+        [...groupedBy(failures, ({ verdict }) => failureText(verdict.code))].map(([text, { length }]) => `${length} x ${text}`).join(', '),
+      ],
     },
     next: toolCommand(view.ctx.cluster, 'merge RECORD...'),
     checks: unique(failures.map(({ cell }) => cell.check)),

@@ -1,21 +1,17 @@
-import { type Exchange, hasResponse } from '../../contracts/exchange.js';
+import type { Exchange } from '../../contracts/exchange.js';
 import { groupedBy, plural, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
-import { failureList } from '../../model/failure-text.js';
 import { destinationName } from '../../model/key.js';
 import { isSkippedForProvider, mustHaveResult, routesReachingProviders } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { mayHaveFailedAtProvider } from '../facts/answerers.js';
 import { sentExchanges } from '../facts/expectation.js';
 import { nodesFailingEveryChat } from '../facts/node-states.js';
-import { isCompleted } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { specCases } from '../facts/spec-cases.js';
 import { repeatRequestCommand } from '../phrases/failed-request.js';
-import { quoteResponses } from '../phrases/quote-responses.js';
-import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] => unique(calls.map(({ request }) => destinationName(request.to)));
@@ -30,8 +26,6 @@ function describeNodes(view: RunView, nodes: readonly string[]): string {
 function claimFor(view: RunView, provider: string, calls: readonly Exchange[], broken: ReadonlySet<string>): Claim {
   const failures = calls.filter(mayHaveFailedAtProvider);
   const nodes = nodesIn(failures);
-  const workingNodes = nodesIn(calls.filter(isCompleted));
-  const networkErrors = failures.flatMap((failure) => failure.lost ?? []);
   const [first] = failures;
   const routes = routesReachingProviders(view, [provider]);
   const skippedSpecs = specCases(view).filter((testCase) => isSkippedForProvider(testCase) && providersOf(testCase).includes(provider));
@@ -40,13 +34,7 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
     finding: { id: 'provider-probe-fails', values: { where: describeNodes(view, nodes) } },
     isHarmless: routesSurviveWithout(view, provider, broken) && specsHaveOtherProviders,
     suspects: [{ factor: 'provider', level: provider }],
-    facts: [
-      `${failures.length} of ${plural(calls.length, 'direct chat')} with ${provider} failed on ${joinAllNames(nodes)}`,
-      ...(networkErrors.length < failures.length ? [`responses: ${quoteResponses(failures.filter(hasResponse))}`] : []),
-      ...(networkErrors.length > 0 ? [`${networkErrors.length} got no response (${failureList(networkErrors)})`] : []),
-      ...(workingNodes.length > 0 ? [`it completed on ${workingNodes.join(', ')}`] : []),
-      ...(routes.length > 0 ? [`declared routes that depend on it: ${routes.join(', ')}`] : []),
-    ],
+    facts: [...(routes.length > 0 ? [`declared routes that depend on it: ${routes.join(', ')}`] : [])],
     next: first && repeatRequestCommand(view, first.request),
     explains: casesExplainedByProvider(view, provider).filter(({ verdict }) => verdict.status !== 'fail'),
   });

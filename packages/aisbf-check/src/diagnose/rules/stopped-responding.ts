@@ -70,7 +70,7 @@ export const stoppedResponding: Rule = {
         suspects: [wholeClusterSuspect],
         facts: [
           `${plural(responseCount, 'response')} came in the first ${(sinceMs / 1000).toFixed(1)} s of the run; the next ${plural(unanswered.length, 'request')} got none`,
-          ...(stores.length === 0 ? [] : [`${stores.join(' and ')} still responded after that, so this machine's network works`]),
+          ...(stores.length === 0 ? [] : [`${stores.join(' and ')} still responded after that`]),
         ],
         explains: [...view.cells.filter(isEffect), ...casesWithoutPeerNodes(view)],
         comparedWith: 'same-checks',

@@ -1,6 +1,5 @@
 import { httpExchanges } from '../../contracts/exchange.js';
 import {
-  allOf,
   balancerReadsCase,
   balancerRequestCountsOf,
   dataFlag,
@@ -15,7 +14,6 @@ import {
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { failureList } from '../../model/failure-text.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { balancerTrafficCases } from '../facts/case-kinds.js';
 import {
@@ -111,7 +109,6 @@ function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly 
     finding: { id: 'node-unreachable', variant, refinement: tlsVariantOf(view, node) ?? (isUnconfirmed ? 'unconfirmed' : undefined) },
     suspects: [nodeSuspect(node)],
     facts: [
-      `no request to ${node} got a response (${failureList(errorClassesOn(view, node))})`,
       ...tlsFacts(view, node),
       ...(isUnconfirmed ? ['requests through the balancer succeed'] : []),
       ...(variant !== 'no-tls' && isServedThroughBalancer(view, node)
@@ -137,13 +134,7 @@ function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
   return makeClaim('unreachable', {
     finding: { id: 'nothing-responds', variant, refinement: requiresClientCertificate(view, firstNode) ? 'client-certificate' : undefined },
     suspects: [wholeClusterSuspect],
-    facts: [
-      `${allOf(nodes.length, 'node')} failed to respond (${unique(nodes.map((node) => failureList(errorClassesOn(view, node)))).join('; ')})`,
-      ...tlsFacts(view, firstNode),
-      ...(variant === undefined
-        ? [balancerResponds ? 'the balancer responds: the link from here to the nodes is the cause' : 'this machine may be the cause']
-        : []),
-    ],
+    facts: [...tlsFacts(view, firstNode), ...(balancerResponds ? ['requests through the balancer succeed'] : [])],
     next: healthCommand(view, firstNode),
     explains: view.cells.filter(
       (testCase) =>

@@ -4,7 +4,7 @@ import { hasAcceptedIdentity, isFailedOrBlocked, isTokenProbe, isUnknownRoute, i
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { isOnNodeWithoutAuth, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
 import { settingSuspect } from '../../facts/suspects.js';
-import { countText, factIfDefined, joinDistinct, nodeNames } from '../../phrases/fact-text.js';
+import { factIfDefined, joinDistinct, noFacts } from '../../phrases/fact-text.js';
 import type { Explanation, FindingDefinition } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, failuresOfNodes } from '../effects.js';
 import { areAllAmongFailures } from '../match-queries.js';
@@ -128,7 +128,7 @@ export const nodeAcceptsForbiddenCallers = {
 
 export const nodeProxyDropsAuthorization = {
   id: 'node-proxy-drops-authorization',
-  title: 'A proxy in front of {suspect} drops the Authorization header',
+  title: 'Requests to {suspect} lose their Authorization header',
   severity: 'error',
   layer: 'node',
   symptom: 'token-works-here-not-there',
@@ -150,9 +150,7 @@ export const nodeProxyDropsAuthorization = {
       ...affectedBalancerChats(match, isMissingToken),
       ...affectedBalancerReads(match),
     ],
-    facts: ({ failures }) => [
-      factIfDefined`${nodeNames(failures)} rejected ${countText(failures, 'request')} for a missing token; all were sent with one, and other nodes accept it`,
-    ],
+    facts: noFacts,
     comparedWith: 'same-checks',
   },
 } as const satisfies FindingDefinition;

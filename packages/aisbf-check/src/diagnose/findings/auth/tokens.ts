@@ -1,4 +1,3 @@
-import { refusalText } from '../../../contracts/refusals.js';
 import { failedWith, failsWith, wasRejectedAs } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { hasAcceptedIdentity, isGlobalCase, isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
@@ -6,15 +5,7 @@ import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../../facts/cons
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { isOnNodeWithoutAuth } from '../../facts/node-of-case.js';
 import { isUserTokenUnknown } from '../../facts/other-database.js';
-import {
-  countText,
-  distinctValues,
-  factIfDefined,
-  identityNames,
-  joinDistinct,
-  listFromFailures,
-  nodeNames,
-} from '../../phrases/fact-text.js';
+import { countText, factIfDefined, identityNames, joinDistinct, listFromFailures, noFacts } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases } from '../effects.js';
 
@@ -50,12 +41,7 @@ export const nodeLacksGlobalToken = {
       ...affectedBalancerChats(match, (chat) => isUnknownToken(chat) && isGlobalCase(match.view, chat)),
       ...affectedBalancerReads(match),
     ],
-    facts({ failures }) {
-      const identities = distinctValues(failures, ({ cell }) => cell.identity);
-      return [
-        factIfDefined`${nodeNames(failures)} rejects ${countText(identities, 'global identity')} (${identities.join(', ')}) as unknown; other nodes do not`,
-      ];
-    },
+    facts: noFacts,
   },
 } as const satisfies FindingDefinition;
 
@@ -157,9 +143,7 @@ export const tierBlocksUser = {
     component: 'identity',
     codes: ['tier-blocked'],
     explains: (match) => [...match.cases.filter(failsWith('internal-error', 'unexpected-status')), ...blockedCases(match)],
-    facts: ({ failures, nodes }) => [
-      factIfDefined`chats from ${identityNames(failures)} fail with the tier error on ${countText(nodes, 'node')}; its token is accepted`,
-    ],
+    facts: noFacts,
   },
 } as const satisfies FindingDefinition;
 
@@ -246,9 +230,7 @@ export const wrongRoutePrefix = {
             ...affectedBalancerChats(match, isTakenForGlobal),
           ];
         },
-        facts: ({ failures }) => [
-          factIfDefined`${nodeNames(failures)} rejected ${identityNames(failures)} on that user's own path (${refusalText('global-token-on-user-path')}); other nodes accept the token there`,
-        ],
+        facts: noFacts,
       },
     },
     'as-declared': {

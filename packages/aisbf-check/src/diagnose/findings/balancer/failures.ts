@@ -15,7 +15,6 @@ import {
   servingNodeOf,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { failureList } from '../../../model/failure-text.js';
 import { memoizePerObject } from '../../../model/once.js';
 import { balancerErrorsOf, classifyBalancerErrors, redirectOf } from '../../facts/balancer-errors.js';
 import { balancerTrafficCases, isBalancerReachCase, isBalancerReadsCase, isDirect, isFailedOrBlocked } from '../../facts/case-kinds.js';
@@ -23,9 +22,8 @@ import { errorResponsesOf } from '../../facts/error-responses.js';
 import { scopeOfChats } from '../../facts/failure-scope.js';
 import { chatPassesDirectly, chatPassesOrFailsDifferentlyOnNodes, passesOnEveryNode } from '../../facts/node-comparisons.js';
 import { showsWhetherNodeResponds } from '../../facts/node-states.js';
-import { balancerVsDirectFacts, constantDelayFacts } from '../../phrases/balancer-text.js';
-import { distinctValues, factIfDefined, failureKinds } from '../../phrases/fact-text.js';
-import { errorResponseFacts } from '../../phrases/quote-responses.js';
+import { constantDelayFacts, periodFacts } from '../../phrases/balancer-text.js';
+import { noFacts } from '../../phrases/fact-text.js';
 import { scopeFacts } from '../../phrases/scope-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
@@ -105,11 +103,9 @@ export const balancerFails = {
       return [...lostChats, ...blockedCases(match).filter(isBalancerReachCase), ...casesOfCheck(view, 'request-size').filter(isFailedCase)];
     },
     facts: (match) => [
-      factIfDefined`through the balancer: ${failureKinds(match.failures)}; the same requests sent directly pass`,
-      ...errorResponseFacts(match.view, match.failures),
       ...constantDelayFacts(errorResponsesOf(match.view, match.failures)),
       ...scopeFacts(scopeOfFailingChats(match)),
-      ...match.cases.filter(isBalancerReadsCase).flatMap(balancerVsDirectFacts),
+      ...match.cases.filter(isBalancerReadsCase).flatMap(periodFacts),
     ],
   },
   values: { address: (match) => balancerRedirect(match)?.address },
@@ -225,9 +221,7 @@ export const balancerUnreachable = {
       ...cases.filter(failsWith('no-answer', 'balancer-failed')),
       ...cases.filter(isBalancerReachCase).filter(isFailedOrBlocked),
     ],
-    facts: ({ failures }) => [
-      factIfDefined`no request to the balancer got a response (${failureList(distinctValues(failures, 'class')) || undefined}); the nodes respond when probed directly`,
-    ],
+    facts: noFacts,
   },
   variants: {
     // No request got as far as a connection, so the run shows nothing about the balancer's process.

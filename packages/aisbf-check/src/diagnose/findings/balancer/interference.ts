@@ -3,7 +3,7 @@ import { dataString, hasRefusal, isChat, isFailedCase, isList } from '../../../j
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { isBalancerReachCase, isBalancerReadsCase } from '../../facts/case-kinds.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
-import { factIfDefined, joinDistinct, joinDistinctWithAnd } from '../../phrases/fact-text.js';
+import { factIfDefined, joinDistinct, joinDistinctWithAnd, noFacts } from '../../phrases/fact-text.js';
 import { misdeliveryCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from './likely-causes.js';
@@ -45,9 +45,7 @@ export const balancerDropsAuthorization = {
     where: (testCase) => isChat(testCase) && hasRefusal(testCase, 'missing-authorization'),
     when: ({ view, failures }) => failures.some((chat) => passesOnSomeNode(view, chat)),
     explains: ({ cases }) => cases.filter(isBalancerReadsCase).filter(isFailedCase),
-    facts: ({ failures }) => [
-      `${failures.length} chats sent through the balancer were rejected for a missing token; the same chats sent directly were accepted`,
-    ],
+    facts: noFacts,
   },
 } as const satisfies FindingDefinition;
 

@@ -15,11 +15,10 @@ import {
   servingNodeOf,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { isBalancerReadsCase } from '../../facts/case-kinds.js';
 import { chatPassesDirectly, failsDirectlyToo, passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { isOnUnreachableNode } from '../../facts/node-of-case.js';
 import { balancerSuspect, settingSuspect } from '../../facts/suspects.js';
-import { balancerVsDirectFacts } from '../../phrases/balancer-text.js';
+import { periodFacts } from '../../phrases/balancer-text.js';
 import { factIfDefined, highestValue, joinDistinct, nodeNames, reasonsOf } from '../../phrases/fact-text.js';
 import { balancerLoopCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
@@ -33,8 +32,6 @@ const upstreamNames = ({ failures }: Match): string | undefined => joinDistinct(
 
 /** Returns a command that sends 2 requests for each declared node, and 2 more for an undeclared one, through a round-robin balancer. */
 const probeEveryUpstream = ({ view }: Match): string => balancerLoopCommand(view, 2 * probedNodesOf(view).length + 2);
-
-const upstreamFacts = ({ failures }: Match) => failures.filter(isBalancerReadsCase).flatMap(balancerVsDirectFacts);
 
 /** Returns the failed chats through the balancer that an undeclared upstream may have received. */
 function chatsLostToUpstream({ view, cases }: Match): readonly JudgedCase[] {
@@ -104,10 +101,7 @@ export const balancerKeepsDeadNode = {
     where: (testCase, view) =>
       failedWith(testCase, 'unknown-upstream') ? dataNumber(testCase, 'failed') > 0 : wasAnsweredByStranger(view, testCase),
     explains: (match) => [...chatsLostToUpstream(match), ...answeredByUpstream(match)],
-    facts: (match) => [
-      factIfDefined`${joinDistinct(match.failures, 'failed')} of ${joinDistinct(match.failures, 'of')} requests through the balancer failed`,
-      ...upstreamFacts(match),
-    ],
+    facts: ({ failures }) => failures.flatMap(periodFacts),
   },
   values: { upstreams: upstreamNames },
 } as const satisfies FindingDefinition;
@@ -126,10 +120,7 @@ export const balancerUsesUnknownUpstream = {
     codes: ['unknown-upstream', 'dashboard-elsewhere'],
     where: (testCase) => hasDataField(testCase, 'upstreams') && dataNumber(testCase, 'failed') === 0,
     explains: chatsLostToUpstream,
-    facts: (match) => [
-      factIfDefined`${upstreamNames(match)} rejects the token of ${joinDistinct(match.failures, 'rejectedIdentity')} as unknown; the declared nodes accept it`,
-      ...reasonsOf(match.failures.filter(lostLogRow)),
-    ],
+    facts: (match) => [...reasonsOf(match.failures.filter(lostLogRow))],
     next: probeEveryUpstream,
   },
   values: { upstreams: upstreamNames },

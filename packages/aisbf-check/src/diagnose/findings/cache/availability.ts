@@ -52,7 +52,7 @@ function waitingNodesFact(view: RunView): string | undefined {
   const hasStalled = haveChatsStalled(view);
   return factIf(
     late.length > 0 || hasStalled,
-    `${late.some(isChat) || hasStalled ? 'chats' : 'model listings'} are slow or time out: the nodes are waiting for Redis`,
+    `${late.some(isChat) || hasStalled ? 'chats' : 'model listings'} are slow or time out, as on nodes that wait for Redis`,
   );
 }
 

@@ -1,5 +1,4 @@
 import {
-  allOf,
   casesOfCheck,
   dataFieldIs,
   failedWith,
@@ -27,7 +26,7 @@ import { isOnUnreachableNode } from '../../facts/node-of-case.js';
 import { requestEndTimesOf } from '../../facts/partial-failures.js';
 import { isFailedStatement, isMissingInSchema, isMysqlIntermittent, isMysqlServing, storeErrorMatches } from '../../facts/store-errors.js';
 import { mysqlSuspect, nodesAccountSuspect } from '../../facts/suspects.js';
-import { countText, distinctValues, factIf, factIfDefined, nodeNames } from '../../phrases/fact-text.js';
+import { factIf, factIfDefined } from '../../phrases/fact-text.js';
 import { identityProbeCommand } from '../../phrases/follow-up.js';
 import { storeErrors } from '../../phrases/store-text.js';
 import type { FindingDefinition, Match, PossibleCause, Wording } from '../definition.js';
@@ -82,9 +81,6 @@ const isUnreachableFromHere = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'shared-database') && hasCode(testCase, 'store-unreachable');
 
 const failsOrIsBlocked = (testCase: JudgedCase): boolean => failsOrHangs(testCase) || isBlockedByOtherFailure(testCase);
-
-const failedTokenProbes = (failures: readonly JudgedCase[]): readonly JudgedCase[] =>
-  failures.filter((testCase) => isOfCheck(testCase, 'identities'));
 
 const declaresNodesAccount = (view: RunView): boolean => view.ctx.cluster.mysql?.nodesAccount !== undefined;
 
@@ -146,7 +142,7 @@ export const databaseUnreachable = {
     facts: ({ view, failures }) => [
       factIfDefined`MySQL probes failed: ${storeErrors(failures)}`,
       userRequestsFact(view),
-      factIf(casesDelayedByStore(view).length > 0, 'responses are slow or time out: the nodes are waiting for MySQL'),
+      factIf(casesDelayedByStore(view).length > 0, 'responses are slow or time out, as on nodes that wait for MySQL'),
     ],
     next: suggestDoctor,
   },
@@ -223,13 +219,7 @@ export const nodeCannotReachDatabase = {
       ...affectedBalancerReads(match),
       ...affectedCacheReads(match),
     ],
-    facts({ failures }) {
-      const probes = failedTokenProbes(failures);
-      return [
-        factIfDefined`${countText(probes, 'request')} that needed a token lookup got a server error from ${nodeNames(probes)}, even with an invalid token`,
-        'the database responds from here, and other nodes accept users',
-      ];
-    },
+    facts: () => ['the database responds from here, and other nodes accept users'],
     next: resendTokenProbe,
   },
 } as const satisfies FindingDefinition;
@@ -265,16 +255,11 @@ export const noNodeReachesDatabase = {
       ...affectedBalancerReads(match),
       ...affectedCacheReads(match),
     ],
-    facts({ view, failures }) {
-      const probes = failedTokenProbes(failures);
-      const nodes = distinctValues(probes, ({ cell }) => cell.node);
-      return [
-        factIfDefined`${countText(probes, 'request')} that needed a token lookup got a server error, on ${allOf(nodes.length, 'node')}`,
-        declaresNodesAccount(view)
-          ? "the database responds from here and accepts the nodes' account"
-          : "the database responds from here; whether it accepts the nodes' account is unknown: add mysql.nodesAccount",
-      ];
-    },
+    facts: ({ view }) => [
+      declaresNodesAccount(view)
+        ? "the database responds from here and accepts the nodes' account"
+        : "the database responds from here; whether it accepts the nodes' account is unknown: add mysql.nodesAccount",
+    ],
     next: resendTokenProbe,
     comparedWith: 'same-checks',
   },

@@ -19,7 +19,7 @@ import { passesOnMostNodes } from '../../facts/node-comparisons.js';
 import { hasOneNode, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
 import { isEffectOfOtherDatabase, isUserTokenUnknown, probesIfAllUsersUnknown } from '../../facts/other-database.js';
 import { nodesAccountSuspect, settingSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
-import { countText, factIf, factIfDefined, identityNames, nodeNames, reasonsOf } from '../../phrases/fact-text.js';
+import { factIf, factIfDefined, identityNames, nodeNames, reasonsOf } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads } from '../effects.js';
 import { areAllAmongFailures } from '../match-queries.js';
@@ -45,11 +45,6 @@ const knowsOldTokens = (testCase: JudgedCase): boolean => dataFlag(testCase, 'kn
 
 const isRejectedUserToken = (view: RunView, testCase: JudgedCase): boolean => isTokenProbe(testCase) && isUserTokenUnknown(view, testCase);
 
-function rejectedTokensFact({ view, cases }: Match): string | undefined {
-  const rejected = cases.filter((testCase) => isRejectedUserToken(view, testCase));
-  return factIfDefined`${countText(rejected, 'user token')} rejected as unknown there`;
-}
-
 function missingRowFacts(match: Match): readonly (string | undefined)[] {
   const nodesWith = (code: ResultCode) => nodeNames(match.cases.filter(failsWith(code)));
   const [visits, chats] = partition(match.cases.filter(failsWith('usage-not-written')), (testCase) =>
@@ -61,7 +56,6 @@ function missingRowFacts(match: Match): readonly (string | undefined)[] {
     factIfDefined`a completion through ${nodeNames(chats)} wrote no usage row there`,
     factIfDefined`a request to ${nodeNames(visits)} left no log row in the declared database`,
     factIf(match.cases.filter(isFailedCase).some(knowsOldTokens), 'older tokens are still accepted'),
-    rejectedTokensFact(match),
   ];
 }
 
@@ -127,13 +121,7 @@ export const nodeOnAnotherDatabase = {
           return areAllAmongFailures(match, acceptedByOthers) && !isDatabaseProbed && !seesSeveralSchemas(view);
         },
         explains: effectsOfOtherDatabase,
-        facts(match) {
-          const accepting = nodeNames(userTokenProbes(match.view, match.view.cells).filter(isPassedCase));
-          return [
-            rejectedTokensFact(match),
-            factIfDefined`user tokens are accepted by ${accepting}; the database itself was not probed (no MySQL declared, or no permission)`,
-          ];
-        },
+        facts: () => ['the database itself was not probed (no MySQL declared, or no permission)'],
       },
     },
   },

@@ -1,11 +1,11 @@
 import { partition } from 'es-toolkit';
-import { allOf, dataFieldIs, dataString, failedWith, isChat, isOfCheck } from '../../../judge/result-queries.js';
+import { dataFieldIs, dataString, failedWith, isChat, isOfCheck } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { isUnknownRoute } from '../../facts/case-kinds.js';
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { isOnOtherDatabase, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
-import { factIf, factIfDefined, highestInSeconds, joinDistinct } from '../../phrases/fact-text.js';
+import { factIfDefined, highestInSeconds, joinDistinct } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads } from '../effects.js';
 
@@ -77,10 +77,7 @@ export const nodeKeepsRevokedTokens = {
     codes: ['change-not-seen'],
     where: (testCase, view) => isAboutRevokedToken(testCase) && !isOnOtherDatabase(view, testCase),
     comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
-    facts: ({ failures }) => [
-      ...failures.map((testCase) => lateChangeFact(testCase, 'token')),
-      'a new token was accepted in time, so it does read this database',
-    ],
+    facts: ({ failures }) => [...failures.map((testCase) => lateChangeFact(testCase, 'token')), 'a new token was accepted in time'],
   },
   values: { seconds: ({ failures }) => highestInSeconds(failures, 'withinMs') },
 } as const satisfies FindingDefinition;
@@ -130,12 +127,11 @@ export const nodeStaleUserConfig = {
     when: ({ view, cases }) => cases.some((testCase) => readsSharedDatabase(testCase, view)),
     comparable: readsSharedDatabase,
     explains: effectsOfStaleConfiguration,
-    facts({ failures, nodes, isOnEveryNode }) {
+    facts({ failures }) {
       const [chats, listings] = partition(failures, isChat);
       return [
         factIfDefined`listings that differ from the database: ${joinDistinct(listings, ({ cell }) => cell.part)}`,
         factIfDefined`user routes missing only on this node: ${joinDistinct(chats, ({ cell }) => cell.route)}`,
-        factIf(isOnEveryNode, `${allOf(nodes.length, 'node')} agree, so comparing them reveals nothing`),
       ];
     },
   },

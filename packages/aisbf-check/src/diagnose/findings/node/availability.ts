@@ -18,7 +18,7 @@ import { areSpecificToNode } from '../../facts/node-comparisons.js';
 import { isOnBrokenNode, nodePatternOf } from '../../facts/node-of-case.js';
 import { timedOut } from '../../facts/node-states.js';
 import { isCutByOutage, requestEndTimesOf } from '../../facts/partial-failures.js';
-import { countText, factIfDefined, highestValue, highestWithUnit, joinDistinct, lowestValue, nodeNames } from '../../phrases/fact-text.js';
+import { factIfDefined, highestValue, highestWithUnit, joinDistinct, lowestValue, noFacts } from '../../phrases/fact-text.js';
 import { concurrentRequestsCommand, nodeLoopCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServedByNodes, effectsOfLostRequests } from '../effects.js';
@@ -184,9 +184,7 @@ export const nodeDropsConnections = {
       ...affectedBalancerChats(match, failsWith('no-answer', 'gateway-error')),
       ...affectedBalancerReads(match),
     ],
-    facts: ({ failures }) => [
-      factIfDefined`${countText(failures, 'request')} to ${nodeNames(failures)} got no response, although others did`,
-    ],
+    facts: noFacts,
     comparedWith: 'same-checks',
   },
   variants: {

@@ -1,9 +1,9 @@
 import { partition } from 'es-toolkit';
-import { allOf, dataFlag, dataObject, failsWith, hasRefusal, isFailedCase, isOfCheck, numberAtKey } from '../../../judge/result-queries.js';
+import { dataFlag, dataObject, failsWith, hasRefusal, isFailedCase, isOfCheck, numberAtKey } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
-import { factIf, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../../phrases/fact-text.js';
+import { factIf, factIfDefined, joinDistinct, listFromFailures } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads, failuresOfNodes } from '../effects.js';
 import { areAllAmongFailures } from '../match-queries.js';
@@ -37,11 +37,6 @@ const effectsOfForeignNode = (match: Match): readonly JudgedCase[] => [
   ...affectedBalancerReads(match),
   ...affectedCacheReads(match),
 ];
-
-function rejectedIdentitiesFact({ cases }: Match): string | undefined {
-  const probes = cases.filter(isTokenProbe);
-  return factIfDefined`${nodeNames(probes)} rejects ${allOf(probes.length, 'declared identity')} as unknown, global tokens and users alike; other nodes accept them`;
-}
 
 function unprobedNeighboursFact({ view }: Match): string | undefined {
   const names = view.ctx.cluster.neighbours.filter(({ probe }) => probe === undefined).map(({ name }) => name);
@@ -173,7 +168,7 @@ export const nodeOfAnotherEnvironment = {
       return hasBothTokenKinds && areAllAmongFailures(match, probes) && !acceptsNeighbourToken;
     },
     explains: effectsOfForeignNode,
-    facts: (match) => [rejectedIdentitiesFact(match), unprobedNeighboursFact(match)],
+    facts: (match) => [unprobedNeighboursFact(match)],
     next: suggestHealthRequest,
   },
   values: { environment: listFromFailures('environment') },
@@ -182,7 +177,6 @@ export const nodeOfAnotherEnvironment = {
       when: getsTokenFromProxy,
       title: '{suspect} reports an unknown token even for requests without one',
       firstCheck: 'Look for a proxy in front of {suspect} that sets the Authorization header (`proxy_set_header` in nginx).',
-      facts: (match) => [rejectedIdentitiesFact(match), 'other nodes report a missing token for such requests'],
     },
     'declared-neighbour': {
       title: 'The address of {suspect} points to a node in {environment}',
@@ -190,10 +184,7 @@ export const nodeOfAnotherEnvironment = {
         component: 'node',
         codes: ['of-neighbour'],
         explains: effectsOfForeignNode,
-        facts: (match) => [
-          rejectedIdentitiesFact(match),
-          factIfDefined`it accepts the token of ${joinDistinct(match.failures, 'environment')}`,
-        ],
+        facts: (match) => [factIfDefined`it accepts the token of ${joinDistinct(match.failures, 'environment')}`],
         next: suggestHealthRequest,
       },
     },

@@ -1,7 +1,5 @@
-import { hasResponse } from '../../../contracts/exchange.js';
-import { dataString, directChatsOn, isChat, isFailedCase, isOfCheck, isPassedCase, unique } from '../../../judge/result-queries.js';
+import { dataString, directChatsOn, isChat, isFailedCase, isOfCheck, isPassedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { failureList } from '../../../model/failure-text.js';
 import { isCacheRead, providerOf } from '../../facts/case-kinds.js';
 import { casesWithoutPeerNodes } from '../../facts/consequences.js';
 import { areMadeByGateway, decisiveExchange, exchangesWith } from '../../facts/gateway-responses.js';
@@ -9,10 +7,8 @@ import { failsRepeatedly, passesOnSomeNode } from '../../facts/node-comparisons.
 import { hasOneNode, isOnNodeWithoutAuth } from '../../facts/node-of-case.js';
 import { failedControlChats, nodesFailingEveryChat, showsWhetherNodeResponds } from '../../facts/node-states.js';
 import { providerSuspect } from '../../facts/suspects.js';
-import { distinctValues, factIf, factIfDefined, failureKinds, joinDistinct, nodeNames } from '../../phrases/fact-text.js';
+import { distinctValues, factIfDefined, joinDistinct, noFacts } from '../../phrases/fact-text.js';
 import { healthLoopCommand, uncachedChatCommand } from '../../phrases/follow-up.js';
-import { errorResponseFacts, quoteResponses } from '../../phrases/quote-responses.js';
-import { joinAllNames } from '../../phrases/suspect-names.js';
 import { UPSTREAM_ERRORS } from '../balancer/likely-causes.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import {
@@ -76,13 +72,7 @@ export const nodeUnhealthy = {
       ...affectedBalancerReads(match),
       ...affectedCacheReads(match),
     ],
-    facts({ view, cases }) {
-      const failing = cases.filter(isFailedCase);
-      return [
-        factIfDefined`responses of ${nodeNames(failing)} do not match the contract: ${failureKinds(failing)}`,
-        ...errorResponseFacts(view, failing),
-      ];
-    },
+    facts: noFacts,
     next: suggestHealthRequest,
   },
   variants: {
@@ -117,14 +107,7 @@ export const nodeCompletionsFail = {
     component: 'node',
     where: (testCase, view) => isFailedCase(testCase) && isChat(testCase) && failsEveryChat(view, testCase.cell.node),
     explains: effectsOfFailingChats,
-    facts({ view, failures, cases }) {
-      const failing = cases.filter(isFailedCase);
-      return [
-        factIfDefined`no completion through ${nodeNames(failing)} succeeded (${failureKinds(failing)})`,
-        ...errorResponseFacts(view, failing),
-        factIfDefined`chats fail with every provider tried (${joinDistinct(failures, providerOf)}); other nodes reach them`,
-      ];
-    },
+    facts: noFacts,
   },
   variants: {
     'by-controls': {
@@ -133,17 +116,7 @@ export const nodeCompletionsFail = {
         where: (testCase, view) => isChat(testCase) && nodesFailingEveryChat(view).has(testCase.cell.node ?? ''),
         when: ({ failures }) => !failures.some(isFailedCase),
         explains: effectsOfFailingChats,
-        facts({ view, nodes: [node = ''] }) {
-          const chats = failedControlChats(view, node);
-          const lost = chats.flatMap((chat) => chat.lost ?? []);
-          const providers = joinAllNames(unique(chats.flatMap(({ request }) => request.factors.provider ?? [])));
-          return [
-            `chats with ${providers} fail on ${node} and complete on other nodes`,
-            factIf(chats.some(hasResponse), `responses: ${quoteResponses(chats.filter(hasResponse))}`),
-            factIf(lost.length > 0, `${lost.length} got no response (${failureList(lost)})`),
-            `to avoid a cooldown, the declared chats were not sent to ${node}`,
-          ];
-        },
+        facts: ({ nodes: [node] }) => [`to avoid a cooldown, the declared chats were not sent to ${node}`],
         next: ({ view, nodes: [node = ''] }) => failedControlChats(view, node).map(({ request }) => uncachedChatCommand(view, request))[0],
       },
     },
@@ -177,13 +150,7 @@ export const nodeListingFails = {
       return isRepeatable && isHealthy && onlyListingsFail;
     },
     explains: (match) => [...blockedCases(match), ...casesWithoutPeerNodes(match.view)],
-    facts(match) {
-      const paths = requestPaths(match);
-      return [
-        factIf(paths.length > 0, `requests for ${joinAllNames(paths)} fail; no other test case fails there`),
-        ...errorResponseFacts(match.view, match.failures),
-      ];
-    },
+    facts: noFacts,
   },
   values: { listing: (match) => requestPaths(match)[0] },
   adviceFits: ['server-error'],

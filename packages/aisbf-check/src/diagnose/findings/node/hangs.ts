@@ -1,10 +1,10 @@
 import { failedWith, failsWith, isChat, isOfCheck, isPassedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { providerOf, userTokenProbes } from '../../facts/case-kinds.js';
+import { userTokenProbes } from '../../facts/case-kinds.js';
 import { passesOnSomeNode, spanSeveralProviders } from '../../facts/node-comparisons.js';
 import { hasOneNode, nodePatternOf } from '../../facts/node-of-case.js';
 import { acceptsConnections, timedOut } from '../../facts/node-states.js';
-import { countText, factIf, factIfDefined, joinDistinct } from '../../phrases/fact-text.js';
+import { countText, factIf, factIfDefined } from '../../phrases/fact-text.js';
 import type { FindingDefinition } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads, blockedCases } from '../effects.js';
 
@@ -43,15 +43,9 @@ export const nodeRequestsHang = {
       ...affectedBalancerReads(match),
       ...affectedCacheReads(match),
     ],
-    facts({ view, failures, cases }) {
-      const chats = failures.filter(isChat);
-      const userLookups = userTokenProbes(view, cases);
-      return [
-        factIfDefined`it accepted ${countText(chats, 'chat')} (${joinDistinct(chats, providerOf)}) and responded to none; every new connection was accepted`,
-        factIf(listingsHang(failures), 'its model listings hang as well'),
-        factIf(userLookups.length > 0 && userLookups.every(isPassedCase), 'user lookups work, so the database is not the cause'),
-      ];
-    },
+    facts: ({ view, cases }) => [
+      factIf(userTokenProbes(view, cases).some(isPassedCase), 'it still looked up the token of a user in the database'),
+    ],
   },
   variants: {
     'chats-only': { when: ({ failures }) => !listingsHang(failures), title: '{suspect}: chats hang with every provider' },

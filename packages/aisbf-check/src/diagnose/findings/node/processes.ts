@@ -22,7 +22,6 @@ import { rejectsUsersByPath } from '../../facts/rejected-paths.js';
 import { wholeClusterSuspect } from '../../facts/suspects.js';
 import { countText, distinctValues, factIfDefined, firstDistinctLines, joinDistinct, reasonsOf } from '../../phrases/fact-text.js';
 import { tokenLoopCommand } from '../../phrases/follow-up.js';
-import { errorResponseFacts } from '../../phrases/quote-responses.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, casesServedByNodes, effectsOfLostRequests } from '../effects.js';
 import { someFailureHasData } from '../match-queries.js';
@@ -212,10 +211,7 @@ export const nodeWorkersDiffer = {
     },
     errors: {
       when: someFailureHasData('differsIn', 'errors'),
-      facts: (match) => [
-        ...shareOfResponses('to identical requests are server errors; no other node has any')(match),
-        ...errorResponseFacts(match.view, match.cases.filter(isFailedCase)),
-      ],
+      facts: shareOfResponses('to identical requests are server errors; no other node has any'),
       firstCheck: 'Read the log of {suspects} for one of these errors.',
       likely: [
         {

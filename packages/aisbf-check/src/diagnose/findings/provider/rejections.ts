@@ -137,6 +137,7 @@ export const providerUnavailable = {
     },
     cooldown: {
       title: 'Provider {suspect} is in cooldown on every node',
+      fix: null,
       firstCheck: "Search the nodes' logs for what began the cooldown of {suspect}, such as failed calls or a token limit.",
     },
     neighbour: {

@@ -1,4 +1,4 @@
-import { sumBy, uniqBy } from 'es-toolkit';
+import { uniqBy } from 'es-toolkit';
 import { dataString, failsWith, isChat, isFailedCase, isPassedCase, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
@@ -10,8 +10,6 @@ import { isBareServerError } from '../../facts/stated-error.js';
 import { providerSuspect } from '../../facts/suspects.js';
 import { describeAlternatives } from '../../phrases/alternatives-text.js';
 import { suspectsLocationPhrase } from '../../phrases/counts-sentence.js';
-import { failureCounts } from '../../phrases/fact-text.js';
-import { errorResponseFacts } from '../../phrases/quote-responses.js';
 import { joinNamesShort } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import type { Attribution } from './attribution.js';
@@ -151,14 +149,6 @@ function definiteReasonsOf({ cells }: Attribution): readonly string[] {
   return uniqBy(definiteFailures, ({ verdict }) => verdict.code).map(({ verdict }) => verdict.reason);
 }
 
-function describeRepeats({ cells }: Attribution): readonly string[] {
-  const repeated = cells.flatMap(({ attempts }) => attempts ?? []);
-  if (repeated.length === 0) return [];
-  const failedCount = sumBy(repeated, (attempts) => attempts.failed);
-  const totalCount = sumBy(repeated, (attempts) => attempts.of);
-  return [`Repeated to find the cause: ${failedCount} of ${totalCount} attempts failed`];
-}
-
 const describePossiblyAffected = ({ doubtful }: Attribution): readonly string[] =>
   doubtful.length === 0 ? [] : [`possibly affected too: ${doubtful.map(({ level }) => level).join(', ')}`];
 
@@ -173,13 +163,7 @@ export function attributedClaim(view: RunView, initialAttribution: Attribution):
   const claim = makeClaim(RULE, {
     finding: areServerErrors(view, attribution) ? asServerError(finding) : finding,
     suspects: attribution.culprits,
-    facts: [
-      failureCounts(attribution.cells),
-      ...definiteReasonsOf(attribution),
-      ...errorResponseFacts(view, attribution.cells),
-      ...describeRepeats(attribution),
-      ...describePossiblyAffected(attribution),
-    ],
+    facts: [...definiteReasonsOf(attribution), ...describePossiblyAffected(attribution)],
     explains: attribution.cells,
     comparedWith: 'same-checks',
     attribution: attribution.kind,

@@ -15,7 +15,6 @@ import { commonPermanentCause } from '../../facts/provider-calls.js';
 import { nodeSuspect, providerSuspect } from '../../facts/suspects.js';
 import { suspectsLocationPhrase } from '../../phrases/counts-sentence.js';
 import { uncachedChatCommand } from '../../phrases/follow-up.js';
-import { errorResponseFacts } from '../../phrases/quote-responses.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { claimsWithoutScope, isSpecClaim } from '../../specs/spec-claims.js';
@@ -86,7 +85,6 @@ function claimAgainstProvider(view: RunView, provider: string, confined: readonl
     suspects: [providerSuspect(provider)],
     facts: [
       `${plural(failed.length, 'call')} to ${provider} failed through ${nodesIn(failed)}, and ${passed.length === 0 ? 'none passed' : `${passed.length} passed through ${nodesIn(passed)}`}`,
-      ...errorResponseFacts(view, failures),
       ...(isUndecided ? [`there were too few calls to tell whether it fails only ${suspectsLocationPhrase(suspects)}`] : []),
     ],
     next: failed[0] && uncachedChatCommand(view, failed[0].request),

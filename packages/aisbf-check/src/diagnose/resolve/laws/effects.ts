@@ -22,7 +22,6 @@ import { isRefusalOf, type OwnCooldown, ownCooldownsOf } from '../../facts/own-c
 import { isCompleted } from '../../facts/provider-calls.js';
 import { isBareServerError } from '../../facts/stated-error.js';
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
-import { errorResponseFacts } from '../../phrases/quote-responses.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { failedAssertionOf } from '../../specs/equal-requests.js';
@@ -88,10 +87,8 @@ function factsOf(view: RunView, cause: Claim, failuresBy: (link: Link) => readon
       ? []
       : `${subject} fails on the response from ${answerersOf(view, chat).join(' or ')}, which stood in for ${providers}`;
   });
-  const crashes = failuresBy('crash');
-  const crashFacts = errorResponseFacts(view, crashes).map(
-    (fact) => `${plural(crashes.length, 'more chat')} that may reach ${providers} failed; ${fact}`,
-  );
+  const crashes = failuresBy('crash').length;
+  const crashFacts = crashes === 0 ? [] : [`${plural(crashes, 'more chat')} that may reach ${providers} failed without a reason`];
   const refused = failuresBy('cooldown').length;
   const cooldownFacts = refused === 0 ? [] : [`${plural(refused, 'later chat')} failed because nodes then skipped ${providers}`];
   return unique([...spareFacts, ...crashFacts, ...cooldownFacts]);

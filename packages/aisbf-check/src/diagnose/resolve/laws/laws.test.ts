@@ -160,6 +160,6 @@ describe('what the record knows', () => {
 
   it('a 405 that a node writes only behind the balancer leads to the method', () => {
     const wrongMethod = patched(http({ balancer: true, chat: true }), () => ({ status: 405, body: '{"detail":"Method Not Allowed"}' }));
-    expect(findingsWith([wrongMethod])[0]?.firstCheck).toContain('alters its method');
+    expect(findingsWith([wrongMethod])[0]?.firstCheck).toContain('may alter its method');
   });
 });

@@ -1,5 +1,5 @@
 import { uniqBy } from 'es-toolkit';
-import { type Exchange, hasResponse } from '../../../contracts/exchange.js';
+import type { Exchange } from '../../../contracts/exchange.js';
 import {
   casesWithIds,
   dataStrings,
@@ -19,7 +19,6 @@ import { nodeListings } from '../../facts/node-listings.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { nodeSuspect } from '../../facts/suspects.js';
 import { uncachedChatCommand } from '../../phrases/follow-up.js';
-import { errorResponseFacts, quoteResponses } from '../../phrases/quote-responses.js';
 import { joinNamesShort } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { absorbing, failuresOf, type Law, replacing, suspectsOf } from './law.js';
@@ -152,14 +151,7 @@ function blameWhereItFails(view: RunView, claims: readonly Claim[], setting: Set
       values: { working: joinNamesShort(healthy), setting: FILE_OF_ITEM[setting.item] ?? setting.item },
     },
     suspects: suspects.map(nodeSuspect),
-    facts: [
-      ...errorResponseFacts(view, failures),
-      ...(failures.length === 0
-        ? [
-            `direct chats fail on ${failing.join(', ')} but complete on ${working.join(', ')}: ${quoteResponses(failedCalls.filter(hasResponse))}`,
-          ]
-        : []),
-    ],
+    facts: [],
     next: failedCalls[0] && uncachedChatCommand(view, failedCalls[0].request),
     explains: [...drifts.flatMap((claim) => differencesOf(view, claim)), ...symptoms.flatMap((claim) => failuresOf(view, claim))],
   });
