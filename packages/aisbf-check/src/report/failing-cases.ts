@@ -31,7 +31,7 @@ function groupLines({ first, members }: CaseGroup, { style, width }: CasesOption
   const paint = first.verdict.status === 'fail' ? style.red : style.yellow;
   const indent = '    ';
   return [
-    `  ${paint(MARKS[first.verdict.status])} ${readableCaseId(first.id)}${more}`,
+    `  ${paint(MARKS[first.verdict.status])} ${wrap(`${readableCaseId(first.id)}${more}`, width, indent.length)}`,
     `${indent}${wrap(first.verdict.reason, width, indent.length)}`,
   ];
 }
@@ -72,6 +72,6 @@ export function renderFailureSummary(view: RunView, maxGroups: number, options: 
   const { cases, counts } = unsuccessfulCasesOf(view);
   if (cases.length === 0) return '';
   const shown = groupSimilarCases(cases, /* all */ false).slice(0, maxGroups);
-  const heading = options.style.dim(`  ${counts}; --all shows each with its command`);
+  const heading = options.style.dim(`  ${wrap(`${counts}; --all shows each with its command`, options.width, 2)}`);
   return [heading, ...shown.flatMap((group) => groupLines(group, options))].join('\n');
 }

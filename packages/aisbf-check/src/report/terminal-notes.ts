@@ -63,11 +63,11 @@ export function renderFlaky(view: RunView, style: Style, width: number): string 
 export const renderRemarks = ({ remarks = [] }: Document, style: Style, width: number): string =>
   remarks.map((remark) => renderNote('remark', remark, style, width)).join('\n');
 
-export function renderDrained(view: RunView): string {
+export function renderDrained(view: RunView, width: number): string {
   const drained = view.ctx.cluster.nodes.flatMap(({ id, drain }) =>
     drain === undefined ? [] : [`${id} until ${drain.expires} (${drain.reason})`],
   );
-  return drained.length === 0 ? '' : `  drained, not probed: ${drained.join(', ')}`;
+  return drained.length === 0 ? '' : `  ${wrap(`drained, not probed: ${drained.join(', ')}`, width, 2)}`;
 }
 
 /** For a run that did not fail, the headline already says so. */
@@ -84,17 +84,26 @@ export function renderLeftOut(view: RunView, { verdict }: Document, style: Style
   return verdict === 'fail' && gap !== undefined ? renderNote('not tested', `${gap.area} (${gap.declare})`, style, width) : '';
 }
 
-export function renderFooter(view: RunView, document: Document): string {
+export function renderFooter(view: RunView, document: Document, width: number): string {
   const { ended, started } = view.record;
   const time = ended === undefined ? 'the run did not end' : `${(ended.durationMs / 1000).toFixed(1)} s`;
   const { requests, completions } = spentBy(view.record);
   const spent = `${plural(requests, 'request')}, ${plural(completions, 'completion')}, ${time}`;
   const stoppedAtCertainFinding = ended?.certain !== undefined;
   const stopWord = stoppedAtCertainFinding ? 'ended' : 'interrupted:';
-  const interruption = ended?.interrupted === undefined ? '' : ` · ${stopWord} ${ended.interrupted}`;
+  const interruption = ended?.interrupted === undefined ? '' : `${stopWord} ${ended.interrupted}`;
   const nodes = plural(started.cluster.nodes.length, 'node');
   const record = document.record === null ? '' : `\nrecord ${document.record}`;
-  return `${document.cluster} · ${nodes} · contract ${document.contract} · ${spent}${interruption} · exit code ${document.exitCode}${record}`;
+  const parts = [nodes, `contract ${document.contract}`, spent, interruption, `exit code ${document.exitCode}`].filter(
+    (part) => part !== '',
+  );
+  const lines = [document.cluster];
+  for (const part of parts) {
+    const extended = `${lines.at(-1)} · ${part}`;
+    if (extended.length <= width) lines[lines.length - 1] = extended;
+    else lines.push(wrap(part, width));
+  }
+  return `${lines.join('\n')}${record}`;
 }
 
 export function renderProblems(view: RunView, style: Style, width: number): string {

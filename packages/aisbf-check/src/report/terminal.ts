@@ -56,7 +56,7 @@ interface Report {
 interface Detail {
   /** The first findings, up to this number, are shown in full. */
   readonly fullFindings: number;
-  /** The first findings, up to this number, are shown at least in brief. Later findings show only their title. */
+  /** The first findings, up to this number, are shown at least in brief. Later findings show only their title and differences. */
   readonly briefFindings: number;
   readonly gridRows: number;
   readonly examples: number;
@@ -76,6 +76,9 @@ const REDUCTIONS: readonly Partial<Detail>[] = [
   { briefFindings: 2 },
   { briefFindings: 1 },
 ];
+
+/** The first findings, up to this number, keep their differences even if the report then exceeds a screen. */
+const FINDINGS_WITH_DIFFERENCES = 3;
 
 /** A screen has 40 rows, of which the progress lines above the report take 2. */
 const MAX_ROWS = 38;
@@ -123,7 +126,12 @@ function renderResult(report: Report, { fullFindings, briefFindings }: Detail): 
       const options = { style, width, record: recordPath, brief: index >= fullFindings, differences: differencesFor(document, finding) };
       return renderFinding(withoutShownFailures(finding, view), options);
     }),
-    joinLines(...findings.slice(briefFindings).map((finding) => findingHeadline(finding, style, width))),
+    joinLines(
+      ...findings.slice(briefFindings).flatMap((finding, index) => {
+        const differences = briefFindings + index < FINDINGS_WITH_DIFFERENCES ? differencesFor(document, finding) : [];
+        return [findingHeadline(finding, style, width), ...differenceLines(differences, style, width)];
+      }),
+    ),
   );
 }
 
@@ -133,7 +141,7 @@ const renderNotes = ({ view, document, style, width }: Report): string =>
     renderIdentityGap(document, style, width),
     renderFlaky(view, style, width),
     renderRemarks(document, style, width),
-    renderDrained(view),
+    renderDrained(view, width),
     renderProblems(view, style, width),
   );
 
@@ -144,7 +152,7 @@ function renderEnd({ view, document, additions, style, width }: Report): string 
   return joinLines(
     singleNode === undefined ? '' : `${style.yellow('note')}  ${wrap(singleNode.advice, width, 'note  '.length)}`,
     hasPassed ? `${style.bold('next')}  ${stepAfterPass(view, additions)}` : '',
-    style.dim(renderFooter(view, document)),
+    style.dim(renderFooter(view, document, width)),
   );
 }
 

@@ -1,6 +1,10 @@
+import { stripVTControlCharacters } from 'node:util';
 import { runnable } from '../model/runnable.js';
 
 const MIN_LINE_WIDTH = 20;
+
+/** Colour codes take no column. */
+export const columnsOf = (text: string): number => stripVTControlCharacters(text).length;
 
 /**
  * Wraps text at spaces to `width` columns. A longer word gets its own line and is not broken, so that it can be copied. Lines after the first are
@@ -12,7 +16,7 @@ export function wrap(text: string, width: number, indent = 0): string {
   const lines: string[] = [];
   let line = '';
   for (const word of words) {
-    if (line !== '' && line.length + 1 + word.length > lineWidth) {
+    if (line !== '' && columnsOf(line) + 1 + columnsOf(word) > lineWidth) {
       lines.push(line);
       line = word;
     } else {

@@ -7,12 +7,13 @@ const CHARACTERS_BEFORE_CARET = 40;
 /** Each control character becomes one space, so that the caret stays in its column. */
 const printable = (text: string): string => text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}\ufeff]/gu, ' ').trimEnd();
 
-function excerpt({ text, column }: SourceLocation): { readonly text: string; readonly offset: number } {
+function excerpt({ text, column }: SourceLocation, maxLength: number): { readonly text: string; readonly offset: number } {
   const line = printable(text);
   const offset = Math.min(Math.max(0, column - 1), line.length);
-  const start = line.length <= MAX_LINE_LENGTH ? 0 : Math.max(0, offset - CHARACTERS_BEFORE_CARET);
-  const end = start + MAX_LINE_LENGTH;
+  const start = line.length <= maxLength ? 0 : Math.max(0, offset - CHARACTERS_BEFORE_CARET);
   const prefix = start === 0 ? '' : '…';
+  const room = maxLength - prefix.length;
+  const end = start + (line.length - start <= room ? room : room - 1);
   const suffix = end < line.length ? '…' : '';
   return { text: `${prefix}${line.slice(start, end)}${suffix}`, offset: prefix.length + offset - start };
 }
@@ -21,7 +22,7 @@ function excerpt({ text, column }: SourceLocation): { readonly text: string; rea
  * The lines come from the run record, because the file may have changed or be on another machine. Returns undefined for an exported record,
  * which has no source lines.
  */
-export function codeFrame(spec: Spec | ShortForm, failed: SourceLocation): string | undefined {
+export function codeFrame(spec: Spec | ShortForm, failed: SourceLocation, frameWidth = Number.POSITIVE_INFINITY): string | undefined {
   if (failed.text === '') return undefined;
   const steps = 'steps' in spec ? [...spec.steps, ...spec.cleanup] : [];
   const specStart = spec.at;
@@ -31,9 +32,10 @@ export function codeFrame(spec: Spec | ShortForm, failed: SourceLocation): strin
   const startsAboveFailure = starts.filter(({ line }) => line < failed.line);
   const width = String(failed.line).length;
   const row = (mark: string, number: string, text: string): string => `${mark} ${number.padStart(width)} | ${text}`.trimEnd();
-  const { text, offset } = excerpt(failed);
+  const maxLength = Math.min(MAX_LINE_LENGTH, frameWidth - '>  | '.length - width);
+  const { text, offset } = excerpt(failed, maxLength);
   return [
-    ...startsAboveFailure.map((location) => row(' ', String(location.line), excerpt(location).text)),
+    ...startsAboveFailure.map((location) => row(' ', String(location.line), excerpt(location, maxLength).text)),
     row('>', String(failed.line), text),
     row(' ', '', `${' '.repeat(offset)}^`),
   ].join('\n');

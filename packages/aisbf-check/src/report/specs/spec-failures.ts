@@ -85,7 +85,12 @@ function sentField({ verdict }: JudgedCase, { seen }: RunView): FailureDetails['
   return prompt === undefined ? [] : [['sent', oneLine(prompt, MAX_TEXT_LENGTH)]];
 }
 
-export function failureDetails(failure: SpecFailure, view: RunView, maxCommandLength = MAX_COMMAND_LENGTH): FailureDetails {
+export function failureDetails(
+  failure: SpecFailure,
+  view: RunView,
+  maxCommandLength = MAX_COMMAND_LENGTH,
+  frameWidth?: number,
+): FailureDetails {
   const { spec, first, cases } = failure;
   const { file = spec.file } = specDataOf(first.verdict);
   const { expected, received } = valuesOf(first, view);
@@ -97,7 +102,7 @@ export function failureDetails(failure: SpecFailure, view: RunView, maxCommandLe
     at,
     position: `${oneLine(file)}:${at.line}:${at.column}`,
     targets: targetsOf(cases),
-    frame: codeFrame(spec, at),
+    frame: codeFrame(spec, at, frameWidth),
     fields: [
       ...(reason === comparison
         ? []

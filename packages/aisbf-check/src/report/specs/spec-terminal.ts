@@ -8,7 +8,7 @@ import { oneLine } from '../one-line.js';
 import { MAX_SHORT_COMMAND_LENGTH } from '../repeat.js';
 import { colourForStatus } from '../style.js';
 import { MARKS, plural } from '../words.js';
-import { wrap } from '../wrap.js';
+import { columnsOf, wrap } from '../wrap.js';
 import { isSpecCase, specDataOf } from './spec-cases.js';
 import { failureDetails, type SpecFailure, specFailures } from './spec-failures.js';
 import { lackingPermissionText, specRows, statusCounts } from './spec-rows.js';
@@ -19,7 +19,8 @@ const MAX_FAILURES = 10;
 const LABEL_WIDTH = 10;
 /** A longer name shifts only its own row, instead of widening every row. */
 const MAX_NAME_COLUMN = 60;
-const CONVERGENCE_INDENT = 6;
+const NAME_INDENT = 4;
+const DETAIL_INDENT = 6;
 
 export function renderSpecList({ specs, verdict }: Document, { style, width }: CasesOptions, maxRows: number): string {
   if (specs === undefined) return '';
@@ -28,16 +29,20 @@ export function renderSpecList({ specs, verdict }: Document, { style, width }: C
   const nameWidth = alignedNameLengths.reduce((widest, length) => Math.max(widest, length), 0);
   const lines = rows.flatMap(({ spec, result, latency, convergence }) => {
     const paint = colourForStatus(style, spec.status);
-    const columns = [oneLine(spec.name).padEnd(nameWidth), paint(oneLine(result)), ...(latency === '' ? [] : [style.dim(latency)])];
-    const row = `  ${paint(MARKS[spec.status])} ${columns.join('  ')}`;
-    if (convergence === '') return [row];
-    return [row, style.dim(`${' '.repeat(CONVERGENCE_INDENT)}${wrap(convergence, width, CONVERGENCE_INDENT)}`)];
+    const [mark, name] = [paint(MARKS[spec.status]), oneLine(spec.name)];
+    const outcome = [paint(oneLine(result)), ...(latency === '' ? [] : [style.dim(latency)])].join('  ');
+    const detail = (text: string): string => `${' '.repeat(DETAIL_INDENT)}${wrap(text, width, DETAIL_INDENT)}`;
+    const row = `  ${mark} ${name.padEnd(nameWidth)}  ${outcome}`;
+    return [
+      ...(columnsOf(row) <= width ? [row] : [`  ${mark} ${wrap(name, width, NAME_INDENT)}`, detail(outcome)]),
+      ...(convergence === '' ? [] : [style.dim(detail(convergence))]),
+    ];
   });
   // The report's headline normally counts the specs that were skipped for lack of a permission. A failed run has no headline, so the count goes here.
   const skipped = verdict === 'fail' ? lackingPermissionText(specs) : '';
   const heading = `${style.bold(plural(specs.length, 'spec'))}: ${statusCounts(specs)}${skipped === '' ? '' : `. ${skipped}`}`;
   const footer = hiddenRowsNote === '' || rows.length === 0 ? [] : [style.dim(`  ${hiddenRowsNote}; --all lists each`)];
-  return [heading, ...lines, ...footer].join('\n');
+  return [wrap(heading, width), ...lines, ...footer].join('\n');
 }
 
 /** The specs of one `each` that miss the same expectation are shown as one failure. */
@@ -69,6 +74,7 @@ function renderFailure(failure: SpecFailure, view: RunView, { style, width, docu
     failure,
     view,
     showAll ? Number.POSITIVE_INFINITY : MAX_SHORT_COMMAND_LENGTH,
+    width - 2,
   );
   const { status } = failure.first.verdict;
   const mark = colourForStatus(style, status)(MARKS[status]);
@@ -77,7 +83,7 @@ function renderFailure(failure: SpecFailure, view: RunView, { style, width, docu
   const name = `${style.bold(oneLine(failure.spec.name))}${siblings > 0 ? ` (and ${siblings} more of its each)` : ''}`;
   const isQuoted = !showAll && failure.cases.every((test) => document.findings[0]?.evidence.quote === failureFact(test));
   return [
-    `${mark} ${name}${targets === '' ? '' : ` > ${targets}`}`,
+    `${mark} ${wrap(`${name}${targets === '' ? '' : ` > ${targets}`}`, width, 2)}`,
     `  ${style.cyan(position)}`,
     ...(frame?.split('\n') ?? []).map((line) => `  ${line}`),
     ...(isQuoted ? [] : fields).map(([label, text]) => labelled(label, wrap(text, width, LABEL_WIDTH + 2))),
