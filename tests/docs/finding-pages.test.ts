@@ -11,6 +11,8 @@ const writes = process.env['AISBF_CHECK_WRITE_DOCS'] === '1';
 
 /** Matches `<!-- record: NAME -->` or `<!-- record: NAME, 4 lines -->`, and the output below it. */
 const SHOWN = /^(?<opening><!-- record: (?<record>[^\s,]+)(?:, (?<lines>\d+) lines)? -->\n```text\n)(?<output>[\s\S]*?)(?=\n```$)/m;
+/** The number of lines does not count the comparison, which is always shown whole. */
+const COMPARED = /\n {2}compared .*(?:\n {3}.*)*/;
 const TITLE_AND_EVIDENCE = /^[\s\S]*?\n {2}evidence .*(?:\n {3}.*)*/;
 
 /** Returns the beginning of a finding in the report of a record of the corpus. */
@@ -37,9 +39,11 @@ test("the findings in README's table have a page with an output", () => {
 
 test.each(pages)('the page of $id shows what the report prints', ({ id, file, page }) => {
   const { opening = '', record = '', lines, output } = SHOWN.exec(page)?.groups ?? {};
-  const printed = printedFinding(id, record)
+  const whole = printedFinding(id, record);
+  const comparedLineCount = (COMPARED.exec(whole)?.[0] ?? '').split('\n').length - 1;
+  const printed = whole
     .split('\n')
-    .slice(0, lines === undefined ? undefined : Number(lines))
+    .slice(0, lines === undefined ? undefined : Number(lines) + comparedLineCount)
     .join('\n');
   if (writes) {
     const updated = page.replace(SHOWN, () => opening + printed);

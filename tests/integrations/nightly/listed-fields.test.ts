@@ -68,6 +68,24 @@ test.each([
   expect(specs?.[0]?.tests[0]?.reason).toMatch(reason);
 });
 
+test("a service gets the comparison of a spec's chats without the text of their error", async () => {
+  const respond: Respond = ({ body, node }) => {
+    if (!body.includes('Erika')) return {};
+    return node === 'n2' ? failure("Error code: 400 - {'message': 'No, Erika'}") : completion({ content: '30 days' });
+  };
+  const run = await runSpecs(CHAT, respond, { allow: ['spends'], nodeIds: ['n1', 'n2'] });
+  const responsesIn = ({ document }: Pick<typeof run, 'document'>) =>
+    document.differences?.[0]?.responses.map(({ targets, status, error }) => [targets.map(({ name }) => name).join(), status, error]);
+  expect(responsesIn(run)).toEqual([
+    ['n2', 500, 'Error code: 400 - No, Erika'],
+    ['n1', 200, undefined],
+  ]);
+  expect(responsesIn(assessmentFor('service', run))).toEqual([
+    ['n2', 500, expect.stringMatching(/^Error code: 400 - \[text removed\]/)],
+    ['n1', 200, undefined],
+  ]);
+});
+
 test('a finding that only the text of a reply shows keeps its title, and loses its quotations', async () => {
   const run = await runSpecs(CHAT, repliesWithName, { allow: ['spends'], nodeIds: ['n1'] });
   const wording = {

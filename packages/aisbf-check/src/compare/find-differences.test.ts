@@ -82,7 +82,7 @@ describe('what is shown', () => {
       sent('n1', specChat(), completion('best'), 'pass'),
     ]);
     expect(lines).toEqual([
-      'POST /api/v1/chat/completions rotation/r as ops',
+      'POST /api/v1/chat/completions rotation/r as ops, spec "lookup"',
       '  n2: 200 by spare, finish reason length',
       '  n1: 200 by best, finish reason stop',
       'POST /api/v1/chat/completions beta/m as ops',
@@ -110,6 +110,14 @@ describe('what is shown', () => {
       '  balancer (1 of 2): 200, upstream 10.0.0.9:1701 (no declared node)',
       '  balancer (1 of 2): 200',
     ]);
+  });
+
+  it('is the same in whichever order the responses arrived', () => {
+    const exchanges = ['alpha', 'beta'].flatMap((name) => [
+      sent('n1', control(name), completion(), 'pass'),
+      sent('n2', control(name), BAD_KEY, 'fail'),
+    ]);
+    expect(linesOf(exchanges.toReversed())).toEqual(linesOf(exchanges));
   });
 
   it('falls back to side requests on the failing target', () => {
@@ -142,6 +150,16 @@ describe('what is shown', () => {
 });
 
 describe('what is left out', () => {
+  it('is a balancer that passes on the response of the node that it names', () => {
+    const lines = linesOf([
+      sent('n1', {}, ok(), 'pass'),
+      sent('n2', {}, error(500, 'Boom'), 'fail'),
+      sent('balancer', {}, ok(via('n1'))),
+      sent('balancer', {}, error(500, 'Boom', via('n2'))),
+    ]);
+    expect(lines).toEqual(['GET /health as ops', '  n2: 500 "Boom"', '  n1: 200']);
+  });
+
   it('is the ids, times and addresses in errors', () => {
     const timedOut = (id: string, seconds: number) => error(500, `Call ${id} to 10.0.0.${seconds}:80 failed after ${seconds} s`);
     const lines = linesOf([sent('n1', {}, timedOut('9f8e7d6c5b', 3), 'fail'), sent('n2', {}, timedOut('0a1b2c3d4e', 4), 'fail')]);

@@ -1,4 +1,4 @@
-import { minBy, partition, sortBy } from 'es-toolkit';
+import { countBy, minBy, partition, sortBy } from 'es-toolkit';
 import { providersOf, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { describeGroup } from './describe-group.js';
@@ -69,11 +69,12 @@ function candidatesFor({ tests }: Failure, groups: readonly RequestGroup[], view
   });
 }
 
-const sightingsOf = (variants: readonly Variant[], includes: (sample: Sample) => boolean = () => true): readonly string[] =>
-  unique(variants.flatMap(({ signature, samples }) => samples.filter(includes).map(({ target }) => `${target} ${signature}`)));
+const sightingsOf = (variants: readonly Variant[]): readonly string[] =>
+  unique(variants.flatMap(({ signature, samples }) => samples.map(({ target }) => `${target} ${signature}`)));
 
+/** Which node the balancer chose is chance, and must not decide what a report shows. */
 const sightingsOnNodes = (variants: readonly Variant[]): readonly string[] =>
-  sightingsOf(variants, ({ request }) => request.to.kind === 'node');
+  sightingsOf(variants.map((variant) => ({ ...variant, samples: variant.samples.filter(({ request }) => request.to.kind === 'node') })));
 
 /** Side requests are a fallback, because no test judged them. */
 function ranked(candidates: readonly Candidate[]): readonly Candidate[] {
@@ -88,11 +89,14 @@ function ranked(candidates: readonly Candidate[]): readonly Candidate[] {
       relevance: candidate.relevance,
       decidedNothing: Number(!candidate.variants.some(hasFailure)),
       lacksControl: Number(controls.length === 0),
-      breadth: -sightingsOf(candidate.variants).length,
+      breadth: -sightingsOnNodes(candidate.variants).length,
+      key: candidate.group.key,
       isInvalidRequest: Number(controls.some(({ response }) => isError(response))),
     };
   });
-  return sortBy(ranks, ['relevance', 'decidedNothing', 'lacksControl', 'breadth', 'isInvalidRequest']).map(({ candidate }) => candidate);
+  return sortBy(ranks, ['relevance', 'decidedNothing', 'lacksControl', 'breadth', 'isInvalidRequest', 'key']).map(
+    ({ candidate }) => candidate,
+  );
 }
 
 /** Chooses the fewest groups that show each unexpected response, and then those that show it on further nodes. */
@@ -110,11 +114,15 @@ function choose(candidates: readonly Candidate[]): readonly Candidate[] {
   return candidates.filter((candidate) => chosen.has(candidate));
 }
 
-function countSimilar(group: RequestGroup, others: readonly Candidate[]): number {
-  const own = new Set(sightingsOf(unexpectedIn(group)));
-  const isShown = ({ signature, samples }: Variant): boolean =>
-    samples.every((sample) => nodesAndTargetOf(sample).some((name) => own.has(`${name} ${signature}`)));
-  return others.filter((other) => unexpectedIn(other.group).every(isShown)).length;
+/** Each group that is not shown counts once: for the first shown group that has all its unexpected responses. */
+function countSimilar(chosen: readonly Candidate[], candidates: readonly Candidate[]): Readonly<Record<number, number>> {
+  const shown = chosen.map(({ group }) => new Set(sightingsOf(unexpectedIn(group))));
+  const isIn = (sightings: ReadonlySet<string>, { signature, samples }: Variant): boolean =>
+    samples.every((sample) => nodesAndTargetOf(sample).some((name) => sightings.has(`${name} ${signature}`)));
+  return countBy(
+    candidates.filter((candidate) => !chosen.includes(candidate)),
+    ({ group }) => shown.findIndex((sightings) => unexpectedIn(group).every((variant) => isIn(sightings, variant))),
+  );
 }
 
 /**
@@ -128,11 +136,11 @@ export function findDifferences(view: RunView, failures: readonly Failure[]): re
   return failures.slice(0, MAX_FAILURES).flatMap((failure) => {
     const candidates = candidatesFor(failure, groups, view);
     const chosen = choose(ranked(candidates));
-    const others = candidates.filter((candidate) => !chosen.includes(candidate));
-    return chosen.map(({ group }) => ({
+    const similarCounts = countSimilar(chosen, candidates);
+    return chosen.map(({ group }, index) => ({
       finding: failure.finding,
       ...describeGroup(group, order),
-      similarRequests: countSimilar(group, others),
+      similarRequests: similarCounts[index] ?? 0,
     }));
   });
 }

@@ -28,10 +28,14 @@ function callerOf({ bearer, jar }: HttpRequest): string | undefined {
 
 /** Returns a text that is the same for equal requests. They may differ in their target, and in what the run adds to make them unique. */
 export function equalityKeyOf(request: HttpRequest, spec: string | undefined): string {
-  const { method, path, headers, form, rawBody, bodyBytes, chat, step } = request;
+  const { method, path, bearer, headers, form, rawBody, bodyBytes, chat, step } = request;
+  // Each node has its own session for logins and changes, but a session is read on all nodes.
+  const session = method === 'GET' ? request.jar : undefined;
   const isBuiltInChat = chat !== undefined && step === undefined;
   const body = isBuiltInChat ? pick(fieldsOf(request), ['model', 'stream']) : request.body;
-  const content = JSON.stringify([path, headers, body, form, rawBody, bodyBytes]).replace(MARKER_IN_JSON, '').replace(DIGEST, '');
+  const content = JSON.stringify([path, bearer, session, headers, body, form, rawBody, bodyBytes])
+    .replace(MARKER_IN_JSON, '')
+    .replace(DIGEST, '');
   return JSON.stringify([method, callerOf(request), spec, content]);
 }
 

@@ -17,6 +17,7 @@ export interface Variant {
 
 /** Equal requests, divided by their responses. */
 export interface RequestGroup {
+  readonly key: string;
   readonly first: Sample;
   readonly variants: readonly Variant[];
 }
@@ -90,10 +91,10 @@ export function groupsWithDifferences(samples: readonly Sample[]): readonly Requ
   const refusalKeyOf = (sample: Sample): string => JSON.stringify([sample.request.bearer, outcomeOf(sample)]);
   const failures = new Set(samples.filter(({ isFailure, mayBeIntendedError }) => isFailure && !mayBeIntendedError).map(refusalKeyOf));
   const isIntended = (sample: Sample): boolean => sample.mayBeIntendedError && !failures.has(refusalKeyOf(sample));
-  return [...groupedBy(samples, ({ request, spec }) => equalityKeyOf(request, spec)).values()].flatMap((equal) => {
+  return [...groupedBy(samples, ({ request, spec }) => equalityKeyOf(request, spec))].flatMap(([key, equal]) => {
     const [first] = equal;
     const variants = variantsOf(equal, isIntended);
     const isRemarkable = ({ isExpected, response }: Variant): boolean => !isExpected && (variants.length > 1 || isError(response));
-    return first !== undefined && variants.some(isRemarkable) ? { first, variants } : [];
+    return first !== undefined && variants.some(isRemarkable) ? { key, first, variants } : [];
   });
 }

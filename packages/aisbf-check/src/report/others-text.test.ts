@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { answered } from '../../testing/checks/outcomes.js';
 import { aCheck, aFinding, httpRequest, judged, observed, viewOf } from '../../testing/report/a-view.js';
 import { shellQuote } from '../model/shell-quote.js';
 import { buildDocument } from './build-document.js';
@@ -19,7 +20,7 @@ const OTHERS = [
 const cell = { check: 'node-health', node: 'n2', part: OTHERS };
 const view = viewOf(
   [judged(cell, 'fail', OTHERS, ['http/n2']), judged({ check: 'latency', node: 'n2', identity: OTHERS }, 'unknown', OTHERS)],
-  [observed(httpRequest('n2', { path: `/${OTHERS}` }))],
+  [{ ...observed(httpRequest('n2', { path: `/${OTHERS}` })), outcome: answered(500, { detail: OTHERS }) }],
 );
 const finding = aFinding({
   title: OTHERS,
@@ -29,7 +30,7 @@ const finding = aFinding({
 });
 const document = buildDocument(
   view,
-  { findings: [finding], explained: new Set() },
+  { findings: [finding], explained: new Set(), causes: [{ finding, cells: view.cells.map(({ id }) => id) }] },
   { checks: [aCheck('node-health'), aCheck('latency')], record: `reports/${OTHERS}.ndjson` },
 );
 

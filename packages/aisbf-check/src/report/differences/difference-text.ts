@@ -33,10 +33,11 @@ function listOf(names: readonly string[]): string {
   return `${names.slice(0, MAX_NAMES - 1).join(', ')} and ${names.length - MAX_NAMES + 1} others`;
 }
 
-function requestText({ method, path, model, caller, options = [] }: RequestOutline, similarRequests: number): string {
+function requestText({ method, path, model, caller, spec, options = [] }: RequestOutline, similarRequests: number): string {
   const words = [method, path, model, caller && `as ${caller}`].flatMap((word) => (word ? brief(word) : []));
+  const sender = spec === undefined ? [] : [`spec "${brief(spec)}"`];
   const similar = similarRequests === 0 ? '' : ` (and ${plural(similarRequests, 'other request')})`;
-  return `${[words.join(' '), ...options.map(brief)].join(', ')}${similar}`;
+  return `${[words.join(' '), ...options.map(brief), ...sender].join(', ')}${similar}`;
 }
 
 function targetText({ name, count, of, via }: RespondingTarget, isExpected: boolean): string {
