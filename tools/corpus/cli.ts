@@ -6,9 +6,11 @@ import { chooseRecords } from './choose.js';
 import { type Difference, differenceOf, differenceText } from './difference.js';
 import { judgeAll } from './judge-all.js';
 import { plantedBlameText } from './planted-blame.js';
+import { quotedErrorsText } from './quoted-errors.js';
 import { type Pack, readPacks, writeExpected } from './store.js';
 import type { Expectation } from './stored.js';
 import { traceOf } from './trace.js';
+import { unrelatedDifferencesText } from './unrelated-differences.js';
 
 /** Summarizes in how many records the diagnosis names every faulty component, and in how many it suspects a healthy one. */
 function summaryText(records: ReadonlyMap<string, Expectation>): string {
@@ -93,6 +95,8 @@ async function compare(corpus: string, packs: readonly Pack[], patterns: readonl
   accept(corpus, packs, judged, accepted);
   for (const difference of differences) print(differenceText(difference));
   print(plantedBlameText([...judged.values()].flatMap(({ planted = [] }) => planted)));
+  print(quotedErrorsText([...judged.values()].flatMap(({ quoted = [] }) => quoted)));
+  print(unrelatedDifferencesText(judged));
   print(summaryText(judged));
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
   print(

@@ -6,8 +6,10 @@ import { errorsIn } from './errors-in.js';
 import { brokenFindingRules } from './finding-rules.js';
 import { eventsIn } from './pack.js';
 import { plantBlame } from './planted-blame.js';
+import { quotedErrors } from './quoted-errors.js';
 import { snapshotOf } from './snapshot.js';
 import type { InForce, Said } from './stored.js';
+import { comparedRecord } from './unrelated-differences.js';
 import { brokenVerdictRules } from './verdict-rules.js';
 import { tryWaivers } from './waiver-rules.js';
 import type { Wanted } from './wanted.js';
@@ -42,6 +44,8 @@ export function judgeText(text: string, faults: readonly InForce[], wanted?: Wan
   const planted = plantBlame(view, waived.claims);
   return {
     planted,
+    quoted: quotedErrors(assessment),
+    compared: comparedRecord(assessment, faults),
     says: [`exit code ${exitCode}`, ...findings.map(findingLine).toSorted()],
     wrong: [
       ...(wanted === undefined ? errorsIn(findings, faults) : departures(document, wanted)),

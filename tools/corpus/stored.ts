@@ -1,4 +1,6 @@
 import type { PlantedBlame } from './planted-blame.js';
+import type { QuotedError } from './quoted-errors.js';
+import type { ComparedRecord } from './unrelated-differences.js';
 import type { Wanted } from './wanted.js';
 
 /** A fault that was injected during a recorded run, and the components that it breaks: `node aisbf-2`, `store redis`. */
@@ -28,6 +30,9 @@ export interface Said {
   readonly fails?: string | undefined;
   /** The decision of the verifier on planted blame. It is counted, and not stored. */
   readonly planted?: readonly PlantedBlame[];
+  /** Whether the report shows the errors of failed tests, and what its comparison shows. Both are counted, and not stored. */
+  readonly quoted?: readonly QuotedError[];
+  readonly compared?: ComparedRecord;
   /** The findings in full: every text, and the test cases that each explains. */
   readonly snapshot: readonly string[];
 }

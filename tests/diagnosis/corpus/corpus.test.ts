@@ -8,6 +8,7 @@ import { differenceOf, differenceText } from '../../../tools/corpus/difference.j
 import { judgeText } from '../../../tools/corpus/judge-text.js';
 import { PLANTED_KINDS } from '../../../tools/corpus/planted-blame.js';
 import { readPacks } from '../../../tools/corpus/store.js';
+import { countUnrelated } from '../../../tools/corpus/unrelated-differences.js';
 
 // These tests are in one file, because another file may run in another process and judge each record again.
 const records = readPacks(join(import.meta.dirname, '../../../fixtures/corpus')).flatMap((pack) =>
@@ -42,6 +43,20 @@ describe('the lookalikes', () => {
 it.each(PLANTED_KINDS)('the verifier rejects at least 95 in 100 claims that blame an innocent %s', (kind) => {
   const planted = records.flatMap(({ judged }) => judged().planted ?? []).filter((blame) => blame.kind === kind);
   expect(planted.filter(({ isRejected }) => isRejected).length / planted.length).toBeGreaterThanOrEqual(0.95);
+});
+
+describe('the comparison', () => {
+  it("shows the error text or Location of each failed test in the first 25 lines of that test's finding", () => {
+    const errors = records.flatMap(({ name, judged }) => (judged().quoted ?? []).map((error) => ({ name, ...error })));
+    expect(errors.filter(({ state }) => state === 'missing')).toEqual([]);
+    // The exemptions must stay exceptions.
+    expect(errors.filter(({ state }) => state === 'shown').length / errors.length).toBeGreaterThan(0.8);
+  });
+
+  it('shows fewer than 5 in 100 differences that have nothing to do with a single fault', () => {
+    const { unrelated, of } = countUnrelated(new Map(records.map(({ name, judged }) => [name, judged()])), () => true);
+    expect(unrelated / of).toBeLessThan(0.05);
+  });
 });
 
 // Those of merged records are shown in claims-across.test.ts and merge-records.test.ts, those of specs in tests/probe/specs,
