@@ -1,4 +1,4 @@
-import { countBy, omit, sortBy } from 'es-toolkit';
+import { omit, sortBy } from 'es-toolkit';
 import { groupedBy, unique } from '../judge/result-queries.js';
 import type { ComparedResponse, Difference } from './difference.js';
 import { outlineRequest } from './outline-request.js';
@@ -21,7 +21,7 @@ export function describeGroup(group: RequestGroup, order: ReadonlyMap<string, nu
   const variants = withoutRelayed(group.variants);
   const inOrder = (names: readonly string[]): readonly string[] =>
     names.toSorted((a, b) => (order.get(a) ?? order.size) - (order.get(b) ?? order.size) || a.localeCompare(b, 'en'));
-  const totals = countBy(
+  const sentTo = groupedBy(
     variants.flatMap(({ samples }) => samples),
     ({ target }) => target,
   );
@@ -30,7 +30,7 @@ export function describeGroup(group: RequestGroup, order: ReadonlyMap<string, nu
     const targets = inOrder([...byTarget.keys()]).map((name) => {
       const ofTarget = byTarget.get(name) ?? [];
       const via = inOrder(unique(ofTarget.flatMap((sample) => sample.via ?? [])));
-      return { name, count: ofTarget.length, of: totals[name] ?? 0, ...(via.length > 0 && { via }) };
+      return { name, count: ofTarget.length, of: sentTo.get(name)?.length ?? 0, ...(via.length > 0 && { via }) };
     });
     return { targets, ...(isExpected ? omit(response, ['error']) : response), isExpected };
   };

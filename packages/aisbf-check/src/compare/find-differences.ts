@@ -48,7 +48,7 @@ function candidatesFor({ tests }: Failure, groups: readonly RequestGroup[], view
   const [own, others] = partition(groups.flatMap(unexpectedIn), ({ samples }) => samples.some(isCited));
   const ownSignatures = new Set(signaturesOf(own));
   const failuresOfOthers = new Set(signaturesOf(others.filter(hasFailure)).filter((signature) => !ownSignatures.has(signature)));
-  const relevanceOf = ({ first: { request, spec }, variants }: RequestGroup, variant: Variant): number | undefined => {
+  const relevanceOf = ({ first: { request, spec }, controls }: RequestGroup, variant: Variant): number | undefined => {
     const { signature, samples } = variant;
     const isOwn = samples.some(isCited);
     if (isOwn && spec !== undefined) return RELEVANCE.specRequest;
@@ -57,7 +57,7 @@ function candidatesFor({ tests }: Failure, groups: readonly RequestGroup[], view
     if (chat?.kind === 'direct' && (mayReachAnyProvider || chat.providers?.some((name) => providers.has(name)))) return RELEVANCE.control;
     if (isOwn) return RELEVANCE.testRequest;
     const isOnFailingTarget = samples.flatMap(nodesAndTargetOf).some((name) => targets.has(name));
-    return isOnFailingTarget && variants.some(({ isExpected }) => isExpected) ? RELEVANCE.sideRequest : undefined;
+    return isOnFailingTarget && controls.length > 0 ? RELEVANCE.sideRequest : undefined;
   };
   return groups.flatMap((group) => {
     const relevant = unexpectedIn(group).flatMap((variant) => {
@@ -83,7 +83,7 @@ function ranked(candidates: readonly Candidate[]): readonly Candidate[] {
     (candidate) => isJudged(candidate) && candidate.variants.some(({ response }) => isError(response)),
   );
   const ranks = (hasJudgedError ? candidates.filter(isJudged) : candidates).map((candidate) => {
-    const controls = candidate.group.variants.filter(({ isExpected }) => isExpected);
+    const { controls } = candidate.group;
     return {
       candidate,
       relevance: candidate.relevance,

@@ -20,6 +20,8 @@ export interface RequestGroup {
   readonly key: string;
   readonly first: Sample;
   readonly variants: readonly Variant[];
+  /** The expected variants. */
+  readonly controls: readonly Variant[];
 }
 
 /** These fields differ in a healthy cluster too, for example with the member that a rotation chooses. */
@@ -95,6 +97,7 @@ export function groupsWithDifferences(samples: readonly Sample[]): readonly Requ
     const [first] = equal;
     const variants = variantsOf(equal, isIntended);
     const isRemarkable = ({ isExpected, response }: Variant): boolean => !isExpected && (variants.length > 1 || isError(response));
-    return first !== undefined && variants.some(isRemarkable) ? { key, first, variants } : [];
+    const controls = variants.filter(({ isExpected }) => isExpected);
+    return first !== undefined && variants.some(isRemarkable) ? { key, first, variants, controls } : [];
   });
 }

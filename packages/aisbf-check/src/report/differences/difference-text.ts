@@ -1,6 +1,7 @@
 import { partition } from 'es-toolkit';
 import type { ComparedResponse, Difference, RequestOutline, RespondingTarget } from '../../compare/difference.js';
 import { failureText } from '../../model/failure-text.js';
+import { memoizePerObject } from '../../model/once.js';
 import { shortenInMiddle } from '../../model/shortened.js';
 import { oneLine } from '../one-line.js';
 import { plural } from '../words.js';
@@ -80,7 +81,8 @@ function responseText(response: ComparedResponse): string {
   return [words.filter(Boolean).join(' '), ...details].filter(Boolean).join(', ');
 }
 
-export function differenceText({ request, similarRequests, responses }: Difference): DifferenceText {
+/** Allure repeats a difference at each test that it bears on. */
+export const differenceText = memoizePerObject(({ request, similarRequests, responses }: Difference): DifferenceText => {
   const [expected, unexpected] = partition(responses, ({ isExpected }) => isExpected);
   const rowOf = (response: ComparedResponse) => ({
     targets: targetsText(response),
@@ -93,7 +95,7 @@ export function differenceText({ request, similarRequests, responses }: Differen
     request: requestText(request, similarRequests),
     rows: [...unexpected.slice(0, MAX_UNEXPECTED).map(rowOf), ...rest, ...expected.slice(0, MAX_EXPECTED).map(rowOf)],
   };
-}
+});
 
 export function differenceLine(difference: Difference): string {
   const { request, rows } = differenceText(difference);
