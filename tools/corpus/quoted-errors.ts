@@ -14,7 +14,7 @@ const FIRST_LINES = 25;
 const HEAD_LENGTH = 60;
 const MAX_ERRORS_OF_FINDING = 3;
 
-const STATES = ['shown', 'missing', 'the run passed', 'the run asked for it', 'three others are shown'] as const;
+const STATES = ['shown', 'missing', 'the run passed', 'the run intended it', 'three others are shown'] as const;
 
 /** One distinct error text or Location of a finding's failed tests. A state other than `shown` and `missing` is an exemption. */
 export interface QuotedError {
@@ -49,7 +49,7 @@ export function errorOrLocationOf(observation: Observation | undefined): string 
 }
 
 /** True if a passing test got the same error for the same path and token, or if a built-in request is invalid on purpose. */
-function isAskedFor(view: RunView, observation: Observation): boolean {
+function isIntended(view: RunView, observation: Observation): boolean {
   const keyOf = (one: Observation | undefined): string =>
     JSON.stringify(one?.question.kind === 'http' && [one.question.path, one.question.bearer, errorOrLocationOf(one)]);
   if (observation.question.kind !== 'http' || observation.question.step !== undefined) return false;
@@ -84,7 +84,7 @@ export function quotedErrors({ view, document, causes }: Assessment): readonly Q
       const stateOf = (text: string, response: Observation): QuotedError['state'] => {
         if (isShown(text)) return 'shown';
         if (document.exitCode === 0) return 'the run passed';
-        if (isAskedFor(view, response)) return 'the run asked for it';
+        if (isIntended(view, response)) return 'the run intended it';
         const shownCount = uniq(texts.filter(([other]) => isShown(other)).map(([other]) => other.slice(0, HEAD_LENGTH))).length;
         return shownCount >= MAX_ERRORS_OF_FINDING ? 'three others are shown' : 'missing';
       };

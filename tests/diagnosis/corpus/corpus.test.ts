@@ -8,7 +8,7 @@ import { differenceOf, differenceText } from '../../../tools/corpus/difference.j
 import { judgeText } from '../../../tools/corpus/judge-text.js';
 import { PLANTED_KINDS } from '../../../tools/corpus/planted-blame.js';
 import { readPacks } from '../../../tools/corpus/store.js';
-import { countUnrelated } from '../../../tools/corpus/unrelated-differences.js';
+import { countUnrelated, isHeldOut } from '../../../tools/corpus/unrelated-differences.js';
 
 // These tests are in one file, because another file may run in another process and judge each record again.
 const records = readPacks(join(import.meta.dirname, '../../../fixtures/corpus')).flatMap((pack) =>
@@ -54,7 +54,7 @@ describe('the comparison', () => {
   });
 
   it('shows fewer than 5 in 100 differences that have nothing to do with a single fault', () => {
-    const { unrelated, of } = countUnrelated(new Map(records.map(({ name, judged }) => [name, judged()])), () => true);
+    const { unrelated, of } = countUnrelated(new Map(records.map(({ name, judged }) => [name, judged()])), isHeldOut);
     expect(unrelated / of).toBeLessThan(0.05);
   });
 });

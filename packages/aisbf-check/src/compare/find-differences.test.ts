@@ -171,7 +171,7 @@ describe('what is left out', () => {
     expect(linesOf([...answers, sent('n3', specChat(), completion('b'), 'fail')])).toEqual([]);
   });
 
-  it('is an error that the run asked for, also in a test that failed for another reason', () => {
+  it('is an error that the run intended, also in a test that failed for another reason', () => {
     const invalid = { ...CHAT, body: {} };
     expect(linesOf([sent('n1', invalid, error(422, 'Field required')), sent('n2', invalid, error(422, 'Field required'), 'fail')])).toEqual(
       [],

@@ -28,7 +28,7 @@ export interface RequestGroup {
 const DETAILS = ['provider', 'model', 'finishReason', 'upstream'] as const;
 type Detail = (typeof DETAILS)[number];
 
-/** No built-in check asks for such a response. */
+/** No built-in check intends such a response. */
 const isBroken = ({ status, error, defect }: ResponseOutline): boolean =>
   status === undefined || status >= 500 || defect !== undefined || (status < 300 && error !== undefined);
 
@@ -62,7 +62,7 @@ function commonResponse([first, ...others]: readonly Sample[], details: readonly
   };
 }
 
-/** @param isIntended whether the run asked for the error of a sample */
+/** @param isIntended whether the run intended the error of a sample */
 function variantsOf(samples: readonly Sample[], isIntended: (sample: Sample) => boolean): readonly Variant[] {
   const successes = samples.filter(({ response }) => !isError(response));
   const telling = DETAILS.map((detail) => ({ detail, values: tellingValues(successes, detail) })).filter(({ values }) => values.size > 0);

@@ -80,7 +80,7 @@ function samplesFrom({ record, seen, cells, ctx: { cluster } }: RunView, vantage
     const name = destinationName(request.to);
     const response = outlineResponse(request, outcome, cluster, urls.get(name));
     const isTurnedDown = isTurnedDownByNode(request, observation) && response.defect === undefined;
-    // A test may fail for another reason than the error that it asked for, for example because the response was slow.
+    // A test may fail for another reason than the error that it intended, for example because the response was slow.
     const isErrorReported = decided.some(({ data }) => (data.status ?? data.refusal) !== undefined);
     const isFailure = decided.length > 0;
     return {

@@ -54,7 +54,9 @@ describe.each([
   });
 
   it("shows them in Vitest's last lines", () => {
-    expect(closingLines(new CaseOutcomes(run, { withAllure: false })).join('\n')).toMatch(ROWS);
+    expect(closingLines(new CaseOutcomes(run, { withAllure: false }), { options: { cluster: 'aisbf-check.yaml' } }).join('\n')).toMatch(
+      ROWS,
+    );
   });
 
   it('shows them in Allure, at a test that did not pass', () => {

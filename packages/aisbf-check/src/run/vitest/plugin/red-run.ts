@@ -42,7 +42,10 @@ export function commandForFile(job: RunJob, file: string, line?: number): string
 }
 
 /** Returns the lines that end the output of a run that failed. The blocks of its failed tests are often longer than a screen. */
-export function closingLines({ assessment, options, settlement }: CaseOutcomes, job: RunJob): readonly string[] {
+export function closingLines(
+  { assessment, options, settlement }: CaseOutcomes,
+  job: Pick<RunJob, 'options' | 'userFolder'>,
+): readonly string[] {
   if (settlement.exitCode === 0) return [];
   const { findings, record } = assessment.document;
   // Vitest may fail a run that the commands pass, whose document has no differences.
