@@ -92,6 +92,12 @@ describe('what is shown', () => {
     ]);
   });
 
+  it('has the text of a page that a node passed on in place of a completion', () => {
+    const page = answered(200, {}, { body: JSON.stringify('<html><body><h1>Blocked by policy</h1></body></html>') });
+    const [, row] = linesOf([sent('n1', control('beta'), page, 'fail'), sent('n2', control('beta'), completion(), 'pass')]);
+    expect(row).toBe('  n1: 200 "Blocked by policy"');
+  });
+
   it('has one entry for the same redirect on many paths, without its query', () => {
     const exchanges = ['/a', '/b', '/c'].flatMap((path) => [
       sent('balancer', { path }, answered(302, '', { headers: { location: `http://balancer.test/sso?code=${path}` } }), 'fail'),

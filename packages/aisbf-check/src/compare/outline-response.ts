@@ -18,6 +18,9 @@ export const withoutVolatileParts = (text: string): string => text.replace(VOLAT
 /** The client's message adds nothing to these classes. */
 const PLAIN_ERRORS: readonly ErrorClass[] = ['refused', 'reset', 'closed', 'connect-timeout', 'headers-timeout', 'body-timeout'];
 
+/** A node passes on the page of a proxy or web filter as a JSON string. */
+const PAGE_IN_JSON = /^"(?:\s|\\[rnt])*<(?:!doctype|html)/i;
+
 const isRedirect = ({ status }: HttpResponse): boolean => status >= 300 && status < 400;
 
 function errorIn(request: HttpRequest, http: HttpResponse, reading: ResponseReading): string | undefined {
@@ -28,6 +31,7 @@ function errorIn(request: HttpRequest, http: HttpResponse, reading: ResponseRead
   if (meaning.code === 'completed') return undefined;
   // A node reports some failures of a chat with status 200.
   const isReported = meaning.code === 'all-providers-failed' || meaning.streamError !== undefined || reading.isFromGateway;
+  if (PAGE_IN_JSON.test(http.body)) return words.replace(/^" ?| ?"$/g, '');
   return providerErrorIn(responseView(http).json)?.text ?? (isReported ? errorTextIn({ meaning, words }) : undefined);
 }
 
