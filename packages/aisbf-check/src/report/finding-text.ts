@@ -82,7 +82,7 @@ export function reproduceCommand({ id }: Finding, recordPath: string | null | un
 }
 
 export const ACCEPT_ADVICE =
-  'No request of this run failed with this difference. If it is intended, add these acceptedDifferences to the cluster file:';
+  'If this difference is intended, add these acceptedDifferences to the cluster file:';
 
 export const acceptTextOf = ({ acceptLines = [], waived }: Finding): string => (waived === null ? acceptLines.join('\n') : '');
 

@@ -42,7 +42,7 @@ async function findNewestRun(cluster: ClusterPlaces | undefined, archive: RunArc
   }
   const ofCluster = cluster === undefined ? '' : ` of ${cluster.name}`;
   throw new UsageError(
-    `Failed to find a run${ofCluster}: ${archive.folder} has no record of one. Please run aisbf-check diagnose, or name two records.`,
+    `Failed to find a run${ofCluster}: ${archive.folder} has no record of one. Please diagnose that cluster first, or name two records.`,
   );
 }
 

@@ -81,7 +81,7 @@ export const CLUE_ADVICE = {
       { cause: 'The route chooses {answerers}, which cannot serve this request', check: 'that log has no call to another member' },
     ],
     firstCheck:
-      'Read in the log of a failing node why {answerers} answered: nodes fail over without a notice. With a global token in the cluster file, a run tests each member on each node.',
+      'Read in the log of a failing node why {answerers} responded: nodes fail over without a notice. With a global token in the cluster file, a run tests each member on each node.',
   },
   'failover-notice': {
     firstCheck:

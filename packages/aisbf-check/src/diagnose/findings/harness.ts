@@ -17,7 +17,7 @@ export const shardFails = {
   layer: null,
   symptom: null,
   fix: null,
-  firstCheck: 'Merge the records of all shards (aisbf-check merge RECORD...): only the whole run shows the cause.',
+  firstCheck: 'Merge the records of all shards: only the whole run shows the cause.',
   variants: {
     'one-failure': { title: '1 test case fails in shard {shard}' },
   },

@@ -96,7 +96,7 @@ export const everyNodeRateLimits = {
   symptom: null,
   fix: null,
   likely: [
-    { cause: 'This run sends more than the limit allows', check: '`aisbf-check diagnose --plan` counts more requests for a node' },
+    { cause: 'This run sends more than the limit allows', check: 'the same command with `--plan` counts more requests for a node' },
     { cause: 'Other clients with the same token or address use it up', check: "the nodes' logs have 429 outside this run too" },
   ],
   firstCheck:
