@@ -6,6 +6,7 @@ import { attempt, type Judging, observe, together } from '../../../engine/judgin
 import { globalIdentities, probedNodes } from '../../../engine/nodes.js';
 import { sqlRequest } from '../../../engine/probes/sql.js';
 import { fail, notEvaluated, skippedForMissingSetting, unknown } from '../../../engine/results.js';
+import { alignWithRows } from '../../../engine/row-shape.js';
 import { sharedAcrossCases } from '../../../engine/shared.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import { memoizePerObject } from '../../../model/once.js';
@@ -15,7 +16,6 @@ import { comparisonOf, judgeAgainstExpected, judgeAgainstMajority, type NodeItem
 import { entriesToAccept } from './intended-differences.js';
 import type { AgreementItem } from './items.js';
 import type { AgreementKind } from './kind.js';
-import { alignWithRows } from './rows.js';
 import { type ItemOnNode, itemValue } from './value.js';
 
 function* judgeRows(

@@ -1,7 +1,7 @@
 import stringify from 'fast-json-stable-stringify';
-import { isJsonList } from '../../../model/json-value.js';
-import type { Row } from '../../../model/observation.js';
-import type { Json } from '../../../model/test-result.js';
+import { isJsonList } from '../model/json-value.js';
+import type { Row } from '../model/observation.js';
+import type { Json } from '../model/test-result.js';
 
 /** Converts all scalars to text, because SQL types differ from JSON types: a count may arrive as text, and a flag as 1. */
 function normalize(value: Json): Json {
