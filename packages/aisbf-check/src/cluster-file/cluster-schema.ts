@@ -11,7 +11,6 @@ import {
   headerName,
   idSchema,
   isoDateSchema,
-  jmesPathSchema,
   modelNameSchema,
   moneyAmount,
   nonEmptyString,
@@ -125,15 +124,15 @@ const inlineSpec = z.looseObject({}).meta({ allOf: [{ $ref: '#/definitions/spec'
 
 const consistencyItem = z.strictObject({
   id: idSchema.describe('The name of the item in tests and findings.'),
-  request: getRequestSchema.describe('GET /path; {username} is filled in from the identity.'),
+  request: getRequestSchema.describe('GET /path, with the variables of a spec, such as {{username}}.'),
   as: optional(idSchema).describe('Identity whose token is sent; default: none.'),
-  project: optional(jmesPathSchema).describe('JMESPath; default: the whole body.'),
+  project: optional(nonEmptyString).describe('JMESPath; default: the whole body.'),
   expect: z
     .enum(['agree', 'equal', 'rows'])
     .default('agree')
-    .describe('agree: all nodes return the same. equal: each returns value. rows: each returns what sql selects.'),
-  value: optional(z.json()).describe('The value for expect: equal.'),
-  sql: optional(sqlSelectSchema).describe('The SELECT statement for expect: rows.'),
+    .describe('Not needed. equal demands value, and rows demands sql. Without those two keys, all nodes must return the same.'),
+  value: optional(z.json()).describe('The value that every node must return.'),
+  sql: optional(sqlSelectSchema).describe('A SELECT statement whose rows every node must return, in any order.'),
   mayFreezeConfig: z
     .boolean()
     .default(false)

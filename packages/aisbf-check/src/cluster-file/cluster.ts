@@ -155,13 +155,13 @@ export interface Route {
 /** A request that is sent to every node. A part of each response is compared across the nodes, with `value`, or with the rows of `sql`. */
 export interface ConsistencyItem {
   readonly id: string;
-  /** `GET /path`, with `{username}` filled from the identity. */
+  /** `GET /path`, with the variables of a spec. `{username}` stands for `{{username}}`. */
   readonly request: string;
   /** The id of the identity whose token is sent. Without it, no token is sent. */
   readonly as?: string;
   /** A JMESPath expression that selects the part to compare; default: the whole body. */
   readonly project?: string;
-  /** `agree`: all nodes return the same. `equal`: each returns `value`. `rows`: each returns what `sql` selects. */
+  /** `equal` demands `value`, and `rows` demands `sql`. Each of those is tested if it is there. Without both, the nodes must agree. */
   readonly expect: 'agree' | 'equal' | 'rows';
   readonly value?: unknown;
   readonly sql?: string;
@@ -317,7 +317,7 @@ export interface Cluster {
   readonly specs?: readonly Spec[];
   /**
    * The position of each route and consistency item in the file. Reports treat these entries as short forms of specs, and list them among
-   * the specs. This field is present whenever `specs` is.
+   * the specs. This field is present whenever the file has `specs` or `consistency` items.
    */
   readonly shortForms?: readonly ShortForm[];
   readonly limits: Limits;

@@ -27,7 +27,7 @@ const outlineSchema = z.looseObject({
   redis: mysqlOrRedis,
   nodes: listOf(nodeSchema),
   identities: listOf(identitySchema),
-  routes: listOf(z.looseObject({ id: textOrEmpty, identities: z.array(textOrEmpty).catch([]) })),
+  routes: listOf(z.looseObject({ id: textOrEmpty, identities: z.array(textOrEmpty).catch([]), expect: z.looseObject({}).catch({}) })),
   neighbours: listOf(
     z.looseObject({
       name: textOrEmpty,
@@ -41,9 +41,7 @@ const outlineSchema = z.looseObject({
     .looseObject({ identity: identitySchema.optional().catch(undefined) })
     .optional()
     .catch(undefined),
-  consistency: listOf(
-    z.looseObject({ id: textOrEmpty, as: textOrEmpty, request: textOrEmpty, expect: textOrEmpty, value: anything, sql: anything }),
-  ),
+  consistency: listOf(z.looseObject({ id: textOrEmpty, expect: textOrEmpty, value: anything, sql: anything })),
 });
 
 type Outline = z.infer<typeof outlineSchema>;
@@ -91,6 +89,7 @@ export function crossCheck(value: unknown): readonly ValidationError[] {
     ...(file.rateLimit?.identity ? checkUsername(file.rateLimit.identity, ['rateLimit', 'identity']) : []),
     ...checkSingleTestUser(file),
     ...checkIdentityReferences(file),
+    ...checkRouteExpectations(file),
     ...checkConsistencyItems(file),
   ];
 }
@@ -159,7 +158,7 @@ function checkSingleTestUser({ identities }: Outline): readonly ValidationError[
   }));
 }
 
-function checkIdentityReferences({ identities, routes, consistency }: Outline): readonly ValidationError[] {
+function checkIdentityReferences({ identities, routes }: Outline): readonly ValidationError[] {
   const tokenIdentityIds = identities.filter(({ id, kind }) => id !== '' && kind !== 'dashboard').map(({ id }) => id);
   const checkIdExists = (id: string, path: readonly (string | number)[]): readonly ValidationError[] =>
     id === '' || tokenIdentityIds.includes(id)
@@ -177,22 +176,32 @@ function checkIdentityReferences({ identities, routes, consistency }: Outline): 
           : [{ path: ['routes', routeIndex, 'identities', position], at: 'value', message: `${id} is listed twice` }],
       );
     }),
-    ...consistency.flatMap((item, itemIndex) => checkIdExists(item.as, ['consistency', itemIndex, 'as'])),
   ];
 }
 
-function checkConsistencyItems({ consistency, identities }: Outline): readonly ValidationError[] {
+/** These keys of a route's `expect` are tested on a completion. */
+const KEYS_OF_COMPLETION = ['schema', 'content', 'maxLatencyMs', 'maxTokens'];
+
+function checkRouteExpectations({ routes }: Outline): readonly ValidationError[] {
+  return routes.flatMap(({ expect }, index) => {
+    const { status, schema = 'chat', streaming } = expect;
+    const untested = (key: string, message: string): ValidationError => ({ path: ['routes', index, 'expect', key], at: 'key', message });
+    if (typeof status === 'number' && status !== 200) {
+      const message = `is not tested on a response with status ${status}; remove it, or write this route as a spec`;
+      return KEYS_OF_COMPLETION.filter((key) => expect[key] !== undefined).map((key) => untested(key, message));
+    }
+    return streaming === true && schema !== 'chat' ? [untested('schema', 'a stream is always a chat; remove this key, or streaming')] : [];
+  });
+}
+
+function checkConsistencyItems({ consistency }: Outline): readonly ValidationError[] {
   return consistency.flatMap((item, index): readonly ValidationError[] => {
     const pathOf = (key: string) => ['consistency', index, key];
-    const problemAt = (key: string, message: string): readonly ValidationError[] => [{ path: pathOf(key), at: 'value', message }];
-    const sender = identities.find(({ id }) => id === item.as);
     const lacksValue = item.expect === 'equal' && item.value === undefined;
     const lacksQuery = item.expect === 'rows' && item.sql === undefined;
-    const lacksUser = item.request.includes('{username}') && sender?.kind !== 'user';
     return [
       ...(lacksValue ? [missingValueError(pathOf('value'), '"expect: equal" needs a value to compare with')] : []),
       ...(lacksQuery ? [missingValueError(pathOf('sql'), '"expect: rows" needs a query to compare with')] : []),
-      ...(lacksUser ? problemAt('as', '{username} in the request needs a user identity here') : []),
     ];
   });
 }

@@ -88,12 +88,12 @@ export async function loadClusterFile(path: string, { env, cwd, checks, warn }: 
   const source = await readClusterSource(path, cwd);
   const options = { file: path, env, readFile: readTokenText, checks, warn };
   const { cluster, hasSpecs } = readCluster(source.yaml, options, resolve(cwd, dirname(path)));
-  if (!hasSpecs) return withCurrentNodes(cluster);
+  if (!hasSpecs && cluster.consistency.length === 0) return withCurrentNodes(cluster);
   const { loadSpecs } = await import('../specs/file/load-specs.js');
   const { readShortForms } = await import('../specs/file/read-short-forms.js');
   const declaring = await declaringFileOf(source);
-  const specs = await loadSpecs(declaring, cluster, warn);
-  return withCurrentNodes({ ...cluster, specs, shortForms: readShortForms(declaring, cluster) });
+  const specs = hasSpecs && { specs: await loadSpecs(declaring, cluster, warn) };
+  return withCurrentNodes({ ...cluster, ...specs, shortForms: readShortForms(declaring, cluster, warn) });
 }
 
 /**

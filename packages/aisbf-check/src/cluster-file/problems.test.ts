@@ -32,8 +32,7 @@ waivers: [{ finding: x, reason: y, expires: soon }, 7]
 require: all
 name: twice
 consistency:
-  - { id: a, request: POST /x, as: nobody, expect: equal }
-  - { id: b, request: "GET /u/{username}", project: "a[" }
+  - { id: a, request: POST /x, expect: equal }
 `;
 
 describe('a cluster file with many mistakes', () => {
@@ -69,9 +68,6 @@ describe('a cluster file with many mistakes', () => {
       '29:1 name duplicate key; remove one of the two',
       '31:5 consistency[0].value is missing: "expect: equal" needs a value to compare with',
       '31:23 consistency[0].request not a valid request; write GET /path',
-      '31:36 consistency[0].as no identity has the id nobody',
-      '32:5 consistency[1].as {username} in the request needs a user identity here',
-      '32:53 consistency[1].project invalid JMESPath expression',
     ]);
   });
 

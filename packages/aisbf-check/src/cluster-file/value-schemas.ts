@@ -1,4 +1,3 @@
-import { compile } from '@jmespath-community/jmespath';
 import { z } from 'zod';
 import { parseModel } from '../contracts/model-grammar.js';
 import type { Secret } from '../model/secret.js';
@@ -33,11 +32,6 @@ export const getRequestSchema = z.string().regex(/^GET \/\S*$/, 'not a valid req
 export const regularExpression = z.string().refine(
   canCompile((value) => new RegExp(value)),
   'invalid regular expression',
-);
-
-export const jmesPathSchema = z.string().refine(
-  canCompile((value) => compile(value)),
-  'invalid JMESPath expression',
 );
 
 /**

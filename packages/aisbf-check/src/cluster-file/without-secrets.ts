@@ -85,5 +85,8 @@ export async function loadClusterWithoutSecrets(path: string, onReference?: OnRe
   const written = readYaml(text).value;
   const env = Object.fromEntries(placeholdersIn(written));
   const cluster = withPlaceholderNodes(parseCluster(text, { file: path, env, readFile: () => PLACEHOLDER }), USUAL_NODE_COUNT);
+  const { readShortForms } = await import('../specs/file/read-short-forms.js');
+  // This call only reports the mistakes of `consistency` items.
+  readShortForms({ file: path, yaml: readYaml(text), cwd: process.cwd() }, cluster);
   return { cluster: { ...cluster, specs: await loadSpecsNamedIn(path, cluster, onReference) }, written, variables: Object.keys(env) };
 }

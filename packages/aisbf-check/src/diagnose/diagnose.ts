@@ -10,6 +10,7 @@ import { findingOf } from './describe/finding-of.js';
 import { identitiesOf } from './describe/identities.js';
 import { narrowedTo, selectionFor } from './describe/selection-for.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
+import { failuresOfWrongPaths } from './facts/consistency-items.js';
 import { missingResults } from './facts/missing-results.js';
 import { withoutCases } from './facts/without-cases.js';
 import { isAttributed } from './locate/cases/attributed-claim.js';
@@ -49,7 +50,7 @@ const runStage = (passes: readonly Pass[], stage: Pass['stage'], view: RunView, 
 export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules, passes = PASSES): readonly Claim[] {
   const [exclusiveRules, otherRules] = partition(rules, ({ isExclusive }) => isExclusive === true);
   const exclusive = proposedBy(view, exclusiveRules);
-  const remaining = withoutCases(view, explainedBy(exclusive));
+  const remaining = withoutCases(view, new Set([...explainedBy(exclusive), ...failuresOfWrongPaths(view)]));
   return [...exclusive, ...runStage(passes, 'choose', remaining, proposedBy(remaining, otherRules))];
 }
 

@@ -33,7 +33,7 @@ export interface CheckContext {
   readonly briefChats?: true;
   /** Set for the record of an older version, whose quick runs shared one control chat for each provider between all nodes. */
   readonly legacyControls?: true;
-  /** Set for the record of an older version, which read no unverified users, no state of a replica and no provider settings. */
+  /** Set for the record of an older version, which read no unverified users, no state of a replica and no provider settings, and warned of no item. */
   readonly legacyReads?: true;
   /** Set in a quick run until a chat fails. The chat of one of these specs may then count as the call of a route. */
   readonly sharedChats?: { readonly specs: ReadonlySet<string> };

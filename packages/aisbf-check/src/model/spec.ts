@@ -6,6 +6,9 @@ export const NOBODY = 'nobody';
 
 export const SPECS_CHECK = 'specs';
 
+/** The check that runs the specs of the cluster file's `consistency` items. */
+export const CONSISTENCY_CHECK = 'consistency';
+
 /** The JMESPath expression for a whole response body. */
 export const WHOLE_BODY = '@';
 
@@ -82,6 +85,8 @@ export type Expected =
   | { readonly kind: 'shippedSchema'; readonly name: string }
   | OfEachKind<'schema' | 'contentSchema', { readonly schema: JsonSchema }>
   | { readonly kind: 'sameOnAllNodes'; readonly expression: string }
+  /** The `sql` of a `consistency` item. The order of rows is ignored, and scalars are compared as texts. */
+  | { readonly kind: 'sameAsRows'; readonly expression: string; readonly statement: string }
   /** `rows` and `keys` match the result list of an SQL step or a Redis scan. A plain number in the spec file matches the list's length. */
   | OfEachKind<'body' | 'content' | 'finishReason' | 'rows' | 'keys' | 'ttl', { readonly matcher: Matcher }>
   | { readonly kind: 'contentJson'; readonly expression: string; readonly matcher: Matcher }
@@ -226,6 +231,8 @@ export interface Spec {
   readonly warnings?: readonly SpecWarning[];
   /** The outages in which a drill requires the spec to pass. */
   readonly survives?: readonly OutageKind[];
+  /** The id of the `consistency` item that this spec was read from. */
+  readonly itemId?: string;
   /** Set by a drill: chats are sent as an application sends them, without the listings and control chats that protect providers. */
   readonly isUnguarded?: true;
   /** Set by the check `shared-cache`: the chat is sent without the marker that bypasses the response cache. */
@@ -235,7 +242,7 @@ export interface Spec {
 }
 
 /** An entry of `routes` or `consistency` in the cluster file. Such an entry is shorthand for a spec. Reports call it `route ID` or `consistency ID`. */
-export interface ShortForm extends Pick<Spec, 'name' | 'file' | 'at' | 'tags' | 'severity'> {
+export interface ShortForm extends Pick<Spec, 'name' | 'file' | 'at' | 'tags' | 'severity' | 'warnings'> {
   /** The position of each key that states an expectation. */
   readonly keys: Readonly<Record<string, SourceLocation>>;
 }

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { performance } from 'node:perf_hooks';
-import { memoize } from 'es-toolkit';
+import { escapeRegExp, memoize } from 'es-toolkit';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { CheckContext } from '../engine/check.js';
 import { asNobody, getRequest, toNode } from '../engine/probes/http.js';
@@ -12,6 +12,8 @@ import { Leftovers, type TestDataEvent } from '../model/test-data.js';
 import type { RunEvent } from '../record/events.js';
 import { Redactor } from '../record/redact.js';
 import type { RedactedRun } from '../record/secrets/foreign-secrets.js';
+import { pathOfItem } from '../specs/consistency-items.js';
+import { withVariablePlaceholders } from '../specs/file/variables.js';
 import { MemoryGuard } from './memory-guard.js';
 import { ObservationRedactor } from './observation-redactor.js';
 import { BudgetLedger } from './scheduler/budget.js';
@@ -38,16 +40,15 @@ import { RedisProbe } from './transports/stores/redis-probe.js';
 import { secretsOf, Tokens } from './transports/tokens.js';
 import { Trace } from './transports/trace.js';
 
-/** Converts a request template such as `GET /api/u/{username}/models` to a pattern that matches the path with any username. */
-function pathPatternOf(request: string): RegExp {
-  const literalParts = request.replace(/^GET\s+/, '').split('{username}');
-  const escapedParts = literalParts.map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
-  return new RegExp(`^${escapedParts.join('[^/]*')}$`);
+/** Converts a template such as `/api/u/{{username}}/models` to a pattern that matches the path with any values. */
+function pathPatternOf(template: string): RegExp {
+  const literalParts = withVariablePlaceholders(template, '\0').split('\0');
+  return new RegExp(`^${literalParts.map(escapeRegExp).join('[^/]*')}$`);
 }
 
 /** A `consistency` item may read any field of the response. */
 function declaredPathsIn({ consistency }: Pick<Cluster, 'consistency'>): (path: string) => boolean {
-  const patterns = consistency.map(({ request }) => pathPatternOf(request));
+  const patterns = consistency.map((item) => pathPatternOf(pathOfItem(item)));
   return memoize((path: string) => patterns.some((pattern) => pattern.test(path)));
 }
 

@@ -6,7 +6,7 @@ import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-request.js';
 import { holdsRedacted } from '../model/redacted.js';
 import { opensslCommandOf } from './openssl-command.js';
-import { isSpecCase } from './specs/spec-cases.js';
+import { hasSpecResult, isSpecCase } from './specs/spec-cases.js';
 
 /** Short reports replace a longer command, such as the curl of a chat, with one that runs aisbf-check again. */
 export const MAX_SHORT_COMMAND_LENGTH = 200;
@@ -60,7 +60,7 @@ export function repeatCommand(judged: JudgedCase, view: RunView): string | undef
   const requests = observations.map(({ question }) => question);
   // The evidence begins with the request that decided the result. The sort is stable, so that request stays first among those of equal
   // rank. Of a spec, only that request shows the failure.
-  const candidates = isSpecCase(judged) ? requests.slice(0, 1) : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));
+  const candidates = hasSpecResult(judged) ? requests.slice(0, 1) : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));
   for (const request of candidates) {
     const command = commandOf(request, judged, view);
     if (command !== undefined && !holdsRedacted(command)) return command;

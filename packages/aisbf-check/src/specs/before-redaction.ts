@@ -4,7 +4,7 @@ import type { BeforeRedaction, RecordedOutcome } from '../model/before-redaction
 import { digest } from '../model/key.js';
 import type { Response } from '../model/observation.js';
 import type { Assertion, SpecStep } from '../model/spec.js';
-import { type ExpectedOfResponse, evaluate, type Observed } from './expect/evaluate.js';
+import { type ExpectedOfResponse, evaluate, isOfResponse, type Observed } from './expect/evaluate.js';
 import { type Evaluation, MET, mismatch, undecided, withConditions } from './expect/mismatch.js';
 import { type Variables, variablesIn } from './variables.js';
 
@@ -28,7 +28,7 @@ export function changedOutcomes(
   if (isEqual(real.response, redacted.response) && isEqual(real.variables, redacted.variables)) return {};
   const outcomes: Record<string, RecordedOutcome> = {};
   for (const [index, assertion] of step.expect.entries()) {
-    if (assertion.kind === 'sameOnAllNodes' || namesSecret(assertion, secretNames)) continue;
+    if (!isOfResponse(assertion) || namesSecret(assertion, secretNames)) continue;
     const outcome = outcomeOf(evaluate(assertion, real));
     const redactedOutcome = outcomeOf(evaluate(assertion, redacted));
     const usesSecret = variablesIn(omit(assertion, ['at'])).some((name) => !isEqual(real.variables[name], redacted.variables[name]));

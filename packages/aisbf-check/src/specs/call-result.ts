@@ -1,7 +1,8 @@
 import { uniqBy } from 'es-toolkit';
 import type { ChatKind } from '../engine/chat/chat-result.js';
-import type { Response } from '../model/observation.js';
-import type { Destination } from '../model/probe-request.js';
+import type { Comparison } from '../engine/compare-values.js';
+import type { Response, Row } from '../model/observation.js';
+import type { Destination, ProbeRequest } from '../model/probe-request.js';
 import type { SourceLocation, Spec, SpecWarning } from '../model/spec.js';
 import type { SpecKind } from '../model/spec-result.js';
 import type { TestResult } from '../model/test-result.js';
@@ -16,12 +17,25 @@ export interface SpecResultKind {
 
 export type SpecResult = TestResult<SpecResultKind>;
 
+export type ComparedWith = { readonly nodes: Comparison } | { readonly rows: readonly Row[] };
+
+/** The outcome of an expectation that needs more than one response. */
+export interface Compared {
+  readonly evaluation: Evaluation;
+  readonly comparedWith?: ComparedWith;
+  /** The keys of further probes that decided it. */
+  readonly evidence?: readonly string[];
+}
+
 /** The result of sending one step of a spec to one target. */
 export interface CallResult {
   readonly to: Destination;
   readonly result: SpecResult;
+  readonly sent?: { readonly request: ProbeRequest; readonly variables: Variables };
   readonly response?: Response | undefined;
   readonly captured?: Variables | undefined;
+  /** What the response was last compared with: the values of all nodes, or rows of MySQL. */
+  readonly comparedWith?: ComparedWith | undefined;
   /** Milliseconds since the run began. It is undefined if the request was not sent. */
   readonly time?: { readonly sentMs: number; readonly endMs: number } | undefined;
 }

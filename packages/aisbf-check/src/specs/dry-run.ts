@@ -4,7 +4,7 @@ import type { HttpRequest } from '../model/probe-request.js';
 import type { Assertion, Capture, Spec, SpecStep } from '../model/spec.js';
 import type { Json } from '../model/test-result.js';
 import { capturesOf } from './before-redaction.js';
-import { evaluate } from './expect/evaluate.js';
+import { evaluate, isOfResponse } from './expect/evaluate.js';
 import { fillJson, fillMatcher, fillText, type Variables, variablesIn } from './variables.js';
 
 export interface DryRunStep {
@@ -67,9 +67,7 @@ export function dryRunSpec({ steps }: Spec, respond: (body: Json) => object | un
       known,
       pickBy(captured, (value) => value !== null),
     );
-    const unmet = written.expect.filter(
-      (expected) => expected.kind !== 'sameOnAllNodes' && evaluate(expected, observed).kind === 'mismatch',
-    );
+    const unmet = written.expect.filter((expected) => isOfResponse(expected) && evaluate(expected, observed).kind === 'mismatch');
     return { step, body, unmet: [...unmet, ...written.captures.filter(({ name }) => captured[name] === null)] };
   });
 }

@@ -16,6 +16,7 @@ import { isStatementTimeout } from '../model/statement-timeout.js';
 import { capturesOf, evaluateOrRecall } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
 import { evaluateCapture } from './expect/captures.js';
+import { isOfResponse } from './expect/evaluate.js';
 import { allOf, type Evaluation, MET, type Mismatch, metWithWarning, mismatch, type Undecided, undecided } from './expect/mismatch.js';
 import { evaluateStatus } from './expect/status.js';
 import { unassembledStream } from './expect/stream.js';
@@ -141,12 +142,10 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
     return locatedAt(withEvaluation(base, wrongStatus.mismatch, chatCode ?? wrongStatus.code), spec, wrongStatus.at);
   }
   const observed = { request, response, durationMs, variables, members, schemas: ctx.contract.schemas };
-  const evaluations = step.expect
-    .filter((assertion) => assertion.kind !== 'sameOnAllNodes')
-    .map((assertion) => ({
-      at: assertion.at,
-      evaluation: evaluateOrRecall(assertion, observed, beforeRedaction?.outcomes[step.expect.indexOf(assertion)]),
-    }));
+  const evaluations = step.expect.filter(isOfResponse).map((assertion) => ({
+    at: assertion.at,
+    evaluation: evaluateOrRecall(assertion, observed, beforeRedaction?.outcomes[step.expect.indexOf(assertion)]),
+  }));
   const captured = capturesOf(step, response, beforeRedaction);
   for (const capture of step.captures)
     evaluations.push({ at: capture.at, evaluation: evaluateCapture(capture, response, captured[capture.name] !== null) });
@@ -170,7 +169,7 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   return withWarnings(withUnmetExpectations(result, spec, step, problems.concat(broken ?? []), evaluations), warnings);
 }
 
-/** Sends one step of a spec to one target, and evaluates all of its expectations except `sameOnAllNodes`, which needs several targets. */
+/** Sends one step of a spec to one target, and evaluates all of its expectations that need no other target. */
 export function* judgeCall(call: StepCall): Judging<CallResult> {
   const { spec, step, to } = call;
   const notSent = (result: SpecResult): CallResult => ({ to, result: locatedAt(result, spec, step.at) });
@@ -194,6 +193,7 @@ export function* judgeCall(call: StepCall): Judging<CallResult> {
   return {
     to,
     result: { ...result, data: { ...result.data, ...failedProviders }, ...providersIn(request) },
+    sent: { request, variables: call.variables },
     response,
     captured: response && capturesOf(step, response, observation.beforeRedaction),
     time: wasSkipped ? undefined : { sentMs: atMs, endMs: atMs + durationMs },

@@ -6,6 +6,7 @@ import { needMissing, notEvaluated } from '../engine/results.js';
 import { encodePermissionSets } from '../model/permission-sets.js';
 import type { Spec, SpecStep } from '../model/spec.js';
 import type { SpecResult } from './call-result.js';
+import { freezeBy } from './config-freeze.js';
 import { dashboardAccountOf } from './send/login.js';
 
 export const allStepsOf = ({ steps, cleanup }: Spec): readonly SpecStep[] => [...steps, ...cleanup];
@@ -23,6 +24,12 @@ function writesAsAnotherUser(ctx: CheckContext, spec: Spec, identity: string): b
   );
 }
 
+/** The loader refuses or warns of a spec that would freeze a user's configuration. A file with such an item must still load. */
+function freezeOfItem(ctx: CheckContext, spec: Spec, identity: string): string | undefined {
+  if (spec.itemId === undefined || spec.mayFreezeConfig) return undefined;
+  return spec.steps.map(({ action }) => freezeBy(action, usernameOf(ctx, identity), ctx.cluster)?.message).find(Boolean);
+}
+
 /** Returns undefined if the test may run. */
 export function whyNotRun(ctx: CheckContext, spec: Spec, identity: string): SpecResult | undefined {
   if (spec.skip !== undefined) return notEvaluated('skipped-by-spec', `skipped: ${spec.skip}`);
@@ -37,6 +44,8 @@ export function whyNotRun(ctx: CheckContext, spec: Spec, identity: string): Spec
       because: 'effect-not-allowed',
       allow: encodePermissionSets([missing]),
     });
+  const freeze = freezeOfItem(ctx, spec, identity);
+  if (freeze !== undefined) return notEvaluated('withheld', `not sent: ${freeze}`, noEvidence, { because: 'would-freeze-config' });
   if (!changesCluster(spec)) return undefined;
   const productionReason = whyChangesAreForbidden(ctx);
   if (productionReason !== undefined) {

@@ -80,7 +80,12 @@ function summarize(test: SpecTest, steps: readonly StepResult[]): SpecResult {
   };
 }
 
-function* runAttempt(test: SpecTest, attempt: number): Judging<SpecResult> {
+interface Attempt {
+  readonly result: SpecResult;
+  readonly calls: readonly CallResult[];
+}
+
+export function* runAttempt(test: SpecTest, attempt: number): Judging<Attempt> {
   const { spec } = test;
   const testRun = new TestRun(test, attempt);
   yield* testRun.logIn();
@@ -98,8 +103,9 @@ function* runAttempt(test: SpecTest, attempt: number): Judging<SpecResult> {
   }
   // Nodes may still cache configuration that the cleanup has deleted.
   yield* testRun.reloadTestUser();
-  const warnings = steps.flatMap(({ calls }) => calls.flatMap(({ result }) => result.data.warnings ?? []));
-  return withWarnings(summarize(test, steps), warnings);
+  const calls = steps.flatMap((step) => step.calls);
+  const warnings = calls.flatMap(({ result }) => result.data.warnings ?? []);
+  return { result: withWarnings(summarize(test, steps), warnings), calls };
 }
 
 /** A spec with `passes: 2 of 3` is attempted up to 3 times, until it is certain whether 2 attempts pass. */
@@ -109,7 +115,7 @@ export function* runTest(test: SpecTest): Judging<SpecResult> {
   const failed: SpecResult[] = [];
   for (let attempt = 1; ; attempt++) {
     const earlierWarnings = passed.flatMap(({ data }) => data.warnings ?? []);
-    const result = withWarnings(yield* runAttempt(test, attempt), earlierWarnings);
+    const result = withWarnings((yield* runAttempt(test, attempt)).result, earlierWarnings);
     const lastFailure = failed.at(-1);
     // If the runner skips an attempt to prevent a cooldown, the last failure stands.
     if (result.data.because === 'would-trip-cooldown' && lastFailure !== undefined) return lastFailure;

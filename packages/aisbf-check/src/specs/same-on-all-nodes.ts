@@ -9,17 +9,16 @@ import { absenceOf } from '../engine/missing-fields.js';
 import { sharedAcrossCases } from '../engine/shared.js';
 import { structuralDiff } from '../engine/structural-diff.js';
 import type { Destination } from '../model/probe-request.js';
-import { type SpecStep, selectionName } from '../model/spec.js';
+import { selectionName } from '../model/spec.js';
 import type { Json } from '../model/test-result.js';
 import { comparedValueName } from './before-redaction.js';
-import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
-import { allOf, type Evaluation, MET, metWithWarning, mismatch, undecided } from './expect/mismatch.js';
+import type { CallResult, Compared } from './call-result.js';
+import { allOf, type Evaluation, MET, type Mismatch, metWithWarning, mismatch, undecided } from './expect/mismatch.js';
+import { describeNonJson } from './expect/response-assertions.js';
 import { lengthOf, quote } from './expect/values.js';
 import { judgeCall } from './judge-call.js';
 import type { StepCall } from './step-call.js';
 import { comparedNodes, spansNodes } from './targets.js';
-import { withUnmetExpectations } from './unmet-expectations.js';
-import { fillExpression } from './variables.js';
 
 export type CallFor = (to: Destination) => StepCall;
 
@@ -28,11 +27,22 @@ const MAX_LISTED = 3;
 const listNodes = (nodes: readonly string[]): string =>
   nodes.length <= MAX_LISTED ? nodes.join(', ') : `${nodes.slice(0, MAX_LISTED).join(', ')} and ${nodes.length - MAX_LISTED} more`;
 
-function valueIn({ response, captured }: CallResult, expression: string): Json {
+export function valueIn({ response, captured }: CallResult, expression: string): Json {
   const beforeRedaction = captured?.[comparedValueName(expression)];
   if (beforeRedaction !== undefined) return beforeRedaction;
   const projection = response && applyExpression(expression, jsonIn(response));
   return projection !== undefined && 'value' in projection ? projection.value : null;
+}
+
+const hasJson = ({ response }: CallResult): boolean => response !== undefined && jsonIn(response) !== undefined;
+
+/** Returns a mismatch if an expression selects nothing that could be compared. */
+export function lackOfValue(callResult: CallResult, expression: string): Mismatch | undefined {
+  const { response } = callResult;
+  const expected = `a value of ${selectionName(expression)} to compare`;
+  if (response !== undefined && !hasJson(callResult)) return mismatch(expected, describeNonJson(response));
+  const absence = response && absenceOf(expression, toJson(jsonIn(response)));
+  return valueIn(callResult, expression) === null || absence?.isMisspelt ? mismatch(expected, absence?.text ?? 'none') : undefined;
 }
 
 interface ComparedStep {
@@ -51,7 +61,7 @@ const comparisonOf = sharedAcrossCases(
         // A node that returns an error is excluded from the comparison. That node's own test reports the error.
         const { result } = callResult;
         const hasValue = result.status === 'pass' || result.code === 'too-slow' || result.data.status === 200;
-        return hasValue ? [{ node, value: valueIn(callResult, expression) }] : [];
+        return hasValue && hasJson(callResult) ? [{ node, value: valueIn(callResult, expression) }] : [];
       }),
     );
     return compareValues(values.flat(), values.length);
@@ -59,29 +69,32 @@ const comparisonOf = sharedAcrossCases(
 );
 
 /** All nodes agree on what none of them has. */
-function evaluateSharedValue(value: Json, expression: string, { response }: CallResult, { expect }: SpecStep): Evaluation {
-  const absence = response && absenceOf(expression, toJson(jsonIn(response)));
-  if (value === null || absence?.isMisspelt) return mismatch(`a value of ${selectionName(expression)} to compare`, absence?.text ?? 'none');
+function evaluateSharedValue(value: Json, expression: string, callResult: CallResult, { spec, step }: StepCall): Evaluation {
+  const lack = lackOfValue(callResult, expression);
+  if (lack !== undefined) return lack;
+  const absence = callResult.response && absenceOf(expression, toJson(jsonIn(callResult.response)));
   if (absence !== undefined)
     return metWithWarning(
       `${expression} finds ${absence.text}, so the nodes agree on nothing there. If absence is meant, test it under json with exists: false`,
     );
   // An empty value is meant if the step also says what the body must be like.
-  const describesBody = expect.some(({ kind }) => kind === 'json' || kind === 'schema' || kind === 'shippedSchema');
+  const describesBody = step.expect.some(({ kind }) => kind === 'json' || kind === 'schema' || kind === 'shippedSchema');
   if (lengthOf(value) !== 0 || describesBody) return MET;
+  const key = spec.itemId === undefined ? 'json' : 'value';
   return metWithWarning(
-    `${selectionName(expression)} is ${quote(value)} on all nodes, so there is nothing to compare. If that is meant, say so under json`,
+    `${selectionName(expression)} is ${quote(value)} on all nodes, so there is nothing to compare. If that is meant, say so under ${key}`,
   );
 }
 
-function evaluateAgreement(callResult: CallResult, expression: string, comparison: Comparison, step: SpecStep): Evaluation {
+function evaluateAgreement(callResult: CallResult, expression: string, comparison: Comparison, call: StepCall): Evaluation {
   const value = valueIn(callResult, expression);
+  if (!hasJson(callResult)) return evaluateSharedValue(value, expression, callResult, call);
   const { asked, answered, groups } = comparison;
   const [largestGroup] = groups;
   const lacksSecondValue = answered < 2 && asked > 1;
   if (largestGroup === undefined || lacksSecondValue)
     return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
-  if (groups.length === 1 && isEqual(value, largestGroup.value)) return evaluateSharedValue(value, expression, callResult, step);
+  if (groups.length === 1 && isEqual(value, largestGroup.value)) return evaluateSharedValue(value, expression, callResult, call);
   const hasMajority = largestGroup.nodes.length * 2 > answered;
   if (!hasMajority) {
     const values = groups.slice(0, MAX_LISTED).map((group) => `${quote(group.value)} on ${listNodes(group.nodes)}`);
@@ -103,27 +116,8 @@ function evaluateCoverage({ ctx, spec, step }: StepCall, { asked }: Comparison):
     : metWithWarning('"on" leaves at most one node, so sameOnAllNodes misses another node that differs; remove "on", or name more nodes');
 }
 
-function* judgeAgreement(callResult: CallResult, call: StepCall, callFor: CallFor): Judging<SpecResult> {
-  let { result } = callResult;
-  const problems: SpecResult[] = [];
-  for (const assertion of call.step.expect) {
-    if (assertion.kind !== 'sameOnAllNodes') continue;
-    const expression = fillExpression(assertion.expression, call.variables);
-    const comparison = yield* comparisonOf(call.ctx, { call, callFor, expression });
-    const evaluation = allOf([evaluateAgreement(callResult, expression, comparison, call.step), evaluateCoverage(call, comparison)]);
-    if (evaluation.kind !== 'met') problems.push(locatedAt(withEvaluation(result, evaluation, 'differs'), call.spec, assertion.at));
-    result = withWarnings(result, warningsAt(evaluation, assertion.at));
-  }
-  return withUnmetExpectations(result.status === 'fail' ? result : (problems[0] ?? result), call.spec, call.step, problems);
-}
-
-export function* judgeOnTarget(to: Destination, callFor: CallFor): Judging<CallResult> {
-  const call = callFor(to);
-  const callResult = yield* judgeCall(call);
-  // A response that fails another expectation is still compared if that costs only reads, because a baseline may tolerate that failure.
-  const isComparable =
-    callResult.result.data.unmetExpectations !== undefined && call.step.effect === 'read' && call.step.withinMs === undefined;
-  if (callResult.result.status !== 'pass' && !isComparable) return callResult;
-  const result = yield* judgeAgreement(callResult, call, callFor);
-  return { ...callResult, result };
+export function* compareWithNodes(callResult: CallResult, call: StepCall, callFor: CallFor, expression: string): Judging<Compared> {
+  const nodes = yield* comparisonOf(call.ctx, { call, callFor, expression });
+  const evaluation = allOf([evaluateAgreement(callResult, expression, nodes, call), evaluateCoverage(call, nodes)]);
+  return { evaluation, comparedWith: { nodes } };
 }

@@ -29,7 +29,7 @@ it.each([
 });
 
 it.each([
-  ['consistency', 'consistency p', 'expect'],
+  ['consistency', 'consistency p', 'status'],
   ['latency', 'route r', 'maxLatencyMs'],
   ['route-matrix', 'route r', 'status'],
   ['node-health', undefined, 'status'],

@@ -1,9 +1,8 @@
 import type { Cluster, Route } from '../cluster-file/cluster.js';
 import { memoizePerObject } from '../model/once.js';
-import { SPECS_CHECK } from '../model/spec.js';
+import { CONSISTENCY_CHECK, SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 
-const CONSISTENCY_CHECK = 'consistency';
 const CHAT_CHECK = 'route-matrix';
 
 /** `CHAT_CHECK` tests all other keys of a route's `expect`. */
@@ -49,10 +48,9 @@ export function declaredSpecNameOf(cluster: Cluster, testCase: TestCase): string
 }
 
 /**
- * Returns the YAML key of the expectation that a test case failed, such as `maxLatencyMs`. Returns undefined if the key is unknown.
+ * Returns the YAML key of the expectation that a route failed, such as `maxLatencyMs`. Returns undefined if the key is unknown.
  * @param keyFromResult the key that the failed result names. It is used for checks that test several keys.
  */
 export function failedKeyOf({ check }: TestCase, keyFromResult: unknown): string | undefined {
-  if (check === CONSISTENCY_CHECK) return 'expect';
   return EXPECT_KEY_BY_CHECK.get(check) ?? (typeof keyFromResult === 'string' ? keyFromResult : undefined);
 }

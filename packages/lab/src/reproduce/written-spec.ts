@@ -75,6 +75,8 @@ function writtenAssertion(assertion: Assertion, all: readonly Assertion[]): read
       return [assertion.kind, assertion.providers];
     case 'refused':
       return ['refused', true];
+    case 'sameAsRows':
+      throw new Error('Failed to write a spec: only a consistency item is compared with rows. Please report this bug.');
     default:
       return [assertion.kind, 'limit' in assertion ? assertion.limit : assertion.matcher];
   }

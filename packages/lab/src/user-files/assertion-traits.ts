@@ -36,6 +36,7 @@ const TRAITS: Readonly<Record<Assertion['kind'], readonly Trait[]>> = {
   servedBy: ['listings'],
   answeredBy: ['listings'],
   sameOnAllNodes: ['listings'],
+  sameAsRows: ['listings'],
 };
 
 export const hasTrait = ({ kind }: Assertion, trait: Trait): boolean => TRAITS[kind].includes(trait);

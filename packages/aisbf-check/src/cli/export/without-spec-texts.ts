@@ -6,7 +6,15 @@ import type { Check } from '../../engine/check.js';
 import { judgeRecord } from '../../judge/judge.js';
 import { isMap } from '../../judge/result-queries.js';
 import { caseId } from '../../model/case-id.js';
-import { type Action, type SourceLocation, SPECS_CHECK, type Spec, type SpecStep, type SpecWarning } from '../../model/spec.js';
+import {
+  type Action,
+  CONSISTENCY_CHECK,
+  type SourceLocation,
+  SPECS_CHECK,
+  type Spec,
+  type SpecStep,
+  type SpecWarning,
+} from '../../model/spec.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Judged, RunRecord } from '../../record/events.js';
@@ -128,7 +136,11 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
 
   const anonymousCase = (cell: TestCase): TestCase => (cell.check === SPECS_CHECK ? { ...cell, part: alias.spec(cell.part ?? '') } : cell);
   // The results are computed now, while the specs are intact, and are stored as `judged` events.
-  const specCases = judgeRecord(run, checks, contractOf).cells.filter(({ cell }) => cell.check === SPECS_CHECK);
+  // The query of a `consistency` item is a step too.
+  const specCases = judgeRecord(run, checks, contractOf).cells.filter(
+    ({ cell, verdict }) =>
+      cell.check === SPECS_CHECK || (cell.check === CONSISTENCY_CHECK && verdict.evidence.some((key) => specRequestIds.has(key))),
+  );
   const specCaseIds = new Set(specCases.map(({ id }) => id));
   const specResults = specCases.map(
     ({ cell, verdict, repeats, attempts }): Judged => ({

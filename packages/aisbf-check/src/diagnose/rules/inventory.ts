@@ -151,7 +151,7 @@ function notAsDeclaredFinding(view: RunView, item: string, failures: readonly Ju
     return { id, variant: 'spec-no-match', values: { item, projection: fitsTitle ? entry.project : '`project`' } };
   }
   if (entry === undefined) return { id, values: { item } };
-  return { id, variant: entry.expect === 'rows' ? 'spec-rows' : 'spec-value', values: { item } };
+  return { id, variant: entry.value === undefined ? 'spec-rows' : 'spec-value', values: { item } };
 }
 
 /** Returns a claim for each item that is not as declared on several nodes, and is as declared on none. */

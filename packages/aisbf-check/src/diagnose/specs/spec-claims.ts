@@ -4,6 +4,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
 import { makeClaim } from '../claims/make-claim.js';
+import { itemFailuresWithoutControl, itemsAsSpecs } from '../facts/consistency-items.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
 import { suspectsLocationPhrase } from '../phrases/counts-sentence.js';
@@ -45,7 +46,8 @@ const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => uniq
 
 const locationOf = (testCase: JudgedCase): string => `${dataString(testCase, 'file')}:${dataNumber(testCase, 'line')}`;
 
-export const failureFact = (testCase: JudgedCase): string => `${locationOf(testCase)}: ${testCase.verdict.reason}`;
+export const failureFact = (testCase: JudgedCase): string =>
+  dataString(testCase, 'file') === '' ? testCase.verdict.reason : `${locationOf(testCase)}: ${testCase.verdict.reason}`;
 
 /** Each failed line of a spec file gets one fact, with the first response as its example. */
 function factsOf(failures: readonly JudgedCase[]): readonly string[] {
@@ -154,5 +156,7 @@ export function claimsForFailedTests(view: RunView, isOpen: (testCase: JudgedCas
   });
 }
 
-export const claimsForSpecs = (view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] =>
-  claimsForFailedTests(view, ({ id }) => !explained.has(id));
+export const claimsForSpecs = (view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] => [
+  ...claimsForFailedTests(view, ({ id }) => !explained.has(id)),
+  ...claimsForFailedTests(itemsAsSpecs(view), ({ id }) => !explained.has(id) && itemFailuresWithoutControl(view).has(id)),
+];

@@ -5,8 +5,9 @@ import { isUnidentified } from '../../contracts/refusals.js';
 import { groupedBy, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
-import type { Spec, SpecWarning } from '../../model/spec.js';
+import { CONSISTENCY_CHECK, type Spec, type SpecWarning } from '../../model/spec.js';
 import { describeFinding } from '../claims/describe-finding.js';
+import { itemsAsSpecs } from '../facts/consistency-items.js';
 import { casesBySpec } from '../facts/spec-cases.js';
 import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
 import type { Claim } from '../rule.js';
@@ -54,7 +55,7 @@ function unclearLines(view: RunView): readonly UnclearLine[] {
     return warningsOfSpec(spec, unreported).map(({ line, message, cause }) => ({
       cause,
       name: spec.name,
-      place: `${spec.file}:${line}`,
+      place: spec.file === '' ? spec.name : `${spec.file}:${line}`,
       message,
     }));
   });
@@ -85,8 +86,13 @@ function findingOf(view: RunView, lines: readonly UnclearLine[]): Finding {
 }
 
 /** Specs that share a line, through `defaults` or `each`, share one finding. */
-export const findingsOfUnclearSpecs = (view: RunView): readonly Finding[] =>
+const findingsIn = (view: RunView): readonly Finding[] =>
   [...groupedBy(unclearLines(view), ({ specs }) => JSON.stringify(specs)).values()].map((lines) => findingOf(view, lines));
+
+export const findingsOfUnclearSpecs = (view: RunView): readonly Finding[] => [
+  ...findingsIn(view),
+  ...findingsIn(itemsAsSpecs(view)).map((finding) => ({ ...finding, checks: [CONSISTENCY_CHECK] })),
+];
 
 /** True if these specs fail for the dropped field that they were warned of. Any other warning is shown again once they are mended. */
 export function hasComeTrue({ culprits }: Finding, claims: readonly Claim[]): boolean {

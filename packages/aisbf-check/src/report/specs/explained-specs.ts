@@ -2,7 +2,7 @@ import { uniq } from 'es-toolkit';
 import type { Cause } from '../../diagnose/diagnosis.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
-import { casesBySpec, isSpecCase } from './spec-cases.js';
+import { casesBySpec, hasSpecResult } from './spec-cases.js';
 
 interface FindingsWithCauses {
   readonly findings: readonly Finding[];
@@ -12,7 +12,7 @@ interface FindingsWithCauses {
 export function withExplainedSpecs<T extends FindingsWithCauses>(diagnosis: T, view: RunView): T {
   const specNameByCase = new Map<string, string>();
   for (const { spec, cases } of casesBySpec(view)) {
-    const notPassed = cases.filter(isSpecCase).filter(({ verdict }) => verdict.status !== 'pass');
+    const notPassed = cases.filter(hasSpecResult).filter(({ verdict }) => verdict.status !== 'pass');
     for (const { id } of notPassed) specNameByCase.set(id, spec.name);
   }
   if (specNameByCase.size === 0) return diagnosis;

@@ -1,22 +1,11 @@
 import { exchangeOf, hasResponse } from '../../contracts/exchange.js';
-import { dataString, dataStrings } from '../../judge/result-queries.js';
+import { dataString } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
 import { evaluateTime, type Mismatch, mismatch } from '../../specs/expect/mismatch.js';
 import { evaluateStatusOf, incompleteResponse } from '../../specs/expect/status.js';
-import { quote } from '../../specs/expect/values.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
-import { isSpecCase } from './spec-cases.js';
-
-function comparedValues(testCase: JudgedCase): Mismatch | undefined {
-  const { item, value, declared } = testCase.verdict.data;
-  const comparedWith = dataStrings(testCase, 'comparedWith');
-  if (comparedWith.length > 0)
-    return mismatch(`${item} to be the same as on ${comparedWith.join(', ')}`, dataStrings(testCase, 'diff').join('; '));
-  if (value === undefined || declared === undefined) return undefined;
-  const found = mismatch(`${item} to be ${quote(declared)}`, quote(value));
-  return typeof declared === 'object' ? { ...found, diff: { expected: declared, received: value } } : found;
-}
+import { hasSpecResult } from './spec-cases.js';
 
 function unmetExpectation(testCase: JudgedCase): Mismatch | undefined {
   const { unmet, expected, max, ms, tokens } = testCase.verdict.data;
@@ -41,11 +30,11 @@ function wrongResponse({ cell, verdict }: JudgedCase, { seen, ctx }: RunView): M
   return evaluation.kind === 'mismatch' ? evaluation : incompleteResponse(exchange);
 }
 
-/** Words a failed entry of `routes` or `consistency` as a spec would. Returns undefined if only the result's own reason can say it. */
+/** Words a failed entry of `routes` as a spec would. Returns undefined if only the result's own reason can say it. */
 export function shortFormMismatch(testCase: JudgedCase, view: RunView): Mismatch | undefined {
-  const isShortForm = !isSpecCase(testCase) && declaredSpecNameOf(view.ctx.cluster, testCase.cell) !== undefined;
+  const isShortForm = !hasSpecResult(testCase) && declaredSpecNameOf(view.ctx.cluster, testCase.cell) !== undefined;
   if (!isShortForm || testCase.verdict.status !== 'fail') return undefined;
-  return comparedValues(testCase) ?? unmetExpectation(testCase) ?? wrongResponse(testCase, view);
+  return unmetExpectation(testCase) ?? wrongResponse(testCase, view);
 }
 
 /** Returns the sentence that reports show for a test that did not pass. */

@@ -1,11 +1,16 @@
 import { groupedBy, isMap } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { type ShortForm, type SourceLocation, SPECS_CHECK, type Spec } from '../../model/spec.js';
+import { CONSISTENCY_CHECK, type ShortForm, type SourceLocation, SPECS_CHECK, type Spec } from '../../model/spec.js';
+import type { SpecKind } from '../../model/spec-result.js';
 import type { Json, TestResult } from '../../model/test-result.js';
 import { declaredSpecNameOf, failedKeyOf } from '../../specs/short-forms.js';
 
 export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPECS_CHECK;
+
+/** True if the test ran as a spec, as a `consistency` item also does. */
+export const hasSpecResult = (testCase: JudgedCase): testCase is JudgedCase & { readonly verdict: TestResult<SpecKind> } =>
+  isSpecCase(testCase) || testCase.cell.check === CONSISTENCY_CHECK;
 
 /** A run that was merged from several machines (`vantages`) has one for each machine, because their files may differ. */
 const clustersOf = (view: RunView) => [view, ...(view.vantages ?? [])].map(({ ctx }) => ctx.cluster);
@@ -51,15 +56,15 @@ export const casesBySpec = memoizePerObject((view: RunView): readonly SpecCases[
 });
 
 export function failureLocationOf(spec: Spec | ShortForm, { cell, verdict }: JudgedCase): SourceLocation {
-  if ('keys' in spec) {
-    // Only a short form has `keys`, which hold the position of each of its YAML keys.
+  if ('keys' in spec && cell.check !== CONSISTENCY_CHECK) {
+    // The result of a route has no position, but names the key that failed.
     const unmetExpectation = verdict.data['unmet'];
     const failedKey = failedKeyOf(cell, unmetExpectation);
     const keyPosition = failedKey === undefined ? undefined : spec.keys[failedKey];
     return keyPosition ?? spec.at;
   }
   const { line, column = 1, sourceLine = '' } = specDataOf(verdict);
-  return line === undefined ? spec.at : { line, column, text: sourceLine };
+  return !line ? spec.at : { line, column, text: sourceLine };
 }
 
 const isNumberMap = (value: Json | undefined): value is Readonly<Record<string, number>> =>

@@ -9,7 +9,7 @@ import { oneLine } from '../one-line.js';
 import { repeatCommand } from '../repeat.js';
 import { codeFrame } from './code-frame.js';
 import { reasonOf, shortFormMismatch } from './short-form-mismatch.js';
-import { casesBySpec, failureLocationOf, isSpecCase, specDataOf, specOrShortFormOf } from './spec-cases.js';
+import { casesBySpec, failureLocationOf, hasSpecResult, specDataOf, specOrShortFormOf } from './spec-cases.js';
 import { targetText } from './test-name.js';
 
 /** The tests of one spec that failed, or were inconclusive, at the same position in its file. */
@@ -41,7 +41,7 @@ const MAX_TEXT_LENGTH = 1_000;
  * @param separately true puts each test into a group of its own
  */
 export function specFailures(view: RunView, separately = false): readonly SpecFailure[] {
-  // The result of a `ShortForm` has no line or column. Its field `unmet` names the failed expectation instead.
+  // The result of a route has no line or column. Its field `unmet` names the failed expectation instead.
   const groupKeyOf = ({ id, verdict: { code, data } }: JudgedCase): string =>
     separately ? id : `${code} ${data['line']} ${data['column']} ${data['unmet']}`;
   const failuresWith = (status: 'fail' | 'unknown'): readonly SpecFailure[] =>
@@ -63,7 +63,7 @@ function targetsOf(cases: readonly JudgedCase[]): string {
 function commandOf({ spec, first }: SpecFailure, view: RunView, maxLength: number): string | undefined {
   const command = repeatCommand(first, view);
   if (command === undefined || command.length <= maxLength) return command;
-  return rerunDiagnoseCommand(view, isSpecCase(first) ? { spec: spec.name } : { checks: [first.cell.check] });
+  return rerunDiagnoseCommand(view, hasSpecResult(first) ? { spec: spec.name } : { checks: [first.cell.check] });
 }
 
 const valuesOf = (testCase: JudgedCase, view: RunView) => shortFormMismatch(testCase, view) ?? specDataOf(testCase.verdict);
@@ -92,7 +92,7 @@ export function failureDetails(
   frameWidth?: number,
 ): FailureDetails {
   const { spec, first, cases } = failure;
-  const { file = spec.file } = specDataOf(first.verdict);
+  const file = specDataOf(first.verdict).file || spec.file;
   const { expected, received } = valuesOf(first, view);
   const at = failureLocationOf(spec, first);
   const reason = reasonOf(first, view);

@@ -8,14 +8,14 @@ import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { runnable } from '../../model/runnable.js';
-import type { Spec } from '../../model/spec.js';
+import type { ShortForm, Spec } from '../../model/spec.js';
 import type { SpecKind } from '../../model/spec-result.js';
 import type { Standing } from '../../model/standing.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Assessment } from '../../report/assessment.js';
 import { waivedText } from '../../report/finding-text.js';
-import { reasonOf, shortFormMismatch } from '../../report/specs/short-form-mismatch.js';
-import { isSpecCase, specOf, specOrShortFormOf } from '../../report/specs/spec-cases.js';
+import { reasonOf } from '../../report/specs/short-form-mismatch.js';
+import { hasSpecResult, specOrShortFormOf } from '../../report/specs/spec-cases.js';
 import { caseFailure, type FailureDetails, failureDetails } from '../../report/specs/spec-failures.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
@@ -32,8 +32,6 @@ export interface OutcomeOptions extends SettleOptions {
   /** Returns the command by which Vitest itself runs a spec again. Only the plugin has one. */
   readonly commandForSpec?: (file: string, line: number) => string;
 }
-
-const hasSpecResult = (judged: JudgedCase): judged is JudgedCase & { readonly verdict: TestResult<SpecKind> } => isSpecCase(judged);
 
 export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: the run did not include this test' };
 
@@ -70,7 +68,7 @@ export class CaseOutcomes {
   outcomeOf(id: CaseId): TestOutcome {
     const judged = this.#cases.get(id);
     if (judged === undefined) return NOT_IN_RUN;
-    const spec = specOf(judged, this.assessment.view);
+    const spec = specOrShortFormOf(judged, this.assessment.view);
     const outcome =
       hasSpecResult(judged) && spec !== undefined ? this.#specOutcome(judged, judged.verdict, spec) : this.#checkOutcome(judged);
     return this.options.withAllure ? { ...outcome, allure: caseDetails(judged, this.assessment) } : outcome;
@@ -96,11 +94,9 @@ export class CaseOutcomes {
     const reason = this.#sharedReasons().get(judged.id) ?? reasonOf(judged, view);
     const state = status === 'fail' ? 'failed' : 'broken';
     if (declaredSpecNameOf(view.ctx.cluster, judged.cell) !== undefined) {
-      const { diff } = shortFormMismatch(judged, view) ?? {};
       return {
         state,
         message: this.#message(judged, status === 'fail' ? reason : withoutResult(code, reason)),
-        diff: diff && { expected: JSON.stringify(diff.expected), actual: JSON.stringify(diff.received) },
       };
     }
     if (status === 'not-evaluated') return { state: 'skipped', message: terminalText(reason) };
@@ -116,7 +112,7 @@ export class CaseOutcomes {
     const { view } = this.assessment;
     const spec = specOrShortFormOf(judged, view);
     if (spec !== undefined && this.options.commandForSpec) return this.options.commandForSpec(spec.file, spec.at.line);
-    return runnable(rerunDiagnoseCommand(view, spec && isSpecCase(judged) ? { spec: spec.name } : { checks: [judged.cell.check] }));
+    return runnable(rerunDiagnoseCommand(view, spec && hasSpecResult(judged) ? { spec: spec.name } : { checks: [judged.cell.check] }));
   }
 
   /** Returns what the finding `spec-fails` adds to a failure, because that finding has no message of its own. */
@@ -128,9 +124,9 @@ export class CaseOutcomes {
   }
 
   readonly #sharedReasons = once(() => sharedReasons(this.assessment.view));
-  readonly #failureFacts = once(() => new Set(this.assessment.view.cells.filter(isSpecCase).map(failureFact)));
+  readonly #failureFacts = once(() => new Set(this.assessment.view.cells.filter(hasSpecResult).map(failureFact)));
 
-  #specOutcome(judged: JudgedCase, result: TestResult<SpecKind>, spec: Spec): TestOutcome {
+  #specOutcome(judged: JudgedCase, result: TestResult<SpecKind>, spec: Spec | ShortForm): TestOutcome {
     const { status, flaky, data } = result;
     const { expectedJson, receivedJson, latencyMs } = data;
     const sharedReason = this.#sharedReasons().get(judged.id);

@@ -40,6 +40,8 @@ export function conditionText(expected: Expected | Capture): string {
       return 'content that fits the schema';
     case 'sameOnAllNodes':
       return `${selectionName(expected.expression)} to be the same on all nodes`;
+    case 'sameAsRows':
+      return 'the rows of the query';
     case 'toolCall':
       return `a ${callText(expected)}`;
     case 'forbiddenToolCall':

@@ -9,7 +9,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { SpecStep } from '../../model/spec.js';
 import { specsOf } from '../file/load-specs.js';
 import { evaluateCapture } from './captures.js';
-import { evaluate } from './evaluate.js';
+import { evaluate, isOfResponse } from './evaluate.js';
 import { allOf } from './mismatch.js';
 
 const http = (json: unknown): Response => ({
@@ -50,7 +50,7 @@ function outcomeOf({ action, expect: assertions, captures }: SpecStep, response:
   };
   const observed = { request, response, durationMs: 100.2, variables: {}, schemas: {} };
   const outcome = allOf([
-    ...assertions.filter((one) => one.kind !== 'sameOnAllNodes').map((one) => evaluate(one, observed)),
+    ...assertions.filter(isOfResponse).map((one) => evaluate(one, observed)),
     ...captures.map((capture) => evaluateCapture(capture, response, capturedValue(capture.from, response) !== null)),
   ]);
   if (outcome.kind === 'met') return outcome.warning === undefined ? 'pass' : `warn: ${outcome.warning}`;

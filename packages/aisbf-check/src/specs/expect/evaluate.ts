@@ -24,7 +24,10 @@ export interface Observed {
 }
 
 /** An expectation that one response decides. */
-export type ExpectedOfResponse = Exclude<Expected, { kind: 'sameOnAllNodes' }>;
+export type ExpectedOfResponse = Exclude<Expected, { kind: 'sameOnAllNodes' | 'sameAsRows' }>;
+
+export const isOfResponse = <T extends Expected>(expected: T): expected is T & ExpectedOfResponse =>
+  expected.kind !== 'sameOnAllNodes' && expected.kind !== 'sameAsRows';
 
 const NOT_HTTP = undecided('the step has no HTTP response');
 

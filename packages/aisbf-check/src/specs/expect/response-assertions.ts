@@ -28,7 +28,7 @@ const TRUNCATED = undecided('the response is too long to be recorded in full', '
 
 const isTruncated = (response: Response): boolean => 'truncated' in response && response.truncated === true;
 
-const describeNonJson = (response: Response): string =>
+export const describeNonJson = (response: Response): string =>
   response.kind === 'http' ? `a body that is not JSON (${describeResponseBody(response)})` : 'no value';
 
 export function evaluateHeader({ headers }: HttpResponse, name: string, matcher: Matcher): Evaluation {

@@ -11,7 +11,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { specsOf } from '../file/load-specs.js';
 import type { StepCall } from '../step-call.js';
 import { evaluateCapture } from './captures.js';
-import { evaluate } from './evaluate.js';
+import { evaluate, isOfResponse } from './evaluate.js';
 import { allOf, conditionsIn, type Evaluation, MET } from './mismatch.js';
 import { evaluateRejectedPath } from './rejected-path.js';
 import { evaluateRejectedRequest } from './rejected-request.js';
@@ -59,7 +59,7 @@ function evaluationOf(keys: string, response: Response, members?: readonly strin
   const schemas = { models: z.object({ data: z.array(z.object({ id: z.string('no id') })) }, 'no map') };
   const observed = { request, response, members, schemas, durationMs: 100, variables: {} };
   return allOf([
-    ...step.expect.filter((one) => one.kind !== 'sameOnAllNodes').map((one) => evaluate(one, observed)),
+    ...step.expect.filter(isOfResponse).map((one) => evaluate(one, observed)),
     ...step.captures.map((capture) => evaluateCapture(capture, response, capturedValue(capture.from, response) !== null)),
   ]);
 }

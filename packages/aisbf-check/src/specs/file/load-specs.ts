@@ -1,6 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { ClusterSource } from '../../cluster-file/declaring-file.js';
-import { ClusterFileError, describeProblems, type Problem } from '../../cluster-file/problem.js';
 import { readConfigurationText, whyUnreadable } from '../../cluster-file/read-text.js';
 import type { Spec } from '../../model/spec.js';
 import { Field } from './field.js';
@@ -8,19 +7,7 @@ import { displayPath } from './find-spec-files.js';
 import { readDefaults } from './read-defaults.js';
 import { SpecCollector } from './spec-collector.js';
 import { specEntriesOf } from './spec-entries.js';
-
-type Warn = ((problem: Problem) => void) | undefined;
-
-/** @throws {ClusterFileError} with the mistakes of all files */
-function specsOrThrow(collector: SpecCollector, file: string, warn: Warn): readonly Spec[] {
-  const problems = collector.sources.flatMap((source) => source.problems('errors'));
-  if (problems.length > 0) {
-    // `name` and `page` only shape the message: it speaks of the "specs of" the file, and refers to the manual page `specs`.
-    throw new ClusterFileError(file, problems, { summary: describeProblems({ file, name: 'specs of', page: 'specs' }, problems) });
-  }
-  for (const warning of collector.sources.flatMap((source) => source.problems('warnings'))) warn?.(warning);
-  return collector.specs;
-}
+import { reportProblems, type Warn } from './spec-source.js';
 
 /** Receives the absolute paths of a file that a spec refers to, whether it exists or not, and of that spec's file. */
 export type OnReference = (file: string, specFile: string) => void;
@@ -48,12 +35,14 @@ export async function loadSpecs(
     }
   }
   for (const source of collector.sources) for (const file of source.referencedFiles) onReference?.(file, source.absolutePath);
-  return specsOrThrow(collector, declaring.file, warn);
+  reportProblems(collector.sources, declaring.file, warn);
+  return collector.specs;
 }
 
 /** @throws {ClusterFileError} with all mistakes */
 export function specsOf(text: string, cluster: Cluster, file = 'specs/example.yaml', warn?: Warn): readonly Spec[] {
   const collector = new SpecCollector(cluster);
   collector.addFile(file, text, process.cwd());
-  return specsOrThrow(collector, file, warn);
+  reportProblems(collector.sources, file, warn);
+  return collector.specs;
 }

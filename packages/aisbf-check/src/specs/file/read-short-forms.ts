@@ -1,9 +1,15 @@
-import type { Cluster } from '../../cluster-file/cluster.js';
+import type { Cluster, ConsistencyItem } from '../../cluster-file/cluster.js';
 import type { ClusterSource } from '../../cluster-file/declaring-file.js';
-import type { ShortForm } from '../../model/spec.js';
+import { NOBODY, type ShortForm } from '../../model/spec.js';
+import { pathOfItem } from '../consistency-items.js';
 import { consistencySpecName, routeSpecName } from '../short-forms.js';
+import { warnOfChangedNumbers, warnOfCutTexts } from './as-typed.js';
+import { checkVariables, type VariableScope } from './check-variables.js';
+import { readIdentities } from './cluster-names.js';
 import { Field } from './field.js';
-import { SpecSource } from './spec-source.js';
+import { checkExpression } from './read-matcher.js';
+import { checkStatementReads } from './side-effects.js';
+import { reportProblems, SpecSource, type Warn } from './spec-source.js';
 
 /** @param expectations the map whose keys state what the item expects. A failure points at the position of one of these keys. */
 function shortFormOf(name: string, item: Field, expectations: Field): ShortForm {
@@ -11,18 +17,37 @@ function shortFormOf(name: string, item: Field, expectations: Field): ShortForm 
   return { name, file: item.source.file, at: item.location, tags: [], severity: 'error', keys };
 }
 
-export function readShortForms(source: ClusterSource, { routes, consistency }: Cluster): readonly ShortForm[] {
+/** Holds an item to the rules of a spec. Mistakes and warnings are reported on its fields. */
+function checkItem(field: Field, item: ConsistencyItem, cluster: Cluster): void {
+  const identities = item.as === undefined ? [NOBODY] : readIdentities(field.get('as'), cluster);
+  const scope: VariableScope = { cluster, identities, captured: new Set(), allCaptures: new Set(), eachNames: [] };
+  const [project, value, sql] = [field.get('project'), field.get('value'), field.get('sql')];
+  const request = field.get('request').withText(pathOfItem(item));
+  for (const one of [request, project, value, sql]) checkVariables(one, scope);
+  if (item.project !== undefined) checkExpression(item.project, (message) => project.fail(message));
+  if (item.sql !== undefined) checkStatementReads(sql, item.sql);
+  for (const one of [value, sql]) warnOfCutTexts(one);
+  warnOfChangedNumbers(value);
+}
+
+/** @throws {ClusterFileError} with the mistakes of all `consistency` items */
+export function readShortForms(source: ClusterSource, cluster: Cluster, warn?: Warn): readonly ShortForm[] {
+  const { routes, consistency } = cluster;
   const root = new Field(new SpecSource(source), [], source.yaml.value);
-  return [
+  const shortForms = [
     ...routes.map(({ id, model }, index) => {
       // A lab's copy may lack some routes of the file, but it keeps their order.
       const isSame = (item: Field): boolean => (item.get('id').value ?? id) === id && (item.get('model').value ?? item.value) === model;
       const route = root.get('routes').items.slice(index).find(isSame) ?? root.get('routes').get(index);
       return shortFormOf(routeSpecName(id), route, route.get('expect'));
     }),
-    ...consistency.map(({ id }, index) => {
-      const item = root.get('consistency').get(index);
-      return shortFormOf(consistencySpecName(id), item, item);
+    ...consistency.map((item, index) => {
+      const field = root.get('consistency').get(index);
+      checkItem(field, item, cluster);
+      const warnings = root.source.unclear.splice(0);
+      return { ...shortFormOf(consistencySpecName(item.id), field, field), ...(warnings.length > 0 && { warnings }) };
     }),
   ];
+  reportProblems([root.source], source.file, warn);
+  return shortForms;
 }

@@ -1,12 +1,12 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { isInferenceRequest } from '../../contracts/inference-paths.js';
-import { freezeReason, freezingListingOf } from '../../engine/config-freeze.js';
 import type { Effect } from '../../model/effect.js';
 import type { Action, RequestAction } from '../../model/spec.js';
 import { sqlCodeOf } from '../../model/sql-text.js';
+import { freezeBy } from '../config-freeze.js';
 import { usernameOf } from './cluster-names.js';
 import type { Field } from './field.js';
-import { fillText, withVariablePlaceholders } from './variables.js';
+import { withVariablePlaceholders } from './variables.js';
 
 export function reachesProvider(action: Action): boolean {
   if (action.kind !== 'request') return action.kind === 'chat';
@@ -58,11 +58,8 @@ export function checkMutation(request: Field, identity: string, cluster: Cluster
 }
 
 /** Reports a request that would freeze a real user's configuration. Listing models is an error, and listing routes is a warning. */
-export function checkFreezesUserConfig(request: Field, { method, path }: RequestAction, identity: string, cluster: Cluster): void {
-  const username = usernameOf(identity, cluster);
-  if (method !== 'GET' || username === undefined) return;
-  const listing = freezingListingOf(fillText(path, new Map([['username', { value: username, asTyped: username }]])), username, cluster);
-  const message = `${freezeReason(username)}. List as the dedicated test user, or add mayFreezeConfig: true to the spec`;
-  if (listing === 'models') request.fail(message);
-  if (listing === 'routes') request.warn(message);
+export function checkFreezesUserConfig(request: Field, action: RequestAction, identity: string, cluster: Cluster): void {
+  const freeze = freezeBy(action, usernameOf(identity, cluster), cluster);
+  if (freeze?.listing === 'models') request.fail(freeze.message);
+  if (freeze?.listing === 'routes') request.warn(freeze.message);
 }

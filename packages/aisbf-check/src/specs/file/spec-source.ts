@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { ClusterSource } from '../../cluster-file/declaring-file.js';
-import type { Problem } from '../../cluster-file/problem.js';
+import { ClusterFileError, describeProblems, type Problem } from '../../cluster-file/problem.js';
 import { locateProblems } from '../../cluster-file/problems-in.js';
 import type { Path, YamlSource } from '../../cluster-file/yaml-source.js';
 import type { ValidationError } from '../../cluster-file/zod-problems.js';
@@ -16,6 +16,8 @@ export class SpecSource {
   readonly warnings: ValidationError[] = [];
   /** The warnings that the spec being read takes into the reports. */
   readonly unclear: SpecWarning[] = [];
+  /** The keys of `defaults.expect` that fit some step. */
+  readonly usedDefaults = new Set<string>();
   /** Caches the JSON Schema files that the specs refer to, by path. Many specs may refer to the same file. */
   readonly schemaFiles = new Map<string, JsonSchema>();
   /** The absolute paths of all files that the specs refer to. */
@@ -49,4 +51,16 @@ export class SpecSource {
     const yaml = kind === 'errors' ? this.yaml : { ...this.yaml, problems: [] };
     return locateProblems(yaml, this[kind]).map((problem) => ({ ...problem, file: this.file }));
   }
+}
+
+export type Warn = ((problem: Problem) => void) | undefined;
+
+/** @throws {ClusterFileError} with the mistakes of all sources */
+export function reportProblems(sources: readonly SpecSource[], file: string, warn: Warn): void {
+  const problems = sources.flatMap((source) => source.problems('errors'));
+  if (problems.length > 0) {
+    // `name` and `page` only shape the message: it speaks of the "specs of" the file, and refers to the manual page `specs`.
+    throw new ClusterFileError(file, problems, { summary: describeProblems({ file, name: 'specs of', page: 'specs' }, problems) });
+  }
+  for (const warning of sources.flatMap((source) => source.problems('warnings'))) warn?.(warning);
 }

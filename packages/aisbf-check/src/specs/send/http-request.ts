@@ -1,5 +1,5 @@
 import { mapValues } from 'es-toolkit';
-import { asIdentity, asNobody, factorsOf } from '../../engine/probes/http.js';
+import { asIdentity, asNobody, factorsOf, getRequest } from '../../engine/probes/http.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
@@ -61,9 +61,11 @@ export function requestParts(action: RequestAction, variables: Variables): Reque
   return { method: action.method, path: pathOf(action, variables), ...body, ...(Object.keys(headers).length > 0 && { headers }) };
 }
 
-export function httpRequest({ ctx, step, identity, to, id, options, pauseMs }: StepCall, parts: RequestParts): HttpRequest {
+export function httpRequest({ ctx, spec, step, identity, to, id, options, pauseMs }: StepCall, parts: RequestParts): HttpRequest {
   const usesSession = ctx.cluster.dashboards?.some((account) => account.id === identity) === true;
   const bearer = usesSession || identity === NOBODY ? asNobody : asIdentity(identity);
+  // An item sends the GET that a built-in check would send. They share the response, and stored records rest on its key.
+  if (spec.itemId !== undefined && !usesSession) return getRequest(ctx, { to, bearer, path: parts.path });
   const targetAndCredentials = { to, bearer, ...(usesSession && { jar: sessionName(identity, to) }) };
   const [pathWithoutQuery] = parts.path.split('?', 1);
   const { endpoints } = ctx.contract;

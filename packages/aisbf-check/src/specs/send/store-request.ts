@@ -13,6 +13,11 @@ export type StoreAction = Extract<Action, { kind: 'sql' | 'redis' }>;
 export const isStoreAction = (action: Action): action is StoreAction => action.kind === 'sql' || action.kind === 'redis';
 
 export function buildReadRequest(action: StoreAction, { spec, variables, id }: StepSource): ReadRequest {
+  // Stored records rest on the key of an item's query.
+  if (action.kind === 'sql' && spec.itemId !== undefined) {
+    const bound = bindStatement(action.statement, variables);
+    return sqlRequest({ title: `rows of ${spec.itemId}`, ...bound, asks: { ...bound, sql: action.statement } });
+  }
   if (action.kind === 'sql')
     return sqlRequest({
       title: `of the spec ${spec.name}`,

@@ -17,7 +17,7 @@ import type { AgreementKind } from './kind.js';
  * Maps each node that shares a process with other nodes to the first node of that process. Nodes that are not in the map count as separate
  * processes. No request is sent: the map is built from the responses that the check `separate-processes` got in this run.
  */
-const processByNode = sharedAcrossCases(
+export const processByNode = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, string>> {
     const states = yield* fromExistingResponses(ctx, (readOnlyCtx) => identifyNodeProcesses(readOnlyCtx, undefined));

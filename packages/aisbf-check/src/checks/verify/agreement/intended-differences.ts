@@ -42,7 +42,6 @@ const fieldsOfAutoselect: FieldsOf = (autoselect) => {
   return [['fallback', fallback], ...listOf(models).map((model) => [textOf(model), LISTED] as const)];
 };
 
-/** Only the built-in items have settings. A user's own item leaves a difference out with its `project`. */
 function settingsIn({ endpoint }: AgreementItem, value: Json): readonly Setting[] {
   switch (endpoint) {
     case 'root': {

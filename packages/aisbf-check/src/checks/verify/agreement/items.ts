@@ -1,14 +1,23 @@
-import type { ConsistencyItem } from '../../../cluster-file/cluster.js';
 import type { Contract, EndpointId } from '../../../contracts/contract.js';
 import type { SqlValue } from '../../../model/probe-request.js';
 
 /** The credentials with which an item is read. `global` means the first global identity that the probed node accepts. */
 export type Reader = { readonly kind: 'nobody' } | { readonly kind: 'global' } | { readonly kind: 'identity'; readonly id: string };
 
-/** Something to compare between nodes. Built-in items also name the endpoint whose schema the response must match. */
+interface Item {
+  readonly id: string;
+  readonly path: string;
+  /** The JMESPath expression that selects the part to compare. */
+  readonly project: string;
+  /** `agree`: all nodes return the same. `equal`: each returns `value`. `rows`: each returns what `sql` selects. */
+  readonly expect: 'agree' | 'equal' | 'rows';
+  readonly value?: string;
+  readonly sql?: string;
+}
+
+/** Something that a built-in check compares between nodes. It may name the endpoint whose schema the response must match. */
 export interface AgreementItem {
-  /** The request, the JMESPath expression that selects the part to compare (`project`), and what that part must match. */
-  readonly item: ConsistencyItem;
+  readonly item: Item;
   readonly reader: Reader;
   readonly endpoint?: EndpointId;
   /** Values bound in the item's `sql`. */
@@ -36,15 +45,11 @@ const BUILT_IN: readonly { readonly id: string; readonly endpoint: EndpointId; r
   { id: 'version', endpoint: 'version', project: 'version' },
 ];
 
-/** Returns the items that the check `same-inventory` compares, in the format of the cluster file's `consistency` items. */
+/** Returns the items that the check `same-inventory` compares. */
 export function builtInItems(contract: Contract): readonly AgreementItem[] {
   return BUILT_IN.map(({ id, endpoint, project }) => {
-    const { method, path, auth } = contract.endpoints[endpoint];
-    const item: ConsistencyItem = { id, request: `${method} ${path}`, project, expect: 'agree' };
+    const { path, auth } = contract.endpoints[endpoint];
+    const item: Item = { id, path, project, expect: 'agree' };
     return { item, reader: { kind: auth === 'open' ? 'nobody' : 'global' }, endpoint };
   });
 }
-
-/** Converts the `consistency` items of the cluster file. Their `as` names the identity that sends the request. */
-export const declaredItems = (items: readonly ConsistencyItem[]): readonly AgreementItem[] =>
-  items.map((item) => ({ item, reader: item.as === undefined ? { kind: 'nobody' } : { kind: 'identity', id: item.as } }));

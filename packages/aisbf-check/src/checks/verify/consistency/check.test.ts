@@ -29,5 +29,5 @@ goesRed(consistency, [
     edits: [instead(sql(/FROM x$/), returning([{ name: 'x' }]))],
   },
   { fault: 'own item, nothing there', cell, code: 'empty', cluster: item({ project: 'nothing' }) },
-  { fault: 'own item, no projection', cell, code: 'garbage', cluster: item({ project: 'sort(version)' }) },
+  { fault: 'own item, no projection', cell, code: 'empty', cluster: item({ project: 'sort(version)' }) },
 ]);

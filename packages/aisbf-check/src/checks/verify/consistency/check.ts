@@ -1,12 +1,54 @@
-import type { Check } from '../../../engine/check.js';
+import { omit } from 'es-toolkit';
+import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
+import { costCounter } from '../../../engine/cost-parts.js';
 import { missingSettingReason } from '../../../engine/declare.js';
-import { agreementCheck } from '../agreement/check.js';
-import { declaredItems } from '../agreement/items.js';
-import type { AgreementKind } from '../agreement/kind.js';
+import { probedNodes } from '../../../engine/nodes.js';
+import { toNode } from '../../../engine/probes/http.js';
+import { notEvaluated } from '../../../engine/results.js';
+import { CONSISTENCY_CHECK, NOBODY } from '../../../model/spec.js';
+import type { TestCase } from '../../../model/test-case.js';
+import { specsOfItems } from '../../../specs/consistency-items.js';
+import { maxCostParts } from '../../../specs/cost.js';
+import { whyNotRun } from '../../../specs/permissions.js';
+import { runAttempt } from '../../../specs/run-test.js';
+import type { SpecTest } from '../../../specs/step-call.js';
+import { asComparison, type ItemKind } from './as-comparison.js';
 
-export const consistency: Check<AgreementKind> = agreementCheck({
-  id: 'consistency',
+function testOf(ctx: CheckContext, { node = '', part = '' }: TestCase): SpecTest | undefined {
+  const spec = specsOfItems(ctx.cluster).get(part);
+  return spec && { ctx, spec, identity: spec.identities[0] ?? NOBODY, origin: toNode(node) };
+}
+
+function worstCaseParts(testCase: TestCase, ctx: CheckContext) {
+  const test = testOf(ctx, testCase);
+  return test === undefined ? [] : maxCostParts(test);
+}
+
+/** Runs each `consistency` item as a spec. It is a check of its own, because the ids of its test cases are released. */
+export const consistency: Check<ItemKind> = defineCheck<ItemKind>({
+  id: CONSISTENCY_CHECK,
   title: 'every node responds to the declared consistency items as declared',
-  items: (ctx) => declaredItems(ctx.cluster.consistency),
-  noItemsReason: missingSettingReason('consistency'),
+  layer: 'node',
+  severity: 'error',
+  version: 1,
+  notApplicable({ cluster }) {
+    if (cluster.consistency.length === 0) return missingSettingReason('consistency');
+    return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
+  },
+  needs: () => [[]],
+  cells: ({ cluster }) =>
+    probedNodes(cluster).flatMap((node) => cluster.consistency.map(({ id }) => ({ check: CONSISTENCY_CHECK, node: node.id, part: id }))),
+  worstCase: (testCase, ctx) => costCounter()(worstCaseParts(testCase, ctx)),
+  worstCaseParts,
+  *judge(testCase, ctx) {
+    const test = testOf(ctx, testCase);
+    if (test === undefined) return notEvaluated('withheld', `the record has no item ${testCase.part}`, [], { because: 'not-asked' });
+    const skipped = whyNotRun(ctx, test.spec, test.identity);
+    if (skipped !== undefined) return skipped;
+    const attempt = yield* runAttempt(test, 1);
+    // An older record keeps the findings that it had.
+    const result = ctx.legacyReads ? { ...attempt.result, data: omit(attempt.result.data, ['warnings']) } : attempt.result;
+    const [call] = attempt.calls;
+    return call === undefined ? result : yield* asComparison(test, result, call);
+  },
 });

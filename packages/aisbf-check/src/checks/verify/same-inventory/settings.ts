@@ -22,7 +22,7 @@ export const SETTINGS = 'provider-settings';
 
 /** `acceptedDifferences` names a setting as a field of a provider. */
 const ITEM: AgreementItem = {
-  item: { id: SETTINGS, request: `POST ${PROVIDER_SETTINGS_CALL.path}`, expect: 'agree' },
+  item: { id: SETTINGS, path: PROVIDER_SETTINGS_CALL.path, project: '@', expect: 'agree' },
   reader: { kind: 'global' },
   endpoint: 'providers',
 };
@@ -52,7 +52,7 @@ function* readSettings(ctx: CheckContext, node: string): Judging<Reading<Provide
   const evidence = [request.key];
   const { view } = yield* answered(request);
   const inFile = providerSettingsIn(view.json);
-  if (inFile === undefined) end(notCompared(`${node} returns ${view.status} and no settings to ${ITEM.item.request}`, evidence));
+  if (inFile === undefined) end(notCompared(`${node} returns ${view.status} and no settings to POST ${ITEM.item.path}`, evidence));
   // Without a file in its home folder, a node returns the example that the release ships.
   const value = new Map([...inFile].filter(([id]) => Object.hasOwn(loaded, id)));
   if (value.size === 0) end(notCompared(`the providers.json that ${node} returns has none of its providers`, evidence));

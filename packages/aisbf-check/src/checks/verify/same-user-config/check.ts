@@ -42,7 +42,7 @@ function comparisonItemFor(ctx: CheckContext, { id, username = '' }: Identity, l
       }
     : { expect: 'agree' as const };
   return {
-    item: { id: listing.id, request: `GET /api/u/{username}/${listing.id}`, as: id, project: listing.project, ...expectation },
+    item: { id: listing.id, path: `/api/u/${encodeURIComponent(username)}/${listing.id}`, project: listing.project, ...expectation },
     reader: { kind: 'identity', id },
     ...(isInDatabase ? { params: [username] } : {}),
   };

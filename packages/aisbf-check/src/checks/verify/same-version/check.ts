@@ -4,10 +4,10 @@ import type { AgreementItem } from '../agreement/items.js';
 import type { AgreementKind } from '../agreement/kind.js';
 
 function versionItem({ cluster, contract }: CheckContext): AgreementItem {
-  const { method, path } = contract.endpoints.version;
+  const { path } = contract.endpoints.version;
   const expectation = cluster.release === undefined ? { expect: 'agree' as const } : { expect: 'equal' as const, value: cluster.release };
   return {
-    item: { id: 'version', request: `${method} ${path}`, project: 'version', ...expectation },
+    item: { id: 'version', path, project: 'version', ...expectation },
     reader: { kind: 'global' },
     endpoint: 'version',
   };

@@ -126,11 +126,12 @@ export const notAsDeclared = {
   firstCheck: 'Compare the declared value or query of {item} with the response of one node.',
   variants: {
     'no-value': { title: 'No node returns a value for {item}' },
-    // These variants are for the specs under `consistency` in the cluster file.
-    'spec-value': { title: 'Spec "{item}": no node returns the declared value' },
-    'spec-rows': { title: 'Spec "{item}": no node returns the rows of its query' },
+    // These variants are for the specs under `consistency` in the cluster file. The item may be wrong, so they name no kind of fix.
+    'spec-value': { title: 'Spec "{item}": no node returns the declared value', fix: null },
+    'spec-rows': { title: 'Spec "{item}": no node returns the rows of its query', fix: null },
     'spec-no-match': {
       title: 'Spec "{item}": {projection} matches nothing in the response',
+      fix: null,
       firstCheck: 'Compare `project` of the spec "{item}" with the response of one node. Either may be wrong.',
     },
   },
