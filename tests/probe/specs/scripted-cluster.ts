@@ -54,13 +54,15 @@ interface ClusterOptions {
   readonly environment?: string;
   readonly balancer?: Respond;
   readonly nodeIds?: readonly string[];
+  /** More files beside the spec file, by name. */
+  readonly files?: Readonly<Record<string, string>>;
 }
 
 /** Starts three HTTP servers for this test, and writes their cluster file. The specs go into `app.yaml` beside it. */
 export async function startCluster(
   specFile: string,
   respond: Respond,
-  { clusterKeys = '', environment = 'staging', nodeIds: ids = ['n1', 'n2', 'n3'], balancer }: ClusterOptions = {},
+  { clusterKeys = '', environment = 'staging', nodeIds: ids = ['n1', 'n2', 'n3'], balancer, files = {} }: ClusterOptions = {},
 ) {
   const received: Received[] = [];
   const servers = await Promise.all(ids.map((id) => startNode(id, respond, received)));
@@ -68,7 +70,7 @@ export async function startCluster(
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-specs-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const cluster = join(folder, 'aisbf-check.yaml');
-  writeFileSync(join(folder, 'app.yaml'), specFile);
+  for (const [name, text] of Object.entries({ ...files, 'app.yaml': specFile })) writeFileSync(join(folder, name), text);
   writeFileSync(
     cluster,
     `name: test

@@ -73,6 +73,7 @@ export function readExpect(
   const describesSuccess = (key: ExpectKey): boolean => needsCompletion(key) || (key === 'schema' && expect.get(key).exists);
   const defaultAssertions = defaults === undefined ? [] : readAssertions(defaults);
   const fitting = defaultAssertions.filter(({ key }) => whyNotApplicable(key) === undefined && !(expectsError && describesSuccess(key)));
+  for (const { key } of fitting) step.source.usedDefaults.add(key);
   return withDefaults(
     own,
     fitting.map(({ assertion }) => assertion),

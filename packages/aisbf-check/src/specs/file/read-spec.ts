@@ -43,12 +43,13 @@ function readName(field: Field, written: string | undefined): string | undefined
 
 const isHttpStep = (step: Field): boolean => !step.get('sql').exists && !step.get('redis').exists;
 
+const needsIdentity = (step: Field): boolean => isHttpStep(step) || variablesIn(JSON.stringify(step.value)).includes('username');
+
 /**
  * Returns the `as` key that lists the identities of a spec. The spec runs once for each identity.
  * If every step that needs an identity has its own `as`, the file's default `as` is ignored. More identities would only repeat the same test.
  */
 function identityFieldOf(spec: Field, steps: readonly Field[], defaults: Defaults): Field {
-  const needsIdentity = (step: Field): boolean => isHttpStep(step) || variablesIn(JSON.stringify(step.value)).includes('username');
   const stepsNeedingIdentity = steps.filter(needsIdentity);
   const [firstStep = spec] = stepsNeedingIdentity;
   if (stepsNeedingIdentity.every((step) => step.get('as').exists)) return spec.get('as').or(firstStep.get('as'));
@@ -64,6 +65,19 @@ function targetFieldOf(spec: Field, firstStep: Field, defaults: Defaults): Field
   if (!stepNamesTargets) return specTargets.or(defaults.field.get('on'));
   if (specTargets.exists) stepTargets.failKey('the first step runs where its spec does; keep only one of the two on keys');
   return specTargets.or(stepTargets);
+}
+
+/** Warns of keys that no step uses. They are no errors, because released versions accepted them. */
+function warnOfUnusedKeys(spec: Field, steps: readonly Field[]): void {
+  for (const step of steps.filter((one) => one !== spec && !isHttpStep(one))) {
+    if (step.get('on').exists && step !== steps[0]) step.get('on').warn('has no effect; sql and redis steps go to no node');
+    if (step.get('as').exists && !needsIdentity(step)) step.get('as').warn('has no effect; sql and redis steps send no token');
+  }
+  const as = spec.get('as');
+  const usesAs = (step: Field): boolean => needsIdentity(step) && isEqual(step.get('as').or(as).value, as.value);
+  if (as.exists && steps.length > 0 && !steps.some(usesAs)) as.warn('has no effect; no step is sent as this identity');
+  if (spec.get('cache').exists && spec.get('steps').exists && !steps.some((step) => step.get('chat').exists))
+    spec.get('cache').warn('has no effect; it applies to chat steps only');
 }
 
 /** Errors are reported on the fields. The values of `eachNames` are already filled in. */
@@ -88,6 +102,8 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
   const on = readSpecTargets(targetFieldOf(spec, firstStep, defaults), cluster);
   const hasOnlySqlOrRedisSteps = stepFields.length > 0 && !stepAndCleanupFields.some(isHttpStep);
   if (hasOnlySqlOrRedisSteps && spec.get('on').exists) spec.get('on').failKey('does not apply; sql and redis steps go to no node');
+
+  warnOfUnusedKeys(spec, stepAndCleanupFields);
 
   const captured = new Set<string>();
   const inheritedBySteps = {

@@ -5,7 +5,7 @@ import { checksByShortForm } from '../short-forms.js';
 import { warnOfCutTexts } from './as-typed.js';
 import { combinationsOf } from './expand-each.js';
 import { Field } from './field.js';
-import { type Defaults, readDefaults } from './read-defaults.js';
+import { type Defaults, readDefaults, warnOfUnusedDefaults } from './read-defaults.js';
 import { readSpec } from './read-spec.js';
 import { SpecLimits } from './spec-limits.js';
 import { specFileSchema } from './spec-schema.js';
@@ -43,7 +43,9 @@ export class SpecCollector {
     // An item that has only `x-` keys holds YAML anchors for the others.
     const specs = list.items.filter(({ keys }) => keys.length === 0 || !keys.every(isAnchorKey));
     if (specs.length === 0) list.fail(NO_SPECS);
+    const earlierCount = this.byName.size;
     for (const spec of specs) this.add(spec, defaults);
+    if (defaults.field.exists) warnOfUnusedDefaults(defaults, this.specs.slice(earlierCount));
   }
 
   add(written: Field, defaults: Defaults): void {
