@@ -25,7 +25,8 @@ routes:
   # - { id: greeting, model: "autoselect/chat-default", identities: [admin], expect: { prompt: Say hello., content: "[Hh]ello" } }
 
 # What every node must return alike.
-# consistency: [{ id: rotations, request: GET /api/rotations, as: ops }]
+consistency:
+  - { id: rotations, request: GET /api/rotations, as: ops }
 
 # The same tests through the load balancer.
 # entry: { url: "${BALANCER_URL}", upstreamHeader: x-aisbf-upstream }

@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
+import { partition } from 'es-toolkit';
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
 import { conditionsSchema, expectSchema, specSchema } from '../../packages/aisbf-check/src/specs/file/spec-schema.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
@@ -7,7 +9,11 @@ import { aWorkspace } from '../cli/command-line.js';
 import { observedBriefly } from '../support/observed-briefly.js';
 
 const page = readFileSync(new URL('../../docs/specs.md', import.meta.url), 'utf8');
-const recipes = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, recipe = '']) => recipe);
+const blocks = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, recipe = '']) => recipe);
+const [clusterKeys, recipes] = partition(blocks, (block) => block.startsWith('# aisbf-check.yaml'));
+const items = clusterKeys.flatMap((block) => parse(block).consistency);
+const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
+const readmeSpec = /^# specs\/consistency.yaml\n(.*?)^```$/ms.exec(readme)?.[1] ?? '';
 
 test('the reference names every key', () => {
   const reference = readFileSync(new URL('../../docs/reference/spec-keys.md', import.meta.url), 'utf8');
@@ -15,7 +21,7 @@ test('the reference names every key', () => {
   expect(keys.filter((key) => !reference.includes(`\`${key}\``))).toEqual([]);
 });
 
-test('the first spec and the ten recipes of the guide pass on a healthy lab', { timeout: 180_000 }, async () => {
+test('the examples of the guide, and the consistency spec of README, pass on a healthy lab', { timeout: 180_000 }, async () => {
   const script = [
     { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
     { when: { contains: 'return an order' }, text: 'Within 30 days.' },
@@ -23,13 +29,25 @@ test('the first spec and the ten recipes of the guide pass on a healthy lab', { 
   ];
   await using lab = await startLab({ nodes: 2, engine: 'native', script });
   await using place = await aWorkspace();
-  await place.write('aisbf-check.yaml', `${observedBriefly(lab.clusterFile)}specs: [specs/]\n`);
+  await place.write('aisbf-check.yaml', `${observedBriefly(lab.clusterFile)}specs: [specs/]\nconsistency: ${JSON.stringify(items)}\n`);
+  await place.write('specs/consistency.yaml', readmeSpec);
   for (const [index, recipe] of recipes.entries()) await place.write(`specs/recipe-${index + 1}.yaml`, recipe);
 
-  const { stdout, stderr, exitCode } = await place.runWith(lab.env, 'diagnose', '--check', 'specs', '--allow', 'spends,mutates', '--json');
+  const { stdout, stderr, exitCode } = await place.runWith(
+    lab.env,
+    'diagnose',
+    '--check',
+    'specs',
+    '--check',
+    'consistency',
+    '--allow',
+    'spends,mutates',
+    '--json',
+  );
   expect(stdout, stderr).not.toBe('');
   const { specs = [] } = documentSchema.parse(JSON.parse(stdout));
   expect(specs.flatMap(({ tests }) => tests).filter(({ status }) => status !== 'pass')).toEqual([]);
-  expect(new Set(specs.filter(({ tests }) => tests.length > 0).map(({ file }) => file)).size).toBe(11);
+  expect(new Set(specs.filter(({ tests }) => tests.length > 0).map(({ file }) => file)).size).toBe(13);
+  expect(specs.filter(({ name }) => name.startsWith('consistency '))).toHaveLength(3);
   expect(exitCode).toBe(0);
 });

@@ -83,6 +83,9 @@ test('passes on a healthy cluster, with a test for each spec on every node', { t
   for (const id of NODES) {
     expect(names).toContain(`specs/playbook.yaml > autoselect/chat-default answers > on ${id}`);
     expect(names).toContain(`specs/support-bot.yaml > the bot looks up the order > on ${id}`);
+    expect(tests).toContainEqual(
+      expect.objectContaining({ name: `aisbf-check.yaml > consistency rotations > on ${id}`, status: 'passed' }),
+    );
   }
   expect(exitCode).toBe(0);
 });
