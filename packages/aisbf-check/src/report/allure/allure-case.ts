@@ -121,8 +121,8 @@ function descriptionOf(check: Check | undefined, causes: readonly Finding[], dif
       `**${waived === null ? 'Cause' : 'Waived'}:** ${markdownText(title)} (\`${id}\`)\n\n**First check:** ${markdownText(firstCheck)}`,
   );
   return [
-    ...differences.map(differenceList),
     ...lines,
+    ...differences.map(differenceList),
     ...(check === undefined ? [] : [`This test case is part of testing whether ${check.title}.`]),
   ].join('\n\n');
 }
