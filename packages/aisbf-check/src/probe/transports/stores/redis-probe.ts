@@ -1,4 +1,5 @@
 import { addAbortListener } from 'node:events';
+import { difference } from 'es-toolkit';
 import type { Redis } from 'ioredis';
 import type { Cluster, Tls } from '../../../cluster-file/cluster.js';
 import type { Outcome, RedisResponse } from '../../../model/observation.js';
@@ -120,7 +121,9 @@ export class RedisProbe {
     const { keys, truncated } = await withStoreTimeout(SCAN_TIMEOUT_FACTOR * storeTimeoutMs, scanning, 'the sweep over the keys');
     if (op.name === 'count-by-prefix') {
       const groupPattern = op.like === undefined ? undefined : new RegExp(op.like);
-      return { ...countByPrefix(keys, op.prefixes, groupPattern), truncated };
+      // The run's own keys would pass for those of a node.
+      const ofOthers = difference([...keys], this.#watch?.canaryKeys ?? []);
+      return { ...countByPrefix(ofOthers, op.prefixes, groupPattern), truncated };
     }
     const names = [...keys].sort();
     return { keys: names.slice(0, MAX_KEY_NAMES), truncated: truncated || names.length > MAX_KEY_NAMES };
