@@ -13,6 +13,9 @@ it.for([
   'redis-lacks-replicas',
   'provider-down:beta',
   'node-cannot-reach-provider:aisbf-3/alpha',
+  'node-old-provider-key:aisbf-3/alpha',
+  'cache-left-at-sqlite',
+  'old-response-in-cache',
   'node-hangs:aisbf-2',
 ])('%s is found, with no false positive', async (name, { onTestFailed }) => {
   // A failed test may leave the lab broken, so the next test gets a new one.

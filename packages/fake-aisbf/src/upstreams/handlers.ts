@@ -11,6 +11,9 @@ import { readResponsesCompletion } from './responses-api.js';
 const MODELS = ['m1', 'm2'] as const;
 const DEFAULT_USAGE = { prompt: 3, completion: 5 } as const;
 
+/** The providers accept every other key. */
+export const REVOKED_API_KEY = 'sk-lab-revoked';
+
 /** Providers declare the length of a JSON body, which `Response.json` does not. */
 function jsonResponse(value: unknown, status = 200, headers: Readonly<Record<string, string>> = {}): Response {
   const body = JSON.stringify(value);
@@ -87,8 +90,10 @@ async function handleEmbeddings(state: ProviderState, request: Request): Promise
   return jsonResponse({ ...embeddingList(state, body), usage: { prompt_tokens: prompt, total_tokens: prompt } });
 }
 
-/** Applies the behaviours `slow`, `hang` and `status`. Returns the error response for `status`, otherwise undefined. */
+/** Applies the behaviours `slow`, `hang` and `status`. Returns the error response for `status` or a revoked key, otherwise undefined. */
 async function delayOrReject(state: ProviderState, request: Request): Promise<Response | undefined> {
+  if (request.headers.get('authorization') === `Bearer ${REVOKED_API_KEY}`)
+    return jsonResponse({ error: { message: 'Incorrect API key provided.', type: 'invalid_request_error', code: 'invalid_api_key' } }, 401);
   const { behaviour } = state;
   if (behaviour.kind === 'slow') await state.wait(behaviour.ms, request.signal);
   if (behaviour.kind === 'hang') await state.wait(Number.POSITIVE_INFINITY, request.signal);

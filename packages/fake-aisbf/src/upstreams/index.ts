@@ -7,7 +7,7 @@ export {
   providerReportSchema,
   type UpstreamRequest,
 } from './behaviour.js';
-export { createProviderFetchHandler, readCompletionAt } from './handlers.js';
+export { createProviderFetchHandler, REVOKED_API_KEY, readCompletionAt } from './handlers.js';
 export { previewResponse } from './preview.js';
 export { firstModelOfferedInPrompt, readCompletion } from './prompt.js';
 export { ProviderState } from './provider-state.js';

@@ -14,6 +14,11 @@ export function withResponsePrefix(setup: NodeSetup, prefix: string): NodeSetup 
   return { ...setup, aisbf: { ...setup.aisbf, response_cache: { ...setup.aisbf.response_cache, redis_key_prefix: prefix } } };
 }
 
+/** Leaves the cache of provider states at AISBF's default, a file on each node. */
+export function withCacheInSqlite(setup: NodeSetup): NodeSetup {
+  return { ...setup, aisbf: { ...setup.aisbf, cache: { ...setup.aisbf.cache, type: 'sqlite' } } };
+}
+
 /** The replacement has the type ollama, because that type can do the selection. */
 function withOtherSelectionModel(autoselect: AutoselectJson, provider: string, setup: NodeSetup): AutoselectJson {
   if (!autoselect.selection_model.startsWith(`${provider}/`)) return autoselect;

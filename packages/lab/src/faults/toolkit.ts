@@ -2,7 +2,7 @@
 
 export { holdPort, type PortHold } from 'fake-aisbf/net';
 export { DEFAULT_RELEASE, releaseBefore } from 'fake-aisbf/releases';
-export type { Behaviour } from 'fake-aisbf/upstreams';
+export { type Behaviour, REVOKED_API_KEY } from 'fake-aisbf/upstreams';
 export { logInToDashboard } from '../dashboard.js';
 export { NODE_PORT, type NodeExtras } from '../docker/docker-node.js';
 export { assertDirectLink, inspectNodeContainer, labContainers, nodeContainerControls } from '../docker/faults/lab-containers.js';
@@ -80,6 +80,13 @@ export { proveRedisRefusesWrites } from './redis-refuses.js';
 export { defineRefusingProviderFault } from './refusing-provider.js';
 export { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 export { allNodes, allNodesIfAtLeast, onlyTargetNode } from './select-nodes.js';
-export { withoutFallbackFor, withoutKey, withoutProvider, withoutSelectionModelsOn, withResponsePrefix } from './setup-edits.js';
+export {
+  withCacheInSqlite,
+  withoutFallbackFor,
+  withoutKey,
+  withoutProvider,
+  withoutSelectionModelsOn,
+  withResponsePrefix,
+} from './setup-edits.js';
 export { delayAboveLatencyLimitMs } from './slowness.js';
 export { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.js';

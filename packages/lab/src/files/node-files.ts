@@ -42,6 +42,7 @@ export interface ProviderJson {
   readonly api_key_required: boolean;
   readonly api_key?: string;
   readonly rate_limit?: number;
+  readonly default_max_tokens?: number;
   /** The provider's cooldown after 3 failures, in seconds. AISBF's default is 300. */
   readonly default_error_cooldown: number;
   readonly models: readonly { readonly name: string }[];
