@@ -1,6 +1,6 @@
 import { type Finding, suspectsName } from 'aisbf-check';
 import { groupBy, intersection, orderBy, union, uniq, uniqBy } from 'es-toolkit';
-import type { Fault } from '../faults/define-fault.js';
+import { type Fault, splitNodeProviderTarget } from '../faults/define-fault.js';
 import type { Suspect } from '../faults/expect.js';
 import { knownFaults } from '../faults/registry.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
@@ -103,13 +103,16 @@ function placements(targets: Placement, spec: LabSpec, { suspects }: RecordedSym
   const culpritsOf = ({ fault, target }: PlacedFault): readonly Suspect[] => fault.expect(spec, target).culprits;
   const at = targets[0]?.fault.at;
   if (suspects[0]?.[0]?.factor === 'everything' && at === 'node') return [targets];
-  const exact = suspects.flatMap((set) => breakingAll(targets, culpritsOf, set));
+  // A fault at several nodes concerns the same provider on each.
+  const byProvider = Object.values(
+    groupBy(targets, ({ target }) => (at === 'node/provider' ? splitNodeProviderTarget(target).provider : '')),
+  );
+  const exact = suspects.flatMap((set) => [...byProvider, targets].flatMap((some) => breakingAll(some, culpritsOf, set)));
   if (exact.length > 0 || !isOfFinding) return exact;
   if (at !== 'node' && at !== 'node/provider') return targets.map((placed) => [placed]);
   // Which provider or route a finding names beside its nodes depends on what the cluster file declares.
-  const alike = Object.values(groupBy(targets, (placed) => suspectsName(culpritsOf(placed).filter((one) => !isNode(one)))));
   const nodesOf = (placed: PlacedFault): readonly Suspect[] => culpritsOf(placed).filter(isNode);
-  return suspects.flatMap((set) => alike.flatMap((some) => breakingAll(some, nodesOf, set.filter(isNode))));
+  return suspects.flatMap((set) => byProvider.flatMap((some) => breakingAll(some, nodesOf, set.filter(isNode))));
 }
 
 /** Returns the ids of the faults that give a finding in the lab's own cluster. */

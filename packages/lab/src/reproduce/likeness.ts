@@ -1,6 +1,7 @@
 import type { CaseId, RunView } from 'aisbf-check';
 import { classifyError } from 'aisbf-check/runs';
 import { groupBy, sumBy } from 'es-toolkit';
+import { omitUndefined } from '../omit-undefined.js';
 import { providerStatusOf, readingOf } from './recorded-response.js';
 import { decisiveObservation, isUnsent, type JudgedCase, specFailureOf } from './spec-failures.js';
 
@@ -38,8 +39,11 @@ export function failureOf(view: RunView, testCase: JudgedCase): Failure {
   const decisive = decisiveObservation(view, testCase);
   const reading = decisive && readingOf(decisive);
   const { code } = isUnsent(testCase) && reading !== undefined ? reading.meaning : testCase.verdict;
-  const response = decisive && [reading?.status, reading?.isFromGateway, reading?.errorNumber, providerStatusOf(decisive)];
-  const error = reading && reading.meaning.code !== 'completed' && classifyError({ text: reading.meaning.lastError ?? reading.words });
+  const providerStatus = decisive && providerStatusOf(decisive);
+  const response = decisive && [reading?.status, reading?.isFromGateway, reading?.errorNumber, providerStatus];
+  // Each provider has its own words for an error, so the status decides where the words are not known.
+  const quoted = reading && { text: reading.meaning.lastError ?? reading.words, ...omitUndefined({ status: providerStatus }) };
+  const error = quoted && reading.meaning.code !== 'completed' && classifyError(quoted);
   return {
     id: testCase.id,
     code,

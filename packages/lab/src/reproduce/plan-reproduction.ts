@@ -1,6 +1,6 @@
 import type { Assessment, Cluster, Route, RunView } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
-import { isEqual, partition, uniqBy, uniqWith } from 'es-toolkit';
+import { isEqual, partition, union, uniqBy, uniqWith } from 'es-toolkit';
 import type { ScriptRule } from 'fake-aisbf/upstreams';
 import type { Replay } from '../replay/replay.js';
 import type { LabSpec } from '../spec/spec.js';
@@ -94,7 +94,12 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
   );
   const controls = failedSpecs.length > 0 && isEqual(recorded.checks, [SPECS_CHECK]) ? controlSpecs(view) : [];
   const hasFailedCheck = cases.some((testCase) => !isSpecCase(testCase));
-  const specs = [...failedSpecs, ...controls, ...(hasFailedCheck ? specsForChecks(view, failedSpecs) : [])];
+  // A check may fail on the text of a spec that passes, as for an old response in the cache.
+  const checkedSpecs = allSpecs.filter(
+    ({ name }) => !unrunnable.includes(name) && cases.some((testCase) => !isSpecCase(testCase) && testCase.verdict.data['spec'] === name),
+  );
+  const wholeSpecs = union(failedSpecs, checkedSpecs);
+  const specs = [...wholeSpecs, ...controls, ...(hasFailedCheck ? specsForChecks(view, wholeSpecs) : [])];
 
   const healthy = shapeForSpecs(view, specs);
   const calledModels = [...view.ctx.cluster.routes, ...modelCallsInSpecs(specs)].map(({ model }) => model);
