@@ -1,5 +1,8 @@
 import { join } from 'node:path';
+import { pick } from 'es-toolkit';
 import { expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { readPacks } from '../../../tools/corpus/store.js';
 import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 
@@ -13,4 +16,20 @@ test.each([
   await workspace.write('run.ndjson', records.get(name) ?? expect.unreachable());
   const { stdout, stderr } = await workspace.run('reproduce', 'run.ndjson', '--json');
   expect(JSON.parse(stdout), stderr).toMatchObject({ outcome: 'reproduced', best: { faults, findsTheSame: true } });
+});
+
+test('a finding that names no provider is reproduced with the provider that also gives the other findings', async () => {
+  const faults = ['node-ignores-disabled-provider:aisbf-1/beta', 'node-ignores-disabled-provider:aisbf-2/beta'];
+  const script = [{ when: { contains: 'order 4711' }, toolCall: { name: 'get_order' } }];
+  const tools = [{ type: 'function', function: { name: 'get_order', parameters: { type: 'object' } } }];
+  const chat = { model: 'rotation/coding-quick', prompt: 'Where is order 4711?', tools };
+  await using workspace = await aWorkspace(inChildProcess);
+  {
+    await using lab = await startLab({ engine: 'native', identities: ['ops', 'admin'], faults, script });
+    const specs = [{ name: 'the bot looks up the order', as: 'admin', chat, expect: { toolCall: { name: 'get_order' } } }];
+    await workspace.write('aisbf-check.yaml', stringify({ ...pick(parse(lab.clusterFile), ['nodes', 'identities', 'mysql']), specs }));
+    await workspace.runWith(lab.env, 'gate', '--quick', '--allow', 'spends', '--record', 'run.ndjson');
+  }
+  const { stdout, stderr } = await workspace.run('reproduce', 'run.ndjson', '--json');
+  expect(JSON.parse(stdout), stderr).toMatchObject({ outcome: 'reproduced', best: { faults } });
 });

@@ -113,9 +113,13 @@ export async function searchFaults(
         // Half of the time is kept for the replay.
         const hasTime = performance.now() < endsAt - withinMs / 2;
         if (which === 'likely' && index >= FAULTS_BEFORE_REPLAY && !(candidate.givesFinding && hasTime)) break;
-        const faults: readonly PlacedFault[] = uniqWith([...kept.faults, ...candidate.faults], isEqual);
+        // The same fault with another provider may also give the findings that are still open.
+        const isReplaced = ({ fault }: PlacedFault): boolean =>
+          !open.includes(finding) && fault.at === 'node/provider' && fault === candidate.faults[0]?.fault;
+        const isWanted = open.includes(finding) || (open.some(({ isMain }) => isMain) && kept.faults.some(isReplaced));
+        const faults: readonly PlacedFault[] = uniqWith([...kept.faults.filter((one) => !isReplaced(one)), ...candidate.faults], isEqual);
         const wasTried = attempts.some(({ trial }) => isEqual(trial.faults, faults.map(faultName)));
-        if (open.includes(finding) && !wasTried) await attempt({ ...kept, faults });
+        if (isWanted && !wasTried) await attempt({ ...kept, faults });
       }
     }
   }
