@@ -18,6 +18,17 @@ test.each([
   expect(JSON.parse(stdout), stderr).toMatchObject({ outcome: 'reproduced', best: { faults, findsTheSame: true } });
 });
 
+test('an old response in the cache is reproduced, although the check that finds it needs the chat of a spec', async () => {
+  await using workspace = await aWorkspace(inChildProcess);
+  {
+    await using lab = await startLab({ engine: 'native', nodes: 2, identities: ['ops'], faults: ['old-response-in-cache'] });
+    await workspace.write('aisbf-check.yaml', stringify(pick(parse(lab.clusterFile), ['nodes', 'identities', 'redis', 'specs'])));
+    await workspace.runWith(lab.env, 'gate', '--quick', '--allow', 'spends', '--record', 'run.ndjson');
+  }
+  const { stdout, stderr } = await workspace.run('reproduce', 'run.ndjson');
+  expect(stdout, stderr).toMatch(/^REPRODUCED with the fault old-response-in-cache/);
+});
+
 test('a finding that names no provider is reproduced with the provider that also gives the other findings', async () => {
   const faults = ['node-ignores-disabled-provider:aisbf-1/beta', 'node-ignores-disabled-provider:aisbf-2/beta'];
   const script = [{ when: { contains: 'order 4711' }, toolCall: { name: 'get_order' } }];

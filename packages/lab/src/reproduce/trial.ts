@@ -8,7 +8,7 @@ import type { Replay } from '../replay/replay.js';
 import { replayFault, takeProviderCalls } from '../replay/replay-fault.js';
 import type { AnsweredCall } from '../replay/replayer.js';
 import { runChecksOnLab } from '../score/diagnose-lab.js';
-import { faultName, type PlacedFault } from './candidates.js';
+import { faultName, faultsKnownFor, type PlacedFault } from './candidates.js';
 import { compareFailures, type FailureSimilarity, failureOf, hasFewOthers, hasMostFailures, similarityOf } from './likeness.js';
 import type { RecordedFinding, RecordedResults } from './recorded-findings.js';
 import { callsOfSpecs } from './recorded-replay.js';
@@ -145,6 +145,10 @@ async function runNeededChecks(runOnly: (ids: readonly string[]) => Promise<Asse
   const others = difference(recorded.checks, checks);
   const { findings, likeness } = compareWithRecord(run, recorded, setup);
   const matching = findings.filter((finding) => finding.of === 0 || hasMostFailures(finding));
+  // A check may need the chats of another one, such as those of the specs.
+  const knownFaults = recorded.findings.flatMap(({ finding }) => faultsKnownFor(finding));
+  const isHidden = run.document.findings.length === 0 && setup.faults.some(({ fault }) => knownFaults.includes(fault.id));
+  if (isHidden && others.length > 0) return { run: await runOnly(recorded.checks), checks: recorded.checks };
   if (setup.faults.length === 0 || others.length === 0 || matching.length === 0 || !hasFewOthers(likeness)) return { run, checks };
   // The diagnosis may need the checks that pass.
   if (matching.some(({ outcome }) => outcome === 'not-reproduced')) return { run: await runOnly(recorded.checks), checks: recorded.checks };
