@@ -234,9 +234,3 @@ export function plural(count: number, noun: string): string {
 }
 
 const pluralOf = (noun: string): string => (/[^aeiou]y$/.test(noun) ? `${noun.slice(0, -1)}ies` : `${noun}s`);
-
-/** Examples: `the only node`, `both nodes`, `all 3 nodes`. */
-export function allOf(count: number, noun: string): string {
-  if (count === 1) return `the only ${noun}`;
-  return count === 2 ? `both ${pluralOf(noun)}` : `all ${plural(count, noun)}`;
-}

@@ -81,8 +81,7 @@ export function reproduceCommand({ id }: Finding, recordPath: string | null | un
   return `aisbf-check reproduce ${shellQuote(recordPath)}`;
 }
 
-export const ACCEPT_ADVICE =
-  'If this difference is intended, add these acceptedDifferences to the cluster file:';
+export const ACCEPT_ADVICE = 'If this difference is intended, add these acceptedDifferences to the cluster file:';
 
 export const acceptTextOf = ({ acceptLines = [], waived }: Finding): string => (waived === null ? acceptLines.join('\n') : '');
 

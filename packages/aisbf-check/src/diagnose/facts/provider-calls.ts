@@ -1,4 +1,3 @@
-import { isPlainObject } from 'es-toolkit';
 import type { Exchange, ExchangeWithResponse } from '../../contracts/exchange.js';
 import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
@@ -45,9 +44,6 @@ export function commonPermanentCause(failures: readonly Exchange[]): (typeof PER
   const [errorClass, ...others] = unique(failures.map((call) => classifyError(fieldsOf(call))));
   return others.length === 0 ? PERMANENT_CAUSES.find((cause) => cause === errorClass) : undefined;
 }
-
-export const modelsOf = (calls: readonly ExchangeWithResponse[]): readonly string[] =>
-  unique(calls.flatMap(({ request: { body } }) => (isPlainObject(body) ? String(body['model']) : [])));
 
 /** True if a user has configured this provider. It is then a row in MySQL, and no entry of the nodes' providers.json. */
 export const isUsersProvider = ({ ctx: { cluster, contract } }: RunView, provider: string): boolean =>
