@@ -107,7 +107,9 @@ describe('three shards', () => {
   it('a single shard with failures names no cause', () => {
     const { document } = assessed(partOf(stored(DOWN), { shard: { index: 1, of: 3 } }));
     expect(document.exitCode).toBe(1);
-    expect(document.findings).toMatchObject([{ id: 'shard-fails', culprits: [], next: 'aisbf-check merge RECORD...' }]);
+    expect(document.findings).toMatchObject([
+      { id: 'shard-fails', culprits: [], next: 'aisbf-check merge RECORD... --cluster /lab/checks.yaml' },
+    ]);
   });
 
   it('a missing shard is reported, and the run does not pass', () => {
