@@ -110,7 +110,7 @@ describeDocker('the image of aisbf-check', () => {
     const { NODE_EXTRA_CA_CERTS: _, ...without } = env;
     expect(await runImage(projectFolder, without, ...words)).toMatchObject({
       exitCode: 1,
-      stdout: expect.stringContaining('got a response (tls)'),
+      stdout: expect.stringContaining('no response (tls: '),
     });
     tls.close();
   });
