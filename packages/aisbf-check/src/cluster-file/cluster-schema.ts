@@ -126,7 +126,7 @@ const consistencyItem = z.strictObject({
   id: idSchema.describe('The name of the item in tests and findings.'),
   request: getRequestSchema.describe('GET /path, with the variables of a spec, such as {{username}}.'),
   as: optional(idSchema).describe('Identity whose token is sent; default: none.'),
-  project: optional(nonEmptyString).describe('JMESPath; default: the whole body.'),
+  project: optional(z.string()).describe('JMESPath; default: the whole body.'),
   expect: z
     .enum(['agree', 'equal', 'rows'])
     .default('agree')
