@@ -112,5 +112,5 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
       closed.push({ ...lastSeen, until: at });
     }
   }
-  return orderBy([...open.values(), ...closed], ['seen', 'title'], ['desc', 'asc']);
+  return orderBy([...open.values(), ...closed], ['seen', ({ severity }) => severityRank(severity), 'title'], ['desc', 'desc', 'asc']);
 }
