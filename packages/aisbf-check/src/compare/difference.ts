@@ -1,4 +1,4 @@
-/** What a request has in common with equal requests to other targets. It holds no text of a chat or of another body. */
+/** The parts that equal requests share. An outline holds no text of a chat or of another body. */
 export interface RequestOutline {
   readonly method: string;
   /** The path without its query. */
@@ -9,19 +9,19 @@ export interface RequestOutline {
   readonly caller?: string;
   /** The name of the spec that sent it. */
   readonly spec?: string;
-  /** What else distinguishes the request, such as `streamed` or the names of its headers. */
+  /** Further traits of the request, such as `streamed` or the names of its headers. */
   readonly options?: readonly string[];
 }
 
 /** The parts of a response that are compared. */
 export interface ResponseOutline {
-  /** It is absent if no response arrived. */
+  /** The status is absent if no response arrived. */
   readonly status?: number;
   /** Why no response arrived, such as `refused` or `tls`. */
   readonly errorClass?: string;
   /** The error that the response or the client reports. */
   readonly error?: string;
-  /** What is wrong with the body. `empty` is a completion without text or tool call. */
+  /** `empty` is a completion without text or tool call. */
   readonly defect?: 'incomplete' | 'undecodable' | 'malformed' | 'empty';
   /** The `Location` of a redirect, without its query. */
   readonly location?: string;
@@ -29,7 +29,7 @@ export interface ResponseOutline {
   readonly provider?: string;
   readonly model?: string;
   readonly finishReason?: string;
-  /** What the balancer's header says, if that is no declared node: an address, or null if the header is missing. */
+  /** The address in the balancer's header, if that is no declared node. It is null if the header is missing. */
   readonly upstream?: string | null;
 }
 

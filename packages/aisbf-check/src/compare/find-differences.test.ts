@@ -118,7 +118,7 @@ describe('what is shown', () => {
     ]);
   });
 
-  it('is the same in whichever order the responses arrived', () => {
+  it('does not depend on the order of the responses', () => {
     const exchanges = ['alpha', 'beta'].flatMap((name) => [
       sent('n1', control(name), completion(), 'pass'),
       sent('n2', control(name), BAD_KEY, 'fail'),

@@ -8,7 +8,7 @@ import type { Sample } from './samples.js';
 
 /** Equal responses to equal requests. */
 export interface Variant {
-  /** It is the same for equal responses, also to other requests. */
+  /** Equal responses have the same signature, also if their requests differ. */
   readonly signature: string;
   readonly response: ResponseOutline;
   readonly samples: readonly Sample[];

@@ -23,7 +23,7 @@ const COLUMNS = 'email_verified, created_at, created_by, last_login';
 /** The most statements that {@link whyNotLogIn} sends for an account. */
 export const LOGIN_SAFETY_READS = 2;
 
-/** It only counts, so that no customer's name reaches the record. */
+/** The statement only counts, so that no customer's name reaches the record. */
 const endangeredUsersRequest = (username: string): SqlRequest => ({
   ...sqlRequest({
     title: 'users that a login would delete',

@@ -34,7 +34,7 @@ export interface CallResult {
   readonly sent?: { readonly request: ProbeRequest; readonly variables: Variables };
   readonly response?: Response | undefined;
   readonly captured?: Variables | undefined;
-  /** What the response was last compared with: the values of all nodes, or rows of MySQL. */
+  /** The response was last compared with these values of all nodes, or rows of MySQL. */
   readonly comparedWith?: ComparedWith | undefined;
   /** Milliseconds since the run began. It is undefined if the request was not sent. */
   readonly time?: { readonly sentMs: number; readonly endMs: number } | undefined;

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { CommandError, readShellCommand, unresolvedIn, type Word } from './shell-command.js';
 
-/** What a spec keeps of a curl command. It holds neither the host nor a credential. */
+/** A spec keeps these parts of a curl command, but neither its host nor a credential. */
 export interface CurlRequest {
   /** The path and the query. */
   readonly path: Word;

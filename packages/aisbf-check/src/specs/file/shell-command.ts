@@ -3,7 +3,7 @@ import { split } from 'shlex';
 /** An argument of a command, as the shell would pass it. */
 export interface Word {
   readonly text: string;
-  /** Its place in the pasted text. */
+  /** The word begins at this index of the pasted text. */
   readonly offset: number;
 }
 
