@@ -1,9 +1,9 @@
 import { allChecks, assessOnItsDay, type Finding, type RunView, type Suspect } from 'aisbf-check';
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
-import { brokenLaws } from './broken-laws.js';
 import { departures } from './departures.js';
 import { errorsIn } from './errors-in.js';
 import { brokenFindingRules } from './finding-rules.js';
+import { brokenLaws } from './invariants.js';
 import { eventsIn } from './pack.js';
 import { plantBlame } from './planted-blame.js';
 import { quotedErrors } from './quoted-errors.js';

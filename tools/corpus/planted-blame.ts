@@ -1,6 +1,6 @@
 import type { RunView, Suspect } from 'aisbf-check';
 import { levelsOf } from '../../packages/aisbf-check/src/diagnose/facts/factors.js';
-import { suspectsOf } from '../../packages/aisbf-check/src/diagnose/resolve/laws/law.js';
+import { suspectsOf } from '../../packages/aisbf-check/src/diagnose/resolve/claim-helpers.js';
 import { isRefuted } from '../../packages/aisbf-check/src/diagnose/resolve/verify.js';
 import type { Claim } from '../../packages/aisbf-check/src/diagnose/rule.js';
 import { dataString, isConclusive, unique } from '../../packages/aisbf-check/src/judge/result-queries.js';

@@ -2,8 +2,8 @@ import { isEqual, omit, pick } from 'es-toolkit';
 import type { Finding } from '../../model/finding.js';
 import { describeFinding, hasPlural } from '../claims/describe-finding.js';
 import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
-import { OWN_VALUES, wordingIn } from '../resolve/laws/equal-claims.js';
-import { suspectsOf } from '../resolve/laws/law.js';
+import { suspectsOf } from '../resolve/claim-helpers.js';
+import { OWN_VALUES, wordingIn } from '../resolve/equal-claims.js';
 import type { Claim } from '../rule.js';
 
 /** The evidence of further suspects would only repeat that of these. */

@@ -14,7 +14,7 @@ import { isCompleted } from '../facts/provider-calls.js';
 import { isBareServerError } from '../facts/stated-error.js';
 import { DENIAL_ADVICE } from '../phrases/denial-advice.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
-import { failuresOf, suspectsOf } from '../resolve/laws/law.js';
+import { failuresOf, suspectsOf } from '../resolve/claim-helpers.js';
 import type { Claim } from '../rule.js';
 import { possibleAnswerers } from '../specs/equal-requests.js';
 import { isSpecClaim } from '../specs/spec-claims.js';

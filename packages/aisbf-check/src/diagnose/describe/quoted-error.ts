@@ -13,7 +13,7 @@ import { errorTextOf, fieldsOf, majorityErrorClass, quotedStatusIn, unsentFieldO
 import { ERROR_ADVICE, type Parties } from '../phrases/error-advice.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
-import { suspectsOf } from '../resolve/laws/law.js';
+import { suspectsOf } from '../resolve/claim-helpers.js';
 import type { Claim } from '../rule.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
 import { storeRepliesOf } from './store-replies.js';

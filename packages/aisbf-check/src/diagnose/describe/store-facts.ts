@@ -1,8 +1,8 @@
 import type { RunView } from '../../judge/run-view.js';
 import { isUsersProvider } from '../facts/provider-calls.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
-import { suspectsOf } from '../resolve/laws/law.js';
-import { type OwnItem, unknownItemsOf } from '../resolve/laws/witnesses.js';
+import { suspectsOf } from '../resolve/claim-helpers.js';
+import { type OwnItem, unknownItemsOf } from '../resolve/stale-nodes.js';
 import type { Claim } from '../rule.js';
 
 function rowFact({ name, id, table, username, storedIds, isStored }: OwnItem): string {

@@ -10,7 +10,7 @@ import { isCompleted } from '../facts/provider-calls.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
 import { isAttributed } from '../locate/cases/attributed-claim.js';
 import type { Claim } from '../rule.js';
-import { failuresOf, type Law } from './laws/law.js';
+import { failuresOf, type Law } from './claim-helpers.js';
 
 /** The quickest chats of all providers on all nodes are alike if they differ by at most this factor. */
 const MAX_SPREAD = 2;

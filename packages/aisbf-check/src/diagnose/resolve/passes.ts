@@ -8,19 +8,19 @@ import { claimsForSkippedRoutes } from '../rules/skipped-routes.js';
 import { attachSpecsToClaims } from '../specs/known-causes.js';
 import { claimsForSpecs } from '../specs/spec-claims.js';
 import { chooseCauses } from './choose.js';
+import { explainedBy, type Law } from './claim-helpers.js';
 import { replaceWithCommonCause } from './common-cause.js';
 import { withCommonSlowness } from './common-slowness.js';
-import { requireControls } from './laws/controls.js';
-import { absorbEffects } from './laws/effects.js';
-import { mergeEqualClaims } from './laws/equal-claims.js';
-import { explainedBy, type Law } from './laws/law.js';
-import { requireControlsForTimeouts } from './laws/timeouts.js';
-import { preferWhatWorks } from './laws/what-works.js';
-import { hearStores } from './laws/witnesses.js';
+import { requireControls } from './controls/provider-controls.js';
+import { absorbEffects } from './effects/provider-effects.js';
+import { mergeEqualClaims } from './equal-claims.js';
 import { locatedClaims } from './located-claims.js';
 import { mergeBySource } from './merge-by-source.js';
+import { hearStores } from './stale-nodes.js';
+import { requireControlsForTimeouts } from './timeouts/timeouts.js';
 import { detachUnrelatedCooldowns } from './unrelated-cooldowns.js';
 import { verifyClaims } from './verify.js';
+import { preferWhatWorks } from './what-works.js';
 
 /** One step from the claims that the rules propose to those that are reported. */
 export interface Pass {

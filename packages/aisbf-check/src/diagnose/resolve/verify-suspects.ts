@@ -19,7 +19,7 @@ import { timedOut } from '../facts/node-states.js';
 import { directCallsToProvider, isCompleted } from '../facts/provider-calls.js';
 import { isOnUnknownNode } from '../facts/spec-cases.js';
 import type { Claim } from '../rule.js';
-import { suspectsOf } from './laws/law.js';
+import { suspectsOf } from './claim-helpers.js';
 
 /** The kinds of suspect that have controls. Every request may need a store or a setting. */
 export const COMPARED_KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const satisfies readonly FactorName[];

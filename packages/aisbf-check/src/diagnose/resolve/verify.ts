@@ -13,7 +13,7 @@ import { attributionsOf } from '../locate/cases/remainder.js';
 import type { Claim } from '../rule.js';
 import { withSpecsAsRouteCalls } from '../specs/route-calls.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
-import { explainedBy, failuresOf, type Law, suspectsOf } from './laws/law.js';
+import { explainedBy, failuresOf, type Law, suspectsOf } from './claim-helpers.js';
 import { locatedClaims } from './located-claims.js';
 import { COMPARED_KINDS, isComparison, isRefutedByControls } from './verify-suspects.js';
 

@@ -14,7 +14,7 @@ import { nodeSuspect, providerSuspect, wholeClusterSuspect } from '../../facts/s
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
-import { absorbing, failuresOf, type Law, replacing, suspectsOf, withFacts } from './law.js';
+import { absorbing, failuresOf, type Law, replacing, suspectsOf, withFacts } from '../claim-helpers.js';
 
 // A request that times out does not say where it waited, so any component on its way may seem to fail.
 

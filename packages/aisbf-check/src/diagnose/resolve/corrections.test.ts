@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { answered } from '../../../../testing/checks/outcomes.js';
-import { named } from '../../../../testing/stored/diagnosed.js';
-import { type Edit, http, instead, patched, type Where } from '../../../../testing/stored/edits.js';
-import { both, lost, withModel } from '../../../../testing/stored/scenarios/parts.js';
-import { type Changes, diagnosedWith } from '../../../../testing/stored/scenarios/scenario.js';
-import { fingerprintOf, includesFinding } from '../../../model/fingerprint.js';
-import { applyBaseline } from '../../policy/baseline.js';
-import { isBeyondChance } from './chance.js';
+import { answered } from '../../../testing/checks/outcomes.js';
+import { named } from '../../../testing/stored/diagnosed.js';
+import { type Edit, http, instead, patched, type Where } from '../../../testing/stored/edits.js';
+import { both, lost, withModel } from '../../../testing/stored/scenarios/parts.js';
+import { type Changes, diagnosedWith } from '../../../testing/stored/scenarios/scenario.js';
+import { fingerprintOf, includesFinding } from '../../model/fingerprint.js';
+import { applyBaseline } from '../policy/baseline.js';
+import { isBeyondChance } from './controls/significance.js';
 
 const CHECKS = ['node-health', 'identities', 'same-inventory', 'route-matrix'];
 const findingsWith = (edits: readonly Edit[], more: Changes = {}) => diagnosedWith({ checks: CHECKS, edits, ...more }).findings;

@@ -27,7 +27,7 @@ import type { Claim } from '../../rule.js';
 import { failedAssertionOf } from '../../specs/equal-requests.js';
 import { mayChangeResponses } from '../../specs/known-causes.js';
 import { isSpecClaim } from '../../specs/spec-claims.js';
-import { absorbing, failuresOf, type Law, replacing, suspectsOf, withFacts } from './law.js';
+import { absorbing, failuresOf, type Law, replacing, suspectsOf, withFacts } from '../claim-helpers.js';
 import { attachUnsentSpecs } from './unsent-specs.js';
 
 const hasFailedBefore = (view: RunView, provider: string, chat: Exchange): boolean =>

@@ -1,5 +1,5 @@
 import { uniqBy } from 'es-toolkit';
-import type { Exchange } from '../../../contracts/exchange.js';
+import type { Exchange } from '../../contracts/exchange.js';
 import {
   casesWithIds,
   dataStrings,
@@ -9,19 +9,19 @@ import {
   isOfCheck,
   isPassedCase,
   unique,
-} from '../../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { makeClaim } from '../../claims/make-claim.js';
-import { chatsOf, decisiveChat, isProviderError, modelOfChat, nodeOfChat, reachableBy } from '../../facts/answerers.js';
-import { isDirect } from '../../facts/case-kinds.js';
-import { sameCaseOnEachNode } from '../../facts/node-comparisons.js';
-import { nodeListings } from '../../facts/node-listings.js';
-import { isCompleted } from '../../facts/provider-calls.js';
-import { nodeSuspect } from '../../facts/suspects.js';
-import { uncachedChatCommand } from '../../phrases/follow-up.js';
-import { joinNamesShort } from '../../phrases/suspect-names.js';
-import type { Claim } from '../../rule.js';
-import { absorbing, failuresOf, type Law, replacing, suspectsOf } from './law.js';
+} from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { makeClaim } from '../claims/make-claim.js';
+import { chatsOf, decisiveChat, isProviderError, modelOfChat, nodeOfChat, reachableBy } from '../facts/answerers.js';
+import { isDirect } from '../facts/case-kinds.js';
+import { sameCaseOnEachNode } from '../facts/node-comparisons.js';
+import { nodeListings } from '../facts/node-listings.js';
+import { isCompleted } from '../facts/provider-calls.js';
+import { nodeSuspect } from '../facts/suspects.js';
+import { uncachedChatCommand } from '../phrases/follow-up.js';
+import { joinNamesShort } from '../phrases/suspect-names.js';
+import type { Claim } from '../rule.js';
+import { absorbing, failuresOf, type Law, replacing, suspectsOf } from './claim-helpers.js';
 
 const FILE_OF_ITEM: Readonly<Record<string, string>> = {
   providers: 'providers.json',

@@ -7,7 +7,7 @@ import { isCompleted } from '../../facts/provider-calls.js';
 import { specsUnsentAfterHang } from '../../facts/unsent-specs.js';
 import type { Claim } from '../../rule.js';
 import { passesThroughSuspects } from '../../specs/known-causes.js';
-import { type Law, suspectsOf, withFacts } from './law.js';
+import { type Law, suspectsOf, withFacts } from '../claim-helpers.js';
 
 const mayHangChats = (view: RunView, { finding, explains }: Claim): boolean =>
   finding.severity !== 'warning' &&

@@ -18,9 +18,9 @@ import { uncachedChatCommand } from '../../phrases/follow-up.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { claimsWithoutScope, isSpecClaim } from '../../specs/spec-claims.js';
-import { isBeyondChance } from './chance.js';
+import { absorbing, failuresOf, highestSeverity, type Law, replacing, suspectsOf, withFacts } from '../claim-helpers.js';
 import { type ComparedCalls, compareCalls } from './compared-calls.js';
-import { absorbing, failuresOf, highestSeverity, type Law, replacing, suspectsOf, withFacts } from './law.js';
+import { isBeyondChance } from './significance.js';
 
 // A provider that fails some calls, and a model that answers differently each time, can seem to fail at any component that a call passes.
 

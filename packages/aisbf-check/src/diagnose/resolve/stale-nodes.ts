@@ -1,16 +1,16 @@
-import { inventoryRowsOf } from '../../../changes/sources.js';
-import { saysDisabled, whyDisabled } from '../../../engine/chat/disabled-providers.js';
-import { casesWithIds, identityOf } from '../../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { makeClaim } from '../../claims/make-claim.js';
-import { decisiveChat, modelOfChat } from '../../facts/answerers.js';
-import { isUnknownRoute } from '../../facts/case-kinds.js';
-import { passesOnSomeNode } from '../../facts/node-comparisons.js';
-import { nodesOnOtherDatabase } from '../../facts/node-states.js';
-import { directCallsToProvider } from '../../facts/provider-calls.js';
-import { wholeClusterSuspect } from '../../facts/suspects.js';
-import type { Claim } from '../../rule.js';
-import { absorbing, failuresOf, type Law, suspectsOf } from './law.js';
+import { inventoryRowsOf } from '../../changes/sources.js';
+import { saysDisabled, whyDisabled } from '../../engine/chat/disabled-providers.js';
+import { casesWithIds, identityOf } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { makeClaim } from '../claims/make-claim.js';
+import { decisiveChat, modelOfChat } from '../facts/answerers.js';
+import { isUnknownRoute } from '../facts/case-kinds.js';
+import { passesOnSomeNode } from '../facts/node-comparisons.js';
+import { nodesOnOtherDatabase } from '../facts/node-states.js';
+import { directCallsToProvider } from '../facts/provider-calls.js';
+import { wholeClusterSuspect } from '../facts/suspects.js';
+import type { Claim } from '../rule.js';
+import { absorbing, failuresOf, type Law, suspectsOf } from './claim-helpers.js';
 
 /** A user's own provider, rotation or autoselect, which is a row in MySQL. */
 export interface OwnItem {

@@ -1,11 +1,11 @@
 import { maxBy } from 'es-toolkit';
-import { casesWithIds, isFailedCase, unique } from '../../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import type { CaseId } from '../../../model/case-id.js';
-import type { FactorName } from '../../../model/finding.js';
-import { severityRank } from '../../../model/severity.js';
-import type { Severity } from '../../../model/test-case.js';
-import type { Claim } from '../../rule.js';
+import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { CaseId } from '../../model/case-id.js';
+import type { FactorName } from '../../model/finding.js';
+import { severityRank } from '../../model/severity.js';
+import type { Severity } from '../../model/test-case.js';
+import type { Claim } from '../rule.js';
 
 /** A law holds for every finding, whichever rule proposed it. It returns the claims, corrected where they break it. */
 export type Law = (view: RunView, claims: readonly Claim[]) => readonly Claim[];

@@ -1,14 +1,14 @@
 import { isEqual, omit, uniqWith } from 'es-toolkit';
-import { groupedBy, unique } from '../../../judge/result-queries.js';
-import type { RunView } from '../../../judge/run-view.js';
-import type { FactorName } from '../../../model/finding.js';
-import { suspectsName } from '../../../model/fingerprint.js';
-import { decisiveChat, errorKeyOf, modelOfChat } from '../../facts/answerers.js';
-import { errorResponsesOf } from '../../facts/error-responses.js';
-import { majorityErrorClass } from '../../facts/stated-error.js';
-import { isAttributed } from '../../locate/cases/attributed-claim.js';
-import type { ChosenWording, Claim } from '../../rule.js';
-import { failuresOf, highestSeverity, type Law, replacing, suspectsOf } from './law.js';
+import { groupedBy, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import type { FactorName } from '../../model/finding.js';
+import { suspectsName } from '../../model/fingerprint.js';
+import { decisiveChat, errorKeyOf, modelOfChat } from '../facts/answerers.js';
+import { errorResponsesOf } from '../facts/error-responses.js';
+import { majorityErrorClass } from '../facts/stated-error.js';
+import { isAttributed } from '../locate/cases/attributed-claim.js';
+import type { ChosenWording, Claim } from '../rule.js';
+import { failuresOf, highestSeverity, type Law, replacing, suspectsOf } from './claim-helpers.js';
 
 /** These values of a wording name the suspect itself. */
 export const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
