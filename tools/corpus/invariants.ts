@@ -1,6 +1,6 @@
 import type { Assessment, Finding, RunView } from 'aisbf-check';
 
-// The five laws of docs/internals/diagnosis.md, as properties. They read the report as a user does, and share no code with their enforcement.
+// The five invariants of docs/internals/diagnosis.md, as properties. They read the report as a user does, and share no code with their enforcement.
 
 type Case = RunView['cells'][number];
 
@@ -85,7 +85,7 @@ const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
   "1: confines a provider's error to nodes, and other nodes returned it too": (subject) =>
     confinesProvider(subject) &&
     responsesElsewhere(subject).some(({ body }) => subject.failures.some((failure) => bodyOf(subject.view, failure) === body)),
-  "1: confines a provider's error to nodes, with counts that a coin would give": (subject) =>
+  "1: confines a provider's error to nodes, with counts that chance would give": (subject) =>
     confinesProvider(subject) &&
     !says(subject.finding, /\b40[0-4]\b/) &&
     responsesElsewhere(subject).filter(({ status }) => status === 200).length + subject.failures.length < 6,
@@ -117,11 +117,11 @@ const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     STOCK_CHECKS.test(finding.firstCheck) && isLostAlike(failures),
 };
 
-/** Returns one line for each law that a finding of the run breaks. */
-export function brokenLaws({ view, causes, document: { findings } }: Assessment): readonly string[] {
+/** Returns one line for each invariant that a finding of the run breaks. */
+export function brokenInvariants({ view, causes, document: { findings } }: Assessment): readonly string[] {
   return findings.flatMap((finding) => {
     const failures = view.cells.filter(({ id, verdict }) => verdict.status === 'fail' && causes.get(id)?.includes(finding) === true);
     const subject = { finding, others: findings.filter((other) => other !== finding), view, failures };
-    return Object.entries(BREACHES).flatMap(([breach, applies]) => (applies(subject) ? `${finding.id} breaks law ${breach}` : []));
+    return Object.entries(BREACHES).flatMap(([breach, applies]) => (applies(subject) ? `${finding.id} breaks invariant ${breach}` : []));
   });
 }

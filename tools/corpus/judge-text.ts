@@ -3,7 +3,7 @@ import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
 import { departures } from './departures.js';
 import { errorsIn } from './errors-in.js';
 import { brokenFindingRules } from './finding-rules.js';
-import { brokenLaws } from './invariants.js';
+import { brokenInvariants } from './invariants.js';
 import { eventsIn } from './pack.js';
 import { plantBlame } from './planted-blame.js';
 import { quotedErrors } from './quoted-errors.js';
@@ -51,7 +51,7 @@ export function judgeText(text: string, faults: readonly InForce[], wanted?: Wan
       ...(wanted === undefined ? errorsIn(findings, faults) : departures(document, wanted)),
       ...brokenVerdictRules(assessment),
       ...brokenFindingRules(assessment),
-      ...brokenLaws(assessment),
+      ...brokenInvariants(assessment),
       ...waived.wrong,
       ...planted
         .filter(({ kind, isSameKind, isRejected }) => kind === 'node' && isSameKind && !isRejected)

@@ -7,8 +7,8 @@ import { severityRank } from '../../model/severity.js';
 import type { Severity } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
 
-/** A law holds for every finding, whichever rule proposed it. It returns the claims, corrected where they break it. */
-export type Law = (view: RunView, claims: readonly Claim[]) => readonly Claim[];
+/** The work of one pass: it takes all claims so far, and returns the claims for the next pass. */
+export type PassFunction = (view: RunView, claims: readonly Claim[]) => readonly Claim[];
 
 export const suspectsOf = ({ finding }: Claim, kind: FactorName): readonly string[] =>
   finding.culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);

@@ -10,7 +10,7 @@ import { isCompleted } from '../facts/provider-calls.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
 import { isAttributed } from '../locate/cases/attributed-claim.js';
 import type { Claim } from '../rule.js';
-import { failuresOf, type Law } from './claim-helpers.js';
+import { failuresOf, type PassFunction } from './claim-helpers.js';
 
 /** The quickest chats of all providers on all nodes are alike if they differ by at most this factor. */
 const MAX_SPREAD = 2;
@@ -66,4 +66,4 @@ function withTimeoutsAsOne(view: RunView, claims: readonly Claim[]): readonly Cl
   return [...others, { ...claim, replaced: aboutTimeouts }];
 }
 
-export const withCommonSlowness: Law = (view, claims) => withTimeoutsAsOne(view, withLateChatsAsOne(view, claims));
+export const withCommonSlowness: PassFunction = (view, claims) => withTimeoutsAsOne(view, withLateChatsAsOne(view, claims));

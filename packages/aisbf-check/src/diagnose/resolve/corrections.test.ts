@@ -88,7 +88,7 @@ describe('what works outranks the majority', () => {
   });
 });
 
-describe('the stores are witnesses', () => {
+describe('nodes are stale if the stores disagree with them', () => {
   const unknown = instead(withModel(/alice-home/), answered(400, { detail: "User provider 'alice-home' not found" }));
   const checks = [...CHECKS, 'shared-database'];
 

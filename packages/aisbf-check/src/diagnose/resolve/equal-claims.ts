@@ -8,7 +8,7 @@ import { errorResponsesOf } from '../facts/error-responses.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { isAttributed } from '../locate/cases/attributed-claim.js';
 import type { ChosenWording, Claim } from '../rule.js';
-import { failuresOf, highestSeverity, type Law, replacing, suspectsOf } from './claim-helpers.js';
+import { failuresOf, highestSeverity, type PassFunction, replacing, suspectsOf } from './claim-helpers.js';
 
 /** These values of a wording name the suspect itself. */
 export const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
@@ -80,5 +80,5 @@ function mergeAlong(view: RunView, claims: readonly Claim[], kind: FactorName): 
 const MERGED_KINDS: readonly FactorName[] = ['node', 'identity', 'spec', 'everything'];
 
 /** Equal claims against several nodes or identities are one. */
-export const mergeEqualClaims: Law = (view, claims) =>
+export const mergeEqualClaims: PassFunction = (view, claims) =>
   claims.length < 2 ? claims : MERGED_KINDS.reduce((all, kind) => mergeAlong(view, all, kind), claims);

@@ -8,7 +8,7 @@ import { claimsForSkippedRoutes } from '../rules/skipped-routes.js';
 import { attachSpecsToClaims } from '../specs/known-causes.js';
 import { claimsForSpecs } from '../specs/spec-claims.js';
 import { chooseCauses } from './choose.js';
-import { explainedBy, type Law } from './claim-helpers.js';
+import { explainedBy, type PassFunction } from './claim-helpers.js';
 import { replaceWithCommonCause } from './common-cause.js';
 import { withCommonSlowness } from './common-slowness.js';
 import { requireControls } from './controls/provider-controls.js';
@@ -16,7 +16,7 @@ import { absorbEffects } from './effects/provider-effects.js';
 import { mergeEqualClaims } from './equal-claims.js';
 import { locatedClaims } from './located-claims.js';
 import { mergeBySource } from './merge-by-source.js';
-import { hearStores } from './stale-nodes.js';
+import { blameNodesIfStoresDisagree } from './stale-nodes.js';
 import { requireControlsForTimeouts } from './timeouts/timeouts.js';
 import { detachUnrelatedCooldowns } from './unrelated-cooldowns.js';
 import { verifyClaims } from './verify.js';
@@ -33,14 +33,14 @@ export interface Pass {
    * - `settle` sees the whole run.
    */
   readonly stage: 'choose' | 'locate' | 'settle';
-  readonly run: Law;
+  readonly run: PassFunction;
 }
 
 const adding =
-  (propose: Law): Law =>
+  (propose: PassFunction): PassFunction =>
   (view, claims) => [...claims, ...propose(view, claims)];
 
-const forSkippedRoutes: Law = (view, claims) => {
+const forSkippedRoutes: PassFunction = (view, claims) => {
   const causes = claims.map(({ finding, explains }) => ({ finding, cells: explains }));
   return claimsForSkippedRoutes(view, () => new Set([...explainedBy(claims), ...missingResults(view, causes)]));
 };
@@ -83,7 +83,7 @@ export const PASSES: readonly Pass[] = [
   { name: 'what-works', record: 'new-address-on-one-node', stage: 'settle', run: preferWhatWorks },
   { name: 'controls', record: 'error-in-every-second-200', stage: 'settle', run: requireControls },
   { name: 'time-out-controls', record: 'healthy-lab', stage: 'settle', run: requireControlsForTimeouts },
-  { name: 'hear-stores', record: 'user-provider-renamed', stage: 'settle', run: hearStores },
+  { name: 'stale-nodes', record: 'user-provider-renamed', stage: 'settle', run: blameNodesIfStoresDisagree },
   { name: 'absorb-effects', record: 'error-in-every-second-200', stage: 'settle', run: absorbEffects },
   { name: 'merge-equal', record: 'new-key-on-one-node', stage: 'settle', run: mergeEqualClaims },
   { name: 'verify', record: 'node-disabled-provider@aisbf-1-alpha', stage: 'settle', run: verifyClaims },

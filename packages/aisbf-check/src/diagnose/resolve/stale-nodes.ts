@@ -10,7 +10,7 @@ import { nodesOnOtherDatabase } from '../facts/node-states.js';
 import { directCallsToProvider } from '../facts/provider-calls.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
 import type { Claim } from '../rule.js';
-import { absorbing, failuresOf, type Law, suspectsOf } from './claim-helpers.js';
+import { absorbing, failuresOf, type PassFunction, suspectsOf } from './claim-helpers.js';
 
 /** A user's own provider, rotation or autoselect, which is a row in MySQL. */
 export interface OwnItem {
@@ -48,11 +48,11 @@ export function unknownItemsOf(view: RunView, claim: Claim): readonly OwnItem[] 
   const failures = failuresOf(view, claim);
   const items = failures.flatMap((failure) => itemThatNoNodeKnows(view, failure) ?? []);
   const isAboutRoute = claim.finding.culprits.every(({ factor }) => factor === 'route' || factor === 'spec' || factor === 'identity');
-  return (isAboutRoute || claim.rule === 'witnesses') && items.length === failures.length ? items : [];
+  return (isAboutRoute || claim.rule === 'stale-nodes') && items.length === failures.length ? items : [];
 }
 
 function claimOfStaleNodes(view: RunView, claim: Claim): Claim {
-  const stale = makeClaim('witnesses', {
+  const stale = makeClaim('stale-nodes', {
     finding: {
       id: 'node-stale-user-config',
       variant: nodesOnOtherDatabase(view).size > 0 ? 'other-database' : 'lacks-row',
@@ -81,7 +81,7 @@ function afterSwitches(view: RunView, claim: Claim, provider: string): Claim {
 }
 
 /** If all nodes agree and the declared MySQL or Redis says otherwise, the fault is one of infrastructure. */
-export const hearStores: Law = (view, claims) =>
+export const blameNodesIfStoresDisagree: PassFunction = (view, claims) =>
   claims.map((claim) => {
     const items = unknownItemsOf(view, claim);
     if (items.length > 0 && items.every(({ isStored }) => isStored)) return claimOfStaleNodes(view, claim);

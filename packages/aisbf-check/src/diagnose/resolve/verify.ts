@@ -13,7 +13,7 @@ import { attributionsOf } from '../locate/cases/remainder.js';
 import type { Claim } from '../rule.js';
 import { withSpecsAsRouteCalls } from '../specs/route-calls.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
-import { explainedBy, failuresOf, type Law, suspectsOf } from './claim-helpers.js';
+import { explainedBy, failuresOf, type PassFunction, suspectsOf } from './claim-helpers.js';
 import { locatedClaims } from './located-claims.js';
 import { COMPARED_KINDS, isComparison, isRefutedByControls } from './verify-suspects.js';
 
@@ -78,7 +78,7 @@ function locateAgain(view: RunView, refuted: Claim, upheld: readonly Claim[]): r
 }
 
 /** Holds every claim to the record, whoever made it: its suspects fail more than their controls, and no success contradicts its title. */
-export const verifyClaims: Law = (view, claims) => {
+export const verifyClaims: PassFunction = (view, claims) => {
   const [refuted, upheld] = partition(claims, (claim) => isRefuted(view, claim));
   return refuted.reduce((all, claim) => all.concat(locateAgain(view, claim, all)), upheld);
 };

@@ -21,7 +21,7 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { uncachedChatCommand } from '../phrases/follow-up.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
-import { absorbing, failuresOf, type Law, replacing, suspectsOf } from './claim-helpers.js';
+import { absorbing, failuresOf, type PassFunction, replacing, suspectsOf } from './claim-helpers.js';
 
 const FILE_OF_ITEM: Readonly<Record<string, string>> = {
   providers: 'providers.json',
@@ -159,7 +159,7 @@ function blameWhereItFails(view: RunView, claims: readonly Claim[], setting: Set
 }
 
 /** Where nodes differ in a setting, the suspects are those on which requests fail. The majority decides only if nothing fails. */
-export const preferWhatWorks: Law = (view, claims) => {
+export const preferWhatWorks: PassFunction = (view, claims) => {
   const differences = uniqBy(
     claims.flatMap((claim) => differencesOf(view, claim)),
     ({ cell }) => cell.part,

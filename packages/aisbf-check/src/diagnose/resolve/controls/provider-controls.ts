@@ -18,7 +18,7 @@ import { uncachedChatCommand } from '../../phrases/follow-up.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { claimsWithoutScope, isSpecClaim } from '../../specs/spec-claims.js';
-import { absorbing, failuresOf, highestSeverity, type Law, replacing, suspectsOf, withFacts } from '../claim-helpers.js';
+import { absorbing, failuresOf, highestSeverity, type PassFunction, replacing, suspectsOf, withFacts } from '../claim-helpers.js';
 import { type ComparedCalls, compareCalls } from './compared-calls.js';
 import { isBeyondChance } from './significance.js';
 
@@ -155,10 +155,10 @@ function withControlsForSpecs(view: RunView, claim: Claim): readonly Claim[] {
 }
 
 /**
- * "Only" needs a control: equal requests that were sent and passed elsewhere, no such failure there, and counts that a coin would not give.
+ * "Only" needs a control: equal requests that were sent and passed elsewhere, no such failure there, and counts that chance would not give.
  * A claim without them names the provider or the spec.
  */
-export const requireControls: Law = (view, claims) => {
+export const requireControls: PassFunction = (view, claims) => {
   // The requests of several machines are compared when their claims are joined.
   if (view.vantages !== undefined) return claims;
   const byProvider = [...groupedBy(claims, (claim) => confinedProvider(view, claim))];

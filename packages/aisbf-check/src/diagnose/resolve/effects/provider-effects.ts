@@ -27,7 +27,7 @@ import type { Claim } from '../../rule.js';
 import { failedAssertionOf } from '../../specs/equal-requests.js';
 import { mayChangeResponses } from '../../specs/known-causes.js';
 import { isSpecClaim } from '../../specs/spec-claims.js';
-import { absorbing, failuresOf, type Law, replacing, suspectsOf, withFacts } from '../claim-helpers.js';
+import { absorbing, failuresOf, type PassFunction, replacing, suspectsOf, withFacts } from '../claim-helpers.js';
 import { attachUnsentSpecs } from './unsent-specs.js';
 
 const hasFailedBefore = (view: RunView, provider: string, chat: Exchange): boolean =>
@@ -170,7 +170,7 @@ function withKnownAlternative(view: RunView, claims: readonly Claim[], effect: C
 }
 
 /** A claim that only says what fails goes under the claim against the provider that makes it fail. */
-const absorbProviderEffects: Law = (view, claims) =>
+const absorbProviderEffects: PassFunction = (view, claims) =>
   claims
     .filter(
       (claim) =>
@@ -180,7 +180,7 @@ const absorbProviderEffects: Law = (view, claims) =>
     )
     .reduce((all, effect) => withCauseOf(view, all, effect), claims);
 
-export const absorbEffects: Law = (view, claims) =>
+export const absorbEffects: PassFunction = (view, claims) =>
   attachUnsentSpecs(
     view,
     [withFirstCauseOf, withNeighbourAsCause, withKnownAlternative].reduce(

@@ -7,7 +7,7 @@ import { isCompleted } from '../../facts/provider-calls.js';
 import { specsUnsentAfterHang } from '../../facts/unsent-specs.js';
 import type { Claim } from '../../rule.js';
 import { passesThroughSuspects } from '../../specs/known-causes.js';
-import { type Law, suspectsOf, withFacts } from '../claim-helpers.js';
+import { type PassFunction, suspectsOf, withFacts } from '../claim-helpers.js';
 
 const mayHangChats = (view: RunView, { finding, explains }: Claim): boolean =>
   finding.severity !== 'warning' &&
@@ -27,7 +27,7 @@ function redisHint(view: RunView, claim: Claim): readonly string[] {
 }
 
 /** The specs that were not sent because chats hang go under the first error that can make them hang. */
-export const attachUnsentSpecs: Law = (view, claims) => {
+export const attachUnsentSpecs: PassFunction = (view, claims) => {
   const unsent = new Set(specsUnsentAfterHang(view));
   if (unsent.size === 0) return claims;
   return claims.map((claim) => {

@@ -14,7 +14,7 @@ import { nodeSuspect, providerSuspect, wholeClusterSuspect } from '../../facts/s
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
-import { absorbing, failuresOf, type Law, replacing, suspectsOf, withFacts } from '../claim-helpers.js';
+import { absorbing, failuresOf, type PassFunction, replacing, suspectsOf, withFacts } from '../claim-helpers.js';
 
 // A request that times out does not say where it waited, so any component on its way may seem to fail.
 
@@ -170,7 +170,7 @@ function withBlockingProviderAsCause(view: RunView, claims: readonly Claim[], cl
 }
 
 /** "Only" needs a control, also where requests time out. */
-export const requireControlsForTimeouts: Law = (view, proposed) => {
+export const requireControlsForTimeouts: PassFunction = (view, proposed) => {
   const claims = withStoreAsCause(view, withControlsForBalancer(view, proposed));
   // A claim that has absorbed another is a cause, and is no longer in the list as it was.
   return [withCauseOfTimeouts, withBlockingProviderAsCause].reduce(
