@@ -1,7 +1,7 @@
 import { minBy } from 'es-toolkit';
-import type { TimeSpan } from './moments.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 import { findFailureThreshold } from './split.js';
+import type { TimeSpan } from './time-spans.js';
 
 /** Counts the leading items of a sorted list that meet a condition, by binary search. */
 function countLeading(sorted: readonly number[], meets: (value: number) => boolean): number {

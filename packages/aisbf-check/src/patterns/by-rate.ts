@@ -1,7 +1,7 @@
-import { logChoose } from './chance.js';
 import { countFailureStreaks } from './outages.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 import { findFailureThreshold } from './split.js';
+import { logChoose } from './statistics.js';
 
 /** The pattern needs at least this many rejected requests, and as many accepted ones. */
 const MIN_OF_EACH_OUTCOME = 4;

@@ -1,7 +1,7 @@
-import { spanLengthMs, type TimeSpan } from './moments.js';
 import { pausesOf } from './pauses.js';
 import type { DetectedPattern, Sample } from './sample.js';
 import { detectConstantSlowness } from './slowness.js';
+import { spanLengthMs, type TimeSpan } from './time-spans.js';
 
 export interface Delay extends DetectedPattern {
   /** The responses that show the delay. */

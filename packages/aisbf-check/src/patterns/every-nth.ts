@@ -1,6 +1,6 @@
 import { maxBy } from 'es-toolkit';
-import { binomial } from './chance.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
+import { binomial } from './statistics.js';
 
 /** The requests at the positions `first`, `first + every` and so on failed, and no others. Positions count from 1. */
 export interface Period {

@@ -6,10 +6,10 @@ import { detectFailuresByLoad } from './by-load.js';
 import { detectFailuresByRate } from './by-rate.js';
 import { detectFailuresBySize } from './by-size.js';
 import { detectFailuresByWorker } from './by-worker.js';
-import { SIGNIFICANCE_LEVEL } from './chance.js';
 import { detectEveryNthFailing } from './every-nth.js';
 import { detectOutages, detectPermanentStop } from './outages.js';
 import { type DetectedPattern, type FailurePattern, failuresIn, type Sample } from './sample.js';
+import { SIGNIFICANCE_LEVEL } from './statistics.js';
 
 /** The first wins a tie, so the detectors of a continuous outage come first. */
 const DETECTORS: readonly FailurePattern[] = [

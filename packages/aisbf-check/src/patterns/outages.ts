@@ -1,5 +1,5 @@
-import { logChoose } from './chance.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
+import { logChoose } from './statistics.js';
 
 /** A streak is a sequence of failed requests without a success between them. */
 export const countFailureStreaks = (samples: readonly Sample[]): number =>

@@ -1,4 +1,4 @@
-import { countSeparateIncidents, spanLengthMs, type TimeSpan } from './moments.js';
+import { countSeparateIncidents, spanLengthMs, type TimeSpan } from './time-spans.js';
 
 /** A response that takes this long counts as a pause. Clients notice such a delay, and a healthy process never causes it. */
 export const PAUSE_MS = 500;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { binomial, chanceOfExcess } from './chance.js';
 import { periodOf } from './every-nth.js';
+import { binomial, chanceOfExcess } from './statistics.js';
 
 const failing = (of: number, at: (position: number) => boolean): readonly boolean[] => Array.from({ length: of }, (_, index) => at(index));
 

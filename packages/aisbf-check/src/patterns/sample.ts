@@ -3,7 +3,7 @@ import { failureText } from '../model/failure-text.js';
 import { pathRoot } from '../model/path-root.js';
 import type { PatternName } from '../model/pattern-name.js';
 import type { HttpRequest } from '../model/probe-request.js';
-import type { TimeSpan } from './moments.js';
+import type { TimeSpan } from './time-spans.js';
 
 /** One request to a component, reduced to what the detectors of failure patterns need. */
 export interface Sample extends TimeSpan {

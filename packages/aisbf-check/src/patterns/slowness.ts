@@ -1,5 +1,5 @@
-import { overlapsOrJustPrecedes, spanLengthMs, type TimeSpan } from './moments.js';
 import { isSlow, type SlowThreshold } from './slow-thresholds.js';
+import { overlapsOrJustPrecedes, spanLengthMs, type TimeSpan } from './time-spans.js';
 
 /** A component is called slow only after this many slow responses. Fewer may all come from one pause. */
 export const MIN_SLOW_RESPONSES = 6;

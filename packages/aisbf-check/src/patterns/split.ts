@@ -1,6 +1,6 @@
 import { minBy } from 'es-toolkit';
-import { logChoose } from './chance.js';
 import { failuresIn, type Sample } from './sample.js';
+import { logChoose } from './statistics.js';
 
 /** At most this share of the failures may lack the property. Exceptions are allowed because a run does not record every request. */
 const MAX_UNEXPLAINED_SHARE = 0.1;

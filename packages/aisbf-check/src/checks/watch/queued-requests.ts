@@ -4,8 +4,8 @@
 import { groupBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import type { CheckContext } from '../../engine/check.js';
-import { overlaps, overlapsOrJustPrecedes } from '../../patterns/moments.js';
 import { PAUSE_MS } from '../../patterns/pauses.js';
+import { overlaps, overlapsOrJustPrecedes } from '../../patterns/time-spans.js';
 
 /** A delay counts as queueing if it is below this multiple of the time that the blocking request takes on other nodes. */
 const MAX_FACTOR_OVER_CONTROLS = 2;

@@ -10,10 +10,10 @@ import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import { idleTimes, MIN_FAILURES_AFTER_IDLING } from '../../patterns/after-idling.js';
 import type { Delay } from '../../patterns/delay-pattern.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
-import { overlapsOrJustPrecedes } from '../../patterns/moments.js';
 import { lateWhileOthersFast, PAUSE_MS } from '../../patterns/pauses.js';
 import { failuresIn, type Sample, sampleOf } from '../../patterns/sample.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
+import { overlapsOrJustPrecedes } from '../../patterns/time-spans.js';
 import { requestKindOf } from './queued-requests.js';
 import { confirmSuspect, MAX_CONFIRMATION_ROUNDS } from './window.js';
 

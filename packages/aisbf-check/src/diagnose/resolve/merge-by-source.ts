@@ -11,9 +11,9 @@ import {
   servingNodeOf,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { failureOriginsIn } from '../../patterns/failure-origins.js';
 import { failuresIn } from '../../patterns/sample.js';
 import type { RequestSeries } from '../../patterns/series.js';
-import { failureOriginsIn } from '../../patterns/sources.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { blamesSuspectsOf, isBasedOnFailureIn, patternOfSeries, requestSeriesOfRun, suspectsOfSeries } from '../facts/failure-patterns.js';

@@ -5,7 +5,7 @@ import { withoutClaimsOnDeparted } from '../rules/dns-nodes.js';
 import { claimsForExceededLimits } from '../rules/exceeded-limits.js';
 import { claimsForFlakyTests } from '../rules/flaky-tests.js';
 import { claimsForSkippedRoutes } from '../rules/skipped-routes.js';
-import { attachSpecsToClaims } from '../specs/known-causes.js';
+import { attachSpecsToClaims } from '../specs/attach-to-claims.js';
 import { claimsForSpecs } from '../specs/spec-claims.js';
 import { chooseCauses } from './choose.js';
 import { explainedBy, type PassFunction } from './claim-helpers.js';

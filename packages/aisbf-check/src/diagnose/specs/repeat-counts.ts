@@ -1,6 +1,6 @@
 import { dataString, failedWith, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
-import { chanceOfExcess, type Rate } from '../../patterns/chance.js';
+import { chanceOfExcess, type Rate } from '../../patterns/statistics.js';
 import { timedOut } from '../facts/node-states.js';
 
 /** 3 failed repeats against 6 passed controls meet this limit, and so do 4 against 4. */

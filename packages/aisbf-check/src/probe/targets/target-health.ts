@@ -1,10 +1,10 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest, ProbeRequest, TlsRequest } from '../../model/probe-request.js';
-import { countSeparateIncidents } from '../../patterns/moments.js';
 import { needsTokenLookup } from '../../patterns/series.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { MIN_WAITS_IF_BUSY } from '../../patterns/slowness.js';
+import { countSeparateIncidents } from '../../patterns/time-spans.js';
 import { withheldOutcome } from '../scheduler/permissions.js';
 import { countsAgainstTarget, isTimedOut, type Ledger, type Ledgers, type Seen } from './ledger.js';
 import { isStoreHanging, longestQueueMs } from './time-limits.js';

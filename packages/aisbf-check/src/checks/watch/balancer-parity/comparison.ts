@@ -2,8 +2,8 @@ import { balancerRootRequests } from '../../../engine/balancer/balancer-roots.js
 import { isEvidenceOfTarget, type RootRequest } from '../../../engine/balancer/root-request.js';
 import type { RootTraffic } from '../../../engine/balancer/root-traffic.js';
 import type { CheckContext } from '../../../engine/check.js';
-import { chanceOfExcess, type Rate } from '../../../patterns/chance.js';
 import { periodOf } from '../../../patterns/every-nth.js';
+import { chanceOfExcess, type Rate } from '../../../patterns/statistics.js';
 
 /** The balancer counts as failing more often than its nodes if the probability of a coincidence is at most this. */
 const SIGNIFICANCE_LEVEL = 0.05;

@@ -1,8 +1,8 @@
 import { fail } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
-import { countSeparateIncidents, spanLengthMs, type TimeSpan } from '../../../patterns/moments.js';
 import { isSlow } from '../../../patterns/slow-thresholds.js';
 import { detectConstantSlowness, MIN_SLOW_RESPONSES } from '../../../patterns/slowness.js';
+import { countSeparateIncidents, spanLengthMs, type TimeSpan } from '../../../patterns/time-spans.js';
 import type { BalancerParityKind } from './kind.js';
 
 const quickestMs = (spans: readonly TimeSpan[]): number =>

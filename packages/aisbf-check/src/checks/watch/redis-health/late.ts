@@ -1,11 +1,11 @@
 import { groupBy } from 'es-toolkit';
 import type { Responses } from '../../../engine/judging.js';
 import type { Observation, StoreWatch } from '../../../model/observation.js';
-import { overlaps, spanLengthMs, type TimeSpan } from '../../../patterns/moments.js';
 import { PAUSE_MS, pausesOf } from '../../../patterns/pauses.js';
 import { quantile } from '../../../patterns/quantile.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
 import { NEARLY_ALL } from '../../../patterns/split.js';
+import { overlaps, spanLengthMs, type TimeSpan } from '../../../patterns/time-spans.js';
 
 /** The timestamps of requests and of the Redis watch can be a few milliseconds apart. */
 const SLACK_MS = 10;

@@ -4,7 +4,7 @@ import { fail, pass } from '../../../engine/results.js';
 import type { StoreWatch } from '../../../model/observation.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { TestResult } from '../../../model/test-result.js';
-import { spanLengthMs } from '../../../patterns/moments.js';
+import { spanLengthMs } from '../../../patterns/time-spans.js';
 import type { RedisHealthKind } from './kind.js';
 import { compareWithControls, isAlwaysSlow, isProvenLate, medianChatDurations } from './late.js';
 import { watchRedis } from './watch.js';

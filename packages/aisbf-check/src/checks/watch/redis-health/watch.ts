@@ -8,8 +8,8 @@ import { sharedAcrossCases } from '../../../engine/shared.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { Observation, StoreWatch } from '../../../model/observation.js';
 import type { HttpRequest, RedisRequest } from '../../../model/probe-request.js';
-import { spanLengthMs } from '../../../patterns/moments.js';
 import { PAUSE_MS } from '../../../patterns/pauses.js';
+import { spanLengthMs } from '../../../patterns/time-spans.js';
 import { mayRepeatReads } from '../repeated-reads.js';
 import { isProvenLate, lateReplies, type SlowReply } from './late.js';
 

@@ -12,7 +12,7 @@ import {
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { PatternName } from '../../../model/pattern-name.js';
-import { failureOriginsIn } from '../../../patterns/sources.js';
+import { failureOriginsIn } from '../../../patterns/failure-origins.js';
 import { isUnknownToken } from '../../facts/case-kinds.js';
 import { requestSeriesOfRun } from '../../facts/failure-patterns.js';
 import { isServerError } from '../../facts/look-ups.js';

@@ -4,8 +4,8 @@ import { failedWith, groupedBy, plural, probedNodesOf, unique } from '../../../j
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
 import { suspectsName } from '../../../model/fingerprint.js';
-import { binomial } from '../../../patterns/chance.js';
 import { showsStandstill } from '../../../patterns/standstills.js';
+import { binomial } from '../../../patterns/statistics.js';
 import { evidenceOf } from '../../claims/evidence.js';
 import { makeClaim } from '../../claims/make-claim.js';
 import type { NamedFinding } from '../../claims/named-finding.js';

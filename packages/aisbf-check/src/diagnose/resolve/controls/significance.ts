@@ -1,4 +1,4 @@
-import { binomial, chanceOfExcess, type Rate } from '../../../patterns/chance.js';
+import { binomial, chanceOfExcess, type Rate } from '../../../patterns/statistics.js';
 
 /** The significance level of the test against a failure rate of 50 %. */
 const SIGNIFICANCE_AT_HALF = 0.05;

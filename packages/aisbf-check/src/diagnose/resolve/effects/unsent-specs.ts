@@ -6,7 +6,7 @@ import { timedOut } from '../../facts/node-states.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { specsUnsentAfterHang } from '../../facts/unsent-specs.js';
 import type { Claim } from '../../rule.js';
-import { passesThroughSuspects } from '../../specs/known-causes.js';
+import { passesThroughSuspects } from '../../specs/attach-to-claims.js';
 import { type PassFunction, suspectsOf, withFacts } from '../claim-helpers.js';
 
 const mayHangChats = (view: RunView, { finding, explains }: Claim): boolean =>

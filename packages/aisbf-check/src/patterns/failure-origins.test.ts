@@ -6,9 +6,9 @@ import { redisRequest } from '../engine/probes/redis.js';
 import { sqlRequest } from '../engine/probes/sql.js';
 import type { Observation, Outcome } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
+import { failureOriginsIn } from './failure-origins.js';
 import { failurePatternOf } from './failure-pattern.js';
 import { groupRequestsBySite } from './series.js';
-import { failureOriginsIn } from './sources.js';
 
 const ctx = context();
 
