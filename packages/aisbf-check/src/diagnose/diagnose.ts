@@ -27,7 +27,7 @@ import { allRules } from './rules/registry.js';
 import { diagnoseShard } from './rules/shard-finding.js';
 import { withSpecsAsRouteCalls } from './specs/route-calls.js';
 import { isSpecClaim } from './specs/spec-claims.js';
-import { findingsOfUnclearSpecs, hasComeTrue } from './specs/unclear-specs.js';
+import { findingsOfUnclearSpecs, isCoveredByDroppedFieldClaims } from './specs/unclear-specs.js';
 
 /** A user's rule may give the claim of a built-in one other texts, which its definition must not overwrite. */
 function withOwnTexts(claim: Claim): Claim {
@@ -102,7 +102,7 @@ export function diagnoseFully(
     claim,
     finding: withNodeAddresses(cluster, Object.assign(findingOf(view, ruleView, claim), identities[index])),
   }));
-  const [implied, unclear] = partition(findingsOfUnclearSpecs(view), (finding) => hasComeTrue(finding, claims));
+  const [implied, unclear] = partition(findingsOfUnclearSpecs(view), (finding) => isCoveredByDroppedFieldClaims(finding, claims));
   const withoutClaim = [...findingsOfMissingNodes(cluster), ...coverageFindingsOf(view), ...unclear].map((finding) => ({ finding }));
   const proposed = () => claimsByRules(ruleView, rules, []).map(({ finding }) => finding);
   const findings = applyWaivers(view, [...described, ...withoutClaim], now, () => [...implied, ...proposed()]);

@@ -1,4 +1,4 @@
-import { type FailurePattern, failuresIn, type Sample } from './sample.js';
+import { failuresIn, type PatternDetector, type Sample } from './sample.js';
 import { findFailureThreshold } from './split.js';
 
 /** Fewer failures are not enough to show this pattern. */
@@ -18,13 +18,13 @@ export const idleTimes = (samples: readonly Sample[], lag = 1): readonly number[
  * Detects requests that fail after an idle time, which points to closed keep-alive connections.
  * A balancer uses its upstream nodes in turn, with one connection each. So the number of upstreams is tried as a lag too.
  */
-export const detectFailuresAfterIdling: FailurePattern = (samples) => {
+export const detectFailuresAfterIdling: PatternDetector = (samples) => {
   if (failuresIn(samples).length < MIN_FAILURES_AFTER_IDLING) return undefined;
   const upstreamCount = new Set(samples.map(({ upstream }) => upstream)).size;
   const lags = [...COMMON_LAGS, upstreamCount];
   const thresholds = lags.flatMap((lag) => findFailureThreshold(samples, idleTimes(samples, lag)) ?? []);
   const [best] = thresholds
     .filter(({ limit, failureRate }) => limit >= MIN_IDLE_MS && failureRate >= MIN_FAILURE_SHARE)
-    .toSorted((a, b) => a.logChance - b.logChance);
+    .toSorted((a, b) => a.logPValue - b.logPValue);
   return best && { ...best, pattern: 'after-idling', detail: `after an idle time of at least ${Math.round(best.limit)} ms` };
 };

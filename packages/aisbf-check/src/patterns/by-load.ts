@@ -1,5 +1,5 @@
 import { minBy } from 'es-toolkit';
-import { type FailurePattern, failuresIn, type Sample } from './sample.js';
+import { failuresIn, type PatternDetector, type Sample } from './sample.js';
 import { findFailureThreshold } from './split.js';
 import type { TimeSpan } from './time-spans.js';
 
@@ -40,10 +40,10 @@ function inFlightCounts(samples: readonly Sample[]): readonly number[] {
 /** Fewer failures may be chance, or the effect of a restart. */
 const MIN_FAILURES = 3;
 
-export const detectFailuresByLoad: FailurePattern = (samples) => {
+export const detectFailuresByLoad: PatternDetector = (samples) => {
   if (failuresIn(samples).length < MIN_FAILURES) return undefined;
   // Two measures of load are tried. The count in flight is exact only if requests arrive in the order in which they were sent.
   const thresholds = [inFlightCounts(samples), overlapCounts(samples)].flatMap((loads) => findFailureThreshold(samples, loads) ?? []);
-  const best = minBy(thresholds, ({ logChance }) => logChance);
+  const best = minBy(thresholds, ({ logPValue }) => logPValue);
   return best && { ...best, pattern: 'by-load', detail: `while ${best.limit} or more others were in flight` };
 };

@@ -1,5 +1,5 @@
 import { countFailureStreaks } from './outages.js';
-import { type FailurePattern, failuresIn, type Sample } from './sample.js';
+import { failuresIn, type PatternDetector, type Sample } from './sample.js';
 import { findFailureThreshold } from './split.js';
 import { logChoose } from './statistics.js';
 
@@ -30,7 +30,7 @@ function countMisses(samples: readonly Sample[], burst: number, perSecond: numbe
   return misses;
 }
 
-/** The logarithm of probability 1. As a `logChance`, it means that there is no evidence for the pattern. */
+/** The logarithm of probability 1. As a `logPValue`, it means that there is no evidence for the pattern. */
 const NO_EVIDENCE = 0;
 
 const WINDOW_MS = 2000;
@@ -45,7 +45,7 @@ function recentRequestCounts(samples: readonly Sample[]): readonly number[] {
 }
 
 /** Tests whether a token bucket, as in nginx, Envoy and HAProxy, predicts which requests fail. */
-export const detectFailuresByRate: FailurePattern = (samples) => {
+export const detectFailuresByRate: PatternDetector = (samples) => {
   const failures = failuresIn(samples).length;
   const rarerOutcomeCount = Math.min(failures, samples.length - failures);
   const firstFailureIndex = samples.findIndex(({ failed }) => failed);
@@ -62,7 +62,7 @@ export const detectFailuresByRate: FailurePattern = (samples) => {
   // The simulation fails if concurrent requests race for a token. So a second test asks whether failures follow many recent requests.
   const failsRepeatedly = countFailureStreaks(samples) >= MIN_OF_EACH_OUTCOME;
   const windowThreshold = failsRepeatedly ? findFailureThreshold(samples, recentRequestCounts(samples)) : undefined;
-  const windowLogChance = windowThreshold?.logChance ?? NO_EVIDENCE;
+  const windowLogChance = windowThreshold?.logPValue ?? NO_EVIDENCE;
   const detail = `consistent with a rate limit that set in after ${firstFailureIndex} requests`;
-  return { pattern: 'by-rate', detail, logChance: Math.min(bucketLogChance, windowLogChance) };
+  return { pattern: 'by-rate', detail, logPValue: Math.min(bucketLogChance, windowLogChance) };
 };

@@ -1,10 +1,10 @@
-import type { FailurePattern } from './sample.js';
+import type { PatternDetector } from './sample.js';
 import { findFailureThreshold, NEARLY_ALL } from './split.js';
 
 /** A threshold below this size is ignored, because such small bodies travel in one packet with their headers. */
 const MIN_BYTES = 1000;
 
-export const detectFailuresBySize: FailurePattern = (samples) => {
+export const detectFailuresBySize: PatternDetector = (samples) => {
   const sizes = samples.map(({ bytes = 0 }) => bytes);
   const threshold = findFailureThreshold(samples, sizes);
   if (threshold === undefined) return undefined;

@@ -1,4 +1,4 @@
-import type { FailurePattern } from './sample.js';
+import type { PatternDetector } from './sample.js';
 import { scoreFailureSplit } from './split.js';
 
 /** Deviating responses, normal responses and switches between the two must each occur at least this often, to rule out a coincidence. */
@@ -16,7 +16,7 @@ export function outcomesAlternate(deviates: readonly boolean[]): boolean {
 }
 
 /** Detects a bad worker process behind a shared port: some new connections fail, but a connection that works keeps working. */
-export const detectFailuresByWorker: FailurePattern = (samples) => {
+export const detectFailuresByWorker: PatternDetector = (samples) => {
   const onNewConnections = samples.filter((sample) => sample.isNewConnection);
   if (!outcomesAlternate(onNewConnections.map(({ failed }) => failed))) return undefined;
   const testedProperties = 1;

@@ -1,6 +1,6 @@
 import { maxBy } from 'es-toolkit';
-import { type FailurePattern, failuresIn, type Sample } from './sample.js';
-import { binomial } from './statistics.js';
+import { failuresIn, type PatternDetector, type Sample } from './sample.js';
+import { binomialCoefficient } from './statistics.js';
 
 /** The requests at the positions `first`, `first + every` and so on failed, and no others. Positions count from 1. */
 export interface Period {
@@ -39,7 +39,7 @@ export function periodOf(failed: readonly boolean[]): Period | undefined {
   const isRegular = first < every && every > 1 && positions.every((position, nth) => position === first + nth * every);
   const continuesToTheEnd = isRegular && countPositions(failed.length, every, first) === positions.length;
   if (!continuesToTheEnd) return undefined;
-  const chance = countPeriodsOfSize(failed.length, positions.length) / binomial(failed.length, positions.length);
+  const chance = countPeriodsOfSize(failed.length, positions.length) / binomialCoefficient(failed.length, positions.length);
   return chance <= MAX_CHANCE ? { every, first: first + 1, chance } : undefined;
 }
 
@@ -60,11 +60,11 @@ function sequencesIn(samples: readonly Sample[]): readonly (readonly Sample[])[]
 const MAX_RATE_DEVIATION = 0.2;
 
 /** Detects that every n-th request fails. A rate limit can imitate that within one sequence, so the overall failure rate must match too. */
-export const detectEveryNthFailing: FailurePattern = (samples) => {
+export const detectEveryNthFailing: PatternDetector = (samples) => {
   const longestSequence = maxBy(sequencesIn(samples), ({ length }) => length) ?? [];
   const period = periodOf(longestSequence.map(({ failed }) => failed));
   if (period === undefined) return undefined;
   const relativeRate = (period.every * failuresIn(samples).length) / samples.length;
   if (Math.abs(relativeRate - 1) > MAX_RATE_DEVIATION) return undefined;
-  return { pattern: 'every-nth', detail: `exactly one in every ${period.every}`, logChance: Math.log(period.chance) };
+  return { pattern: 'every-nth', detail: `exactly one in every ${period.every}`, logPValue: Math.log(period.chance) };
 };

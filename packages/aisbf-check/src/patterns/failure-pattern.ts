@@ -8,11 +8,11 @@ import { detectFailuresBySize } from './by-size.js';
 import { detectFailuresByWorker } from './by-worker.js';
 import { detectEveryNthFailing } from './every-nth.js';
 import { detectOutages, detectPermanentStop } from './outages.js';
-import { type DetectedPattern, type FailurePattern, failuresIn, type Sample } from './sample.js';
+import { type DetectedPattern, failuresIn, type PatternDetector, type Sample } from './sample.js';
 import { SIGNIFICANCE_LEVEL } from './statistics.js';
 
 /** The first wins a tie, so the detectors of a continuous outage come first. */
-const DETECTORS: readonly FailurePattern[] = [
+const DETECTORS: readonly PatternDetector[] = [
   detectPermanentStop,
   detectOutages,
   detectFailuresBySize,
@@ -65,9 +65,9 @@ export function failurePatternOf(samples: readonly Sample[]): DetectedPattern | 
   const matches = DETECTORS.flatMap((detect) => detect(samples) ?? []).filter(
     ({ pattern }) => mayHaveChanged || !ORDER_PATTERNS.includes(pattern),
   );
-  const significant = matches.filter(({ logChance }) => logChance <= Math.log(SIGNIFICANCE_LEVEL));
+  const significant = matches.filter(({ logPValue }) => logPValue <= Math.log(SIGNIFICANCE_LEVEL));
   const plausible = isDown ? significant.filter(({ pattern }) => TIME_PATTERNS.includes(pattern)) : significant;
-  const best = minBy(plausible, ({ logChance }) => logChance);
+  const best = minBy(plausible, ({ logPValue }) => logPValue);
   if (best !== undefined) return best;
   if (!mayHaveChanged) return { pattern: 'some', detail: 'and no request of the same kind passed' };
 

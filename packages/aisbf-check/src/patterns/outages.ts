@@ -1,4 +1,4 @@
-import { type FailurePattern, failuresIn, type Sample } from './sample.js';
+import { failuresIn, type PatternDetector, type Sample } from './sample.js';
 import { logChoose } from './statistics.js';
 
 /** A streak is a sequence of failed requests without a success between them. */
@@ -39,7 +39,7 @@ function logChanceOfStreaks(samples: readonly Sample[]): number {
 const MIN_STREAK_LENGTH = 2;
 
 /** Detects periods in which every request fails. A component that drops requests at random would produce many short streaks instead. */
-export const detectOutages: FailurePattern = (samples) => {
+export const detectOutages: PatternDetector = (samples) => {
   const failures = failuresIn(samples).length;
   const streaks = countFailureStreaks(samples);
   const streaksIfRandom = (failures * (samples.length - failures + 1)) / samples.length;
@@ -49,11 +49,11 @@ export const detectOutages: FailurePattern = (samples) => {
   const outageCount = countOutages(samples);
   const countText = outageCount === 1 ? 'one outage' : `${outageCount} outages`;
   const detail = streaks === 1 ? 'all in a row' : `in ${countText}`;
-  return { pattern: 'outages', detail, logChance: logChanceOfStreaks(samples) };
+  return { pattern: 'outages', detail, logPValue: logChanceOfStreaks(samples) };
 };
 
 /** Detects a component that failed at some moment and never recovered: after the first failure had ended, every new request failed too. */
-export const detectPermanentStop: FailurePattern = (samples) => {
+export const detectPermanentStop: PatternDetector = (samples) => {
   const failures = failuresIn(samples);
   const firstFailureEndMs = Math.min(...failures.map(({ toMs }) => toMs));
   const laterSamples = samples.filter(({ fromMs }) => fromMs >= firstFailureEndMs);
@@ -66,7 +66,7 @@ export const detectPermanentStop: FailurePattern = (samples) => {
   const detail = `including every one sent after the first ${(sinceMs / 1000).toFixed(1)} s of the run`;
   // A random streak could lie in any gap between the successes. This streak lies in the last gap, so the probability is divided by `gaps`.
   const gaps = samples.length - failures.length + 1;
-  return { pattern: 'stopped', detail, logChance: logChanceOfStreaks(samples) - Math.log(gaps) };
+  return { pattern: 'stopped', detail, logPValue: logChanceOfStreaks(samples) - Math.log(gaps) };
 };
 
 /** Requests that are in flight when a process exits fail within this time of each other. */

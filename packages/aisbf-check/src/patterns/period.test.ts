@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { periodOf } from './every-nth.js';
-import { binomial, chanceOfExcess } from './statistics.js';
+import { binomialCoefficient, fisherExactPValue } from './statistics.js';
 
 const failing = (of: number, at: (position: number) => boolean): readonly boolean[] => Array.from({ length: of }, (_, index) => at(index));
 
@@ -49,7 +49,7 @@ describe('periodic failures', () => {
       if (regular.has(failures.join())) accidents += 1;
     };
     count([]);
-    expect(all).toBe(binomial(20, 5));
+    expect(all).toBe(binomialCoefficient(20, 5));
     expect(periodOf(failing(20, (index) => index % 4 === 1))?.chance).toBe(accidents / all);
   });
 });
@@ -57,12 +57,15 @@ describe('periodic failures', () => {
 describe('the probability that one group has more failures than another', () => {
   it('is the tail of the hypergeometric distribution', () => {
     // Fisher's tea: 3 of 4 against 1 of 4.
-    expect(chanceOfExcess({ failed: 3, of: 4 }, { failed: 1, of: 4 })).toBeCloseTo(17 / 70, 10);
-    expect(chanceOfExcess({ failed: 6, of: 24 }, { failed: 0, of: 18 })).toBeCloseTo(binomial(24, 6) / binomial(42, 6), 10);
+    expect(fisherExactPValue({ failed: 3, of: 4 }, { failed: 1, of: 4 })).toBeCloseTo(17 / 70, 10);
+    expect(fisherExactPValue({ failed: 6, of: 24 }, { failed: 0, of: 18 })).toBeCloseTo(
+      binomialCoefficient(24, 6) / binomialCoefficient(42, 6),
+      10,
+    );
   });
 
   it('is 1 if nothing failed, and high if both groups fail equally often', () => {
-    expect(chanceOfExcess({ failed: 0, of: 24 }, { failed: 0, of: 18 })).toBe(1);
-    expect(chanceOfExcess({ failed: 8, of: 24 }, { failed: 6, of: 18 })).toBeGreaterThan(0.5);
+    expect(fisherExactPValue({ failed: 0, of: 24 }, { failed: 0, of: 18 })).toBe(1);
+    expect(fisherExactPValue({ failed: 8, of: 24 }, { failed: 6, of: 18 })).toBeGreaterThan(0.5);
   });
 });

@@ -33,11 +33,11 @@ export interface DetectedPattern {
 /** A detected pattern, with a measure of how well the failures fit it. */
 export interface Fit extends DetectedPattern {
   /** The logarithm of the probability that random failures would fit the pattern equally well. Lower is more convincing. */
-  readonly logChance: number;
+  readonly logPValue: number;
 }
 
 /** A detector of one pattern. It gets the requests in the order of sending, and returns undefined if their failures do not fit. */
-export type FailurePattern = (samples: readonly Sample[]) => Fit | undefined;
+export type PatternDetector = (samples: readonly Sample[]) => Fit | undefined;
 
 export const failuresIn = (samples: readonly Sample[]): readonly Sample[] => samples.filter(({ failed }) => failed);
 

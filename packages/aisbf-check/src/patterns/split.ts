@@ -12,7 +12,7 @@ export interface Split {
   /** The failure rate of the requests that have the property. */
   readonly failureRate: number;
   /** The logarithm of the probability that the property would separate random failures equally well. */
-  readonly logChance: number;
+  readonly logPValue: number;
 }
 
 /**
@@ -35,7 +35,7 @@ export function scoreFailureSplit(
   // Counts the arrangements of failures that fit at least this well, for any of the tested properties.
   const logEquallyGoodSplits =
     logChoose(atRisk.length, explained) + logChoose(notAtRiskCount, unexplained) + Math.log(propertyCount * (1 + unexplained));
-  return { failureRate: explained / atRisk.length, logChance: logEquallyGoodSplits - logChoose(samples.length, failures) };
+  return { failureRate: explained / atRisk.length, logPValue: logEquallyGoodSplits - logChoose(samples.length, failures) };
 }
 
 /** The correction for multiple comparisons assumes that this many thresholds were tested. */
@@ -57,7 +57,7 @@ export function findFailureThreshold(
     const split = scoreFailureSplit(samples, (_, index) => (values[index] ?? 0) >= limit, CANDIDATE_THRESHOLDS);
     if (split !== undefined) splits.push({ ...split, limit });
   }
-  return minBy(splits, ({ logChance }) => logChance);
+  return minBy(splits, ({ logPValue }) => logPValue);
 }
 
 /** A property alone explains the failures if at least this share of the requests with it fail. */

@@ -4,7 +4,7 @@ export interface Rate {
   readonly of: number;
 }
 
-export function binomial(n: number, k: number): number {
+export function binomialCoefficient(n: number, k: number): number {
   let ways = 1;
   for (let i = 1; i <= Math.min(k, n - k); i += 1) ways = (ways * (n - i + 1)) / i;
   return k < 0 || k > n ? 0 : ways;
@@ -13,13 +13,13 @@ export function binomial(n: number, k: number): number {
 /**
  * Returns the probability of at least this many failures in `group`, if it fails no more often than `control` (Fisher's exact test, one-sided).
  */
-export function chanceOfExcess(group: Rate, control: Rate): number {
+export function fisherExactPValue(group: Rate, control: Rate): number {
   const total = group.of + control.of;
   const failed = group.failed + control.failed;
-  const ways = binomial(total, failed);
+  const ways = binomialCoefficient(total, failed);
   let tail = 0;
   for (let failedInGroup = group.failed; failedInGroup <= Math.min(failed, group.of); failedInGroup += 1)
-    tail += (binomial(group.of, failedInGroup) * binomial(control.of, failed - failedInGroup)) / ways;
+    tail += (binomialCoefficient(group.of, failedInGroup) * binomialCoefficient(control.of, failed - failedInGroup)) / ways;
   return Math.min(1, tail);
 }
 

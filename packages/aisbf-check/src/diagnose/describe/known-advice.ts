@@ -16,7 +16,7 @@ import { DENIAL_ADVICE } from '../phrases/denial-advice.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import { failuresOf, suspectsOf } from '../resolve/claim-helpers.js';
 import type { Claim } from '../rule.js';
-import { possibleAnswerers } from '../specs/equal-requests.js';
+import { possibleServingProviders } from '../specs/equal-requests.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
 
 const HANGS_UP =
@@ -105,7 +105,7 @@ function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): stri
   }
   const answerer = common(failures, (failure) => {
     const chat = decisiveChat(view, failure);
-    const [provider, another] = chat !== undefined && isCompleted(chat) ? possibleAnswerers(view, failure) : [];
+    const [provider, another] = chat !== undefined && isCompleted(chat) ? possibleServingProviders(view, failure) : [];
     return another === undefined ? provider : undefined;
   });
   return (

@@ -50,7 +50,7 @@ function callsRoute(view: RunView, testCase: JudgedCase, routes: readonly string
 }
 
 /** True if the test involves the claim's suspects. A test through the balancer may involve any node, if the serving node is unknown. */
-export function passesThroughSuspects(view: RunView, testCase: JudgedCase, claim: Claim): boolean {
+export function involvesClaimSuspects(view: RunView, testCase: JudgedCase, claim: Claim): boolean {
   const nodes = suspectsOfKind(claim, 'node');
   const providers = suspectsOfKind(claim, 'provider');
   const routes = suspectsOfKind(claim, 'route');
@@ -92,7 +92,7 @@ function stepPassesElsewhere(testCase: JudgedCase, claim: Claim): boolean {
 
 /** Returns the tests of a spec that a cause explains: they involve its suspects, and the spec does not fail in the same way without them. */
 function explainedBy(view: RunView, cause: Cause, tests: readonly JudgedCase[]): readonly JudgedCase[] {
-  const withSuspects = new Set(tests.filter((testCase) => passesThroughSuspects(view, testCase, cause.claim)));
+  const withSuspects = new Set(tests.filter((testCase) => involvesClaimSuspects(view, testCase, cause.claim)));
   const withoutSuspects = tests.filter((testCase) => !withSuspects.has(testCase));
   const passesWithoutSuspects =
     mayChangeResponses(cause.failures) &&
@@ -118,7 +118,7 @@ const skippedSpecs = memoizePerObject((view: RunView) => [...casesBySpec(view).v
 /** Adds the specs that were skipped because of the claim's providers. A warning becomes an error if such a spec cannot succeed. */
 function withSkippedSpecs(view: RunView, claim: Claim): Claim {
   const providers = suspectsOfKind(claim, 'provider');
-  const skipped = providers.length === 0 ? [] : skippedSpecs(view).filter((testCase) => passesThroughSuspects(view, testCase, claim));
+  const skipped = providers.length === 0 ? [] : skippedSpecs(view).filter((testCase) => involvesClaimSuspects(view, testCase, claim));
   const isError = claim.finding.severity === 'warning' && skipped.some((testCase) => isCertainError(view, testCase, providers));
   return {
     ...claim,

@@ -37,16 +37,16 @@ export function failedAssertionOf(view: RunView, test: JudgedCase): Assertion | 
 }
 
 /** True if a provider answered, and that answer is what failed the test. */
-export function hasWrongAnswer(view: RunView, test: JudgedCase): boolean {
+export function hasWrongReply(view: RunView, test: JudgedCase): boolean {
   const { status, code } = test.verdict;
   if (status !== 'fail' || (code !== 'unmet-expectation' && code !== 'too-slow') || dataNumber(test, 'status') >= 300) return false;
   const kind = failedAssertionOf(view, test)?.kind;
   const isAboutRoute = kind !== undefined && (ROUTE_EXPECTATIONS.includes(kind) || kind === 'status' || kind === 'refused');
-  return !isAboutRoute && possibleAnswerers(view, test).length > 0;
+  return !isAboutRoute && possibleServingProviders(view, test).length > 0;
 }
 
 /** Returns the provider that answered, or all that may have if nothing tells. */
-export function possibleAnswerers(view: RunView, test: JudgedCase): readonly string[] {
+export function possibleServingProviders(view: RunView, test: JudgedCase): readonly string[] {
   const provider = dataString(test, 'servedProvider') ?? test.factors.provider;
   if (provider !== undefined) return [provider];
   const chat = decisiveChat(view, test);
@@ -80,10 +80,10 @@ const answersCache = memoizePerObject((_: RunView) => new Map<string, Answers>()
 
 function collectAnswers(view: RunView, failure: JudgedCase): Answers {
   const tests = attemptsOf(equalTests(view, failure));
-  const wrongAnswerers = tests.filter((test) => hasWrongAnswer(view, test)).map((test) => possibleAnswerers(view, test));
+  const wrongAnswerers = tests.filter((test) => hasWrongReply(view, test)).map((test) => possibleServingProviders(view, test));
   const passingMembers = tests.flatMap((test) => dataStrings(test, 'passingMembers')).map((member) => [member]);
   return {
-    passes: [...tests.filter(isPassedCase).map((test) => possibleAnswerers(view, test)), ...passingMembers].filter(
+    passes: [...tests.filter(isPassedCase).map((test) => possibleServingProviders(view, test)), ...passingMembers].filter(
       ({ length }) => length > 0,
     ),
     wrongFrom: unique([
@@ -102,9 +102,9 @@ export function answersTo(view: RunView, failure: JudgedCase): Answers {
 
 /** Returns the providers that may have given this wrong answer and never gave a right one, if another provider did. */
 export function providersAtFault(view: RunView, failure: JudgedCase): readonly string[] {
-  if (!hasWrongAnswer(view, failure)) return [];
+  if (!hasWrongReply(view, failure)) return [];
   const { passes, wrongFrom } = answersTo(view, failure);
   const isCleared = (provider: string): boolean => passes.some((providers) => isEqual(providers, [provider]));
-  const suspects = possibleAnswerers(view, failure).filter((provider) => wrongFrom.includes(provider) && !isCleared(provider));
+  const suspects = possibleServingProviders(view, failure).filter((provider) => wrongFrom.includes(provider) && !isCleared(provider));
   return passes.some((providers) => !providers.some((provider) => suspects.includes(provider))) ? suspects : [];
 }

@@ -4,7 +4,7 @@ import { casesBySpec, isComposedByNode, specOfCase } from '../facts/spec-cases.j
 import { ageText } from '../phrases/cache-text.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import { cachedResponseOf } from './cached-responses.js';
-import { answersTo, areOfOneEach, hasWrongAnswer, possibleAnswerers } from './equal-requests.js';
+import { answersTo, areOfOneEach, hasWrongReply, possibleServingProviders } from './equal-requests.js';
 import { rateOfRepeats } from './repeat-counts.js';
 
 /** Returns `alpha, beta`. A choice such as `beta or gamma` is named only if no response of either is known. */
@@ -24,13 +24,15 @@ function passingSiblings(view: RunView, failure: JudgedCase): readonly string[] 
 
 /** Says who gave the wrong answers, and which controls passed. */
 export function answerFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
-  const wrong = failures.filter((failure) => hasWrongAnswer(view, failure) && !isComposedByNode(view, failure));
+  const wrong = failures.filter((failure) => hasWrongReply(view, failure) && !isComposedByNode(view, failure));
   const passes = unique(wrong.map((failure) => answersTo(view, failure))).flatMap((answers) => answers.passes);
   const control = passes.length === 0 ? '' : `; the same request passes with ${providerList(passes)}`;
   const siblings = passes.length === 0 && failures[0] !== undefined ? passingSiblings(view, failures[0]) : [];
   const failingMembers = unique(wrong.flatMap((failure) => dataStrings(failure, 'failingMembers')));
   return [
-    ...(wrong.length === 0 ? [] : [`answered by ${providerList(wrong.map((failure) => possibleAnswerers(view, failure)))}${control}`]),
+    ...(wrong.length === 0
+      ? []
+      : [`answered by ${providerList(wrong.map((failure) => possibleServingProviders(view, failure)))}${control}`]),
     ...(failingMembers.length === 0 ? [] : [`sent to each member by itself, it fails with ${failingMembers.join(', ')}`]),
     ...(siblings.length === 0 ? [] : [`passed in the same each: ${joinNamesShort(siblings)}`]),
   ];

@@ -1,6 +1,6 @@
 import { dataString, failedWith, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
-import { chanceOfExcess, type Rate } from '../../patterns/statistics.js';
+import { fisherExactPValue, type Rate } from '../../patterns/statistics.js';
 import { timedOut } from '../facts/node-states.js';
 
 /** 3 failed repeats against 6 passed controls meet this limit, and so do 4 against 4. */
@@ -29,4 +29,4 @@ export const passedAtFirst = (test: JudgedCase): boolean => test.attempts?.faile
 
 /** True if the repeats separate these failures from the passed tests. The first results chose the suspect, so they do not count. */
 export const isConfirmed = (failures: readonly JudgedCase[], tests: readonly JudgedCase[]): boolean =>
-  !failures.some(passedAtFirst) && chanceOfExcess(rateOfRepeats(failures), rateOfRepeats(tests.filter(isPassedCase))) <= MAX_CHANCE;
+  !failures.some(passedAtFirst) && fisherExactPValue(rateOfRepeats(failures), rateOfRepeats(tests.filter(isPassedCase))) <= MAX_CHANCE;

@@ -22,7 +22,7 @@ import { casesBySpec } from '../facts/spec-cases.js';
 import { fieldsOf } from '../facts/stated-error.js';
 import type { ClueVariant } from '../findings/clue-advice.js';
 import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
-import { failedAssertionOf, possibleAnswerers } from './equal-requests.js';
+import { failedAssertionOf, possibleServingProviders } from './equal-requests.js';
 import { attemptsOf } from './repeat-counts.js';
 
 /** Something that a failed chat shows about itself. It decides where to look first, and proves no cause. */
@@ -143,7 +143,11 @@ const answerOfSpare: ClueReader = (failed) => {
   const { view, test, chat, missed } = failed;
   if (missed === undefined || missed === 'refused' || missed === 'status') return undefined;
   const hasFailed = (member: Member): boolean => failed.memberErrors.has(memberName(member));
-  const members = passedOverMembers(view, chat, (member) => possibleAnswerers(view, test).includes(member.provider) && !hasFailed(member));
+  const members = passedOverMembers(
+    view,
+    chat,
+    (member) => possibleServingProviders(view, test).includes(member.provider) && !hasFailed(member),
+  );
   if (members.length === 0) return undefined;
   return {
     variant: members.every(hasFailed) ? 'spare-after-error' : 'spare',

@@ -13,7 +13,7 @@ import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 import { cachedResponseOf } from './cached-responses.js';
-import { hasWrongAnswer, possibleAnswerers } from './equal-requests.js';
+import { hasWrongReply, possibleServingProviders } from './equal-requests.js';
 import { answerFacts, cacheFacts, repeatFacts } from './failure-facts.js';
 import type { FailureScope, ScopedFailures } from './failure-scope.js';
 import { failsSometimes } from './repeat-counts.js';
@@ -32,7 +32,7 @@ function answerVariantOf(view: RunView, failures: readonly JudgedCase[], kind: F
   if (kind === 'cache' && failures.every((failure) => cachedResponseOf(view, failure)?.isKnownLimit)) return 'cache-key';
   if (kind === 'cache' && failures.every((failure) => cachedResponseOf(view, failure)?.ageMs !== undefined)) return 'old-answer';
   if (kind === 'provider-error' && failures.every(isEmptyAnswer)) return 'empty-answer';
-  return kind === 'node' && failures.every((failure) => hasWrongAnswer(view, failure)) ? 'completions' : undefined;
+  return kind === 'node' && failures.every((failure) => hasWrongReply(view, failure)) ? 'completions' : undefined;
 }
 
 function shortened(name: string): string {
@@ -89,7 +89,7 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
   // A later variant overrides an earlier one, so the strongest clue comes last.
   const clueVariants = clues.map(({ variant }) => variant).toReversed();
   const clueValues = Object.fromEntries(clues.flatMap(({ values = {} }) => Object.entries(values)));
-  const answerers = joinAllNames(unique(failures.flatMap((failure) => possibleAnswerers(view, failure))));
+  const answerers = joinAllNames(unique(failures.flatMap((failure) => possibleServingProviders(view, failure))));
   const commonFields = {
     facts: [
       ...clues.flatMap(({ facts }) => facts),

@@ -12,7 +12,7 @@ import { decisiveChat } from '../facts/answerers.js';
 import { isDirect } from '../facts/case-kinds.js';
 import { casesBySpec, specCases, specOfCase } from '../facts/spec-cases.js';
 import { cachedResponseOf } from './cached-responses.js';
-import { hasWrongAnswer, providersAtFault } from './equal-requests.js';
+import { hasWrongReply, providersAtFault } from './equal-requests.js';
 import { failsSometimes, isConfirmed, mayBeChance, passedAtFirst, rateOfRepeats } from './repeat-counts.js';
 
 const MAX_ROUNDS = 5;
@@ -81,7 +81,7 @@ function besideControls(view: RunView, failures: readonly JudgedCase[], maxReque
 
 /** Sends a chat with a wrong answer to each member of its route. If the answers vary, the members must differ alike in every round. */
 function onMembers(view: RunView, failures: readonly JudgedCase[], maxRequests: number, isRequested: boolean): Repetition | undefined {
-  const test = failures.find((one) => one.cell.entry === 'direct' && providersOf(one).length > 1 && hasWrongAnswer(view, one));
+  const test = failures.find((one) => one.cell.entry === 'direct' && providersOf(one).length > 1 && hasWrongReply(view, one));
   const spec = test && specOfCase(view, test);
   const chat = spec && onlyChatOf(spec);
   if (test === undefined || spec === undefined || chat === undefined || reachesFailedProvider(view, test)) return undefined;

@@ -95,7 +95,7 @@ export const findingsOfUnclearSpecs = (view: RunView): readonly Finding[] => [
 ];
 
 /** True if these specs fail for the dropped field that they were warned of. Any other warning is shown again once they are mended. */
-export function hasComeTrue({ culprits }: Finding, claims: readonly Claim[]): boolean {
+export function isCoveredByDroppedFieldClaims({ culprits }: Finding, claims: readonly Claim[]): boolean {
   const failing = claims.filter(({ wording }) => wording?.variants.includes('dropped-field')).flatMap(({ finding }) => finding.culprits);
   return culprits.every(({ level }) => failing.some((spec) => spec.level === level));
 }

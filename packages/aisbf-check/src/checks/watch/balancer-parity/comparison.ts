@@ -3,7 +3,7 @@ import { isEvidenceOfTarget, type RootRequest } from '../../../engine/balancer/r
 import type { RootTraffic } from '../../../engine/balancer/root-traffic.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { periodOf } from '../../../patterns/every-nth.js';
-import { chanceOfExcess, type Rate } from '../../../patterns/statistics.js';
+import { fisherExactPValue, type Rate } from '../../../patterns/statistics.js';
 
 /** The balancer counts as failing more often than its nodes if the probability of a coincidence is at most this. */
 const SIGNIFICANCE_LEVEL = 0.05;
@@ -33,7 +33,7 @@ export function compareWithNodes(ctx: CheckContext, traffic: RootTraffic) {
   const directRate = { failed, of };
   const comparison = { direct: directRate, period: period === undefined ? null : { ...period, of: sequence?.length ?? 0 } };
   if (of === 0) return { comparisonText: patternText, comparison };
-  const chance = chanceOfExcess(failureRateOf(traffic.balanced), directRate);
+  const chance = fisherExactPValue(failureRateOf(traffic.balanced), directRate);
   const failsMoreOften = chance <= SIGNIFICANCE_LEVEL;
   const comparisonText = failsMoreOften
     ? 'more often than the nodes themselves'

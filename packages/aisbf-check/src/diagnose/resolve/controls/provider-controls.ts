@@ -5,7 +5,7 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
 import { suspectsName } from '../../../model/fingerprint.js';
 import { showsStandstill } from '../../../patterns/standstills.js';
-import { binomial } from '../../../patterns/statistics.js';
+import { binomialCoefficient } from '../../../patterns/statistics.js';
 import { evidenceOf } from '../../claims/evidence.js';
 import { makeClaim } from '../../claims/make-claim.js';
 import type { NamedFinding } from '../../claims/named-finding.js';
@@ -49,7 +49,7 @@ function confinedProvider(view: RunView, claim: Claim): string | undefined {
 }
 
 const choicesOf = (view: RunView, claims: readonly Claim[]): number =>
-  binomial(probedNodesOf(view).length, unique(claims.flatMap((claim) => suspectsOf(claim, 'node'))).length);
+  binomialCoefficient(probedNodesOf(view).length, unique(claims.flatMap((claim) => suspectsOf(claim, 'node'))).length);
 
 const nodesIn = (chats: readonly Exchange[]): string =>
   unique(chats.map((chat) => nodeOfChat(chat) ?? 'the balancer'))

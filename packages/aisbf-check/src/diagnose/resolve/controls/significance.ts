@@ -1,4 +1,4 @@
-import { binomial, chanceOfExcess, type Rate } from '../../../patterns/statistics.js';
+import { binomialCoefficient, fisherExactPValue, type Rate } from '../../../patterns/statistics.js';
 
 /** The significance level of the test against a failure rate of 50 %. */
 const SIGNIFICANCE_AT_HALF = 0.05;
@@ -10,7 +10,7 @@ const SIGNIFICANCE_AT_SEEN_RATE = 0.15;
  * @param choices the number of ways to choose as many suspects, any of which would have looked as special
  */
 export function isBeyondChance(inside: Rate, passesElsewhere: number, choices: number): boolean {
-  const chanceAtHalf = choices * 2 ** -(passesElsewhere + inside.failed) * binomial(inside.of, inside.failed);
+  const chanceAtHalf = choices * 2 ** -(passesElsewhere + inside.failed) * binomialCoefficient(inside.of, inside.failed);
   const isUnlikelyAtHalf = Math.min(chanceAtHalf, choices * 2 ** -passesElsewhere) <= SIGNIFICANCE_AT_HALF;
-  return isUnlikelyAtHalf && chanceOfExcess(inside, { failed: 0, of: passesElsewhere }) <= SIGNIFICANCE_AT_SEEN_RATE;
+  return isUnlikelyAtHalf && fisherExactPValue(inside, { failed: 0, of: passesElsewhere }) <= SIGNIFICANCE_AT_SEEN_RATE;
 }

@@ -6,7 +6,7 @@ import { timedOut } from '../../facts/node-states.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { specsUnsentAfterHang } from '../../facts/unsent-specs.js';
 import type { Claim } from '../../rule.js';
-import { passesThroughSuspects } from '../../specs/attach-to-claims.js';
+import { involvesClaimSuspects } from '../../specs/attach-to-claims.js';
 import { type PassFunction, suspectsOf, withFacts } from '../claim-helpers.js';
 
 const mayHangChats = (view: RunView, { finding, explains }: Claim): boolean =>
@@ -31,7 +31,7 @@ export const attachUnsentSpecs: PassFunction = (view, claims) => {
   const unsent = new Set(specsUnsentAfterHang(view));
   if (unsent.size === 0) return claims;
   return claims.map((claim) => {
-    const added = mayHangChats(view, claim) ? [...unsent].filter((test) => passesThroughSuspects(view, test, claim)) : [];
+    const added = mayHangChats(view, claim) ? [...unsent].filter((test) => involvesClaimSuspects(view, test, claim)) : [];
     if (added.length === 0) return claim;
     for (const test of added) unsent.delete(test);
     const explains = unique([...claim.explains, ...added.map(({ id }) => id)]);
