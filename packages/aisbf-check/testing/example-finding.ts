@@ -1,4 +1,4 @@
-import { cacheCasesBlockedByRedis } from '../src/diagnose/facts/look-ups.js';
+import { cacheCasesBlockedByRedis } from '../src/diagnose/facts/store-effects.js';
 import type { FindingDefinition } from '../src/diagnose/findings/definition.js';
 import { someFailureHasData } from '../src/diagnose/findings/match-queries.js';
 import { suggestRedisCli } from '../src/diagnose/findings/next-commands.js';

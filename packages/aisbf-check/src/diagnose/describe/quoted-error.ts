@@ -5,7 +5,7 @@ import { casesWithIds, didNotPass, groupedBy, isFailedCase, unique } from '../..
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
 import type { FactorName, Fix } from '../../model/finding.js';
-import { isRuledOutByControl } from '../facts/answerers.js';
+import { isRuledOutByControl } from '../facts/chats.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
 import { hasError } from '../facts/spec-cases.js';

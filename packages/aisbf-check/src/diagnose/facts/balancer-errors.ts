@@ -3,8 +3,8 @@ import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { NO_UPSTREAM } from '../../patterns/failure-pattern.js';
 import { mostFrequentResponse } from './error-responses.js';
+import { exchangesWith } from './exchanges.js';
 import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
-import { exchangesWith } from './gateway-responses.js';
 
 /** A wait that is shorter than this is not taken for a timeout. */
 export const MIN_TIMEOUT_LIKE_WAIT_MS = 100;

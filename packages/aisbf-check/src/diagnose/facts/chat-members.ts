@@ -4,7 +4,7 @@ import type { Member } from '../../contracts/contract.js';
 import { missingNameIn } from '../../contracts/error-message.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { decisiveChat, modelOfChat, nodeOfChat } from './answerers.js';
+import { decisiveChat, modelOfChat, nodeOfChat } from './chats.js';
 import { nodeListings } from './node-listings.js';
 import { errorTextOf } from './stated-error.js';
 

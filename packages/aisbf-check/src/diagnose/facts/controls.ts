@@ -19,7 +19,7 @@ import { classifyError } from '../../model/error-classes.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
-import { decisiveExchange } from './gateway-responses.js';
+import { decisiveExchange } from './exchanges.js';
 import { errorTextOf, quotedStatusIn } from './stated-error.js';
 
 /**

@@ -2,7 +2,7 @@ import { readStream } from '../../contracts/event-stream.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { dataStrings, failedWith } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { decisiveExchange } from './gateway-responses.js';
+import { decisiveExchange } from './exchanges.js';
 
 /** These defects mean that only the end of a stream is missing. */
 const TRUNCATION_DEFECTS: readonly string[] = ['no-last-chunk', 'no-terminator'];

@@ -4,7 +4,7 @@ import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { groupedBy, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { shortenInMiddle } from '../../model/shortened.js';
-import { decisiveExchange } from './gateway-responses.js';
+import { decisiveExchange } from './exchanges.js';
 import { errorTextOf, majorityErrorClass } from './stated-error.js';
 
 /** The reason may stand anywhere in an error, so an error is quoted at greater length than a body that is merely unexpected. */

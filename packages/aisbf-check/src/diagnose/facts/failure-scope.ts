@@ -2,7 +2,7 @@ import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { isFailedCase, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
-import { decisiveExchange } from './gateway-responses.js';
+import { decisiveExchange } from './exchanges.js';
 
 /** What separates the failing requests from those that succeed. `chance` means that no property of the requests does. */
 export type FailureScope =

@@ -1,5 +1,5 @@
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { decisiveChat, modelOfChat } from './answerers.js';
+import { decisiveChat, modelOfChat } from './chats.js';
 import { specOfCase } from './spec-cases.js';
 
 /** Returns both spellings if a node did not understand the model of a logged request, which it would under another spelling. */

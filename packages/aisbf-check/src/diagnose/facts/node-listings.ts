@@ -5,7 +5,7 @@ import { rootSchema } from '../../contracts/schemas.js';
 import { directChatsOn, failedWith, isPassedCase, probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { exchangesWith } from './gateway-responses.js';
+import { exchangesWith } from './exchanges.js';
 
 /** Each node has these in its own files. */
 export interface ConfigItem {

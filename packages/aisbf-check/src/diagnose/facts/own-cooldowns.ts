@@ -3,8 +3,8 @@ import type { Exchange } from '../../contracts/exchange.js';
 import { DEFAULT_COOLDOWN_SECONDS } from '../../contracts/failure-counts.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { chatsOf, isProviderError, neverCompletes, nodeOfChat, reachableBy } from './answerers.js';
 import { passedOverMembers } from './chat-members.js';
+import { chatsOf, isProviderError, neverCompletes, nodeOfChat, reachableBy } from './chats.js';
 import { isCompleted } from './provider-calls.js';
 
 /** A cooldown that a chat of this run started. */

@@ -14,7 +14,7 @@ import {
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { decisiveExchange, exchangesWith } from './gateway-responses.js';
+import { decisiveExchange, exchangesWith } from './exchanges.js';
 import { brokenNodes, timedOut } from './node-states.js';
 
 /** True if the node or a proxy in front of it, as opposed to a provider, rate-limited the client. */

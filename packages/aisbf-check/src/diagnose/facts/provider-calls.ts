@@ -3,7 +3,7 @@ import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError } from '../../model/error-classes.js';
 import { memoizePerObject } from '../../model/once.js';
-import { exchangesWith } from './gateway-responses.js';
+import { exchangesWith } from './exchanges.js';
 import { brokenNodes } from './node-states.js';
 import { fieldsOf, quotedStatusIn } from './stated-error.js';
 

@@ -1,7 +1,7 @@
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { groupedBy, isUser } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { exchangesWith } from './gateway-responses.js';
+import { exchangesWith } from './exchanges.js';
 
 /** With 2 worker processes on a node, the chance that this many requests all reach the same worker is below 1%. */
 const MIN_REPEATS = 8;

@@ -3,7 +3,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { SPECS_CHECK, type Spec } from '../../model/spec.js';
 import { specOf } from '../../specs/spec-of.js';
-import { decisiveChat, isComposed } from './answerers.js';
+import { decisiveChat, isComposed } from './chats.js';
 
 export const specOfCase = ({ ctx }: RunView, { cell }: JudgedCase): Spec | undefined => specOf(ctx.cluster, cell);
 

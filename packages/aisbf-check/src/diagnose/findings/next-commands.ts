@@ -1,5 +1,5 @@
 import { probedNodesOf } from '../../judge/result-queries.js';
-import { decisiveExchange } from '../facts/gateway-responses.js';
+import { decisiveExchange } from '../facts/exchanges.js';
 import { healthCommand, redisCli, rerunDoctorCommand, uncachedChatCommand } from '../phrases/follow-up.js';
 import type { Match } from './definition.js';
 

@@ -6,9 +6,9 @@ import { wasCompressed } from '../../model/compression.js';
 import type { Suspect } from '../../model/finding.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import { type Expectation, expectationComment, expectationOf, isHealthy, sentExchanges, statusTextOf } from '../facts/expectation.js';
+import { decisiveExchange } from '../facts/exchanges.js';
+import { type Expectation, expectationComment, expectationOf, isHealthy, sentExchanges, statusTextOf } from '../facts/expected-status.js';
 import { involvesSuspects } from '../facts/factors.js';
-import { decisiveExchange } from '../facts/gateway-responses.js';
 import type { Claim } from '../rule.js';
 import { curlCommandFor } from './curl.js';
 

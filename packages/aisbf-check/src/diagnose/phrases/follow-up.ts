@@ -9,7 +9,7 @@ import type { Secret } from '../../model/secret.js';
 import { shellQuote, shellRedisUrl, shellSecret } from '../../model/shell-quote.js';
 import type { TestCase } from '../../model/test-case.js';
 import { toolCommand } from '../../model/tool-command.js';
-import { commentOnFirstFailure } from '../facts/expectation.js';
+import { commentOnFirstFailure } from '../facts/expected-status.js';
 import { curlTarget } from './curl.js';
 
 // The commands refer to secrets by variable or file, so they run as printed.

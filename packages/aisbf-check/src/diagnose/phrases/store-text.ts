@@ -1,7 +1,7 @@
 import { dataString, plural } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
-import { failedDatabaseLookups } from '../facts/look-ups.js';
+import { failedDatabaseLookups } from '../facts/store-effects.js';
 import { distinctValues, joinDistinct, nodeNames } from './fact-text.js';
 
 export const storeMessages = (cases: readonly JudgedCase[]): string | undefined => joinDistinct(cases, 'message', '; ');

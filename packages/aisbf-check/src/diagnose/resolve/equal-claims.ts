@@ -3,7 +3,7 @@ import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { FactorName } from '../../model/finding.js';
 import { suspectsName } from '../../model/fingerprint.js';
-import { decisiveChat, errorKeyOf, modelOfChat } from '../facts/answerers.js';
+import { decisiveChat, errorKeyOf, modelOfChat } from '../facts/chats.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { isAttributed } from '../locate/cases/attributed-claim.js';

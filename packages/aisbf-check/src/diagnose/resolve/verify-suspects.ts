@@ -13,7 +13,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName } from '../../model/finding.js';
 import { isSkippedForProvider } from '../claims/declared-routes.js';
-import { chatsOf, decisiveChat, reachableBy } from '../facts/answerers.js';
+import { chatsOf, decisiveChat, reachableBy } from '../facts/chats.js';
 import { caseKeyBy, fieldsIndependentOf, levelsOf } from '../facts/factors.js';
 import { timedOut } from '../facts/node-states.js';
 import { directCallsToProvider, isCompleted } from '../facts/provider-calls.js';

@@ -4,8 +4,8 @@ import { casesWithIds, isFailedCase, isPassedCase } from '../../judge/result-que
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { hasMainTitle } from '../claims/describe-finding.js';
-import { chatsOf } from '../facts/answerers.js';
-import { sentExchanges } from '../facts/expectation.js';
+import { chatsOf } from '../facts/chats.js';
+import { sentExchanges } from '../facts/expected-status.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import type { FindingId } from '../findings/catalogue.js';
 import { attributedClaim } from '../locate/cases/attributed-claim.js';

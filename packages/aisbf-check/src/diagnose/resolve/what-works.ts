@@ -12,7 +12,7 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
-import { chatsOf, decisiveChat, isProviderError, modelOfChat, nodeOfChat, reachableBy } from '../facts/answerers.js';
+import { chatsOf, decisiveChat, isProviderError, modelOfChat, nodeOfChat, reachableBy } from '../facts/chats.js';
 import { isDirect } from '../facts/case-kinds.js';
 import { sameCaseOnEachNode } from '../facts/node-comparisons.js';
 import { nodeListings } from '../facts/node-listings.js';

@@ -9,7 +9,7 @@ import { destinationName } from '../../model/key.js';
 import { pathRoot } from '../../model/path-root.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { casesWithoutPeerNodes } from '../facts/consequences.js';
-import { exchangesWith } from '../facts/gateway-responses.js';
+import { exchangesWith } from '../facts/exchanges.js';
 import { isClientRateLimited } from '../facts/partial-failures.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { quoteResponses } from '../phrases/quote-responses.js';

@@ -17,7 +17,7 @@ import type { Refusal } from '../../model/refusal.js';
 import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
-import { exchangesWith } from '../facts/gateway-responses.js';
+import { exchangesWith } from '../facts/exchanges.js';
 import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../facts/node-states.js';
 import { mysqlSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { ownerFacts, ownerOf } from '../facts/token-owners.js';

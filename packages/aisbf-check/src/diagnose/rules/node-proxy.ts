@@ -21,8 +21,8 @@ import {
   isBlockedByOtherFailure,
 } from '../facts/consequences.js';
 import { mostFrequentResponse } from '../facts/error-responses.js';
+import { decisiveExchange, exchangesWith } from '../facts/exchanges.js';
 import { scopeOfErrors } from '../facts/failure-scope.js';
-import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
 import { nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { scopeFacts } from '../phrases/scope-text.js';
 import type { Claim, Rule } from '../rule.js';

@@ -5,7 +5,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
 import type { Suspect } from '../../model/finding.js';
 import { makeClaim } from '../claims/make-claim.js';
-import { isRuledOutByControl } from '../facts/answerers.js';
+import { isRuledOutByControl } from '../facts/chats.js';
 import { providerControlsOf, providerStatuses, streamControlsOf, wentIntoCooldown } from '../facts/controls.js';
 import { patternOfSeries, requestSeriesOfComponent } from '../facts/failure-patterns.js';
 import { brokenNodes } from '../facts/node-states.js';

@@ -17,8 +17,8 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { asWarningIfSpareServes } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
-import { answerersOf, chatsOf, nodeOfChat } from '../facts/answerers.js';
 import { passedOverMembers } from '../facts/chat-members.js';
+import { answerersOf, chatsOf, nodeOfChat } from '../facts/chats.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses } from '../facts/controls.js';
 import { ownCooldownsOf } from '../facts/own-cooldowns.js';
 import { directCallsToProvider, failedCallsTo, isCompleted } from '../facts/provider-calls.js';

@@ -16,7 +16,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { routesReachingProviders } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
-import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
+import { decisiveExchange, exchangesWith } from '../facts/exchanges.js';
 import { jsonFrom } from '../facts/node-listings.js';
 import { directCallsToProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';

@@ -11,7 +11,7 @@ import { dataString, failedWith, hasCode, plural, probedNodesOf, unique } from '
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
 import { makeClaim } from '../claims/make-claim.js';
-import { exchangesWith } from '../facts/gateway-responses.js';
+import { exchangesWith } from '../facts/exchanges.js';
 import { unreachableNodes } from '../facts/node-states.js';
 import type { Rule } from '../rule.js';
 

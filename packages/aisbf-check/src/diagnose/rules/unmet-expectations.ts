@@ -2,7 +2,7 @@ import { casesOfCheck, dataString, groupedBy, isFailedCase, isOfCheck, isPassedC
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
-import { decisiveExchange } from '../facts/gateway-responses.js';
+import { decisiveExchange } from '../facts/exchanges.js';
 import { repeatRequestCommand } from '../phrases/failed-request.js';
 import type { Claim, Rule } from '../rule.js';
 

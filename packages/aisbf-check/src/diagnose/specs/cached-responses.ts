@@ -8,7 +8,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { MARKER_IN_JSON } from '../../model/cache-marker.js';
 import type { Observation } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
-import { decisiveExchange } from '../facts/gateway-responses.js';
+import { decisiveExchange } from '../facts/exchanges.js';
 import { specCases } from '../facts/spec-cases.js';
 
 /** Some servers give every completion the same short id. */

@@ -5,7 +5,7 @@ import { isJsonObject } from '../../model/json-value.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { Action, Assertion, Spec } from '../../model/spec.js';
 import { ROUTE_EXPECTATIONS } from '../../specs/run-on-members.js';
-import { answerersOf, decisiveChat } from '../facts/answerers.js';
+import { answerersOf, decisiveChat } from '../facts/chats.js';
 import { specCases, specOfCase } from '../facts/spec-cases.js';
 import { attemptsOf } from './repeat-counts.js';
 

@@ -23,7 +23,7 @@ import { memoizePerObject } from '../../model/once.js';
 import { SPECS_CHECK, type Spec, type SpecStep } from '../../model/spec.js';
 import { matchesStatus } from '../../model/status-pattern.js';
 import type { TestResult } from '../../model/test-result.js';
-import { chatsOf, decisiveChat, isProviderError, modelOfChat, reachableBy } from '../facts/answerers.js';
+import { chatsOf, decisiveChat, isProviderError, modelOfChat, reachableBy } from '../facts/chats.js';
 import { misspeltModelOf } from '../facts/logged-model.js';
 import { jsonFrom } from '../facts/node-listings.js';
 import { timedOut } from '../facts/node-states.js';

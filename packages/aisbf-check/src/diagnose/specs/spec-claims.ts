@@ -5,7 +5,7 @@ import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { itemFailuresWithoutControl, itemsAsSpecs } from '../facts/consistency-items.js';
-import { decisiveExchange } from '../facts/gateway-responses.js';
+import { decisiveExchange } from '../facts/exchanges.js';
 import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
 import { suspectsLocationPhrase } from '../phrases/counts-sentence.js';
 import { repeatRequestCommand } from '../phrases/failed-request.js';

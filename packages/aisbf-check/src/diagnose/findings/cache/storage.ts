@@ -1,6 +1,6 @@
 import { casesOfCheck, dataFieldIs, dataNumber, dataString, failedWith, failsWith } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { cacheCasesBlockedByRedis } from '../../facts/look-ups.js';
+import { cacheCasesBlockedByRedis } from '../../facts/store-effects.js';
 import { factIfDefined, highestInSeconds, highestWithUnit, joinDistinct } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { someFailureHasData } from '../match-queries.js';

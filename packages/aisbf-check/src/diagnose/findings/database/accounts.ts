@@ -1,7 +1,7 @@
 import { dataFieldIs, dataString, failedWith, hasErrorClass, isNodesOwnError } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { ErrorClass } from '../../../model/observation.js';
-import { effectsOfFailedDbLookups, failedDatabaseLookups, isErrorOfEveryNode, userCasesIfNonePassed } from '../../facts/look-ups.js';
+import { effectsOfFailedDbLookups, failedDatabaseLookups, isErrorOfEveryNode, userCasesIfNonePassed } from '../../facts/store-effects.js';
 import {
   isAccessError,
   isAccountLocked,

@@ -12,6 +12,8 @@ import {
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { hasNode, isDirect, isTokenProbe, isUserCase, userTokenProbes } from '../../facts/case-kinds.js';
 import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../../facts/consequences.js';
+import { isOnUnreachableNode } from '../../facts/node-of-case.js';
+import { requestEndTimesOf } from '../../facts/partial-failures.js';
 import {
   casesDelayedByStore,
   casesDelayedOrBlockedByStore,
@@ -21,9 +23,7 @@ import {
   isServerError,
   unresponsiveStoreOf,
   userCasesIfNonePassed,
-} from '../../facts/look-ups.js';
-import { isOnUnreachableNode } from '../../facts/node-of-case.js';
-import { requestEndTimesOf } from '../../facts/partial-failures.js';
+} from '../../facts/store-effects.js';
 import { isFailedStatement, isMissingInSchema, isMysqlIntermittent, isMysqlServing, storeErrorMatches } from '../../facts/store-errors.js';
 import { mysqlSuspect, nodesAccountSuspect } from '../../facts/suspects.js';
 import { factIf, factIfDefined } from '../../phrases/fact-text.js';

@@ -12,7 +12,7 @@ import {
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { hasNode } from '../../facts/case-kinds.js';
-import { effectsOfFailedDbLookups, failedDatabaseLookups, isSlowOrTimedOut, unresponsiveStoreOf } from '../../facts/look-ups.js';
+import { effectsOfFailedDbLookups, failedDatabaseLookups, isSlowOrTimedOut, unresponsiveStoreOf } from '../../facts/store-effects.js';
 import { storeErrorMatches } from '../../facts/store-errors.js';
 import { settingSuspect } from '../../facts/suspects.js';
 import { factIfDefined, highestWithUnit, joinDistinct, listFromFailures } from '../../phrases/fact-text.js';

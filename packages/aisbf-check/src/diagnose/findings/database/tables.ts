@@ -1,10 +1,10 @@
 import { failedWith, hasCode, hasDataField, isNodesOwnError, isUser, probedNodesOf } from '../../../judge/result-queries.js';
 import { shellQuote } from '../../../model/shell-quote.js';
 import { hasNode } from '../../facts/case-kinds.js';
-import { exchangesWith } from '../../facts/gateway-responses.js';
-import { isErrorOfEveryNode, userCasesIfNonePassed } from '../../facts/look-ups.js';
+import { exchangesWith } from '../../facts/exchanges.js';
 import { isOnOtherDatabase } from '../../facts/node-of-case.js';
 import { isEffectOfOtherDatabase, isUserTokenUnknown } from '../../facts/other-database.js';
+import { isErrorOfEveryNode, userCasesIfNonePassed } from '../../facts/store-effects.js';
 import { isFailedStatement, isMissingInSchema, isMysqlIntermittent } from '../../facts/store-errors.js';
 import { nodesAccountSuspect } from '../../facts/suspects.js';
 import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../../phrases/fact-text.js';

@@ -2,7 +2,7 @@ import { dataString, directChatsOn, isChat, isFailedCase, isOfCheck, isPassedCas
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { isCacheRead, providerOf } from '../../facts/case-kinds.js';
 import { casesWithoutPeerNodes } from '../../facts/consequences.js';
-import { areMadeByGateway, decisiveExchange, exchangesWith } from '../../facts/gateway-responses.js';
+import { areMadeByGateway, decisiveExchange, exchangesWith } from '../../facts/exchanges.js';
 import { failsRepeatedly, passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { hasOneNode, isOnNodeWithoutAuth } from '../../facts/node-of-case.js';
 import { failedControlChats, nodesFailingEveryChat, showsWhetherNodeResponds } from '../../facts/node-states.js';

@@ -12,11 +12,11 @@ import {
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { isBalancerReadsCase, isDirect, isThroughBalancer, providerOf } from '../../facts/case-kinds.js';
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
-import { isSlowOrTimedOut } from '../../facts/look-ups.js';
 import { areOnEveryWorkingNode, areSpecificToNode, spanSeveralProviders } from '../../facts/node-comparisons.js';
 import { hasOneNode, isOnBrokenNode } from '../../facts/node-of-case.js';
 import { acceptsConnections, timedOut } from '../../facts/node-states.js';
 import { failsRegardlessOfRequest } from '../../facts/partial-failures.js';
+import { isSlowOrTimedOut } from '../../facts/store-effects.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../../facts/suspects.js';
 import {
   countText,

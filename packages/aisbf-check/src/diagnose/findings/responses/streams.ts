@@ -3,7 +3,7 @@ import { dataString, failsWith, isPassedCase, plural } from '../../../judge/resu
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { isThroughBalancer } from '../../facts/case-kinds.js';
 import { isCutStream } from '../../facts/cut-stream.js';
-import { decisiveExchange } from '../../facts/gateway-responses.js';
+import { decisiveExchange } from '../../facts/exchanges.js';
 import { failsDirectlyToo, passesOnSomeNode, sameCaseOnEachNode } from '../../facts/node-comparisons.js';
 import { factIfDefined, firstDistinctLines, joinDistinct } from '../../phrases/fact-text.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-causes.js';

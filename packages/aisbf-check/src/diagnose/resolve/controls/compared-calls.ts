@@ -4,7 +4,7 @@ import { dataNumber, failedWith } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { classifyError } from '../../../model/error-classes.js';
 import { isTimeout } from '../../../model/lost-connection.js';
-import { answerersOf, chatsOf, errorKeyOf, isEmptyStream, isProviderError, nodeOfChat, reachableBy } from '../../facts/answerers.js';
+import { answerersOf, chatsOf, errorKeyOf, isEmptyStream, isProviderError, nodeOfChat, reachableBy } from '../../facts/chats.js';
 import { brokenNodes } from '../../facts/node-states.js';
 import { isCompleted, providerStatusOf } from '../../facts/provider-calls.js';
 import { fieldsOf } from '../../facts/stated-error.js';

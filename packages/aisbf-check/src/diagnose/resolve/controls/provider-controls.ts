@@ -9,7 +9,7 @@ import { binomialCoefficient } from '../../../patterns/statistics.js';
 import { evidenceOf } from '../../claims/evidence.js';
 import { makeClaim } from '../../claims/make-claim.js';
 import type { NamedFinding } from '../../claims/named-finding.js';
-import { answerersOf, decisiveChat, isProviderError, nodeOfChat } from '../../facts/answerers.js';
+import { answerersOf, decisiveChat, isProviderError, nodeOfChat } from '../../facts/chats.js';
 import { wentIntoCooldown } from '../../facts/controls.js';
 import { commonPermanentCause } from '../../facts/provider-calls.js';
 import { nodeSuspect, providerSuspect } from '../../facts/suspects.js';

@@ -3,6 +3,7 @@ import type { Member } from '../../../contracts/contract.js';
 import type { Exchange } from '../../../contracts/exchange.js';
 import { casesWithIds, failsWith, isFailedCase, plural, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { rotationsOfChat } from '../../facts/chat-members.js';
 import {
   answerersOf,
   chatsOf,
@@ -14,8 +15,7 @@ import {
   neverCompletes,
   nodeOfChat,
   reachableBy,
-} from '../../facts/answerers.js';
-import { rotationsOfChat } from '../../facts/chat-members.js';
+} from '../../facts/chats.js';
 import { providerControlsOf, providerStatuses } from '../../facts/controls.js';
 import { disabledInMysql } from '../../facts/disabled-in-mysql.js';
 import { isRefusalOf, type OwnCooldown, ownCooldownsOf } from '../../facts/own-cooldowns.js';

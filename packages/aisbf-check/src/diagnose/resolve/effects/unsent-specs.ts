@@ -1,7 +1,7 @@
 import { casesWithIds, plural, unique } from '../../../judge/result-queries.js';
 import type { RunView } from '../../../judge/run-view.js';
 import { STALLED_CHAT_MS } from '../../../patterns/standstills.js';
-import { chatsOf } from '../../facts/answerers.js';
+import { chatsOf } from '../../facts/chats.js';
 import { timedOut } from '../../facts/node-states.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { specsUnsentAfterHang } from '../../facts/unsent-specs.js';

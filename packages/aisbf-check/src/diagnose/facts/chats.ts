@@ -4,7 +4,7 @@ import type { Exchange } from '../../contracts/exchange.js';
 import { groupedBy } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { sentExchanges } from './expectation.js';
+import { sentExchanges } from './expected-status.js';
 import { commonPermanentCause, isCompleted } from './provider-calls.js';
 import { errorTextOf } from './stated-error.js';
 

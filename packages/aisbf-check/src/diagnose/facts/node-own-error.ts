@@ -1,6 +1,6 @@
 import { directCasesOn, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { decisiveExchange } from './gateway-responses.js';
+import { decisiveExchange } from './exchanges.js';
 import { casesExplainedByProvider } from './provider-effects.js';
 
 function errorOf(view: RunView, testCase: JudgedCase): readonly string[] {
