@@ -1,7 +1,8 @@
 import { DEFAULT_COOLDOWN_SECONDS } from '../contracts/failure-counts.js';
 import { interpretResponse } from '../contracts/reading.js';
-import { providerControlsOf, providerStatuses } from '../diagnose/facts/controls.js';
+import { providerControlsOf } from '../diagnose/facts/controls.js';
 import { ownCooldownsOf } from '../diagnose/facts/own-cooldowns.js';
+import { providerStatuses } from '../diagnose/facts/provider-status.js';
 import { joinAllNames } from '../diagnose/phrases/suspect-names.js';
 import { globalIdentities } from '../engine/nodes.js';
 import { unique } from '../judge/result-queries.js';

@@ -1,4 +1,4 @@
-import { fieldsInText } from '../../diagnose/facts/stated-error.js';
+import { errorFieldsInText } from '../../diagnose/facts/stated-error.js';
 import { classifyError, codeOfClass } from '../../model/error-classes.js';
 import { nameOrRemoved, type PublicFacts, TEXT_REMOVED } from './public-facts.js';
 
@@ -24,7 +24,7 @@ export function listedError(text: string, facts: PublicFacts): string {
   if (text === '' || facts.wasReceived(text)) return text;
   const { length, listed } = beginningOf(text, facts);
   if (length === text.length) return listed;
-  const fields = fieldsInText(text);
+  const fields = errorFieldsInText(text);
   const errorClass = classifyError(fields);
   const status = fields.status ? `Error code: ${fields.status} - ` : '';
   const rest = errorClass === undefined ? TEXT_REMOVED : `{'message': '${TEXT_REMOVED}', 'code': '${codeOfClass(errorClass)}'}`;

@@ -3,7 +3,7 @@ import { checksNamed } from '../../../testing/stored/checks-named.js';
 import { diagnosedRerun } from '../../../testing/stored/diagnosed.js';
 import { http, patched } from '../../../testing/stored/edits.js';
 import { classifyError } from '../../model/error-classes.js';
-import { fieldsInText } from '../facts/stated-error.js';
+import { errorFieldsInText } from '../facts/stated-error.js';
 
 it.each([
   ['[Errno -2] Name or service not known', 'name-resolution'],
@@ -23,7 +23,7 @@ it.each([
   ['Could not resolve authentication method. Expected api_key to be set', undefined],
   ['Error code: 500 - 407 tokens', 'server-error'],
 ])('%s has the class %s', (words, errorClass) => {
-  expect(classifyError(fieldsInText(words))).toBe(errorClass);
+  expect(classifyError(errorFieldsInText(words))).toBe(errorClass);
 });
 
 const checks = checksNamed('node-health', 'route-matrix');
@@ -77,7 +77,7 @@ it.each([
   ['1820 (HY000): You must SET PASSWORD before executing this statement', 'account-locked'],
   ['2013 (HY000): Lost connection to MySQL server during query', 'broken-connection'],
 ])('the codes of %s give the class %s', (text, errorClass) => {
-  expect(classifyError(fieldsInText(text))).toBe(errorClass);
+  expect(classifyError(errorFieldsInText(text))).toBe(errorClass);
 });
 
 it('a rejected parameter leads to the request, and not to an outage', () => {

@@ -5,11 +5,11 @@ import { casesWithIds, didNotPass, groupedBy, isFailedCase, unique } from '../..
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
 import type { FactorName, Fix } from '../../model/finding.js';
-import { isRuledOutByControl } from '../facts/chats.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
+import { isRuledOutByControl } from '../facts/responding-providers.js';
 import { hasError } from '../facts/spec-cases.js';
-import { errorTextOf, fieldsOf, majorityErrorClass, quotedStatusIn, unsentFieldOf } from '../facts/stated-error.js';
+import { errorFieldsOf, errorTextOf, majorityErrorClass, quotedStatusIn, unsentFieldOf } from '../facts/stated-error.js';
 import { ERROR_ADVICE, type Parties } from '../phrases/error-advice.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
@@ -67,7 +67,7 @@ function partiesOf(errorClass: QuotedError['errorClass'], errors: readonly Excha
     commonName(errors.map(({ request }) => request.factors.provider)) ??
     commonName(errors.flatMap(({ reading }) => reading.meaning.failedProviders));
   const target = 'the host in the error';
-  const fields = errors.map(fieldsOf);
+  const fields = errors.map(errorFieldsOf);
   const authors = errors.map(({ reading }) => reading.author);
   const mainAuthor = authors.includes('provider') ? 'provider' : commonName(authors);
   switch (mainAuthor) {

@@ -8,6 +8,8 @@ import { memoizePerObject } from '../../model/once.js';
 
 // A gateway's own error must not be blamed on a node, an identity, a route or a provider.
 
+export const sentExchanges = memoizePerObject((view: RunView) => httpExchanges(view.seen.all()));
+
 /** Some kinds of request never show who produced the response. */
 const attributableExchanges = (observations: Iterable<Observation>): readonly ExchangeWithResponse[] =>
   httpExchanges(observations)

@@ -5,7 +5,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 import type { Diagnosis } from '../diagnosis.js';
-import { metCooldown } from './missing-results.js';
+import { hitCooldown } from './missing-results.js';
 
 function isFailedProbe({ question, outcome }: Observation): boolean {
   if (outcome.kind !== 'answered') return outcome.kind === 'unanswered';
@@ -54,7 +54,7 @@ export function unreportedFailures(view: RunView, { findings, explained }: Diagn
   // A cooldown can reach nodes that no finding names, so only the suspects below account for it.
   const isReported = (testCase: JudgedCase): boolean =>
     isFailedCase(testCase) ||
-    (explained.has(testCase.id) && !metCooldown(testCase, view)) ||
+    (explained.has(testCase.id) && !hitCooldown(testCase, view)) ||
     (isPassedCase(testCase) && expectsErrorStatus(view, testCase.cell.route));
   const reportedRequestKeys = new Set(view.cells.filter(isReported).flatMap(({ verdict }) => verdict.evidence));
   const suspects = findings.flatMap(({ culprits }) => culprits);

@@ -110,7 +110,7 @@ function explainerFor({ finding, cells }: ExplainingFinding, view: RunView): Exp
 
 const providersOfProbe = ({ question: { factors } }: Observation): readonly string[] => factors.candidates ?? [];
 
-export const metCooldown = (testCase: JudgedCase, view: RunView): boolean =>
+export const hitCooldown = (testCase: JudgedCase, view: RunView): boolean =>
   hasCode(testCase, 'in-cooldown') ||
   probesOf(testCase, view).some(
     ({ question, outcome }) => outcome.kind !== 'withheld' && interpretResponse(question, outcome).meaning.code === 'in-cooldown',
@@ -119,7 +119,7 @@ export const metCooldown = (testCase: JudgedCase, view: RunView): boolean =>
 /** True if a chat of the test case met a provider's cooldown, or was not sent to avoid one. */
 const waitsForProvider = (testCase: JudgedCase, view: RunView): boolean =>
   hasCode(testCase, 'withheld') ||
-  metCooldown(testCase, view) ||
+  hitCooldown(testCase, view) ||
   probesOf(testCase, view).some(({ outcome }) => outcome.kind === 'withheld' && outcome.because === 'would-trip-cooldown');
 
 /**

@@ -14,7 +14,7 @@ const needsNoProvider = ({ factors }: JudgedCase): boolean => factors.provider =
  * True if the node itself, and not the provider, causes the errors of its chats with this provider.
  * The proof is that the node returns the same errors to requests that need no provider.
  */
-export function isOwnError(view: RunView, node: string, provider: string): boolean {
+export function isCausedByNodeItself(view: RunView, node: string, provider: string): boolean {
   const errorsWithoutProvider = new Set(
     directCasesOn(view, node)
       .filter((testCase) => isFailedCase(testCase) && needsNoProvider(testCase))

@@ -4,8 +4,9 @@ import { DEFAULT_COOLDOWN_SECONDS } from '../../contracts/failure-counts.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { passedOverMembers } from './chat-members.js';
-import { chatsOf, isProviderError, neverCompletes, nodeOfChat, reachableBy } from './chats.js';
+import { chatsOf, isProviderError, nodeOfChat, reachableProvidersOf } from './chats.js';
 import { isCompleted } from './provider-calls.js';
+import { neverCompletes } from './responding-providers.js';
 
 /** A cooldown that a chat of this run started. */
 export interface OwnCooldown {
@@ -20,11 +21,14 @@ export interface OwnCooldown {
 }
 
 /** True if the node did not call the provider, because it was in cooldown. */
-export const isRefusalOf = (provider: string, { request, reading: { meaning } }: Exchange): boolean =>
+export const isCooldownRefusalOf = (provider: string, { request, reading: { meaning } }: Exchange): boolean =>
   (meaning.code === 'in-cooldown' && request.factors.provider === provider) || meaning.skippedProviders?.includes(provider) === true;
 
 const isFailureAt = (provider: string, chat: Exchange): boolean =>
-  (chat.request.factors.provider === provider && isProviderError(chat) && !chat.reading.meaning.isEmpty && !isRefusalOf(provider, chat)) ||
+  (chat.request.factors.provider === provider &&
+    isProviderError(chat) &&
+    !chat.reading.meaning.isEmpty &&
+    !isCooldownRefusalOf(provider, chat)) ||
   chat.reading.meaning.countedProviders?.includes(provider) === true;
 
 const mayHideFailureAt = (provider: string, chat: Exchange): boolean =>
@@ -44,7 +48,7 @@ const isBefore = (first: Exchange, second: Exchange): boolean => first !== secon
 
 /** Returns the chat that started the provider's cooldown, if one of these did. */
 function startOf(view: RunView, provider: string, chats: readonly Exchange[]): Exchange | undefined {
-  const refusal = firstOf(chats.filter((chat) => isRefusalOf(provider, chat)));
+  const refusal = firstOf(chats.filter((chat) => isCooldownRefusalOf(provider, chat)));
   const earlier = chats.filter((chat) => refusal === undefined || chat.fromMs < refusal.toMs);
   const failures = earlier.filter((chat) => isFailureAt(provider, chat));
   // The provider of a user has no count, and two failed calls on one node are enough for any other.
@@ -66,7 +70,7 @@ function startOf(view: RunView, provider: string, chats: readonly Exchange[]): E
 }
 
 function cooldownOf(view: RunView, provider: string): readonly OwnCooldown[] {
-  const chats = chatsOf(view).filter((chat) => reachableBy(chat).includes(provider));
+  const chats = chatsOf(view).filter((chat) => reachableProvidersOf(chat).includes(provider));
   const start = startOf(view, provider, chats);
   if (start === undefined) return [];
   const [statedEndMs] = chats.flatMap((chat) => statedEndMsIn(provider, chat) ?? []);
@@ -77,6 +81,6 @@ function cooldownOf(view: RunView, provider: string): readonly OwnCooldown[] {
 /** A cooldown is the run's own if nodes refused the provider only after a chat of the run had reached it, or if its failures add up to one. */
 export const ownCooldownsOf = memoizePerObject((view: RunView): readonly OwnCooldown[] => {
   const chats = chatsOf(view);
-  const providers = uniq(chats.filter((chat) => !isCompleted(chat)).flatMap(reachableBy));
+  const providers = uniq(chats.filter((chat) => !isCompleted(chat)).flatMap(reachableProvidersOf));
   return providers.toSorted().flatMap((provider) => cooldownOf(view, provider));
 });

@@ -5,7 +5,7 @@ import { classifyError } from '../../model/error-classes.js';
 import { memoizePerObject } from '../../model/once.js';
 import { exchangesWith } from './exchanges.js';
 import { brokenNodes } from './node-states.js';
-import { fieldsOf, quotedStatusIn } from './stated-error.js';
+import { errorFieldsOf, quotedStatusIn } from './stated-error.js';
 
 /**
  * True for a chat that is addressed to one provider. A streamed chat can also break between the node and this tool, so it counts only if
@@ -41,7 +41,7 @@ export function commonStatusOf(failures: readonly Exchange[]): number | undefine
 const PERMANENT_CAUSES = ['quota', 'model', 'not-found', 'credentials', 'forbidden', 'bad-request', 'too-large', 'content-policy'] as const;
 
 export function commonPermanentCause(failures: readonly Exchange[]): (typeof PERMANENT_CAUSES)[number] | undefined {
-  const [errorClass, ...others] = unique(failures.map((call) => classifyError(fieldsOf(call))));
+  const [errorClass, ...others] = unique(failures.map((call) => classifyError(errorFieldsOf(call))));
   return others.length === 0 ? PERMANENT_CAUSES.find((cause) => cause === errorClass) : undefined;
 }
 

@@ -3,7 +3,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { SPECS_CHECK, type Spec } from '../../model/spec.js';
 import { specOf } from '../../specs/spec-of.js';
-import { decisiveChat, isComposed } from './chats.js';
+import { decisiveChat, isWrittenByNode } from './chats.js';
 
 export const specOfCase = ({ ctx }: RunView, { cell }: JudgedCase): Spec | undefined => specOf(ctx.cluster, cell);
 
@@ -35,7 +35,7 @@ export function mayBeCausedByNodes(testCase: JudgedCase, nodes: readonly string[
 export const isOnUnknownNode = (testCase: JudgedCase): boolean =>
   testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === undefined;
 
-export function isComposedByNode(view: RunView, testCase: JudgedCase): boolean {
+export function isResponseWrittenByNode(view: RunView, testCase: JudgedCase): boolean {
   const chat = decisiveChat(view, testCase);
-  return chat !== undefined && isComposed(chat);
+  return chat !== undefined && isWrittenByNode(chat);
 }

@@ -23,14 +23,14 @@ export const errorTextOf = ({ reading }: Exchange): string => errorTextIn(readin
 /** Returns the provider's HTTP status that a node's error message quotes, or 0 if it quotes none. */
 export const quotedStatusIn = (text: string): number => Number(QUOTED_STATUS.exec(text)?.[1] ?? 0);
 
-export function fieldsInText(text: string): ErrorFields {
+export function errorFieldsInText(text: string): ErrorFields {
   const codes = ['code', 'type'].flatMap((name) => quotedField(text, name) ?? []);
   return { text, status: quotedStatusIn(text), codes, param: quotedField(text, 'param'), ...storeReplyIn(text) };
 }
 
-export function fieldsOf(exchange: Exchange): ErrorFields {
+export function errorFieldsOf(exchange: Exchange): ErrorFields {
   const inSuccess = exchange.http?.status === 200 ? providerErrorIn(responseView(exchange.http).json) : undefined;
-  const fields = inSuccess ?? fieldsInText(errorTextOf(exchange));
+  const fields = inSuccess ?? errorFieldsInText(errorTextOf(exchange));
   return exchange.reading.isFromGateway ? { ...fields, status: exchange.reading.status } : fields;
 }
 
@@ -44,7 +44,7 @@ type Reason = QuotedErrorClass | 'unknown' | 'vague' | 'no-error';
 
 function reasonOf(exchange: Exchange): Reason {
   const { isFromGateway, status = 0, author, meaning } = exchange.reading;
-  const fields = fieldsOf(exchange);
+  const fields = errorFieldsOf(exchange);
   // A node's response looks like a gateway's once it is cut off.
   if (isFromGateway) return status < 300 || exchange.http?.incomplete === true ? 'no-error' : (classifyError(fields) ?? 'unknown');
   const isSummary = meaning.code === 'all-providers-failed' && meaning.lastError === undefined;

@@ -5,8 +5,7 @@ import { dataFieldIs, dataObject, failedWith, failsWith, numberAtKey, plural, un
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isDirect, isThroughBalancer } from '../facts/case-kinds.js';
-import { decisiveExchange } from '../facts/exchanges.js';
-import { sentExchanges } from '../facts/expected-status.js';
+import { decisiveExchange, sentExchanges } from '../facts/exchanges.js';
 import { areOnEveryWorkingNode, areSpecificToNode } from '../facts/node-comparisons.js';
 import { hasOneNode, isOnBrokenNode } from '../facts/node-of-case.js';
 import { isClientRateLimited } from '../facts/partial-failures.js';

@@ -6,13 +6,13 @@ import { wasCompressed } from '../../model/compression.js';
 import type { Suspect } from '../../model/finding.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import { decisiveExchange } from '../facts/exchanges.js';
-import { type Expectation, expectationComment, expectationOf, isHealthy, sentExchanges, statusTextOf } from '../facts/expected-status.js';
+import { decisiveExchange, sentExchanges } from '../facts/exchanges.js';
+import { type ExpectedStatus, expectedStatusComment, expectedStatusOf, isHealthyResponse, statusTextOf } from '../facts/expected-status.js';
 import { involvesSuspects } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 import { curlCommandFor } from './curl.js';
 
-type Candidate = Expectation & { readonly exchange: Exchange };
+type Candidate = ExpectedStatus & { readonly exchange: Exchange };
 
 /** For an intermittent fault, the command is a loop. The loop is long enough to expect this many failures, so only 2% of loops show none. */
 const EXPECTED_FAILURES = 4;
@@ -61,7 +61,7 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
   const statusShowsFailure = ({ exchange, control }: Candidate): boolean => {
     const { request, http } = exchange;
     if (intrusions.length > 0) return decisiveKeys.has(request.key) && http?.status === 200;
-    if (control !== undefined) return decisiveKeys.has(request.key) || !isHealthy(view, exchange);
+    if (control !== undefined) return decisiveKeys.has(request.key) || !isHealthyResponse(view, exchange);
     // Many reads are meant to be rejected. Without a healthy node to compare with, a plain read has certainly failed only with a 5xx.
     const isPlainRead = request.chat === undefined && request.bodyBytes === undefined;
     const minStatus = isPlainRead ? 500 : 300;
@@ -69,7 +69,7 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
   };
   return httpExchanges([...keys].flatMap((key) => view.seen.get(key) ?? []))
     .filter((exchange) => isRepeatable(exchange) && isAtSuspect(exchange))
-    .map((exchange) => ({ ...expectationOf(view, exchange), exchange }))
+    .map((exchange) => ({ ...expectedStatusOf(view, exchange), exchange }))
     .filter(statusShowsFailure);
 }
 
@@ -112,5 +112,5 @@ export function failedRequestCommand(view: RunView, claim: Claim): string | unde
   if (command === undefined) return undefined;
   const repeats = Math.min(MAX_REPEATS, Math.ceil((EXPECTED_FAILURES * attempts) / failures));
   const commandOrLoop = isIntermittent ? `for i in $(seq ${repeats}); do ${command}; done` : command;
-  return `${commandOrLoop}${expectationComment(best)}`;
+  return `${commandOrLoop}${expectedStatusComment(best)}`;
 }

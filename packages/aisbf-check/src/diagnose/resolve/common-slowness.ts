@@ -4,7 +4,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { chatsIfAllAreSlow } from '../../patterns/standstills.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { chatsOf } from '../facts/chats.js';
-import { sentExchanges } from '../facts/expected-status.js';
+import { sentExchanges } from '../facts/exchanges.js';
 import { timedOut } from '../facts/node-states.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';

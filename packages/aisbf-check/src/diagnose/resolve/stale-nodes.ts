@@ -3,8 +3,8 @@ import { saysDisabled, whyDisabled } from '../../engine/chat/disabled-providers.
 import { casesWithIds, identityOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
-import { decisiveChat, modelOfChat } from '../facts/chats.js';
 import { isUnknownRoute } from '../facts/case-kinds.js';
+import { decisiveChat, modelOfChat } from '../facts/chats.js';
 import { passesOnSomeNode } from '../facts/node-comparisons.js';
 import { nodesOnOtherDatabase } from '../facts/node-states.js';
 import { directCallsToProvider } from '../facts/provider-calls.js';

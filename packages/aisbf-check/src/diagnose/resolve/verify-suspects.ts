@@ -13,7 +13,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName } from '../../model/finding.js';
 import { isSkippedForProvider } from '../claims/declared-routes.js';
-import { chatsOf, decisiveChat, reachableBy } from '../facts/chats.js';
+import { chatsOf, decisiveChat, reachableProvidersOf } from '../facts/chats.js';
 import { caseKeyBy, fieldsIndependentOf, levelsOf } from '../facts/factors.js';
 import { timedOut } from '../facts/node-states.js';
 import { directCallsToProvider, isCompleted } from '../facts/provider-calls.js';
@@ -130,7 +130,7 @@ function followsOtherMember({ view, kind, suspects, failures }: Blame): boolean 
 function lacksFailedChat({ view, claim, kind, suspects, failures }: Blame): boolean {
   if (failures.length > 0 || claim.standsAlone || !casesWithIds(view, claim.explains).some(isSkippedForProvider)) return false;
   const failed = chatsOf(view).filter((chat) => !isCompleted(chat));
-  const levels = failed.flatMap((chat) => (kind === 'provider' ? reachableBy(chat) : chat.request.factors[kind]));
+  const levels = failed.flatMap((chat) => (kind === 'provider' ? reachableProvidersOf(chat) : chat.request.factors[kind]));
   return intersection(levels, suspects).length === 0;
 }
 

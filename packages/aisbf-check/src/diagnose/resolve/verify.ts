@@ -5,7 +5,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { hasMainTitle } from '../claims/describe-finding.js';
 import { chatsOf } from '../facts/chats.js';
-import { sentExchanges } from '../facts/expected-status.js';
+import { sentExchanges } from '../facts/exchanges.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import type { FindingId } from '../findings/catalogue.js';
 import { attributedClaim } from '../locate/cases/attributed-claim.js';

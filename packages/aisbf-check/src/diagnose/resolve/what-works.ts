@@ -12,8 +12,8 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
-import { chatsOf, decisiveChat, isProviderError, modelOfChat, nodeOfChat, reachableBy } from '../facts/chats.js';
 import { isDirect } from '../facts/case-kinds.js';
+import { chatsOf, decisiveChat, isProviderError, modelOfChat, nodeOfChat, reachableProvidersOf } from '../facts/chats.js';
 import { sameCaseOnEachNode } from '../facts/node-comparisons.js';
 import { nodeListings } from '../facts/node-listings.js';
 import { isCompleted } from '../facts/provider-calls.js';
@@ -68,7 +68,7 @@ const isOfProviders = ({ item }: Setting): boolean => FILE_OF_ITEM[item] === 'pr
 
 function governs(view: RunView, setting: Setting, chat: Exchange): boolean {
   if (isGeneral(setting)) return true;
-  const reachesNamedProvider = reachableBy(chat).some((provider) => setting.names.has(provider));
+  const reachesNamedProvider = reachableProvidersOf(chat).some((provider) => setting.names.has(provider));
   if (isOfProviders(setting)) return reachesNamedProvider;
   const model = view.ctx.contract.parseModel(modelOfChat(chat) ?? '');
   if (setting.names.has(model?.id ?? '')) return chat.request.chat?.kind !== 'direct';

@@ -1,10 +1,11 @@
 import type { RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 import { makeClaim } from '../claims/make-claim.js';
-import { type ProviderStatus, providerControlsOf, providerStatuses } from '../facts/controls.js';
+import { providerControlsOf } from '../facts/controls.js';
 import { disabledInMysql } from '../facts/disabled-in-mysql.js';
 import { brokenNodes, nodesFailingEveryChat } from '../facts/node-states.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
+import { type ProviderStatus, providerStatuses } from '../facts/provider-status.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
 

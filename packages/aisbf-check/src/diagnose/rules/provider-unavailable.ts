@@ -18,11 +18,13 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { asWarningIfSpareServes } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { passedOverMembers } from '../facts/chat-members.js';
-import { answerersOf, chatsOf, nodeOfChat } from '../facts/chats.js';
-import { type ProviderStatus, providerControlsOf, providerStatuses } from '../facts/controls.js';
+import { chatsOf, nodeOfChat } from '../facts/chats.js';
+import { providerControlsOf } from '../facts/controls.js';
 import { ownCooldownsOf } from '../facts/own-cooldowns.js';
 import { directCallsToProvider, failedCallsTo, isCompleted } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
+import { type ProviderStatus, providerStatuses } from '../facts/provider-status.js';
+import { possibleRespondersOf } from '../facts/responding-providers.js';
 import { routesCallingDirectly, routesSurviveWithout } from '../facts/rotations.js';
 import { uncachedChatCommand } from '../phrases/follow-up.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
@@ -36,7 +38,7 @@ import type { Claim, Rule } from '../rule.js';
 function failoverBeforeRefusals(view: RunView, provider: string, refusals: readonly Exchange[]) {
   const isFailover = (chat: Exchange): boolean =>
     isCompleted(chat) &&
-    passedOverMembers(view, chat, (member) => answerersOf(view, chat).includes(member.provider)).some(
+    passedOverMembers(view, chat, (member) => possibleRespondersOf(view, chat).includes(member.provider)).some(
       (member) => member.provider === provider,
     );
   const first = minBy([...refusals, ...chatsOf(view).filter(isFailover)], ({ fromMs }) => fromMs);

@@ -2,11 +2,12 @@ import { failedWith, probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { asWarningIfSpareServes } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
-import { type ProviderStatus, providerControlsOf, providerStatuses, separateOverpriced, streamControlsOf } from '../facts/controls.js';
-import { isOwnError } from '../facts/node-own-error.js';
+import { providerControlsOf, streamControlsOf } from '../facts/controls.js';
+import { isCausedByNodeItself } from '../facts/node-own-error.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
+import { type ProviderStatus, providerStatuses, separateOverpriced } from '../facts/provider-status.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
 import { failingProvidersClaim, groupsByCause } from './provider-failures.js';
@@ -61,7 +62,9 @@ export const provider: Rule = {
       ...providerStatuses(overpriced).map((status) => overpricedClaim(view, failingProvidersClaim(view, [status], neverWorking))),
       ...statuses.filter(failsOnSomeNodes).flatMap((status) => {
         // An error that the node itself caused says nothing about its link to the provider.
-        const nodes = probedNodesOf(view).filter((node) => status.failing.includes(node) && !isOwnError(view, node, status.provider));
+        const nodes = probedNodesOf(view).filter(
+          (node) => status.failing.includes(node) && !isCausedByNodeItself(view, node, status.provider),
+        );
         return nodes.map((node) => linkClaim(view, status, node));
       }),
     ];

@@ -6,7 +6,7 @@ import { destinationName } from '../../model/key.js';
 import { isSkippedForProvider, mustHaveResult, routesReachingProviders } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { mayHaveFailedAtProvider } from '../facts/chats.js';
-import { sentExchanges } from '../facts/expected-status.js';
+import { sentExchanges } from '../facts/exchanges.js';
 import { nodesFailingEveryChat } from '../facts/node-states.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';

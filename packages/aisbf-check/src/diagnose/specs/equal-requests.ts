@@ -5,7 +5,8 @@ import { isJsonObject } from '../../model/json-value.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { Action, Assertion, Spec } from '../../model/spec.js';
 import { ROUTE_EXPECTATIONS } from '../../specs/run-on-members.js';
-import { answerersOf, decisiveChat } from '../facts/chats.js';
+import { decisiveChat } from '../facts/chats.js';
+import { possibleRespondersOf } from '../facts/responding-providers.js';
 import { specCases, specOfCase } from '../facts/spec-cases.js';
 import { attemptsOf } from './repeat-counts.js';
 
@@ -52,7 +53,7 @@ export function possibleServingProviders(view: RunView, test: JudgedCase): reado
   const chat = decisiveChat(view, test);
   const responders = dataStrings(test, 'responders');
   const candidates = responders.length > 0 ? responders : providersOf(test);
-  return chat === undefined ? candidates : answerersOf(view, chat, candidates);
+  return chat === undefined ? candidates : possibleRespondersOf(view, chat, candidates);
 }
 
 /** Returns the tests that send the same requests as a failed test, and have the expectation that it missed. */

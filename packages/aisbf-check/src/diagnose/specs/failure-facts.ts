@@ -1,6 +1,6 @@
 import { dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { casesBySpec, isComposedByNode, specOfCase } from '../facts/spec-cases.js';
+import { casesBySpec, isResponseWrittenByNode, specOfCase } from '../facts/spec-cases.js';
 import { ageText } from '../phrases/cache-text.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import { cachedResponseOf } from './cached-responses.js';
@@ -24,7 +24,7 @@ function passingSiblings(view: RunView, failure: JudgedCase): readonly string[] 
 
 /** Says who gave the wrong answers, and which controls passed. */
 export function answerFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
-  const wrong = failures.filter((failure) => hasWrongReply(view, failure) && !isComposedByNode(view, failure));
+  const wrong = failures.filter((failure) => hasWrongReply(view, failure) && !isResponseWrittenByNode(view, failure));
   const passes = unique(wrong.map((failure) => answersTo(view, failure))).flatMap((answers) => answers.passes);
   const control = passes.length === 0 ? '' : `; the same request passes with ${providerList(passes)}`;
   const siblings = passes.length === 0 && failures[0] !== undefined ? passingSiblings(view, failures[0]) : [];

@@ -19,7 +19,7 @@ import { misspeltModelOf } from '../facts/logged-model.js';
 import { nodeListings } from '../facts/node-listings.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { casesBySpec } from '../facts/spec-cases.js';
-import { fieldsOf } from '../facts/stated-error.js';
+import { errorFieldsOf } from '../facts/stated-error.js';
 import type { ClueVariant } from '../findings/clue-advice.js';
 import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import { failedAssertionOf, possibleServingProviders } from './equal-requests.js';
@@ -98,7 +98,7 @@ const misspeltModel: ClueReader = ({ view, test }) => {
 };
 
 const exceptionInNode: ClueReader = ({ chat }) => {
-  const error = fieldsOf(chat);
+  const error = errorFieldsOf(chat);
   if (isCompleted(chat) || error.status || classifyError(error) !== 'software') return undefined;
   return { variant: 'exception', isOfNode: true, facts: ['the error is a Python exception, and quotes no response of a provider'] };
 };

@@ -23,12 +23,12 @@ import { memoizePerObject } from '../../model/once.js';
 import { SPECS_CHECK, type Spec, type SpecStep } from '../../model/spec.js';
 import { matchesStatus } from '../../model/status-pattern.js';
 import type { TestResult } from '../../model/test-result.js';
-import { chatsOf, decisiveChat, isProviderError, modelOfChat, reachableBy } from '../facts/chats.js';
+import { chatsOf, decisiveChat, isProviderError, modelOfChat, reachableProvidersOf } from '../facts/chats.js';
 import { misspeltModelOf } from '../facts/logged-model.js';
 import { jsonFrom } from '../facts/node-listings.js';
 import { timedOut } from '../facts/node-states.js';
 import { commonPermanentCause, isCompleted } from '../facts/provider-calls.js';
-import { casesBySpec, hasError, isComposedByNode, specCases } from '../facts/spec-cases.js';
+import { casesBySpec, hasError, isResponseWrittenByNode, specCases } from '../facts/spec-cases.js';
 import { cachedResponseOf } from './cached-responses.js';
 
 /** Returns the model of a chat that should complete, on the target and as the identity of its test. */
@@ -70,7 +70,7 @@ function failsByItsContent(view: RunView, chat: Exchange): boolean {
   const isRejected = reading.author === 'provider' ? REJECTED_CONTENT.includes(commonPermanentCause([chat])) : isInvalid(chat);
   const isControl = (other: Exchange): boolean =>
     (modelOfChat(other) === modelOfChat(chat) && other.request.factors.identity === request.factors.identity) ||
-    (isProviderError(chat) && reachableBy(chat).join() === other.request.factors.provider);
+    (isProviderError(chat) && reachableProvidersOf(chat).join() === other.request.factors.provider);
   return isRejected || completedChats(view).some(isControl);
 }
 
@@ -87,7 +87,8 @@ function resultAsCall(view: RunView, spec: Spec, model: ModelRef, test: JudgedCa
   if (gotCompletion(view, test)) return { ...verdict, status: 'pass', code: 'ok' };
   if (!isFailedCase(test)) return verdict;
   const missedOwnTimeout = timedOut(test) && spec.steps.some(({ timeoutMs }) => timeoutMs !== undefined);
-  if (!hasError(test) || missedOwnTimeout || isComposedByNode(view, test) || cachedResponseOf(view, test) !== undefined) return undefined;
+  if (!hasError(test) || missedOwnTimeout || isResponseWrittenByNode(view, test) || cachedResponseOf(view, test) !== undefined)
+    return undefined;
   if (misspeltModelOf(view, test) !== undefined) return undefined;
   const chat = decisiveChat(view, test);
   if (completesSomewhere || chat === undefined) return verdict;

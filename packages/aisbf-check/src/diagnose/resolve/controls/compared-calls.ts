@@ -4,10 +4,11 @@ import { dataNumber, failedWith } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { classifyError } from '../../../model/error-classes.js';
 import { isTimeout } from '../../../model/lost-connection.js';
-import { answerersOf, chatsOf, errorKeyOf, isEmptyStream, isProviderError, nodeOfChat, reachableBy } from '../../facts/chats.js';
+import { chatsOf, errorKeyOf, isEmptyStream, isProviderError, nodeOfChat, reachableProvidersOf } from '../../facts/chats.js';
 import { brokenNodes } from '../../facts/node-states.js';
 import { isCompleted, providerStatusOf } from '../../facts/provider-calls.js';
-import { fieldsOf } from '../../facts/stated-error.js';
+import { possibleRespondersOf } from '../../facts/responding-providers.js';
+import { errorFieldsOf } from '../../facts/stated-error.js';
 import { ERROR_ADVICE } from '../../phrases/error-advice.js';
 
 export interface Calls {
@@ -22,7 +23,7 @@ export interface ComparedCalls {
 }
 
 function isAboutRequest(chat: Exchange): boolean {
-  const errorClass = classifyError(fieldsOf(chat));
+  const errorClass = classifyError(errorFieldsOf(chat));
   return errorClass !== undefined && ERROR_ADVICE[errorClass].isAboutRequest === true;
 }
 
@@ -46,9 +47,9 @@ export function compareCalls(
   isInside: (chat: Exchange) => boolean,
 ): ComparedCalls {
   const calls = chatsOf(view).filter(
-    (chat) => reachableBy(chat).includes(provider) && (isInside(chat) || !brokenNodes(view).has(nodeOfChat(chat) ?? '')),
+    (chat) => reachableProvidersOf(chat).includes(provider) && (isInside(chat) || !brokenNodes(view).has(nodeOfChat(chat) ?? '')),
   );
-  const isProviders = (chat: Exchange): boolean => answerersOf(view, chat).join() === provider;
+  const isProviders = (chat: Exchange): boolean => possibleRespondersOf(view, chat).join() === provider;
   const [inside, others] = partition(calls, isInside);
   // An error is another fault than a high price or a delay, which the provider may have too.
   const exceedsLimits = exceedsLimitsOf(inside.some(isProviderError) ? [] : failures);

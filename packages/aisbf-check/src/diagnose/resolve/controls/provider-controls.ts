@@ -9,9 +9,10 @@ import { binomialCoefficient } from '../../../patterns/statistics.js';
 import { evidenceOf } from '../../claims/evidence.js';
 import { makeClaim } from '../../claims/make-claim.js';
 import type { NamedFinding } from '../../claims/named-finding.js';
-import { answerersOf, decisiveChat, isProviderError, nodeOfChat } from '../../facts/chats.js';
+import { decisiveChat, isProviderError, nodeOfChat } from '../../facts/chats.js';
 import { wentIntoCooldown } from '../../facts/controls.js';
 import { commonPermanentCause } from '../../facts/provider-calls.js';
+import { possibleRespondersOf } from '../../facts/responding-providers.js';
 import { nodeSuspect, providerSuspect } from '../../facts/suspects.js';
 import { suspectsLocationPhrase } from '../../phrases/counts-sentence.js';
 import { uncachedChatCommand } from '../../phrases/follow-up.js';
@@ -41,7 +42,7 @@ function confinedProvider(view: RunView, claim: Claim): string | undefined {
   if (confiningSuspects(claim).length === 0) return undefined;
   const answerers = failuresOf(view, claim).map((failure) => {
     const chat = decisiveChat(view, failure);
-    return chat !== undefined && isProviderError(chat) ? answerersOf(view, chat) : [];
+    return chat !== undefined && isProviderError(chat) ? possibleRespondersOf(view, chat) : [];
   });
   const named = suspectsOf(claim, 'provider');
   const providers = named.length > 0 ? named : answerers.reduce((common, next) => intersection(common, next), answerers[0] ?? []);

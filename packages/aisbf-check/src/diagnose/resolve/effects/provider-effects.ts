@@ -5,21 +5,21 @@ import { casesWithIds, failsWith, isFailedCase, plural, unique } from '../../../
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { rotationsOfChat } from '../../facts/chat-members.js';
 import {
-  answerersOf,
   chatsOf,
   decisiveChat,
   errorKeyOf,
   isEmptyStream,
   isProviderError,
   mayHaveFailedAtProvider,
-  neverCompletes,
   nodeOfChat,
-  reachableBy,
+  reachableProvidersOf,
 } from '../../facts/chats.js';
-import { providerControlsOf, providerStatuses } from '../../facts/controls.js';
+import { providerControlsOf } from '../../facts/controls.js';
 import { disabledInMysql } from '../../facts/disabled-in-mysql.js';
-import { isRefusalOf, type OwnCooldown, ownCooldownsOf } from '../../facts/own-cooldowns.js';
+import { isCooldownRefusalOf, type OwnCooldown, ownCooldownsOf } from '../../facts/own-cooldowns.js';
 import { isCompleted } from '../../facts/provider-calls.js';
+import { providerStatuses } from '../../facts/provider-status.js';
+import { neverCompletes, possibleRespondersOf } from '../../facts/responding-providers.js';
 import { isBareServerError } from '../../facts/stated-error.js';
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
@@ -31,7 +31,9 @@ import { absorbing, failuresOf, type PassFunction, replacing, suspectsOf, withFa
 import { attachUnsentSpecs } from './unsent-specs.js';
 
 const hasFailedBefore = (view: RunView, provider: string, chat: Exchange): boolean =>
-  chatsOf(view).some((other) => other.toMs <= chat.fromMs && isProviderError(other) && answerersOf(view, other).join() === provider);
+  chatsOf(view).some(
+    (other) => other.toMs <= chat.fromMs && isProviderError(other) && possibleRespondersOf(view, other).join() === provider,
+  );
 
 /** True if a spare gave the wrong answer or the error, in place of a member that the route or the spec prefers and that has failed. */
 function wasAnsweredBySpare(view: RunView, failure: JudgedCase, chat: Exchange, provider: string): boolean {
@@ -39,7 +41,7 @@ function wasAnsweredBySpare(view: RunView, failure: JudgedCase, chat: Exchange, 
   if (!neverCompletes(view, provider) && !hasFailedBefore(view, provider, chat)) return false;
   const expected = failedAssertionOf(view, failure);
   if (expected?.kind === 'servedBy' || expected?.kind === 'answeredBy') return expected.providers.includes(provider);
-  const spares = answerersOf(view, chat);
+  const spares = possibleRespondersOf(view, chat);
   const weightIn = (members: readonly Member[], providers: readonly string[]): number =>
     Math.max(...members.filter((member) => providers.includes(member.provider)).map(({ weight = 1 }) => weight));
   return rotationsOfChat(view, chat).some(
@@ -57,7 +59,7 @@ function linkTo(view: RunView, cause: Claim, effect: Claim, failure: JudgedCase)
   const nodes = suspectsOf(cause, 'node');
   const isOnSuspects = (one: Exchange): boolean => nodes.length === 0 || nodes.includes(nodeOfChat(one) ?? nodes[0] ?? '');
   if (chat === undefined || !isOnSuspects(chat)) return undefined;
-  const providers = suspectsOf(cause, 'provider').filter((provider) => reachableBy(chat).includes(provider));
+  const providers = suspectsOf(cause, 'provider').filter((provider) => reachableProvidersOf(chat).includes(provider));
   const { skippedProviders = [] } = chat.reading.meaning;
   const isCoolingDown = (provider: string): boolean => providers.includes(provider) && hasFailedBefore(view, provider, chat);
   if (skippedProviders.length > 0 && skippedProviders.every(isCoolingDown)) return 'cooldown';
@@ -85,7 +87,7 @@ function factsOf(view: RunView, cause: Claim, failuresBy: (link: Link) => readon
     const subject = failure.cell.route ?? `spec "${failure.cell.part}"`;
     return chat === undefined
       ? []
-      : `${subject} fails on the response from ${answerersOf(view, chat).join(' or ')}, which stood in for ${providers}`;
+      : `${subject} fails on the response from ${possibleRespondersOf(view, chat).join(' or ')}, which stood in for ${providers}`;
   });
   const crashes = failuresBy('crash').length;
   const crashFacts = crashes === 0 ? [] : [`${plural(crashes, 'more chat')} that may reach ${providers} failed without a reason`];
@@ -119,7 +121,8 @@ function ownCooldownsBehind(view: RunView, claim: Claim): readonly OwnCooldown[]
     const chat = decisiveChat(view, failure);
     if (chat === undefined) return [];
     return cooldowns.filter(
-      ({ provider, fromMs }) => fromMs < chat.toMs && (isRefusalOf(provider, chat) || wasAnsweredBySpare(view, failure, chat, provider)),
+      ({ provider, fromMs }) =>
+        fromMs < chat.toMs && (isCooldownRefusalOf(provider, chat) || wasAnsweredBySpare(view, failure, chat, provider)),
     );
   });
   return byFailure.every(({ length }) => length > 0) ? byFailure.flat() : [];

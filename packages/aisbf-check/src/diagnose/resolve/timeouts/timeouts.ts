@@ -4,8 +4,8 @@ import { wasGivenUp } from '../../../contracts/given-up.js';
 import { casesWithIds, failedWith, plural, probedNodesOf, providersOf, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { makeClaim } from '../../claims/make-claim.js';
-import { chatsOf, decisiveChat, nodeOfChat, reachableBy } from '../../facts/chats.js';
-import { sentExchanges } from '../../facts/expected-status.js';
+import { chatsOf, decisiveChat, nodeOfChat, reachableProvidersOf } from '../../facts/chats.js';
+import { sentExchanges } from '../../facts/exchanges.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { timedOut, unreachableNodes } from '../../facts/node-states.js';
 import { isCompleted } from '../../facts/provider-calls.js';
@@ -109,7 +109,7 @@ function nodesSilentBeside(view: RunView, lost: readonly Exchange[]): readonly s
 function claimAgainstNodes(view: RunView, nodes: readonly string[], effects: readonly Claim[], lost: readonly Exchange[]): Claim {
   // A node is also silent while it waits for the provider of a plain chat.
   const mayWaitForProvider = lost.every(({ request: { chat } }) => chat !== undefined && chat.stream !== true);
-  const rivals = mayWaitForProvider ? unique(lost.flatMap(reachableBy)).map((provider) => [providerSuspect(provider)]) : [];
+  const rivals = mayWaitForProvider ? unique(lost.flatMap(reachableProvidersOf)).map((provider) => [providerSuspect(provider)]) : [];
   return makeClaim('controls', {
     finding: { id: 'node-drops-connections', variant: 'hangs' },
     suspects: nodes.map(nodeSuspect),
@@ -148,7 +148,7 @@ function withControlsForBalancer(view: RunView, claims: readonly Claim[]): reado
 
 /** True if the chat timed out on a node that had responded to nothing since it lost a chat with one of these providers. */
 function waitedBehind(view: RunView, chat: Exchange | undefined, providers: readonly string[]): boolean {
-  if (chat === undefined || nodeOfChat(chat) === undefined || intersection(reachableBy(chat), providers).length > 0) return false;
+  if (chat === undefined || nodeOfChat(chat) === undefined || intersection(reachableProvidersOf(chat), providers).length > 0) return false;
   const onNode = sentExchanges(view).filter((other) => nodeOfChat(other) === nodeOfChat(chat));
   const lost = intersection(onNode, timeoutsIn(view));
   const blocksChat = (earlier: Exchange): boolean =>
