@@ -28,7 +28,7 @@ function printedFinding(id: string, record: string): string {
 const pages = catalogue
   .map(({ id }) => ({ id, file: new URL(`../../docs/findings/${id}.md`, import.meta.url) }))
   .map(({ id, file }) => ({ id, file, page: readFileSync(file, 'utf8') }))
-  .filter(({ page }) => page.includes('\n## What happened\n'));
+  .filter(({ page }) => page.includes('<!-- record: '));
 
 test("the findings in README's table have a page with an output", () => {
   const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');

@@ -62,21 +62,18 @@ describe('symptom and layer', () => {
   );
 
   test('a finding begins with what its definition says', () => {
-    expect(page('clock-skew').split('\n').slice(0, 8)).toEqual([
+    expect(page('clock-skew').split('\n').slice(0, 5)).toEqual([
       '# clock-skew',
       '',
       'Symptom: none of the four · layer: node or cache or database · fix: infrastructure · severity: error',
       '',
-      '## First check',
-      '',
-      'Check whether time synchronisation (chrony, ntpd) is running on NAMES and on any proxy in between.',
-      '',
+      '## What happened',
     ]);
     expect(pages.find(({ id }) => id === 'clock-skew')).toMatchObject({ symptom: 'none of the four', layer: 'node' });
   });
 });
 
-test('a page with steps of its own gets no first checks from its definition', () => {
+test('the page of a finding is printed with all its sections', () => {
   expect(page('node-unreachable').match(/^## .*/gm)).toEqual(['## What happened', '## Confirm', '## Fix', '## How it is detected']);
 });
 

@@ -11,16 +11,13 @@ it('each finding has one definition and one page', () => {
   expect(catalogue.map(({ id }) => `${id}.md`).toSorted()).toEqual(pages.toSorted());
 });
 
-const LAYOUTS = [
-  ['What happened', 'Confirm', 'Fix', 'How it is detected'],
-  ['What it means', 'Evidence', 'Fix'],
-];
+const SECTIONS = ['What happened', 'Confirm', 'Fix', 'How it is detected'];
 
-it.each(catalogue.map(({ id }) => id))('the page of %s has every section of one layout', (id) => {
+it.each(catalogue.map(({ id }) => id))('the page of %s has every section', (id) => {
   const page = readFileSync(join(folder, `${id}.md`), 'utf8');
   expect(page.startsWith(`# ${id}\n`)).toBe(true);
   const sections = page.split(/^## /m).slice(1);
-  expect(LAYOUTS).toContainEqual(sections.map((section) => section.split('\n')[0]));
+  expect(sections.map((section) => section.split('\n')[0])).toEqual(SECTIONS);
   for (const section of sections) expect(section.split('\n').slice(1).join('').trim().length).toBeGreaterThan(20);
 });
 
