@@ -3,7 +3,7 @@ import type { CheckContext } from '../engine/check.js';
 import { routesOf, specRouteTo } from '../engine/declared-routes.js';
 import type { TestCase } from '../model/test-case.js';
 import { concurrentClients } from './audit/isolation/clients.js';
-import { cacheWritingChats } from './verify/shared-cache/writers.js';
+import { cacheWritingChats } from './verify/shared-cache/cache-writing-chats.js';
 import { mayInsertCanary } from './verify/shared-database/canary-row.js';
 import { chatThatWritesUsage } from './verify/shared-database/usage-rows.js';
 

@@ -1,4 +1,4 @@
-import { cacheWritingChats } from '../checks/verify/shared-cache/writers.js';
+import { cacheWritingChats } from '../checks/verify/shared-cache/cache-writing-chats.js';
 import { settingMissingForCanary } from '../checks/verify/shared-database/canary-row.js';
 import { chatThatWritesUsage } from '../checks/verify/shared-database/usage-rows.js';
 import type { Cluster } from '../cluster-file/cluster.js';

@@ -5,11 +5,11 @@ import { connectionsRequest, settingsRequest, tokenLookupRequest } from '../../c
 import { tokenOwnerRequest } from '../../checks/verify/identities/token-owner.js';
 import { columnsRequest } from '../../checks/verify/migration-level/columns.js';
 import { userEndpointRequest } from '../../checks/verify/shared-cache/cache-endpoint.js';
-import { cacheWritingChats } from '../../checks/verify/shared-cache/writers.js';
-import { activeTokenRequest } from '../../checks/verify/shared-database/known-token.js';
+import { cacheWritingChats } from '../../checks/verify/shared-cache/cache-writing-chats.js';
+import { activeTokenRequest } from '../../checks/verify/shared-database/existing-token-proof.js';
 import { inventoryRequests } from '../../checks/verify/shared-database/schema.js';
 import { chatThatWritesUsage, usageCountRequest } from '../../checks/verify/shared-database/usage-rows.js';
-import { visibleSchemasRequest } from '../../checks/verify/shared-database/visible.js';
+import { visibleSchemasRequest } from '../../checks/verify/shared-database/visible-schemas.js';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { CheckContext } from '../../engine/check.js';
 import { userIdentities } from '../../engine/nodes.js';

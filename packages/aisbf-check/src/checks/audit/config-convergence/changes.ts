@@ -1,8 +1,8 @@
 import { refusalText } from '../../../contracts/refusals.js';
 import { type Judging, observe, valueOrEarlyResult } from '../../../engine/judging.js';
 import { meetsResponseCondition } from '../../../engine/response-condition.js';
+import { sendUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
 import { fail, notEvaluated, pass, unknown } from '../../../engine/results.js';
-import { sendUnlessRateLimited } from '../../../engine/send-unless-rate-limited.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { ConvergenceResponse, Outcome } from '../../../model/observation.js';
 import type { Change, ConvergenceRequest, Watcher } from '../../../model/probe-request.js';

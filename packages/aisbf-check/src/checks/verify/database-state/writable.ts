@@ -5,8 +5,8 @@ import { fail, mutatesNotAllowed, pass, skippedForMissingSetting, withData } fro
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { settingMissingForCanary } from '../shared-database/canary-row.js';
+import { loggingNode } from '../shared-database/dashboard-log.js';
 import { possibleLag } from '../shared-database/replica.js';
-import { loggingNode } from '../shared-database/visits.js';
 import type { DatabaseStateKind } from './kind.js';
 import { mysqlRequestsFailedWith } from './refusals.js';
 import { nodesWriteRequest, settingsRequest } from './requests.js';

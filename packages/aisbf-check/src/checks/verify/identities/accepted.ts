@@ -3,9 +3,9 @@ import { refusalText } from '../../../contracts/refusals.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, valueOrEarlyResult } from '../../../engine/judging.js';
 import { asIdentity, getRequest, tokenProbe, toNode } from '../../../engine/probes/http.js';
+import { sendUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
 import { jsonOf } from '../../../engine/responses.js';
 import { fail, needMissing, pass, withData } from '../../../engine/results.js';
-import { sendUnlessRateLimited } from '../../../engine/send-unless-rate-limited.js';
 import type { TestResult } from '../../../model/test-result.js';
 import type { IdentitiesKind } from './kind.js';
 

@@ -6,12 +6,12 @@ import { routesOf } from '../../../engine/declared-routes.js';
 import { globalIdentities, isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { spendsNotAllowed } from '../../../engine/results.js';
 import { judgeOwnText, specsByPart } from '../specs/own-text.js';
+import { cacheWritingChats, MAX_WRITERS } from './cache-writing-chats.js';
 import { judgeReadAndWriter } from './faulty-node.js';
 import { judgeCacheInMysql } from './in-mysql.js';
 import type { SharedCacheKind } from './kind.js';
 import { judgeLifetime } from './lifetimes.js';
 import { judgeCacheWrite } from './write.js';
-import { cacheWritingChats, MAX_WRITERS } from './writers.js';
 
 const CHECK = 'shared-cache';
 

@@ -11,6 +11,7 @@ import { nameAsKey, sharedAcrossCases } from '../../../engine/shared.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { ProbeResult, TestResult } from '../../../model/test-result.js';
 import { type CachedModel, cacheKeyEndpoint, needsScanForKey, responseKey } from './cache-endpoint.js';
+import { cacheWritingChats } from './cache-writing-chats.js';
 import {
   anyPrefixScanRequest,
   type CachedChat,
@@ -22,7 +23,6 @@ import {
 } from './cached-chat.js';
 import type { SharedCacheKind } from './kind.js';
 import { queryRedis } from './redis.js';
-import { cacheWritingChats } from './writers.js';
 
 /** A chat through a node, with the Redis key that its response cache entry should have. */
 export interface CacheWriteAttempt extends CachedChat {

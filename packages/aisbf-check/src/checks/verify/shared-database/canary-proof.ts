@@ -1,7 +1,7 @@
 import type { CheckContext } from '../../../engine/check.js';
 import { attempt, type Judging } from '../../../engine/judging.js';
+import { sendUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
 import { fail, pass, unknown } from '../../../engine/results.js';
-import { sendUnlessRateLimited } from '../../../engine/send-unless-rate-limited.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { TestResult } from '../../../model/test-result.js';

@@ -11,10 +11,11 @@ import { encodePermissionSets } from '../../../model/permission-sets.js';
 import type { ProbeResult, TestResult } from '../../../model/test-result.js';
 import { proveByCanaryRow } from './canary-proof.js';
 import { mayInsertCanary, settingMissingForCanary } from './canary-row.js';
+import { mayVisit, proveByVisit } from './dashboard-log.js';
 import { disabledProvidersCost, judgeDisabledProviders } from './disabled-providers.js';
 import { entryVisitCount, judgeEntryDashboard, testsEntryDashboard } from './entry-dashboard.js';
+import { knowsActiveToken } from './existing-token-proof.js';
 import type { SharedDatabaseKind } from './kind.js';
-import { knowsActiveToken } from './known-token.js';
 import { maxLateRowRequests, proveByLateRow } from './late-row.js';
 import { chatWithMember, userChatOnGlobalRoute } from './member-chat.js';
 import { REPLICA_READS } from './replica.js';
@@ -22,8 +23,7 @@ import { judgeSchema } from './schema.js';
 import { usageProbe } from './usage-probe.js';
 import { proveByUsageRow } from './usage-proof.js';
 import { chatThatWritesUsage } from './usage-rows.js';
-import { judgeVisibleSchemas } from './visible.js';
-import { mayVisit, proveByVisit } from './visits.js';
+import { judgeVisibleSchemas } from './visible-schemas.js';
 
 const CHECK = 'shared-database';
 

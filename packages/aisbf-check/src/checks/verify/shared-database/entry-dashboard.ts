@@ -5,8 +5,8 @@ import { afterAll, type Judging, together } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { fail, notApplicable, pass } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
+import { mayVisit, proveByVisit, visit } from './dashboard-log.js';
 import type { SharedDatabaseKind } from './kind.js';
-import { mayVisit, proveByVisit, visit } from './visits.js';
 
 const MAX_VISITS = 4;
 

@@ -4,11 +4,11 @@ import { type Judging, observe } from '../../../engine/judging.js';
 import { fail, pass, unknown } from '../../../engine/results.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { TestResult } from '../../../model/test-result.js';
+import { rowWaitMs } from './dashboard-log.js';
 import type { SharedDatabaseKind } from './kind.js';
 import { lagResult, possibleLag } from './replica.js';
 import { usageProbe, usageRowsAdded } from './usage-probe.js';
 import type { CountedChat } from './usage-rows.js';
-import { rowWaitMs } from './visits.js';
 
 /** A node writes the row before it responds. */
 const PROMPT_ROW_MS = 500;
