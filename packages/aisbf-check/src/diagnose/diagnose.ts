@@ -16,7 +16,7 @@ import { withoutCases } from './facts/without-cases.js';
 import { isAttributed } from './locate/cases/attributed-claim.js';
 import { cappedByChecks } from './policy/check-severity.js';
 import { applyWaivers } from './policy/waivers.js';
-import { withCasesBlockedByChats } from './resolve/aspects.js';
+import { withCasesBlockedByChats } from './resolve/blocked-cases.js';
 import { explainedBy } from './resolve/claim-helpers.js';
 import { claimsAcrossVantages } from './resolve/claims-across.js';
 import { PASSES, type Pass } from './resolve/passes.js';

@@ -2,7 +2,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { attributedClaim } from '../locate/cases/attributed-claim.js';
 import type { Attribution } from '../locate/cases/attribution.js';
 import type { Claim } from '../rule.js';
-import { withCasesBlockedByChats } from './aspects.js';
+import { withCasesBlockedByChats } from './blocked-cases.js';
 
 export const locatedClaims = (view: RunView, attributions: readonly Attribution[]): readonly Claim[] =>
   attributions.map((attribution) => {
