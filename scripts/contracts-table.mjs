@@ -1,10 +1,9 @@
-// Writes what nodes showed in the contract suite into releases/VERSION.json, and the table of docs/internals/contracts.md. A release's file must be there,
-// with its version and quirks.
+// Writes what nodes showed in the contract suite into releases/VERSION.json. That file must be there, with its version and quirks.
 //   npm run update -- contracts                                  runs the suite on released nodes of every release
 //   npm run update -- contracts --kind real-0.99.87           on one (repeatable); the files of the others stay
 //   npm run update -- contracts --from reports/contract.json  takes the results of an earlier run
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -42,7 +41,6 @@ function results(file) {
 
 const FOLDER = join(root, 'releases');
 const REPAIRED = /-repaired$/;
-const byVersion = (left, right) => left.localeCompare(right, 'en', { numeric: true });
 
 /** What one release shows of one behaviour, in a word: what it was seen to do, else that it keeps the contract. */
 const word = ({ status, noted }) => (noted === undefined ? (status === 'passed' ? 'kept' : 'DEPARTS') : noted.seen);
@@ -63,49 +61,7 @@ function writeReleases(rows) {
   }
 }
 
-const MARKS = ['<!-- table: written by npm run update -- contracts -->', '<!-- /table -->'];
-const cell = (text) => text.replaceAll('|', '\\|').replaceAll('<', '&lt;').replaceAll('\n', ' ');
-
-/** topic -> title -> release -> word. */
-function tableOf(releases) {
-  const table = {};
-  for (const [name, { suite }] of releases) {
-    for (const [topic, titles] of Object.entries(suite)) {
-      table[topic] ??= {};
-      for (const [title, shown] of Object.entries(titles)) table[topic][title] = { ...table[topic][title], [name]: shown };
-    }
-  }
-  return table;
-}
-
-function markdown(releases) {
-  const names = releases.map(([name]) => name);
-  const lines = [];
-  for (const [topic, titles] of Object.entries(tableOf(releases))) {
-    lines.push('', `### ${topic}`, '', `| | ${names.join(' | ')} |`, `|---|${'---|'.repeat(names.length)}`);
-    for (const [title, shown] of Object.entries(titles)) {
-      const all = names.map((name) => shown[name] ?? '–');
-      const same = all.length > 1 && all[0] !== 'kept' && all.every((one) => one === all[0]);
-      lines.push(`| ${cell(title)} | ${all.map((one, at) => (same && at > 0 ? 'the same' : cell(one))).join(' | ')} |`);
-    }
-  }
-  return lines.join('\n');
-}
-
 const asked = values.from ?? (values.kind === undefined ? [suite()] : values.kind.map(suite));
 const rows = asked.flatMap(results);
-if (rows.length === 0) throw new Error('Failed to make the table: no released node was asked. Please run npm run setup -- --real first.');
+if (rows.length === 0) throw new Error('Failed to write the results: no released node was asked. Please run npm run setup -- --real first.');
 writeReleases(rows);
-const releases = readdirSync(FOLDER)
-  .filter((file) => file.endsWith('.json'))
-  .map((file) => JSON.parse(readFileSync(join(FOLDER, file), 'utf8')))
-  .sort((left, right) => byVersion(left.release, right.release))
-  .flatMap(({ release, seen, seenRepaired }) => [
-    [release, seen],
-    [`${release}-repaired`, seenRepaired],
-  ])
-  .filter(([, seen]) => seen !== undefined);
-const page = join(root, 'docs', 'internals', 'contracts.md');
-const [head, rest] = readFileSync(page, 'utf8').split(MARKS[0]);
-writeFileSync(page, `${head}${MARKS[0]}\n${markdown(releases)}\n\n${MARKS[1]}${rest.split(MARKS[1])[1]}`);
-process.stderr.write(`wrote docs/internals/contracts.md: ${rows.length} results\n`);

@@ -23,7 +23,7 @@ const UPDATES: Tasks = {
   },
   recordings: { description: 'the responses of a released node in fixtures/recordings', steps: [BUILD_STEP, ['scripts/record.mjs']] },
   contracts: {
-    description: 'the results of the contract suite in releases/ and docs/internals/contracts.md',
+    description: 'the results of the contract suite in releases/',
     steps: [BUILD_STEP, ['scripts/contracts-table.mjs']],
   },
   'config-schemas': {

@@ -30,7 +30,7 @@ function topicOf(test: ReturnType<typeof currentTest>): string {
   return names.join(', ');
 }
 
-/** Records the observed behaviour in Vitest's JSON report, from which `docs/internals/contracts.md` is generated. */
+/** Records the observed behaviour in Vitest's JSON report, from which `npm run update -- contracts` writes `releases/VERSION.json`. */
 export function note(noted: Noted): void {
   currentTest().meta.noted = noted;
 }

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { behaviours } from './registry.js';
 import { knownReleases, type Release } from './releases.js';
@@ -79,12 +78,6 @@ describe('the recorded releases', () => {
       expect(words).not.toContain('DEPARTS');
     },
   );
-
-  it('appear in the table of docs/internals/contracts.md', async () => {
-    const page = await readFile(new URL('../../../../docs/internals/contracts.md', import.meta.url), 'utf8');
-    expect(page).toContain(`| | ${releases.map(({ name }) => name).join(' | ')} |`);
-    for (const { title } of behaviours) expect(page).toContain(`| ${title} |`);
-  });
 
   it('use unique behaviour ids', () => {
     expect(new Set(behaviours.map(({ id }) => id)).size).toBe(behaviours.length);
