@@ -9,7 +9,6 @@ const CORE = 'packages/aisbf-check/src';
 
 /** Each script with the files and folders that it reads and writes. It runs when one of them has changed. */
 const GENERATORS = {
-  'generate-findings': [`${CORE}/diagnose/findings`, `${CORE}/report/words.ts`, 'docs/reference/findings.md'],
   'generate-check-index': [`${CORE}/checks`, `${CORE}/run/vitest/check-names.ts`, 'docs/reference/checks.md'],
   'generate-fault-list': ['docs/reference/faults.md', 'packages/lab/src/faults'],
   'generate-fault-traces': ['fixtures/corpus', 'packages/lab/src/reproduce/fault-traces.ts'],

@@ -11,6 +11,7 @@ export const TOPICS: Topics = {
   'early-findings': ['diagnose#During an incident'],
   engines: ['lab#Engines', 'lab-keys#Containers'],
   faq: ['ci#Exit code 2', 'ci#Known failures', 'start#Permissions', 'start#What a run costs', 'diagnose#Read the report'],
+  findings: ['diagnose#Read the report'],
   fleet: ['nightly#Many clusters', 'commands#Records, history and fleets'],
   init: ['start#Describe your cluster', 'start#Get a token', 'commands#init and doctor'],
   install: ['start#Install', 'compatibility#Installing'],
