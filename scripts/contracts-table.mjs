@@ -63,5 +63,6 @@ function writeReleases(rows) {
 
 const asked = values.from ?? (values.kind === undefined ? [suite()] : values.kind.map(suite));
 const rows = asked.flatMap(results);
-if (rows.length === 0) throw new Error('Failed to write the results: no released node was asked. Please run npm run setup -- --real first.');
+if (rows.length === 0)
+  throw new Error('Failed to write the results: no released node was asked. Please run npm run setup -- --real first.');
 writeReleases(rows);

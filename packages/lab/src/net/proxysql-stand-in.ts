@@ -15,7 +15,7 @@ const COM_QUERY = 0x03;
 const ERROR_MARKER = 0xff;
 
 /** The error numbers and messages come from https://proxysql.com/documentation/error-codes */
-export const LOCKED_TO_HOSTGROUP = 9006;
+const LOCKED_TO_HOSTGROUP = 9006;
 const LOCKED_MESSAGE = 'ProxySQL Error: connection is locked to hostgroup 10 but trying to reach hostgroup 20';
 const NO_SERVER_ERROR_NUMBER = 9001;
 const NO_SERVER_MESSAGE = 'Max connect timeout reached while reaching hostgroup 10 after 10000ms';

@@ -15,8 +15,6 @@ export interface VariationContext {
 
 /** A check from outside that a variation is active. */
 export interface VariationProof {
-  /** Describes the proof in docs/reference/variations.md. */
-  readonly text: string;
   run(context: VariationContext): Promise<Proof>;
 }
 

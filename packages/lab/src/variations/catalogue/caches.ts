@@ -67,7 +67,6 @@ export const caches: VariationGroup = {
       masks: ['node-short-ttl', 'redis-emptied', 'redis-evicts', 'same-id-two-tenants'],
       apply: (context) => configureResponseCache(context, { ttl: context.chosenValue('seconds') }),
       proof: {
-        text: '`TTL` of a new entry',
         async run({ lab, chosenValue }) {
           const [key] = await keysWrittenBy(lab, lab.node('aisbf-1'));
           const ttl = key === undefined ? Number.NaN : Number(await lab.redis.command('TTL', key));

@@ -69,7 +69,6 @@ export const closedPaths: VariationGroup = {
       config: () => nginx({ locations: `${API_LOCATION} location / { return 444; }` }),
       excludes: ENTRY_PROXY_FAULTS,
       proof: {
-        text: '`GET /` gets no response at the entry',
         run: ({ lab }) =>
           sendAsApplication(clusterEntryAddress(lab), '/').then(
             ({ status }) => ({ inForce: false, seen: `it returns ${status}` }),

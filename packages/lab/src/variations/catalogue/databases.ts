@@ -84,7 +84,6 @@ export const databases: VariationGroup = {
         declareNodes(context, () => ({ mysqlHost: LOOPBACK }));
       },
       proof: {
-        text: "the general log has no statement from a node's address",
         async run({ lab }) {
           const accounts = await mysqlAccountsUsedBy(lab, lab.node('aisbf-1'));
           const inForce = accounts.length === 0 || lab.node('aisbf-1').spec.host === LOOPBACK;

@@ -59,7 +59,7 @@ export const guards: VariationGroup = {
       title: '`limit_req` allows a burst of `limit` requests and half as many a second, then returns 429',
       ranges: { limit: [20, 80] },
       config: ({ chosenValue }) => nginxWithRateLimit(chosenValue('limit'), 'limit_req_status 429;'),
-      proof: rejectsBeyondLimit(429, 'requests', '/'),
+      proof: rejectsBeyondLimit(429, '/'),
     }),
     defineBalancerVariation('nginx', {
       ...COUNTING_GUARD,
@@ -67,7 +67,7 @@ export const guards: VariationGroup = {
       title: "`limit_req` with nginx's default status, 503",
       ranges: { limit: [20, 80] },
       config: ({ chosenValue }) => nginxWithRateLimit(chosenValue('limit')),
-      proof: rejectsBeyondLimit(503, 'requests', '/'),
+      proof: rejectsBeyondLimit(503, '/'),
     }),
     defineBalancerVariation('traefik', {
       ...COUNTING_GUARD,
@@ -76,7 +76,7 @@ export const guards: VariationGroup = {
       ranges: { limit: [20, 80] },
       config: ({ chosenValue }) =>
         traefik({ middlewares: { limit: { rateLimit: { average: Math.round(chosenValue('limit') / 2), burst: chosenValue('limit') } } } }),
-      proof: rejectsBeyondLimit(429, 'requests', '/'),
+      proof: rejectsBeyondLimit(429, '/'),
     }),
     defineBalancerVariation('haproxy', {
       ...COUNTING_GUARD,
@@ -85,7 +85,7 @@ export const guards: VariationGroup = {
       allowedWarning: 'client-refused',
       ranges: { limit: [10, 40] },
       config: ({ chosenValue }) => haproxy({ frontend: haproxyLimitRules('http_err_rate', 429, chosenValue('limit')) }),
-      proof: rejectsBeyondLimit(429, 'wrong tokens', '/health', { token: 'wrong' }),
+      proof: rejectsBeyondLimit(429, '/health', { token: 'wrong' }),
     }),
     defineBalancerVariation('nginx', {
       ...COUNTING_GUARD,
@@ -97,7 +97,7 @@ export const guards: VariationGroup = {
           http: `limit_req_zone $binary_remote_addr zone=clients:1m rate=${chosenValue('limit')}r/s;`,
           server: `limit_req zone=clients burst=${chosenValue('limit')};`,
         }),
-      proof: rejectsBeyondLimit(503, 'requests', '/'),
+      proof: rejectsBeyondLimit(503, '/'),
     }),
     defineBalancerVariation('nginx', {
       ...COUNTING_GUARD,
@@ -109,7 +109,7 @@ export const guards: VariationGroup = {
           http: 'limit_conn_zone $binary_remote_addr zone=clients:1m;',
           server: `limit_conn clients ${chosenValue('limit')};`,
         }),
-      proof: rejectsBeyondLimit(503, 'concurrent requests', '/'),
+      proof: rejectsBeyondLimit(503, '/'),
     }),
     defineBalancerVariation('nginx', {
       // The nginx rule below treats a body of fewer than 10 bytes as an empty chat.

@@ -16,31 +16,31 @@ export const providers: VariationGroup = {
       id: 'reasoning-model',
       title: 'a model spends all its tokens on reasoning: `content: null`, `finish_reason: length`',
       apply: useDialect('reasoning'),
-      proof: chatResponseMatches('`reasoning_content`', /"reasoning_content"/),
+      proof: chatResponseMatches(/"reasoning_content"/),
     },
     {
       id: 'hidden-reasoning',
       title: 'models reason without showing it and reach their limit: the text is empty',
       apply: useDialect('empty'),
-      proof: chatResponseMatches('an empty `content`', /"content": ?""/),
+      proof: chatResponseMatches(/"content": ?""/),
     },
     {
       id: 'think-tags',
       title: 'models begin their text with `<think>`, in several scripts',
       apply: useDialect('think-tags'),
-      proof: chatResponseMatches('`<think>`', /<think>/, { provider: 'alpha' }),
+      proof: chatResponseMatches(/<think>/, { provider: 'alpha' }),
     },
     {
       id: 'tool-calls',
       title: 'a model calls a tool: `content: null`',
       apply: useDialect('tool-calls'),
-      proof: chatResponseMatches('a call of a tool', /"tool_calls": ?\[/),
+      proof: chatResponseMatches(/"tool_calls": ?\[/),
     },
     {
       id: 'model-refuses',
       title: 'a model declines: `content: null` beside `refusal`',
       apply: useDialect('refusal'),
-      proof: chatResponseMatches('a `refusal`', /"refusal": ?"/),
+      proof: chatResponseMatches(/"refusal": ?"/),
     },
     {
       id: 'no-usage',
@@ -48,31 +48,31 @@ export const providers: VariationGroup = {
       apply: useDialect('no-usage'),
       masks: ['provider-too-expensive'],
       // The pattern matches only a text that contains no `"usage": {`.
-      proof: chatResponseMatches('no `usage`', /^(?!.*"usage": ?\{)/s, { stream: true }),
+      proof: chatResponseMatches(/^(?!.*"usage": ?\{)/s, { stream: true }),
     },
     {
       id: 'fractional-usage',
       title: 'a provider counts fractions of tokens',
       apply: useDialect('fractional-usage'),
-      proof: chatResponseMatches('a fraction in `usage`', /"total_tokens": ?\d+\.5/),
+      proof: chatResponseMatches(/"total_tokens": ?\d+\.5/),
     },
     {
       id: 'azure-chunks',
       title: 'streams begin with a chunk of filter results that has an empty `id` and no choice',
       apply: useDialect('azure'),
-      proof: chatResponseMatches('an empty `id`', /"id": ?""/, { stream: true }),
+      proof: chatResponseMatches(/"id": ?""/, { stream: true }),
     },
     {
       id: 'aggregator',
       title: 'a provider names another model, adds costs and comments, and sends usage in a last chunk without a choice',
       apply: useDialect('aggregator'),
-      proof: chatResponseMatches('a chunk without a choice', /"choices": ?\[\]/, { stream: true }),
+      proof: chatResponseMatches(/"choices": ?\[\]/, { stream: true }),
     },
     {
       id: 'constant-id',
       title: 'a local server gives every completion the same `id`',
       apply: useDialect('constant-id'),
-      proof: chatResponseMatches('that `id`', /"chatcmpl-local"/),
+      proof: chatResponseMatches(/"chatcmpl-local"/),
     },
     {
       id: 'stream-in-one-piece',
@@ -80,7 +80,7 @@ export const providers: VariationGroup = {
       apply: useDialect('one-piece'),
       masks: ['balancer-buffers-streams', 'node-buffers-streams'],
       // The fake provider `beta` responds with this text. The pattern matches only if no chunk boundary splits the text.
-      proof: chatResponseMatches('all text in one chunk', /hello from beta/, { stream: true }),
+      proof: chatResponseMatches(/hello from beta/, { stream: true }),
     },
   ],
 };

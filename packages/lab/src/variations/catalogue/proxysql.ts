@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { mapValues } from 'es-toolkit';
 import { createConnection } from 'mysql2/promise';
-import { LOCKED_TO_HOSTGROUP, startProxysqlStandIn } from '../../net/proxysql-stand-in.js';
+import { startProxysqlStandIn } from '../../net/proxysql-stand-in.js';
 import { editClusterFile } from '../changes.js';
 import type { Variation } from '../variation.js';
 
@@ -24,7 +24,6 @@ export const proxysql: Variation = {
     }));
   },
   proof: {
-    text: `a \`SELECT\` after a \`SET\` that ProxySQL does not track gets error ${LOCKED_TO_HOSTGROUP}`,
     async run({ lab }) {
       const { url } = lab.internals.cluster.current().mysql;
       const urlWithVariablesExpanded = url.replace(/\$\{(\w+)\}/, (_, name: string) => lab.env[name] ?? '');

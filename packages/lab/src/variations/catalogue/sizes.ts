@@ -85,7 +85,6 @@ export const sizes: VariationGroup = {
           index === 0 ? { ...setup, providers: withReversedKeys(setup.providers), rotations: withReversedKeys(setup.rotations) } : setup,
         ),
       proof: {
-        text: '`GET /` differs between the nodes',
         async run({ lab }) {
           const replies = await Promise.all(lab.nodes.map((node) => sendAsApplication(node, '/')));
           const texts = new Set(replies.map(({ text }) => text));

@@ -33,7 +33,6 @@ async function durationOf(request: Promise<unknown>): Promise<number> {
 const providerOfBob = ({ spec }: Lab): string => identityOf(spec, 'bob').own?.id ?? 'bob-home';
 
 const takesAtLeast = (ms: number): VariationProof => ({
-  text: `a chat over bob's own provider takes ${ms / 1000} s`,
   async run({ lab }) {
     const request = { token: lab.token('bob'), json: uniqueChatBody(`user-provider/${providerOfBob(lab)}`) };
     const path = `/api/u/${identityOf(lab.spec, 'bob').username}/chat/completions`;
@@ -55,7 +54,6 @@ const slowModel = (id: string, seconds: number): Variation => ({
 const firstNodeOf = (lab: Lab): Address => lab.internals.cluster.current().nodes[0] ?? clusterEntryAddress(lab);
 
 const blocksItsNode: VariationProof = {
-  text: '`GET /` waits while a chat over beta is under way on the same node',
   async run({ lab }) {
     const node = firstNodeOf(lab);
     const chat = sendAsApplication(node, CHAT_PATH, { token: lab.internals.secrets.own, json: uniqueChatBody('beta/chat-model') });

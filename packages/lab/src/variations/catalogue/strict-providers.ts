@@ -18,7 +18,6 @@ async function validateRequests(context: VariationContext, dialect: Dialect): Pr
 
 /** The proof bypasses the nodes, which would count the rejection towards a cooldown. */
 const providerRejects = (field: string, value: number | boolean): VariationProof => ({
-  text: `the provider returns 400 for \`${field}: ${value}\``,
   async run({ lab }) {
     const { host, port } = lab.upstreams.endpoint('beta');
     const reply = await send(`http://${host}:${port}/v1/chat/completions`, { json: { ...uniqueChatBody('chat-model'), [field]: value } });

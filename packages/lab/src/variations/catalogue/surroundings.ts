@@ -20,8 +20,7 @@ const TOLERANCE_MS = 2;
 const MAX_TRIES = 10;
 
 /** Returns a proof that every one of several requests takes the delay. A busy machine delays some requests too, but not all. */
-const alwaysTakesDelay = (requestName: string, request: (lab: Lab) => Promise<unknown>): VariationProof => ({
-  text: `${requestName} never takes less than the delay`,
+const alwaysTakesDelay = (request: (lab: Lab) => Promise<unknown>): VariationProof => ({
   async run({ lab, chosenValue }) {
     for (let tries = 0; tries < MAX_TRIES; tries += 1) {
       const startMs = performance.now();
@@ -33,7 +32,7 @@ const alwaysTakesDelay = (requestName: string, request: (lab: Lab) => Promise<un
   },
 });
 
-const firstNodeIsDelayed = alwaysTakesDelay('`GET /` of the first node', (lab) => sendAsApplication(lab.node('aisbf-1'), '/'));
+const firstNodeIsDelayed = alwaysTakesDelay((lab) => sendAsApplication(lab.node('aisbf-1'), '/'));
 
 export const surroundings: VariationGroup = {
   title: 'Distance and load',
@@ -83,7 +82,7 @@ export const surroundings: VariationGroup = {
         const wiresToProvider = context.lab.nodes.map(({ egress }) => egress.wire(host));
         addDelay(context, wiresToProvider);
       },
-      proof: alwaysTakesDelay('a chat over it', (lab) => sendUniqueChat(lab, lab.balancer)),
+      proof: alwaysTakesDelay((lab) => sendUniqueChat(lab, lab.balancer)),
     },
   ],
 };

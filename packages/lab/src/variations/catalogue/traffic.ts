@@ -72,7 +72,7 @@ export const traffic: VariationGroup = {
       unsteady: true,
       ranges: { weight: [2, 8] },
       config: ({ chosenValue }) => haproxy({ parameters: forLastUpstream({ last: `weight ${chosenValue('weight')}` }) }),
-      proof: requestSpreadProof('one node gets more than another', (counts) => Math.max(...counts) > Math.min(...counts) + 1),
+      proof: requestSpreadProof((counts) => Math.max(...counts) > Math.min(...counts) + 1),
     }),
     defineBalancerVariation('nginx', {
       id: 'ip-hash',
@@ -129,10 +129,7 @@ export const traffic: VariationGroup = {
           nodes: document.nodes.filter(({ id }) => id !== context.lab.nodes.at(-1)?.spec.name),
         })),
       requiredWarning: 'balancer-uses-unknown-upstream',
-      proof: requestSpreadProof(
-        'some go to a node that is not declared',
-        (counts, lab) => counts.length > lab.internals.cluster.current().nodes.length,
-      ),
+      proof: requestSpreadProof((counts, lab) => counts.length > lab.internals.cluster.current().nodes.length),
     },
     defineBalancerVariation('haproxy', {
       id: 'pages-from-one-node',

@@ -29,7 +29,6 @@ const WITH_WORKERS: Pick<Variation, 'fakeOnly' | 'masks' | 'excludes' | 'proof'>
   // These faults cannot be injected, because verifying them needs every request to reach the same process.
   excludes: ['limit-counted-per-node', 'node-rate-limits', 'node-keeps-tokens', 'node-stale-user-config'],
   proof: {
-    text: 'new connections to each node get two different `Allow` headers',
     async run({ lab }) {
       const counts = await Promise.all(lab.internals.cluster.current().nodes.map(countProcesses));
       return { inForce: counts.every((count) => count === WORKERS), seen: `processes by node: ${counts.join(', ')}` };

@@ -21,14 +21,9 @@ interface RequestAndResponse {
 const headersAndBody = ({ headers, text }: Reply): string =>
   [...Object.entries(headers).map(([name, value]) => `${name}: ${value}`), text].join('\n');
 
-function responseProof(where: string, addressesOf: (lab: Lab) => readonly Address[], exchange: RequestAndResponse): VariationProof {
+function responseProof(addressesOf: (lab: Lab) => readonly Address[], exchange: RequestAndResponse): VariationProof {
   const { path, headers = {}, withoutToken, status, contains = '' } = exchange;
-  const headerPhrases = Object.entries(headers).map(([name, value]) => ` with \`${name}: ${value}\``);
-  const tokenPhrase = withoutToken ? ' without a token' : '';
-  const contentPhrase = contains === '' ? '' : ` and \`${contains}\``;
   return {
-    // The docs show this description.
-    text: `\`GET ${path}\`${headerPhrases.join('')}${tokenPhrase} gets ${status}${contentPhrase} ${where}`,
     async run({ lab }) {
       const request = { headers, ...(withoutToken ? {} : { token: labTokenOf(lab) }) };
       const replies = await Promise.all(addressesOf(lab).map((address) => sendAsApplication(address, path, request)));
@@ -40,16 +35,13 @@ function responseProof(where: string, addressesOf: (lab: Lab) => readonly Addres
   };
 }
 
-export const entryResponds = (exchange: RequestAndResponse): VariationProof =>
-  responseProof('at the entry', (lab) => [clusterEntryAddress(lab)], exchange);
+export const entryResponds = (exchange: RequestAndResponse): VariationProof => responseProof((lab) => [clusterEntryAddress(lab)], exchange);
 
 export const nodesRespond = (exchange: RequestAndResponse): VariationProof =>
-  responseProof('at every node', (lab) => lab.internals.cluster.current().nodes, exchange);
+  responseProof((lab) => lab.internals.cluster.current().nodes, exchange);
 
-/** `text` describes the pattern for the docs. */
-export function chatResponseMatches(text: string, pattern: RegExp, { provider = 'beta', stream = false } = {}): VariationProof {
+export function chatResponseMatches(pattern: RegExp, { provider = 'beta', stream = false } = {}): VariationProof {
   return {
-    text: `a ${stream ? 'stream' : 'chat'} through a node has ${text}`,
     async run({ lab }) {
       const json = { ...uniqueChatBody(`${provider}/chat-model`), stream };
       const reply = await sendAsApplication(clusterEntryAddress(lab), CHAT_PATH, { token: labTokenOf(lab), json });
@@ -65,9 +57,8 @@ export function chatResponseMatches(text: string, pattern: RegExp, { provider = 
  * Returns a proof that requests beyond the variation's `limit` get `status`. They are sent concurrently, so that even a slow machine
  * exceeds a rate limit.
  */
-export function rejectsBeyondLimit(status: number, requestName: string, path: string, request: SendOptions = {}): VariationProof {
+export function rejectsBeyondLimit(status: number, path: string, request: SendOptions = {}): VariationProof {
   return {
-    text: `${requestName} beyond the limit get ${status}`,
     async run({ lab, chosenValue }) {
       const sendOne = () => sendAsApplication(clusterEntryAddress(lab), path, request);
       const burstSize = 2 * chosenValue('limit') + EXTRA_REQUESTS;

@@ -2,7 +2,6 @@ import { formatKeyList, keysWrittenBy } from '../../faults/observe/response-keys
 import type { VariationProof } from '../variation.js';
 
 export const databaseConfirms = (condition: string): VariationProof => ({
-  text: `\`${condition}\` holds`,
   async run({ lab }) {
     const [row] = await lab.mysql.root(`SELECT (${condition}) AS holds`);
     return { inForce: Number(row?.['holds']) === 1, seen: `${condition} is ${row?.['holds']}` };
@@ -10,7 +9,6 @@ export const databaseConfirms = (condition: string): VariationProof => ({
 });
 
 export const redisReplies = (command: string, expectedText: string): VariationProof => ({
-  text: `\`${command}\` returns \`${expectedText}\``,
   async run({ lab }) {
     const replyOrError = await lab.redis.command(...command.split(' ')).then(String, String);
     return { inForce: replyOrError.includes(expectedText), seen: replyOrError };
@@ -18,7 +16,6 @@ export const redisReplies = (command: string, expectedText: string): VariationPr
 });
 
 export const noResponseInRedis: VariationProof = {
-  text: 'MONITOR of the declared Redis shows no response written for a chat',
   async run({ lab }) {
     const keys = (await Promise.all(lab.nodes.map((node) => keysWrittenBy(lab, node)))).flat();
     return { inForce: keys.length === 0, seen: `the nodes write ${formatKeyList(keys)}` };

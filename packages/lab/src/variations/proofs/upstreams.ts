@@ -14,13 +14,9 @@ async function sendSampleRequests(lab: Lab): Promise<readonly Reply[]> {
   return replies;
 }
 
-/**
- * @param text describes the condition for the docs
- * @param holds tests the request counts. It gets one count for each upstream that served a request.
- */
-export function requestSpreadProof(text: string, holds: (counts: readonly number[], lab: Lab) => boolean): VariationProof {
+/** @param holds tests the request counts. It gets one count for each upstream that served a request. */
+export function requestSpreadProof(holds: (counts: readonly number[], lab: Lab) => boolean): VariationProof {
   return {
-    text: `of a series of requests ${text}`,
     async run({ lab }) {
       const header = lab.internals.cluster.current().entry.upstreamHeader ?? '';
       const names = (await sendSampleRequests(lab)).map(({ headers }) => headers[header]);
@@ -30,15 +26,14 @@ export function requestSpreadProof(text: string, holds: (counts: readonly number
   };
 }
 
-export const oneNodeGetsAllRequests = requestSpreadProof('one node gets all', (counts) => counts.length === 1);
-export const oneNodeGetsNoRequests = requestSpreadProof('one node gets none', (counts, { nodes }) => counts.length === nodes.length - 1);
+export const oneNodeGetsAllRequests = requestSpreadProof((counts) => counts.length === 1);
+export const oneNodeGetsNoRequests = requestSpreadProof((counts, { nodes }) => counts.length === nodes.length - 1);
 
 /**
  * Proves that a real balancer has replaced the lab's own balancer: requests still succeed while the lab's balancer has no nodes. Use this
  * proof for a balancer that cannot be recognised by a response header.
  */
 export const servesWithoutOwnBalancer: VariationProof = {
-  text: "the entry serves while the lab's own balancer has no upstream",
   async run({ lab }) {
     const editKey = 'proof-of-variation';
     lab.balancer.upstreams.put(editKey, () => []);
