@@ -52,13 +52,6 @@ test('every fact of the contract, the fake node and the conformance suite cites 
   expect(missing(facts.flatMap(citedIn))).toEqual([]);
 });
 
-test('the index of the notes has every section', () => {
-  const index = read('docs/internals/aisbf/README.md');
-  const sections = [...known].filter((reference) => /^[\d.A-H]+$/.test(reference));
-  expect(sections.length).toBeGreaterThan(35);
-  expect(sections.filter((section) => !index.includes(`| ${section} | [`))).toEqual([]);
-});
-
 test('every link to a heading of a page leads to that heading', () => {
   const anchors = (page: string): readonly string[] => [...read(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => anchorOf(heading));
   const links = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', 'tests/README.md', ...filesIn('docs', '.md')].flatMap(

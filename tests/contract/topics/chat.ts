@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { completion, type Subject, servedBy } from '../support/subject.js';
 import { itForUsers, type Users } from '../support/users.js';
 
-/** Tests a chat for each kind of route, and the chats that are rejected (docs/internals/aisbf 1.5, 1.6, 12.C). */
+/** Tests a chat for each kind of route, and the chats that are rejected (docs/internals/aisbf 1.5, 1.6). */
 export function chatContract(subject: () => Subject, users: Users = 'users'): void {
   describe('chat', () => {
     const chats = [

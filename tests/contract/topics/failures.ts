@@ -6,7 +6,7 @@ import { itForUsers, type Users } from '../support/users.js';
 
 const DETAIL = z.object({ detail: z.string() });
 
-/** Tests the effects of a failing provider (docs/internals/aisbf 8, D4, D5, D6, 12.D). Cooldowns last 6 s here. */
+/** Tests the effects of a failing provider (docs/internals/aisbf 8, D4, D5, D6). Cooldowns last 6 s here. */
 export function failuresContract(subject: () => Subject, users: Users = 'users'): void {
   const disabledKey = (provider: string): string =>
     `${subject().lab.spec.environments.production.cachePrefix}aisbf:provider_disabled:${provider}`;

@@ -4,7 +4,7 @@ import type { LabNode } from '../../../packages/lab/src/lab-parts.js';
 import type { Subject } from '../support/subject.js';
 import { itForUsers, type Users } from '../support/users.js';
 
-/** Tests how a node silently works without its stores (docs/internals/aisbf 3.1, 5, 12.D). It restarts the second node, so it runs last. */
+/** Tests how a node silently works without its stores (docs/internals/aisbf 3.1, 5, 9). It restarts the second node, so it runs last. */
 export function fallbacksContract(subject: () => Subject, users: Users = 'users'): void {
   const restarted = async (change: (node: LabNode) => Promise<void>): Promise<LabNode> => {
     const { second } = subject();

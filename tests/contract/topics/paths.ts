@@ -4,7 +4,7 @@ import { completion, type Subject, servedBy } from '../support/subject.js';
 const messages = [{ role: 'user', content: 'paths' }];
 const BROKEN = { status: 500, text: 'Internal Server Error' };
 
-/** Tests the other chat endpoints, and token scopes (docs/internals/aisbf 1.5, 1.6, 12.B 2, 12.B 3, 12.C). */
+/** Tests the other chat endpoints, and token scopes (docs/internals/aisbf 1.5, 1.6, 12.B 2, 12.B 3). */
 export function pathsContract(subject: () => Subject): void {
   describe('paths', () => {
     it("a provider's own path ignores the part of the model before the first slash", async () => {

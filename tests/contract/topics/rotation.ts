@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { completion, type Subject, servedBy } from '../support/subject.js';
 
 /**
- * Tests order, failover and cooldown (docs/internals/aisbf 1.7, 5.4, 12.C). The cooldown of the lab's providers lasts 6 s here, and that of
+ * Tests order, failover and cooldown (docs/internals/aisbf 1.7, 5.4, 8). The cooldown of the lab's providers lasts 6 s here, and that of
  * the `rests-` providers outlasts the suite.
  */
 export function rotationContract(subject: () => Subject): void {

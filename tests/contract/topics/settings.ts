@@ -7,7 +7,7 @@ import type { NodeSetup } from '../../../packages/lab/src/files/node-files.js';
 import { REAL_TIMEOUT_MS } from '../../lab/released/released.js';
 import type { Subject } from '../support/subject.js';
 
-/** Tests the settings that each node takes from its own aisbf.json (docs/internals/aisbf 2, 5, 12.D). It restarts the second node. */
+/** Tests the settings that each node takes from its own aisbf.json (docs/internals/aisbf 2, 5, 9). It restarts the second node. */
 export function settingsContract(subject: () => Subject): void {
   const restartedWith = (change: (setup: NodeSetup) => NodeSetup): void => {
     beforeAll(async () => {

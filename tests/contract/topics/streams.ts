@@ -5,7 +5,7 @@ import type { Response, Subject } from '../support/subject.js';
 const lines = ({ text }: Response): readonly string[] => text.split('\n').filter((line) => line !== '');
 const EVENTS = /^text\/event-stream/;
 
-/** Tests streams, which have status 200 even if they fail (docs/internals/aisbf 1.6, 12.B 10, 12.D). */
+/** Tests streams, which have status 200 even if they fail (docs/internals/aisbf 1.6, 12.B 10). */
 export function streamsContract(subject: () => Subject): void {
   const stream = (provider: string): Promise<Response> => subject().chat({ model: `${provider}/chat-model`, more: { stream: true } });
 

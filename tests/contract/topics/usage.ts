@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { Subject } from '../support/subject.js';
 
-/** Tests what a node writes to MySQL about a call (docs/internals/aisbf 12.C, 12.H). */
+/** Tests what a node writes to MySQL about a call (docs/internals/aisbf 3.2). */
 export function usageContract(subject: () => Subject): void {
   const rows = async (identity: string): Promise<number> => {
     const { lab } = subject();

@@ -70,13 +70,13 @@ const rules = (
  * so an authorised user gets 400.
  */
 export const releasedAccess: readonly AccessRule[] = [
-  ...rules('nobody', refused(401, 'missing-authorization'), '1.2, 12.C; auth/health-no-token, chat-no-token, user-path-no-token', [
+  ...rules('nobody', refused(401, 'missing-authorization'), '1.2; auth/health-no-token, chat-no-token, user-path-no-token', [
     'global',
     'global-chat',
     'user',
     'user-chat',
   ]),
-  ...rules('stranger', refused(403, 'unknown-token'), '1.6, 12.C; auth/health-wrong-token, chat-wrong-token, user-path-wrong-token', [
+  ...rules('stranger', refused(403, 'unknown-token'), '1.6; auth/health-wrong-token, chat-wrong-token, user-path-wrong-token', [
     'global',
     'global-chat',
     'user',
@@ -84,15 +84,15 @@ export const releasedAccess: readonly AccessRule[] = [
   ]),
   ...rules('global', granted(200), '1.3; auth/health-global, version', ['global']),
   ...rules('global', granted(422), '1.6 (validation); chat-validation/empty-object', ['global-chat']),
-  ...rules('global', refused(403, 'global-token-on-user-path'), '1.6, 12.C; auth/user-path-global, user-chat-global-token', [
+  ...rules('global', refused(403, 'global-token-on-user-path'), '1.6; auth/user-path-global, user-chat-global-token', [
     'user',
     'user-chat',
   ]),
-  ...rules('user', refused(403, 'user-token-on-global-path'), '1.6, 12.H; auth/health-user, version-user, chat-user-token', [
+  ...rules('user', refused(403, 'user-token-on-global-path'), '1.3; auth/health-user, version-user, chat-user-token', [
     'global',
     'global-chat',
   ]),
-  ...rules('user', refused(403, 'another-users-path'), '1.6, 12.C; auth/user-path-of-another, user-chat-of-another', [
+  ...rules('user', refused(403, 'another-users-path'), '1.6; auth/user-path-of-another, user-chat-of-another', [
     'another',
     'another-chat',
   ]),
@@ -101,11 +101,11 @@ export const releasedAccess: readonly AccessRule[] = [
   ...rules(
     'user',
     refused(403, 'scope-lacks-api'),
-    '2 (scopes), 12.C; auth/user-path-scope-mcp, user-chat-scope-mcp',
+    '2 (scopes); auth/user-path-scope-mcp, user-chat-scope-mcp',
     ['own', 'own-chat'],
     'mcp',
   ),
-  ...rules('user', refused(403, 'scope-lacks-mcp'), '2 (scopes), 12.C; auth/mcp-user-tools-scope-api', ['own-mcp'], 'api'),
+  ...rules('user', refused(403, 'scope-lacks-mcp'), '2 (scopes); auth/mcp-user-tools-scope-api', ['own-mcp'], 'api'),
 ];
 
 /** A rule for the token's scope wins over the general one. */

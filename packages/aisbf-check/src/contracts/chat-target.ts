@@ -8,7 +8,7 @@ const userChat = (username: string): string => `/api/u/${encodeURIComponent(user
 
 export const chatPath = (username?: string): string => (username === undefined ? GLOBAL_CHAT : userChat(username));
 
-/** Measured on 0.99.87; docs/internals/aisbf 1.3, 12.C. */
+/** Measured on 0.99.87; docs/internals/aisbf 1.3. */
 export const mcpPath = (username: string): string => `/mcp/u/${encodeURIComponent(username)}/tools`;
 
 const isUserDefined = (model: ModelRef): boolean => model.kind.startsWith('user-');

@@ -19,9 +19,9 @@ const modelListing = (id: EndpointId, path: string, auth: Endpoint['auth'], cita
 /** The read-only endpoints of released AISBF nodes. `/health` needs a global token, and the model listings below /api are public. */
 export const releasedEndpoints: Readonly<Record<EndpointId, Endpoint>> = {
   root: endpoint('root', '/', 'open', rootSchema, '1.3 (GET /), 1.2 (exempt from authentication)'),
-  health: endpoint('health', '/health', 'global', healthSchema, '1.3 (GET /health), 12.C'),
+  health: endpoint('health', '/health', 'global', healthSchema, '1.3 (GET /health)'),
   version: endpoint('version', '/version', 'global', versionSchema, '1.3 (GET /version)'),
-  models: modelListing('models', '/api/models', 'open', '1.4, 1.2 (exempt from authentication), 9 (Redis gone)'),
+  models: modelListing('models', '/api/models', 'open', '1.4, 1.2 (exempt from authentication), 5.5 (Redis gone)'),
   'models-v1': modelListing('models-v1', '/api/v1/models', 'open', '1.4, 1.2 (exempt from authentication)'),
   'models-global': modelListing('models-global', '/v1/models', 'global', '1.4'),
   providers: endpoint('providers', '/api/v1/providers', 'global', providersSchema, '1.3 (GET /api/v1/providers)'),

@@ -197,7 +197,7 @@ describe('what a 503 means', () => {
 });
 
 describe('the three meanings of a 429', () => {
-  /* docs/internals/aisbf D5, 12.C (client rate limit) */
+  /* docs/internals/aisbf D5 */
   it.each([
     [{ error: 'Too many requests', retry_after: 59 }, 'client-rate-limited', false],
     [{ detail: 'Error code: 429 - slow down' }, 'upstream-rate-limited', true],

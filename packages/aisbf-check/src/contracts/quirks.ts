@@ -25,7 +25,7 @@ export const QUIRKS = {
   'cache-stats-unavailable': quirk('/api/v1/cache/stats always says unavailable', '12.B 8'),
   'not-found-says-nothing': quirk('details of a 404 are replaced by Not found', '12.B 9'),
   'sdk-streams-cut': quirk('streams of SDK providers lose their last chunk and [DONE]', '12.B 10'),
-  'ollama-streams-harm': quirk('a stream of an ollama provider fails and disables it on all nodes', '12.B 10, 12.G 2'),
+  'ollama-streams-harm': quirk('a stream of an ollama provider fails and disables it on all nodes', '12.B 10'),
   'upstream-blocks-node': quirk('a slow upstream of an SDK provider blocks the whole node', '12.B 11'),
   'proxy-sends-token': quirk("a request that is passed on carries the caller's token in place of the provider's key", '12.B 12'),
   'cache-crosses-users': quirk('users, rotations and autoselects of one id share cache entries', '5.3, 9 row 9'),

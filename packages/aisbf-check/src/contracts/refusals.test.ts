@@ -5,7 +5,7 @@ import { contractFor } from './registry.js';
 
 const contract = contractFor('aisbf-0.99', '0.99.87');
 
-/* The expected rejections, from docs/internals/aisbf 1.6 and 12.C. Rows that are not listed are not rejections. */
+/* The expected rejections, from docs/internals/aisbf 1.6 and docs/reference/refusals.md. Rows that are not listed are not rejections. */
 const REFUSED: Readonly<Record<string, Refusal>> = {
   'health-no-token': 'missing-authorization',
   'health-lower-case-scheme': 'missing-authorization',

@@ -9,7 +9,7 @@ interface Wording {
   readonly text: string;
 }
 
-/** The exact errors with which a node rejects a caller. Measured on 0.99.87; docs/internals/aisbf 1.6, 12.C (scopes, paths), 1.2 (authentication off). */
+/** The exact errors with which a node rejects a caller. Measured on 0.99.87; docs/internals/aisbf 1.6, 2 (scopes, paths), 1.2 (authentication off). */
 const WORDINGS: readonly Wording[] = [
   { refusal: 'missing-authorization', status: 401, field: 'error', text: 'Missing or invalid Authorization header.' },
   { refusal: 'unknown-token', status: 403, field: 'error', text: 'Invalid authentication token' },

@@ -66,6 +66,7 @@ export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOpti
   if (repair) switches.push('--repair');
   // Without a user namespace, `--unprivileged` hides from AISBF that it runs as root.
   if (isRoot && unshareCommand === undefined) switches.push('--unprivileged');
+  // AISBF's own command `aisbf` cannot start a lab's node: it installs its packages from the internet, and has one pid file for the machine.
   // The switches belong to the lab's launcher script. Users' scripts find a node in the process list by `main.py --port`.
   const pythonArgs = [launcherFile(), ...switches, '--', 'main.py', '--port', String(node.port)];
   const command = unshareCommand ?? python;

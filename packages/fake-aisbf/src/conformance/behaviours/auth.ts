@@ -11,7 +11,7 @@ export const auth: readonly Behaviour[] = [
   define('health-nobody', 'GET /health without a token', '1.3', requestAs('nobody', '/health')),
   define('health-stranger', 'GET /health with an unknown token', '1.3', requestAs('stranger', '/health')),
   define('health-global', 'GET /health with a global token', '1.3', requestAs('global', '/health')),
-  define('health-user', "GET /health with a user's token", '12.H', requestAs('user', '/health')),
+  define('health-user', "GET /health with a user's token", '1.3', requestAs('user', '/health')),
   define('health-lower-case', 'GET /health, the scheme in lower case', '1.2', {
     ...requestAs('global', '/health'),
     header: ['authorization', 'bearer {token}'],

@@ -53,7 +53,7 @@ const listingsAgree = agreementCheck({
   id: 'same-user-config',
   title: "every node lists a user's providers, rotations and autoselects as stored in the database",
   items: (ctx) => {
-    // After a user's listings are read, a node ignores changes to that user's configuration until it restarts (see docs/internals/aisbf 8, 12.H).
+    // After a user's listings are read, a node ignores changes to that user's configuration until it restarts (see docs/internals/aisbf 8).
     // So only the dedicated test user is read.
     const user = testUserOf(ctx.cluster);
     return user === undefined ? [] : LISTINGS.map((listing) => comparisonItemFor(ctx, user, listing));

@@ -84,7 +84,7 @@ const CHANCE_CODES: readonly ResultCode[] = [
   'store-unreachable',
 ];
 
-/** A node reports these codes only after several attempts at a provider (docs/internals/aisbf/rotations.md, Attempts; docs/internals/aisbf/http.md). */
+/** A node reports these codes only after several attempts at a provider (docs/internals/aisbf 8, 1.7). */
 const RETRIED_CODES: readonly ResultCode[] = ['upstream-failed', 'in-cooldown'];
 
 /** True if the failure may be random. Any other result code is reported only after several consistent responses. */
