@@ -92,10 +92,7 @@ export const releasedAccess: readonly AccessRule[] = [
     'global',
     'global-chat',
   ]),
-  ...rules('user', refused(403, 'another-users-path'), '1.6; auth/user-path-of-another, user-chat-of-another', [
-    'another',
-    'another-chat',
-  ]),
+  ...rules('user', refused(403, 'another-users-path'), '1.6; auth/user-path-of-another, user-chat-of-another', ['another', 'another-chat']),
   ...rules('user', granted(400), '1.4; auth/user-path-own, user-path-scope-api', ['own']),
   ...rules('user', granted(422), '1.6 (validation); chat-validation/user-path-no-messages', ['own-chat']),
   ...rules(
