@@ -9,7 +9,7 @@ import { httpServer } from '../../probe/support/servers.js';
 import { PRIVATE, plantedCases, SECRET } from './planted-cases.js';
 import { startReceivers } from './receivers.js';
 
-// This test holds the table "Prompts and answers" of SECURITY.md true. listed-fields.test.ts tries more cases without the channels.
+// This test holds the table "Prompts and answers" of SECURITY.md true. shareable-fields.test.ts tries more cases without the channels.
 
 const A_WEEK_MS = 7 * 24 * 3_600_000;
 const KEY = `sk-${'Zq7x'.repeat(9)}`;

@@ -13,8 +13,8 @@ import type { RunRecord } from '../../record/events.js';
 import { mergeRecords } from '../../record/merge-records.js';
 import { recordOf } from '../../record/reader.js';
 import { type Assessment, assess } from '../../run/assess.js';
+import { mapTexts } from '../privacy/map-texts.js';
 import { exportRecord } from './export-record.js';
-import { mapTexts } from './map-texts.js';
 import { publicWords } from './public-words.js';
 
 const now = new Date('2026-11-23T00:00:00Z');

@@ -11,8 +11,8 @@ import { COMMENT_PREFIX } from '../../record/json-values.js';
 import { recordOf } from '../../record/reader.js';
 import { renderShort } from '../../report/short.js';
 import { type Assessment, assess } from '../../run/assess.js';
+import { mapTexts } from '../privacy/map-texts.js';
 import { filteredEvents, filterFor } from './filtered-record.js';
-import { mapTexts } from './map-texts.js';
 import { withoutSpecTexts } from './without-spec-texts.js';
 import type { WordFilter } from './word-filter.js';
 

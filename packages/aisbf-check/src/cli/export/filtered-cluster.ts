@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net';
 import { omit } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { hostOf, urlAt } from '../../cluster-file/dns-names.js';
-import { mapTexts } from './map-texts.js';
+import { mapTexts } from '../privacy/map-texts.js';
 import type { WordFilter } from './word-filter.js';
 
 /** An export keeps the values of these cluster file keys, because they are ids or come from a fixed set. */

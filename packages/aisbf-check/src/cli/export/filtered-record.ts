@@ -1,8 +1,8 @@
 import { pick } from 'es-toolkit';
 import type { RunRecord } from '../../record/events.js';
+import { mapTexts, textsIn } from '../privacy/map-texts.js';
 import { filteredAddresses, filteredCluster, keptClusterValues } from './filtered-cluster.js';
 import { filteredOutcome } from './filtered-outcome.js';
-import { mapTexts, textsIn } from './map-texts.js';
 import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
 
 /**

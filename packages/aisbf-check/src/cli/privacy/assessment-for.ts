@@ -1,6 +1,6 @@
 import type { Assessment } from '../../report/assessment.js';
 import type { Destination } from '../../report/reporter.js';
-import { listedAssessment } from './listed-assessment.js';
+import { listedAssessment } from './shareable-assessment.js';
 
 /**
  * Returns what an output may show of a run. Files and the terminal get everything. Of the steps of specs, another service gets only the

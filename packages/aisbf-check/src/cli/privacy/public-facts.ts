@@ -8,7 +8,7 @@ import { isReleasedWord } from '../../contracts/released-paths.js';
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { RunRecord } from '../../record/events.js';
-import { textsIn } from '../export/map-texts.js';
+import { textsIn } from './map-texts.js';
 
 export const TEXT_REMOVED = '[text removed]';
 

@@ -7,10 +7,10 @@ import { memoizePerObject } from '../../model/once.js';
 import type { Assessment } from '../../report/assessment.js';
 import { buildDocument } from '../../report/build-document.js';
 import { assessView, settleAssessment } from '../../run/assess.js';
-import { listedFinding } from './listed-finding.js';
-import { listedRecord, withoutRoutePrompts } from './listed-record.js';
-import { listedCase } from './listed-result.js';
 import { type PublicFacts, publicFactsOf } from './public-facts.js';
+import { listedFinding } from './shareable-finding.js';
+import { listedRecord, withoutRoutePrompts } from './shareable-record.js';
+import { listedCase } from './shareable-result.js';
 
 /** @param again the run, judged from its listed record */
 function withOriginalResults<View extends RunView>(original: RunView, again: View, facts: PublicFacts): View {

@@ -9,8 +9,8 @@ import { isEventStream } from '../../contracts/stream-events.js';
 import { failureText } from '../../model/failure-text.js';
 import type { HttpResponse, Outcome, Response } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
-import { listedError } from './listed-error.js';
 import { headerLine, nameOrRemoved, type PublicFacts, TEXT_REMOVED } from './public-facts.js';
+import { listedError } from './shareable-error.js';
 
 // Each body is written anew from listed fields, in the format of a node, so that the diagnosis reads it as it read the original.
 

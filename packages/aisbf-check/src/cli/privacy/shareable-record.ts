@@ -6,9 +6,9 @@ import { redactedAs } from '../../model/redacted.js';
 import { mapSourceLines } from '../../model/source-lines.js';
 import type { Action, SourceLocation, Spec, SpecStep } from '../../model/spec.js';
 import type { RunRecord } from '../../record/events.js';
-import { listedChat, listedPath, listedRequest, REMOVED_PART } from './listed-request.js';
-import { listedOutcome } from './listed-response.js';
 import { isUsersRequest, type PublicFacts } from './public-facts.js';
+import { listedChat, listedPath, listedRequest, REMOVED_PART } from './shareable-request.js';
+import { listedOutcome } from './shareable-response.js';
 
 export const LISTED_WARNING = 'this line may not test what you mean; the report of the run says why';
 

@@ -10,10 +10,10 @@ import type { Observation } from '../../model/observation.js';
 import type { Spec } from '../../model/spec.js';
 import type { Json, ResultData, TestResult } from '../../model/test-result.js';
 import { specOf } from '../../report/specs/spec-cases.js';
-import { listedError } from './listed-error.js';
-import { describeListedResponse, listedMismatch } from './listed-mismatch.js';
-import { LISTED_WARNING } from './listed-record.js';
 import { nameOrRemoved, type PublicFacts } from './public-facts.js';
+import { listedError } from './shareable-error.js';
+import { describeListedResponse, listedMismatch } from './shareable-mismatch.js';
+import { LISTED_WARNING } from './shareable-record.js';
 
 /** These fields of a result's data hold one of our own codes, or a key of the cluster file. */
 const CODES = ['class', 'because', 'refusal', 'by', 'meaning', 'kind', 'unmet', 'allow', 'declare', 'missingSetting', 'setting', 'trouble'];
