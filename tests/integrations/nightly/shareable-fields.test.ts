@@ -21,11 +21,11 @@ test.each([1, 2, 4])('seed %i: a planted word reaches no report for a service, a
   expect(around(SECRET, JSON.stringify([run.view.record, run.view.cells, run.document]))).toBeUndefined();
   expect(JSON.stringify(run.document)).toMatch(PRIVATE);
 
-  const listed = assessmentFor('service', run);
-  const { view, document } = listed;
+  const shareable = assessmentFor('service', run);
+  const { view, document } = shareable;
   expect(around(PRIVATE, JSON.stringify([view.record, view.ctx.cluster, view.cells, document]))).toBeUndefined();
   for (const format of reportFormats) {
-    const report = await (await loadReporter(format)).render(listed, { color: false, all: true });
+    const report = await (await loadReporter(format)).render(shareable, { color: false, all: true });
     expect(around(PRIVATE, report), format).toBeUndefined();
   }
 

@@ -16,7 +16,7 @@ export { type LocalNotify, notifyHere } from '../cli/inputs/local-notify.js';
 export { readNamedRecord } from '../cli/inputs/named-record.js';
 export { assessmentFor } from '../cli/privacy/assessment-for.js';
 export { mapTexts } from '../cli/privacy/map-texts.js';
-export { listedMistakes } from '../cli/privacy/shareable-mistakes.js';
+export { shareableMistakes as listedMistakes } from '../cli/privacy/shareable-mistakes.js';
 export { isConfigurationError } from '../cli/process/failure.js';
 export { addressesOf, type ClusterPlaces, isSameCluster } from '../cluster-file/addresses.js';
 export { type ConfigurationFile, parseConfiguration, type SharedLeaves, sharedLeaves } from '../cluster-file/configuration-file.js';

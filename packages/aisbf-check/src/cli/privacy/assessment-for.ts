@@ -1,6 +1,6 @@
 import type { Assessment } from '../../report/assessment.js';
 import type { Destination } from '../../report/reporter.js';
-import { listedAssessment } from './shareable-assessment.js';
+import { shareableAssessment } from './shareable-assessment.js';
 
 /**
  * Returns what an output may show of a run. Files and the terminal get everything. Of the steps of specs, another service gets only the
@@ -8,5 +8,5 @@ import { listedAssessment } from './shareable-assessment.js';
  */
 export function assessmentFor(to: Destination, assessment: Assessment): Assessment {
   const isOtherService = to === 'service' || (typeof to === 'object' && 'url' in to);
-  return isOtherService && assessment.view.ctx.cluster.shareChatTexts !== true ? listedAssessment(assessment) : assessment;
+  return isOtherService && assessment.view.ctx.cluster.shareChatTexts !== true ? shareableAssessment(assessment) : assessment;
 }

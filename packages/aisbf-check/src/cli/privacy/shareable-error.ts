@@ -11,22 +11,22 @@ const BEGINNINGS = [
   /^[45]\d\d: |^\[Errno \d{1,3}\] |^\d{4} \((?:\d\d|HY|XA)[\dS]\d\d\): /,
 ];
 
-function beginningOf(text: string, facts: PublicFacts): { readonly length: number; readonly listed: string } {
+function beginningOf(text: string, facts: PublicFacts): { readonly length: number; readonly shareable: string } {
   const match = BEGINNINGS.map((pattern) => pattern.exec(text)).find((found) => found !== null);
   const [whole = ''] = match ?? [];
   const [start, end] = match?.indices?.groups?.['name'] ?? [];
-  const listed = start === undefined ? whole : whole.slice(0, start) + nameOrRemoved(whole.slice(start, end), facts) + whole.slice(end);
-  return { length: whole.length, listed };
+  const shareable = start === undefined ? whole : whole.slice(0, start) + nameOrRemoved(whole.slice(start, end), facts) + whole.slice(end);
+  return { length: whole.length, shareable };
 }
 
 /** Reduces the text of an error to its kind, in the form in which a node quotes a provider. */
-export function listedError(text: string, facts: PublicFacts): string {
+export function shareableError(text: string, facts: PublicFacts): string {
   if (text === '' || facts.wasReceived(text)) return text;
-  const { length, listed } = beginningOf(text, facts);
-  if (length === text.length) return listed;
+  const { length, shareable } = beginningOf(text, facts);
+  if (length === text.length) return shareable;
   const fields = errorFieldsInText(text);
   const errorClass = classifyError(fields);
   const status = fields.status ? `Error code: ${fields.status} - ` : '';
   const rest = errorClass === undefined ? TEXT_REMOVED : `{'message': '${TEXT_REMOVED}', 'code': '${codeOfClass(errorClass)}'}`;
-  return listed === '' ? `${status}${rest}` : `${listed.trimEnd()} ${status}${rest}`;
+  return shareable === '' ? `${status}${rest}` : `${shareable.trimEnd()} ${status}${rest}`;
 }

@@ -18,8 +18,8 @@ type Words = Pick<Finding, 'title' | 'likely' | 'firstCheck'>;
 
 export interface Diagnoses {
   readonly original: Assessment;
-  /** The diagnosis of the listed record. */
-  readonly listed: Assessment;
+  /** The diagnosis of the shareable record. */
+  readonly shareable: Assessment;
   readonly facts: PublicFacts;
 }
 
@@ -29,11 +29,11 @@ const BETWEEN_NAMES = /^(?:nodes|tokens|identities|routes|providers|\d+ specs fa
 const isMadeOfNames = (value: string, facts: PublicFacts): boolean =>
   facts.isName(value) || value.split(BETWEEN_NAMES).every((part) => part === '' || facts.isName(part));
 
-/** Words a finding from its definition. A value stays if it is a number or names, or if the listed record gave it too. */
-function wordsOfDefinition(wording: ChosenWording, culprits: readonly Suspect[], { listed, facts }: Diagnoses): Words {
-  const listedValues = [...(listed.wordings?.values() ?? [])].flatMap(({ values }) => Object.values(values));
+/** Words a finding from its definition. A value stays if it is a number or names, or if the shareable record gave it too. */
+function wordsOfDefinition(wording: ChosenWording, culprits: readonly Suspect[], { shareable, facts }: Diagnoses): Words {
+  const shareableValues = [...(shareable.wordings?.values() ?? [])].flatMap(({ values }) => Object.values(values));
   const values = mapValues(wording.values, (value) =>
-    typeof value === 'number' || listedValues.includes(value) || isMadeOfNames(value, facts) ? value : TEXT_REMOVED,
+    typeof value === 'number' || shareableValues.includes(value) || isMadeOfNames(value, facts) ? value : TEXT_REMOVED,
   );
   return pick(describeFinding({ ...wording, values }, culprits), ['title', 'likely', 'firstCheck']);
 }
@@ -49,25 +49,25 @@ function wordsOf(finding: Finding, culprits: readonly Suspect[], twin: Finding |
   return { title: closest('title').title, firstCheck, ...(likely && { likely }) };
 }
 
-function reasonsOf(finding: Finding, { original, listed }: Diagnoses): readonly string[] {
-  const cases = listed.view.cells.filter((testCase) => didNotPass(testCase) && original.causes.get(testCase.id)?.includes(finding));
+function reasonsOf(finding: Finding, { original, shareable }: Diagnoses): readonly string[] {
+  const cases = shareable.view.cells.filter((testCase) => didNotPass(testCase) && original.causes.get(testCase.id)?.includes(finding));
   return uniq(cases.map(({ verdict }) => verdict.reason)).slice(0, MAX_FACTS);
 }
 
 /**
  * Returns a finding with its original suspects, severity and counts. Its sentences come from its twin, which is the same finding in the
- * diagnosis of the listed record, or else from its definition. So no sentence of the original is passed on.
+ * diagnosis of the shareable record, or else from its definition. So no sentence of the original is passed on.
  */
-export function listedFinding(finding: Finding, diagnoses: Diagnoses): Finding {
-  const { listed, facts } = diagnoses;
-  const twin = listed.document.findings.find((other) => fingerprintOf(other) === fingerprintOf(finding));
-  const listedSuspect = ({ factor, level }: Suspect): Suspect => ({
+export function shareableFinding(finding: Finding, diagnoses: Diagnoses): Finding {
+  const { shareable, facts } = diagnoses;
+  const twin = shareable.document.findings.find((other) => fingerprintOf(other) === fingerprintOf(finding));
+  const shareableSuspect = ({ factor, level }: Suspect): Suspect => ({
     factor,
     level: NAMED_BY_RESPONSES.includes(factor) ? nameOrRemoved(level, facts) : level,
   });
   const hasOnlyNames = (fingerprint: string): boolean =>
     [...fingerprint.matchAll(/(?:: |,)(?:provider|route) ([^,]+)/g)].every(([, name = '']) => facts.isName(name));
-  const culprits = finding.culprits.map(listedSuspect);
+  const culprits = finding.culprits.map(shareableSuspect);
   const [spec] = finding.specs ?? [];
   return {
     ...pick(finding, ['id', 'severity', 'symptom', 'layer', 'fix', 'pattern', 'checks', 'failedChecks', 'specs']),
@@ -75,10 +75,10 @@ export function listedFinding(finding: Finding, diagnoses: Diagnoses): Finding {
     ...(finding.about !== undefined && hasOnlyNames(fingerprintOf(finding)) && { about: finding.about }),
     ...(finding.replaces && { replaces: finding.replaces.filter(hasOnlyNames) }),
     culprits,
-    rivals: finding.rivals.map((suspects) => suspects.map(listedSuspect)),
+    rivals: finding.rivals.map((suspects) => suspects.map(shareableSuspect)),
     ...wordsOf(finding, culprits, twin, diagnoses),
     ...(twin && pick(twin, ['acceptLines', 'unmet'])),
     evidence: { ...(twin?.evidence ?? { facts: reasonsOf(finding, diagnoses) }), ...pick(finding.evidence, ['inside', 'outside']) },
-    next: twin?.next ?? rerunDiagnoseCommand(listed.view, spec === undefined ? {} : { spec }),
+    next: twin?.next ?? rerunDiagnoseCommand(shareable.view, spec === undefined ? {} : { spec }),
   };
 }

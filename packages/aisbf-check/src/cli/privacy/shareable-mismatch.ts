@@ -13,8 +13,8 @@ import { evaluateStatus } from '../../specs/expect/status.js';
 import { missingResponse } from '../../specs/missing-response.js';
 import { TEXT_REMOVED } from './public-facts.js';
 
-/** @param observation has only listed fields */
-export function describeListedResponse(observation: Observation | undefined): string {
+/** @param observation has only shareable fields */
+export function describeShareableResponse(observation: Observation | undefined): string {
   if (observation?.outcome.kind !== 'answered') return 'no response';
   const { question, outcome } = observation;
   const { answer } = outcome;
@@ -33,8 +33,8 @@ export function describeListedResponse(observation: Observation | undefined): st
   return `${TEXT_REMOVED} (${compact(fields).join(', ')})`;
 }
 
-/** Words the failure of a spec from the line that failed, and from the listed fields of the deciding response. */
-export function listedMismatch(ctx: CheckContext, spec: Spec, { data }: TestResult, observation: Observation | undefined): Mismatch {
+/** Words the failure of a spec from the line that failed, and from the shareable fields of the deciding response. */
+export function shareableMismatch(ctx: CheckContext, spec: Spec, { data }: TestResult, observation: Observation | undefined): Mismatch {
   const isHere = ({ at }: Pick<Spec, 'at'>): boolean => at.line === data['line'] && at.column === data['column'];
   const steps = [...spec.steps, ...spec.cleanup];
   const conditions = steps.flatMap(({ expect, captures }) => [...expect, ...captures]);
@@ -46,6 +46,6 @@ export function listedMismatch(ctx: CheckContext, spec: Spec, { data }: TestResu
     const wrongStatus = exchange !== undefined && hasResponse(exchange) ? evaluateStatus(step, exchange) : undefined;
     if (wrongStatus !== undefined && isHere(wrongStatus)) return wrongStatus.mismatch;
   }
-  const received = typeof data['ms'] === 'number' ? `it after ${Math.round(data['ms'])} ms` : describeListedResponse(observation);
+  const received = typeof data['ms'] === 'number' ? `it after ${Math.round(data['ms'])} ms` : describeShareableResponse(observation);
   return mismatch(condition === undefined ? 'a usable response' : conditionText(condition), received);
 }

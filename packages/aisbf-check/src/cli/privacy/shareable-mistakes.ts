@@ -9,7 +9,7 @@ const mayQuoteRequest = ({ file, path }: Problem): boolean =>
   (file !== undefined || /^specs\[\d+\]\./.test(path)) && !OUTSIDE_REQUEST.test(path);
 
 /** Words an error in the configuration for another service. Of a mistake in the request of a spec, it gives only the position. */
-export function listedMistakes(error: unknown): string {
+export function shareableMistakes(error: unknown): string {
   if (!(error instanceof ClusterFileError) || !error.problems.some(mayQuoteRequest)) return messageOf(error);
   const problems = error.problems.map((problem) =>
     mayQuoteRequest(problem) ? { ...problem, path: '', message: 'has a mistake, which aisbf-check doctor describes' } : problem,

@@ -7,22 +7,22 @@ import { mapSourceLines } from '../../model/source-lines.js';
 import type { Action, SourceLocation, Spec, SpecStep } from '../../model/spec.js';
 import type { RunRecord } from '../../record/events.js';
 import { isUsersRequest, type PublicFacts } from './public-facts.js';
-import { listedChat, listedPath, listedRequest, REMOVED_PART } from './shareable-request.js';
-import { listedOutcome } from './shareable-response.js';
+import { REMOVED_PART, shareableChat, shareablePath, shareableRequest } from './shareable-request.js';
+import { shareableOutcome } from './shareable-response.js';
 
-export const LISTED_WARNING = 'this line may not test what you mean; the report of the run says why';
+export const SHAREABLE_WARNING = 'this line may not test what you mean; the report of the run says why';
 
-function listedAction(action: Action, facts: PublicFacts): Action {
+function shareableAction(action: Action, facts: PublicFacts): Action {
   const marker = redactedAs(`text${facts.numberOf(JSON.stringify(action))}`);
   switch (action.kind) {
     case 'chat':
       return {
         ...pick(action, ['kind', 'model', 'allowsCache', 'forceStream', 'isModelLogged']),
-        fields: listedChat(action.fields, facts),
-        ...(action.path !== undefined && { path: listedPath(action.path, facts), headers: { 'x-removed': marker } }),
+        fields: shareableChat(action.fields, facts),
+        ...(action.path !== undefined && { path: shareablePath(action.path, facts), headers: { 'x-removed': marker } }),
       };
     case 'request':
-      return { kind: 'request', method: action.method, path: listedPath(action.path, facts), headers: { 'x-removed': marker } };
+      return { kind: 'request', method: action.method, path: shareablePath(action.path, facts), headers: { 'x-removed': marker } };
     case 'sql':
       return { kind: 'sql', statement: marker };
     case 'redis':
@@ -30,20 +30,25 @@ function listedAction(action: Action, facts: PublicFacts): Action {
   }
 }
 
-function listedSpec(spec: Spec, facts: PublicFacts): Spec {
-  const listedStep = (step: SpecStep): SpecStep => ({ ...step, action: listedAction(step.action, facts) });
-  const warnings = spec.warnings?.map((warning) => ({ ...warning, message: LISTED_WARNING }));
-  const listed = { ...spec, steps: spec.steps.map(listedStep), cleanup: spec.cleanup.map(listedStep), ...(warnings && { warnings }) };
-  return mapSourceLines(listed, () => '');
+function shareableSpec(spec: Spec, facts: PublicFacts): Spec {
+  const shareableStep = (step: SpecStep): SpecStep => ({ ...step, action: shareableAction(step.action, facts) });
+  const warnings = spec.warnings?.map((warning) => ({ ...warning, message: SHAREABLE_WARNING }));
+  const shareable = {
+    ...spec,
+    steps: spec.steps.map(shareableStep),
+    cleanup: spec.cleanup.map(shareableStep),
+    ...(warnings && { warnings }),
+  };
+  return mapSourceLines(shareable, () => '');
 }
 
 const withoutLine = (at: SourceLocation): SourceLocation => ({ ...at, text: '' });
 
-function listedCluster(cluster: Cluster, facts: PublicFacts): Cluster {
+function shareableCluster(cluster: Cluster, facts: PublicFacts): Cluster {
   const { specs, shortForms } = cluster;
   return {
     ...cluster,
-    ...(specs && { specs: specs.map((spec) => listedSpec(spec, facts)) }),
+    ...(specs && { specs: specs.map((spec) => shareableSpec(spec, facts)) }),
     ...(shortForms && {
       shortForms: shortForms.map((form) => ({ ...form, at: withoutLine(form.at), keys: mapValues(form.keys, withoutLine) })),
     }),
@@ -56,15 +61,15 @@ const withoutPrompt = (route: Route): Route =>
 /** Checks need the prompts of routes to find their chats in the record, so this is a step of its own. */
 export const withoutRoutePrompts = (cluster: Cluster): Cluster => ({ ...cluster, routes: cluster.routes.map(withoutPrompt) });
 
-function withListedStimuli(question: ProbeRequest, cluster: Cluster, facts: PublicFacts): ProbeRequest {
+function withShareableStimuli(question: ProbeRequest, cluster: Cluster, facts: PublicFacts): ProbeRequest {
   if (question.kind !== 'bracket') return question;
-  const stimuli = question.stimuli.map((request) => (isUsersRequest(request, cluster) ? listedRequest(request, facts) : request));
+  const stimuli = question.stimuli.map((request) => (isUsersRequest(request, cluster) ? shareableRequest(request, facts) : request));
   return { ...question, stimuli: stimuli.filter((request) => request.kind === 'http') };
 }
 
-function listedObservation(observation: Observation, cluster: Cluster, facts: PublicFacts): Observation {
+function shareableObservation(observation: Observation, cluster: Cluster, facts: PublicFacts): Observation {
   const { question, outcome } = observation;
-  if (!facts.isPrivate(observation)) return { ...observation, question: withListedStimuli(question, cluster, facts) };
+  if (!facts.isPrivate(observation)) return { ...observation, question: withShareableStimuli(question, cluster, facts) };
   return {
     ...pick(observation, [
       'attempt',
@@ -78,21 +83,21 @@ function listedObservation(observation: Observation, cluster: Cluster, facts: Pu
       'atMs',
       'durationMs',
     ]),
-    question: isUsersRequest(question, cluster) ? listedRequest(question, facts) : question,
-    outcome: listedOutcome(question, outcome, facts),
+    question: isUsersRequest(question, cluster) ? shareableRequest(question, facts) : question,
+    outcome: shareableOutcome(question, outcome, facts),
   };
 }
 
-/** Returns a record that has only listed fields of the users' requests and of their responses. */
-export function listedRecord(record: RunRecord, facts: PublicFacts): RunRecord {
+/** Returns a record that has only shareable fields of the users' requests and of their responses. */
+export function shareableRecord(record: RunRecord, facts: PublicFacts): RunRecord {
   const { started, observations, ended, merged } = record;
   // A problem may quote the request of a cleanup step.
   const problems = ended?.problems?.map(() => 'The run had a problem, which its log and its report files describe.');
   return {
     ...omit(record, ['judged']),
-    started: { ...started, cluster: listedCluster(started.cluster, facts) },
-    observations: observations.map((observation) => listedObservation(observation, started.cluster, facts)),
+    started: { ...started, cluster: shareableCluster(started.cluster, facts) },
+    observations: observations.map((observation) => shareableObservation(observation, started.cluster, facts)),
     ...(ended && problems && { ended: { ...ended, problems } }),
-    ...(merged && { merged: { ...merged, parts: merged.parts.map((part) => listedRecord(part, facts)) } }),
+    ...(merged && { merged: { ...merged, parts: merged.parts.map((part) => shareableRecord(part, facts)) } }),
   };
 }

@@ -16,14 +16,14 @@ const PARAMETERS = [
   ...['tool_choice', 'parallel_tool_calls', 'functions', 'function_call'],
 ];
 
-export function listedPath(path: string, facts: PublicFacts): string {
+export function shareablePath(path: string, facts: PublicFacts): string {
   const [withoutQuery = ''] = path.split(/[?#]/, 1);
   const segments = withoutQuery.split('/').map((segment) => (isPublicSegment(segment, facts) ? segment : REMOVED_PART));
   return `${segments.join('/')}${withoutQuery === path ? '' : `?${REMOVED_PART}`}`;
 }
 
 /** Returns the outline of a chat: its route, its limit, and which parts it has. Equal chats stay equal. */
-export function listedChat(body: unknown, facts: PublicFacts): Readonly<Record<string, Json>> {
+export function shareableChat(body: unknown, facts: PublicFacts): Readonly<Record<string, Json>> {
   const fields = isPlainObject(body) ? body : {};
   const { model, stream, max_tokens: limit } = fields;
   const parts = optionalPartsOf(fields);
@@ -43,9 +43,9 @@ export function listedChat(body: unknown, facts: PublicFacts): Readonly<Record<s
   };
 }
 
-function listedHttpRequest(request: HttpRequest, facts: PublicFacts): HttpRequest {
+function shareableHttpRequest(request: HttpRequest, facts: PublicFacts): HttpRequest {
   const { key, method, to, chat, body, form, rawBody, headers } = request;
-  const path = listedPath(request.path, facts);
+  const path = shareablePath(request.path, facts);
   const hasContent = [body, form, rawBody, headers].some((part) => part !== undefined);
   return {
     ...pick(request, [
@@ -65,15 +65,15 @@ function listedHttpRequest(request: HttpRequest, facts: PublicFacts): HttpReques
     // A key holds the path.
     key: path === request.path ? key : `${method} ${path} of ${destinationName(to)} #${facts.numberOf(key)}`,
     path,
-    ...(hasContent && { body: chat === undefined ? REMOVED_PART : listedChat(body, facts) }),
-    ...(chat && { chat: { ...chat, ...(chat.again && { again: { key: chat.again.key, body: listedChat(chat.again.body, facts) } }) } }),
+    ...(hasContent && { body: chat === undefined ? REMOVED_PART : shareableChat(body, facts) }),
+    ...(chat && { chat: { ...chat, ...(chat.again && { again: { key: chat.again.key, body: shareableChat(chat.again.body, facts) } }) } }),
   };
 }
 
-/** Builds a request from the listed fields of a user's request. */
-export function listedRequest(request: ProbeRequest, facts: PublicFacts): ProbeRequest {
+/** Builds a request from the shareable fields of a user's request. */
+export function shareableRequest(request: ProbeRequest, facts: PublicFacts): ProbeRequest {
   const step = request.step && { step: pick(request.step, ['isFollowUp', 'mayFailProvider', 'isTimed', 'lateAfterMs', 'timeoutMs']) };
-  if (request.kind === 'http') return { ...listedHttpRequest(request, facts), ...step };
+  if (request.kind === 'http') return { ...shareableHttpRequest(request, facts), ...step };
   const common = { effect: request.effect, factors: request.factors, key: `${request.kind} #${facts.numberOf(request.key)}`, ...step };
   if (request.kind === 'sql') return { ...common, kind: 'sql', account: request.account, sql: REMOVED_PART, params: [] };
   const isTtl = request.kind === 'redis' && request.op.name === 'ttl';

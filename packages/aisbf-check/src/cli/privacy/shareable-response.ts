@@ -10,16 +10,16 @@ import { failureText } from '../../model/failure-text.js';
 import type { HttpResponse, Outcome, Response } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { headerLine, nameOrRemoved, type PublicFacts, TEXT_REMOVED } from './public-facts.js';
-import { listedError } from './shareable-error.js';
+import { shareableError } from './shareable-error.js';
 
-// Each body is written anew from listed fields, in the format of a node, so that the diagnosis reads it as it read the original.
+// Each body is written anew from shareable fields, in the format of a node, so that the diagnosis reads it as it read the original.
 
 const CONTENT_TYPES = ['application/json', 'text/event-stream', 'text/html', 'text/plain'];
 const FINISH_REASONS = ['stop', 'length', 'max_tokens', 'tool_calls', 'function_call', 'content_filter'];
 /** A node begins the id of a completion that it builds itself with one of these words. */
 const ID_PREFIXES = ['ollama', 'google', 'anthropic', 'claude', 'kiro', 'codex', 'chunked', 'error'];
 
-function listedId({ completionId: id }: ChatMeaning, facts: PublicFacts): string {
+function shareableId({ completionId: id }: ChatMeaning, facts: PublicFacts): string {
   if (id === undefined) return '';
   return `${ID_PREFIXES.find((prefix) => id.startsWith(`${prefix}-`)) ?? 'id'}-${facts.numberOf(id)}`;
 }
@@ -38,7 +38,7 @@ function completionOf(http: HttpResponse, meaning: ChatMeaning, facts: PublicFac
   };
   const reason = FINISH_REASONS.find((known) => known === finishReason?.toLowerCase()) ?? null;
   return {
-    id: listedId(meaning, facts),
+    id: shareableId(meaning, facts),
     model: facts.isName(model) || model.split('/').every(facts.isName) ? model : TEXT_REMOVED,
     choices: [{ index: 0, [isEventStream(http) ? 'delta' : 'message']: message, finish_reason: reason }],
     usage: { prompt_tokens: promptTokens, completion_tokens: completionTokens, total_tokens: totalTokens },
@@ -55,7 +55,7 @@ function failedRotationOf(http: HttpResponse, meaning: ChatMeaning, facts: Publi
   const content = [
     `All providers in rotation '${nameOrRemoved(/'([^']*)'/.exec(meaning.detail)?.[1] ?? '', facts)}' failed${wasTried ? ' after 1 attempts' : ''}.`,
     ...members.map((name) => `• ${name}: ${countedProviders.includes(name) ? 'failures: 1' : TEXT_REMOVED}`),
-    ...(lastError === undefined ? [] : ['**Last error:**', listedError(errorTextIn({ meaning, words: '' }), facts)]),
+    ...(lastError === undefined ? [] : ['**Last error:**', shareableError(errorTextIn({ meaning, words: '' }), facts)]),
   ].join('\n');
   return {
     id: 'error-rotation',
@@ -72,7 +72,7 @@ function jsonOf(http: HttpResponse, reading: ResponseReading, facts: PublicFacts
   if (meaning.code === 'all-providers-failed' && meaning.text !== undefined) return failedRotationOf(http, meaning, facts);
   if ((meaning.code === 'completed' && meaning.text !== undefined) || meaning.isEmpty) return completionOf(http, meaning, facts);
   // A refusal is recognised by its exact words.
-  const error = refusal === undefined ? listedError(errorTextIn(reading), facts) : words;
+  const error = refusal === undefined ? shareableError(errorTextIn(reading), facts) : words;
   if (meaning.streamError !== undefined) return { error };
   if (!isPlainObject(json)) return undefined;
   if (providerErrorIn(json) !== undefined) return { error: { message: error } };
@@ -80,15 +80,15 @@ function jsonOf(http: HttpResponse, reading: ResponseReading, facts: PublicFacts
   return http.status >= 400 && typeof json['error'] === 'string' ? { error } : {};
 }
 
-function listedBody(request: ProbeRequest, http: HttpResponse, facts: PublicFacts): string {
+function shareableBody(request: ProbeRequest, http: HttpResponse, facts: PublicFacts): string {
   if (http.body === '' || facts.wasReceived(http.body)) return http.body;
   const reading = interpretResponse(request, { kind: 'answered', answer: http });
   const json = jsonOf(http, reading, facts);
-  if (json === undefined) return http.status >= 400 && !reading.isFromGateway ? listedError(reading.words, facts) : TEXT_REMOVED;
+  if (json === undefined) return http.status >= 400 && !reading.isFromGateway ? shareableError(reading.words, facts) : TEXT_REMOVED;
   return isEventStream(http) ? `data: ${JSON.stringify(json)}\n\ndata: [DONE]\n\n` : JSON.stringify(json);
 }
 
-function listedHttpResponse(request: ProbeRequest, http: HttpResponse, facts: PublicFacts): HttpResponse {
+function shareableHttpResponse(request: ProbeRequest, http: HttpResponse, facts: PublicFacts): HttpResponse {
   const { headers, servedBy } = http;
   const type = CONTENT_TYPES.find((known) => headers['content-type']?.startsWith(known));
   const knownHeaders = Object.entries(headers).filter(([name, value]) => facts.wasReceived(headerLine(name, value)));
@@ -96,23 +96,23 @@ function listedHttpResponse(request: ProbeRequest, http: HttpResponse, facts: Pu
   return {
     ...pick(http, ['kind', 'status', 'truncated', 'headersMs', 'incomplete', 'undecodable', 'arrivalsMs', 'firstTokenMs']),
     headers: { ...(type && { 'content-type': type }), ...Object.fromEntries(knownHeaders) },
-    body: listedBody(request, http, facts),
+    body: shareableBody(request, http, facts),
     whole: { bytes: bodyBytes(http), sha256: String(facts.numberOf(http.body)) },
     ...(servedBy && { servedBy: servedBy.node === undefined ? { raw: knownUpstream } : { raw: servedBy.node, node: servedBy.node } }),
   };
 }
 
-function listedResponse(request: ProbeRequest, response: Response, facts: PublicFacts): Response {
-  if (response.kind === 'http') return listedHttpResponse(request, response, facts);
+function shareableResponse(request: ProbeRequest, response: Response, facts: PublicFacts): Response {
+  if (response.kind === 'http') return shareableHttpResponse(request, response, facts);
   if (response.kind !== 'sql') return { kind: 'redis' };
   return { ...pick(response, ['kind', 'tookMs', 'connectMs']), rows: response.rows.map(() => ({})) };
 }
 
-/** Builds an outcome from the listed fields of the outcome of a user's request. */
-export function listedOutcome(request: ProbeRequest, outcome: Outcome, facts: PublicFacts): Outcome {
+/** Builds an outcome from the shareable fields of the outcome of a user's request. */
+export function shareableOutcome(request: ProbeRequest, outcome: Outcome, facts: PublicFacts): Outcome {
   switch (outcome.kind) {
     case 'answered':
-      return { kind: 'answered', answer: listedResponse(request, outcome.answer, facts) };
+      return { kind: 'answered', answer: shareableResponse(request, outcome.answer, facts) };
     case 'unanswered':
       return {
         ...pick(outcome, ['kind', 'class', 'partial', 'errorNumber', 'sqlState', 'setting', 'proxy']),

@@ -11,43 +11,45 @@ import type { Spec } from '../../model/spec.js';
 import type { Json, ResultData, TestResult } from '../../model/test-result.js';
 import { specOf } from '../../report/specs/spec-cases.js';
 import { nameOrRemoved, type PublicFacts } from './public-facts.js';
-import { listedError } from './shareable-error.js';
-import { describeListedResponse, listedMismatch } from './shareable-mismatch.js';
-import { LISTED_WARNING } from './shareable-record.js';
+import { shareableError } from './shareable-error.js';
+import { describeShareableResponse, shareableMismatch } from './shareable-mismatch.js';
+import { SHAREABLE_WARNING } from './shareable-record.js';
 
 /** These fields of a result's data hold one of our own codes, or a key of the cluster file. */
 const CODES = ['class', 'because', 'refusal', 'by', 'meaning', 'kind', 'unmet', 'allow', 'declare', 'missingSetting', 'setting', 'trouble'];
 const LEFT_OUT = ['sourceLine', 'expectedJson', 'receivedJson', 'warnings', 'unmetExpectations', 'memberErrors', 'lastError'];
 
-export interface Listing {
-  /** The run, judged again from its listed record. */
+export interface ShareableRun {
+  /** The run, judged again from its shareable record. */
   readonly view: RunView;
   readonly facts: PublicFacts;
-  /** Returns the key that a request has in the listed record. */
+  /** Returns the key that a request has in the shareable record. */
   readonly keyOf: (key: string) => string;
 }
 
 /** Numbers are counts, sizes and times. A text stays only if it is a name. */
-function listedValue(value: Json, facts: PublicFacts): Json {
+function shareableValue(value: Json, facts: PublicFacts): Json {
   if (typeof value === 'string') return nameOrRemoved(value, facts);
-  if (isJsonList(value)) return value.map((item) => listedValue(item, facts));
+  if (isJsonList(value)) return value.map((item) => shareableValue(item, facts));
   if (!isJsonObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).flatMap(([key, item]) => (facts.isName(key) ? [[key, listedValue(item, facts)]] : [])));
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([key, item]) => (facts.isName(key) ? [[key, shareableValue(item, facts)]] : [])),
+  );
 }
 
 /** The conditions of a matcher are as the spec wrote them. Others, such as those of a schema, may name a field of the response. */
 const HAS_MATCHER = /^(?:(?:step|cleanup) \d+ )?(?:(?:content|body|finishReason|rows|keys|ttl)(?: |$)|(?:json|contentJson|headers)\.)/;
 
-function listedData(result: TestResult, facts: PublicFacts): ResultData {
+function shareableData(result: TestResult, facts: PublicFacts): ResultData {
   const { unmetExpectations, memberErrors, lastError } = result.data;
-  const warnings = warningsIn(result).map((warning) => ({ ...warning, message: LISTED_WARNING }));
-  const errorOf = (error: Json): string => innermostMessage(listedError(String(error), facts));
+  const warnings = warningsIn(result).map((warning) => ({ ...warning, message: SHAREABLE_WARNING }));
+  const errorOf = (error: Json): string => innermostMessage(shareableError(String(error), facts));
   return {
     ...mapValues(omit(result.data, LEFT_OUT), (value, key) =>
-      value === undefined || CODES.includes(String(key)) ? value : listedValue(value, facts),
+      value === undefined || CODES.includes(String(key)) ? value : shareableValue(value, facts),
     ),
     ...(warnings.length > 0 && { warnings }),
-    ...(typeof lastError === 'string' && { lastError: listedError(lastError, facts) }),
+    ...(typeof lastError === 'string' && { lastError: shareableError(lastError, facts) }),
     ...(isJsonObject(memberErrors) && { memberErrors: mapValues(memberErrors, errorOf) }),
     ...(isJsonList(unmetExpectations) && {
       unmetExpectations: unmetExpectations
@@ -67,29 +69,29 @@ function reasonOf({ status, code, data }: TestResult, observation: Observation |
   if (outcome.kind !== 'answered') return withoutResponse(question, outcome)?.reason ?? kind;
   const reading = interpretResponse(question, outcome);
   const isError = (reading.status ?? 0) >= 400 || (reading.meaning.lastError ?? reading.meaning.streamError) !== undefined;
-  return `${kind}: ${isError ? `${reading.status}: ${innermostMessage(errorTextIn(reading))}` : describeListedResponse(observation)}`;
+  return `${kind}: ${isError ? `${reading.status}: ${innermostMessage(errorTextIn(reading))}` : describeShareableResponse(observation)}`;
 }
 
-function listedResult(result: TestResult, spec: Spec | undefined, { view, facts, keyOf }: Listing): TestResult {
+function shareableResult(result: TestResult, spec: Spec | undefined, { view, facts, keyOf }: ShareableRun): TestResult {
   const evidence = result.evidence.map(keyOf);
   const observation = view.seen.get(evidence[0] ?? '');
-  const common = { ...pick(result, ['status', 'code', 'flaky', 'factors']), evidence, data: listedData(result, facts) };
+  const common = { ...pick(result, ['status', 'code', 'flaky', 'factors']), evidence, data: shareableData(result, facts) };
   if (spec === undefined || result.status !== 'fail') return { ...common, reason: reasonOf(result, observation) };
-  const { expected, received } = listedMismatch(view.ctx, spec, result, observation);
+  const { expected, received } = shareableMismatch(view.ctx, spec, result, observation);
   return { ...common, reason: `expected ${expected}, got ${received}`, data: { ...common.data, expected, received } };
 }
 
 /**
- * Returns a test case with its original result, in words that come only from the listed record.
+ * Returns a test case with its original result, in words that come only from the shareable record.
  * @param again the same test case, judged from that record
  */
-export function listedCase(original: JudgedCase, again: JudgedCase | undefined, listing: Listing): JudgedCase {
-  const spec = specOf(original, listing.view);
+export function shareableCase(original: JudgedCase, again: JudgedCase | undefined, run: ShareableRun): JudgedCase {
+  const spec = specOf(original, run.view);
   const choose = (result: TestResult, other: TestResult | undefined): TestResult => {
     const isSame = other?.status === result.status && other.code === result.code && other.data.because === result.data.because;
     // A spec that was evaluated on a stand-in would describe the stand-in.
     const wasSkipped = result.status === 'not-evaluated' || result.status === 'not-applicable';
-    return isSame && (spec === undefined || wasSkipped) ? other : listedResult(result, spec, listing);
+    return isSame && (spec === undefined || wasSkipped) ? other : shareableResult(result, spec, run);
   };
   return {
     ...pick(original, ['id', 'cell', 'factors', 'basis', 'attempts']),
