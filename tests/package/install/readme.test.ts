@@ -97,8 +97,7 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
     await write('aisbf-check.yaml', observedBriefly(clusterFile));
     await write('specs/support-bot.yaml', shown('README.md', '# specs/support-bot.yaml'));
 
-    // The package manager makes no difference to a failure.
-    if (manager === 'npm') {
+    {
       await using _fault = await lab.inject('node-on-sqlite', { on: 'aisbf-3' });
       const red = await user.shell(`${vitest} specs`, project);
       for (const line of shown('README.md', '× finding').trim().split('\n')) expect(red.output).toContain(line);
