@@ -25,8 +25,8 @@ import { CONNECTIONS } from './audit/separate-processes/workers.js';
 import { needsSpecRoute } from './spec-route-cases.js';
 import { cacheWritingChats } from './verify/shared-cache/cache-writing-chats.js';
 import { mayInsertCanary } from './verify/shared-database/canary-row.js';
-import { mayVisit } from './verify/shared-database/dashboard-log.js';
-import { entryVisitCount } from './verify/shared-database/entry-dashboard.js';
+import { mayRequestDashboard } from './verify/shared-database/dashboard-log.js';
+import { balancerRequestCount } from './verify/shared-database/entry-dashboard.js';
 import { usageProbe } from './verify/shared-database/usage-probe.js';
 import { usualSpecCost } from './verify/specs/check.js';
 import { specsByPart } from './verify/specs/own-text.js';
@@ -99,11 +99,11 @@ const routeChat: Estimate = (testCase, ctx) => {
 };
 
 const sharedDatabase: Estimate = ({ node, part }, ctx) => {
-  if (part === 'dashboard') return [costOfReads(entryVisitCount(ctx))];
+  if (part === 'dashboard') return [costOfReads(balancerRequestCount(ctx))];
   if (node === undefined) return [];
   const needsChat = !mayInsertCanary(ctx) && usageProbe(ctx, node) !== undefined;
   if (needsChat) return [chatsFor('a usage row shows that each node uses the shared database', 1)];
-  return mayWrite(ctx) || mayVisit(ctx) ? [costOfReads(1)] : [];
+  return mayWrite(ctx) || mayRequestDashboard(ctx) ? [costOfReads(1)] : [];
 };
 
 /** The chat that writes an entry is counted under `route-matrix`, unless a spec stands for that route. */

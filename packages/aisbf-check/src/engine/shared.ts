@@ -61,4 +61,10 @@ export function sharedAcrossCases<S, T>(
   };
 }
 
+/** Memoizes a generator function that has no argument: it runs once in a run, and every test case that calls it gets the same value. */
+export function oncePerRun<T>(createGenerator: (ctx: CheckContext) => Judging<T>): (ctx: CheckContext) => Judging<T> {
+  const sharedOf = memoizePerObject((ctx: CheckContext) => start(createGenerator(ctx)));
+  return (ctx) => join(sharedOf(ctx));
+}
+
 export const nameAsKey = (name: string): string => name;

@@ -118,7 +118,7 @@ export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   }),
   *judge(_testCase, ctx) {
     const requests = mysqlReads(ctx);
-    const columns = yield* missingColumns(ctx, undefined);
+    const columns = yield* missingColumns(ctx);
     const otherFailures = (columns?.hidden ?? []).map(({ verdict }) => verdict);
     return yield* testPermissions({
       requests,

@@ -14,6 +14,12 @@ export interface BracketOptions {
   readonly teardown?: BracketRequest['teardown'];
 }
 
+/**
+ * Builds a bracket: one probe that surrounds HTTP requests (`stimuli`) with steps on MySQL or Redis. The runner sends `setup`, `before`,
+ * `stimuli`, `after` and `teardown` in this order, and it sends `teardown` even if an earlier step failed.
+ *
+ * @example Count the usage rows (`before`), send a chat (`stimuli`), and wait until the count has risen by 1 (`after`).
+ */
 export function bracketRequest({
   title,
   effect,

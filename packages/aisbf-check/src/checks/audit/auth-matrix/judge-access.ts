@@ -5,7 +5,7 @@ import type { CheckContext } from '../../../engine/check.js';
 import type { Reading } from '../../../engine/endpoint.js';
 import { type Judging, observe } from '../../../engine/judging.js';
 import { sqlRequest } from '../../../engine/probes/sql.js';
-import { sendUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
+import { responseUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
 import { fail, pass } from '../../../engine/results.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { TestResult } from '../../../model/test-result.js';
@@ -34,7 +34,7 @@ const callerName = ({ client: { caller, identity } }: Access): string =>
 export function* judgeAccess(ctx: CheckContext, node: string, access: Access): Judging<TestResult<AuthMatrixKind>> {
   const { client, rule, endpoint } = access;
   const request = accessProbe(ctx, node, access);
-  const { view, reading } = yield* sendUnlessRateLimited(request);
+  const { view, reading } = yield* responseUnlessRateLimited(request);
   const { status } = view;
   const evidence = [request.key];
   const { refusal } = reading;

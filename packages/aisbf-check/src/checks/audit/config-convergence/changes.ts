@@ -1,7 +1,7 @@
 import { refusalText } from '../../../contracts/refusals.js';
 import { type Judging, observe, valueOrEarlyResult } from '../../../engine/judging.js';
 import { meetsResponseCondition } from '../../../engine/response-condition.js';
-import { sendUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
+import { responseUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
 import { fail, notEvaluated, pass, unknown } from '../../../engine/results.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { ConvergenceResponse, Outcome } from '../../../model/observation.js';
@@ -70,7 +70,7 @@ function* judgeMissedChange(
 ): Judging<TestResult<ChangeKind>> {
   const { node, ask, meanwhile } = watcher;
   // The probe has already recorded the response to the last poll, so this call only looks it up.
-  const { http, reading, observation } = yield* sendUnlessRateLimited(ask);
+  const { http, reading, observation } = yield* responseUnlessRateLimited(ask);
   const { status } = http;
   const evidence = [ask.key];
   if (meetsResponseCondition(ask, observation.outcome, meanwhile)) {

@@ -3,7 +3,7 @@ import { classifyLoginResponse } from '../../../contracts/dashboard.js';
 import type { CheckContext } from '../../../engine/check.js';
 import type { Judging } from '../../../engine/judging.js';
 import { loginRequest } from '../../../engine/probes/dashboard.js';
-import { sendUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
+import { responseUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
 import { fail, pass } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { skipIfDashboardsBlocked } from './closed-dashboards.js';
@@ -11,7 +11,7 @@ import type { DashboardSessionKind } from './kind.js';
 
 export function* judgeLogin(ctx: CheckContext, node: string, account: DashboardAccount): Judging<TestResult<DashboardSessionKind>> {
   const request = loginRequest(ctx, node, account);
-  const { http, view } = yield* sendUnlessRateLimited(request);
+  const { http, view } = yield* responseUnlessRateLimited(request);
   const { status, headers } = http;
   const evidence = [request.key];
   const loginResult = classifyLoginResponse(view, headers['location']);

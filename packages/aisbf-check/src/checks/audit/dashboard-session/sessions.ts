@@ -4,7 +4,7 @@ import type { CheckContext } from '../../../engine/check.js';
 import { type Attempt, attempt, end, type Judging, observeAll, together } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { sessionRequest } from '../../../engine/probes/dashboard.js';
-import { sendUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
+import { responseUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
 import { fail, needMissing } from '../../../engine/results.js';
 import { sharedAcrossCases } from '../../../engine/shared.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
@@ -15,7 +15,7 @@ export const MAX_ANCHORS = 3;
 
 /** Ends the test case if the response is neither an acceptance nor a refusal. */
 function* accepts(request: HttpRequest): Judging<boolean> {
-  const { http, view } = yield* sendUnlessRateLimited(request);
+  const { http, view } = yield* responseUnlessRateLimited(request);
   const { status, headers } = http;
   const sessionState = classifySessionResponse(view, headers['location']);
   if (sessionState !== 'unknown') return sessionState === 'honoured';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { instead } from '../../../../testing/stored/edits.js';
 import { stored } from '../../../../testing/stored/records.js';
 import { rerun } from '../../../../testing/stored/rerun.js';
-import { sqlCountOf } from '../shared-database/canary-row.js';
+import { sqlCountOf } from '../../../engine/outcomes.js';
 import { rowsBefore } from '../shared-database/usage-probe.js';
 
 const record = stored('node-writes-fail');

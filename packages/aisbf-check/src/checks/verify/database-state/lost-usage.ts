@@ -2,10 +2,10 @@ import { sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
+import { sqlCountOf } from '../../../engine/outcomes.js';
 import { fail } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { mayRepeatReads } from '../../watch/repeated-reads.js';
-import { sqlCountOf } from '../shared-database/canary-row.js';
 import { rowsBefore, usageProbe, usageRowsAdded } from '../shared-database/usage-probe.js';
 import { chatForUsageCounting, chatThatWritesUsage, usageCountRequest } from '../shared-database/usage-rows.js';
 import type { DatabaseStateKind } from './kind.js';
@@ -42,12 +42,12 @@ function* sendCountedChats(ctx: CheckContext): Judging<readonly ChatCount[]> {
     for (const { id: node } of nodesToTest(ctx)) {
       const probe = usageProbe(ctx, node, { nth: `usage of ${round}`, withinMs: ROW_WAIT_MS });
       if (probe === undefined) return [];
-      const { outcome } = yield* observe({ ...probe.bracket, isOptional: true });
+      const { outcome } = yield* observe({ ...probe.countingProbe, isOptional: true });
       const newRows = usageRowsAdded(outcome);
       if (newRows === undefined) return [];
       const chatOutcome = yield* sendAndJudgeChat(ctx, probe.chat);
       if (chatOutcome.status !== 'pass') return [];
-      counted.push({ node, key: probe.bracket.key, isLost: newRows === 0, rowsBefore: rowsBefore(outcome) });
+      counted.push({ node, key: probe.countingProbe.key, isLost: newRows === 0, rowsBefore: rowsBefore(outcome) });
     }
     if (!counted.some(({ isLost }) => isLost)) break;
   }

@@ -5,7 +5,7 @@ import { fail, mutatesNotAllowed, pass, skippedForMissingSetting, withData } fro
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { settingMissingForCanary } from '../shared-database/canary-row.js';
-import { loggingNode } from '../shared-database/dashboard-log.js';
+import { findLoggingNode } from '../shared-database/dashboard-log.js';
 import { possibleLag } from '../shared-database/replica.js';
 import type { DatabaseStateKind } from './kind.js';
 import { mysqlRequestsFailedWith } from './refusals.js';
@@ -60,7 +60,7 @@ export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseSt
   if (isCountable) usageFailure = yield* judgeUsage(ctx, usageBefore, responses);
   // A replica need not be read-only.
   const lag = usageFailure && (yield* possibleLag(ctx, 'usage rows'));
-  if (lag !== undefined && (yield* loggingNode(ctx, undefined)) === undefined) usageFailure = undefined;
+  if (lag !== undefined && (yield* findLoggingNode(ctx)) === undefined) usageFailure = undefined;
   if (!isReadOnly) return usageFailure ?? pass('MySQL takes writes', evidence);
   if (hasAcceptedWrites(responses)) return pass('mysql.url is a read-only replica of the server that takes writes', evidence);
   const reason = 'the server of mysql.url is read-only: a replica, or nodes cannot write either';

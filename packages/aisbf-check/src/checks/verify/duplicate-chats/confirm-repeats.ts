@@ -3,12 +3,12 @@
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
+import { sqlCountOf } from '../../../engine/outcomes.js';
 import { chatRequest, directProvidersOf } from '../../../engine/probes/chat.js';
 import { asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
 import { fail, notApplicable } from '../../../engine/results.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
-import { sqlCountOf } from '../shared-database/canary-row.js';
 import { type CountedChat, usageCountRequest } from '../shared-database/usage-rows.js';
 import type { ResponseKeyOf } from './cached-response.js';
 import { cachedForMs, extraRowWaitMs, newUsageRows, rowCountingBracket } from './count-rows.js';

@@ -1,10 +1,10 @@
 import type { Judging, Responses } from '../../../engine/judging.js';
 import { observe } from '../../../engine/judging.js';
+import { sqlCountOf } from '../../../engine/outcomes.js';
 import { bracketRequest } from '../../../engine/probes/bracket.js';
 import { redisRequest } from '../../../engine/probes/redis.js';
 import type { Observation } from '../../../model/observation.js';
 import type { BracketRequest, HttpRequest, ProbeRequest } from '../../../model/probe-request.js';
-import { sqlCountOf } from '../shared-database/canary-row.js';
 import { type CountedChat, usageCountRequest } from '../shared-database/usage-rows.js';
 
 const MIN_WAIT_MS = 300;

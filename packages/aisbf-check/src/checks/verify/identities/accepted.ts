@@ -3,7 +3,7 @@ import { refusalText } from '../../../contracts/refusals.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, valueOrEarlyResult } from '../../../engine/judging.js';
 import { asIdentity, getRequest, tokenProbe, toNode } from '../../../engine/probes/http.js';
-import { sendUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
+import { responseUnlessRateLimited } from '../../../engine/response-unless-rate-limited.js';
 import { jsonOf } from '../../../engine/responses.js';
 import { fail, needMissing, pass, withData } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
@@ -18,7 +18,7 @@ function* judgeGlobal(ctx: CheckContext, node: string, { id }: Identity): Judgin
 function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, username: string): Judging<TestResult<IdentitiesKind>> {
   const { path, accepted } = ctx.contract.userProbe(username);
   const request = getRequest(ctx, { to: toNode(node), bearer: asIdentity(id), path });
-  const { view, reading } = yield* sendUnlessRateLimited(request);
+  const { view, reading } = yield* responseUnlessRateLimited(request);
   const evidence = [request.key];
   const { status } = view;
   const { refusal } = reading;

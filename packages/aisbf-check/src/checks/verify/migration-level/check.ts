@@ -29,7 +29,7 @@ function* judgeTable(ctx: CheckContext, table: string): Judging<TestResult<Migra
     return unknown('inconclusive', 'the query for columns returned no rows', evidence, { because: 'foreign-answer' });
   const rows = outcome.answer.rows.filter((row) => String(row['t']).toLowerCase() === table);
   const presentColumns = new Set(rows.map((row) => String(row['c']).toLowerCase()));
-  const schemaGaps = yield* missingColumns(ctx, undefined);
+  const schemaGaps = yield* missingColumns(ctx);
   const unreadable = schemaGaps?.hidden.find((hiddenTable) => hiddenTable.table === table);
   if (unreadable !== undefined) return unreadable.verdict;
   const missing = schemaGaps?.columns[table] ?? [];

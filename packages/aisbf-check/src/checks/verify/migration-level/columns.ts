@@ -1,7 +1,7 @@
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe, observeAll } from '../../../engine/judging.js';
 import { sqlRequest } from '../../../engine/probes/sql.js';
-import { sharedAcrossCases } from '../../../engine/shared.js';
+import { oncePerRun } from '../../../engine/shared.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import { isMissingTableOrColumnError } from '../../../model/mysql-missing.js';
 import type { Observation } from '../../../model/observation.js';
@@ -52,29 +52,26 @@ export interface MissingColumns {
  * MySQL lists only the columns that the account may access. So each unlisted column is tried in a SELECT. The error of that SELECT shows
  * whether the column is missing or access is denied.
  */
-export const missingColumns = sharedAcrossCases(
-  () => '',
-  function* (ctx, _: undefined): Judging<MissingColumns | undefined> {
-    const listing = yield* observe(columnsRequest(ctx));
-    const unlisted = unlistedColumns(ctx, listing);
-    if (unlisted === undefined) return undefined;
-    const selects = yield* observeAll(unlisted.map(({ table, columns }) => selectColumnsRequest(table, columns)));
-    const failedSelects = unlisted.flatMap(({ table, columns }, index) => {
-      const select = selects[index];
-      if (select === undefined) return [];
-      const { question, outcome } = select;
-      const failure = withoutResponse(question, outcome);
-      if (failure === undefined) return [];
-      // Stored runs of earlier versions do not contain the SELECT. In their replay, every unlisted column counts as missing.
-      const wasNeverSent = failure.data.because === 'not-asked';
-      const isMissing = wasNeverSent || isMissingTableOrColumnError(failure.data.message);
-      return [{ table, columns, failure, isMissing }];
-    });
-    const missing = failedSelects.filter(({ isMissing }) => isMissing);
-    const denied = failedSelects.filter(({ isMissing }) => !isMissing);
-    return {
-      columns: Object.fromEntries(missing.map(({ table, columns }) => [table, columns])),
-      hidden: denied.map(({ table, failure }) => ({ table, verdict: failure })),
-    };
-  },
-);
+export const missingColumns = oncePerRun(function* (ctx): Judging<MissingColumns | undefined> {
+  const listing = yield* observe(columnsRequest(ctx));
+  const unlisted = unlistedColumns(ctx, listing);
+  if (unlisted === undefined) return undefined;
+  const selects = yield* observeAll(unlisted.map(({ table, columns }) => selectColumnsRequest(table, columns)));
+  const failedSelects = unlisted.flatMap(({ table, columns }, index) => {
+    const select = selects[index];
+    if (select === undefined) return [];
+    const { question, outcome } = select;
+    const failure = withoutResponse(question, outcome);
+    if (failure === undefined) return [];
+    // Stored runs of earlier versions do not contain the SELECT. In their replay, every unlisted column counts as missing.
+    const wasNeverSent = failure.data.because === 'not-asked';
+    const isMissing = wasNeverSent || isMissingTableOrColumnError(failure.data.message);
+    return [{ table, columns, failure, isMissing }];
+  });
+  const missing = failedSelects.filter(({ isMissing }) => isMissing);
+  const denied = failedSelects.filter(({ isMissing }) => !isMissing);
+  return {
+    columns: Object.fromEntries(missing.map(({ table, columns }) => [table, columns])),
+    hidden: denied.map(({ table, failure }) => ({ table, verdict: failure })),
+  };
+});

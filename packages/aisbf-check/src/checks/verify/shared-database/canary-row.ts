@@ -2,34 +2,26 @@ import type { Identity } from '../../../cluster-file/cluster.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe } from '../../../engine/judging.js';
 import { isEffectAllowed, probedNodes, writableUsers } from '../../../engine/nodes.js';
+import { sqlCountOf, stepResultsOf } from '../../../engine/outcomes.js';
 import { bracketRequest } from '../../../engine/probes/bracket.js';
 import { tokenProbe, toNode } from '../../../engine/probes/http.js';
 import { canaryTokenStatements } from '../../../engine/probes/token-row.js';
 import { fail } from '../../../engine/results.js';
-import { sharedAcrossCases } from '../../../engine/shared.js';
-import type { Observation, Outcome } from '../../../model/observation.js';
-import type { BracketRequest } from '../../../model/probe-request.js';
+import { oncePerRun } from '../../../engine/shared.js';
+import type { BracketResponse, Outcome } from '../../../model/observation.js';
+import type { BracketRequest, HttpRequest } from '../../../model/probe-request.js';
 import type { ProbeKind, TestResult } from '../../../model/test-result.js';
 
-function canaryBracket(ctx: CheckContext, identity: Identity): BracketRequest {
-  const row = canaryTokenStatements(ctx, identity, 'shared-database');
-  return bracketRequest({
-    title: `a token row of ${identity.username ?? ''}, asked for on every node`,
-    effect: 'mutates',
-    setup: [row.deleteLeftovers, row.insert],
-    before: [row.count],
-    stimuli: probedNodes(ctx.cluster).map((node) => tokenProbe(ctx, toNode(node.id), { kind: 'ephemeral', name: row.ephemeral })),
-    teardown: [row.remove],
-  });
+/** A canary row is a random API token that this run inserts into MySQL for a moment. A node that knows the token uses that database. */
+export interface Canary {
+  /** The user whom the token belongs to. */
+  readonly owner: Identity;
+  /** The probe that inserted the row, tried its token on every node, and deleted the row. */
+  readonly probe: BracketRequest;
+  readonly outcome: Outcome;
 }
 
-/** Returns the result of a `SELECT COUNT(*) AS n` query, or undefined if there is none. */
-export function sqlCountOf(outcome: Outcome | undefined): number | undefined {
-  if (outcome?.kind !== 'answered' || outcome.answer.kind !== 'sql') return undefined;
-  const count = outcome.answer.rows[0]?.['n'];
-  return count === undefined || count === null ? undefined : Number(count);
-}
-
+/** Returns what the cluster file lacks for a canary row: a MySQL account that may write, or a user who is marked as the test user. */
 export function settingMissingForCanary(ctx: CheckContext): 'writeUrl' | 'testUser' | undefined {
   if (ctx.cluster.mysql?.writeUrl === undefined) return 'writeUrl';
   return writableUsers(ctx).length === 0 ? 'testUser' : undefined;
@@ -38,38 +30,51 @@ export function settingMissingForCanary(ctx: CheckContext): 'writeUrl' | 'testUs
 export const mayInsertCanary = (ctx: CheckContext): boolean =>
   isEffectAllowed(ctx, 'mutates') && settingMissingForCanary(ctx) === undefined;
 
-/** A token row that this run inserts into the declared database. A node that knows the token uses that database. */
-export interface Canary {
-  readonly identity: Identity;
-  readonly bracket: BracketRequest;
-  readonly observation: Observation;
-}
-
-/** Whether no row was inserted because the database lacks the user. Such a probe proves nothing about the nodes. */
-function isUserMissing({ outcome }: Observation): boolean {
-  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return false;
-  const { before, problems } = outcome.answer;
-  const insertedRows = sqlCountOf(before[0]);
-  return insertedRows === 0 && problems.length === 0;
-}
-
 /**
- * Inserts a canary row for the dedicated test user and tries the token on every node. Returns undefined if writes are not allowed or not
- * configured, or if the database lacks that user.
+ * Inserts a canary row for the test user, tries its token on every node, and deletes the row. Returns undefined if writes are not allowed
+ * or not configured, or if the database lacks that user. There are several users to try only when an old record is replayed.
+ *
+ * @example With the test user `probe` and three nodes, one row of `probe` is inserted, and each node gets a `GET /health` with its token.
  */
-export const insertAndTryCanaryRow = sharedAcrossCases(
-  () => '',
-  function* (ctx, _: undefined): Judging<Canary | undefined> {
-    if (!mayInsertCanary(ctx)) return undefined;
-    for (const identity of writableUsers(ctx)) {
-      const bracket = canaryBracket(ctx, identity);
-      const observation = yield* observe(bracket);
-      if (!isUserMissing(observation)) return { identity, bracket, observation };
-    }
-    return undefined;
-  },
-);
+export const insertAndTryCanaryRow = oncePerRun(function* (ctx): Judging<Canary | undefined> {
+  if (!mayInsertCanary(ctx)) return undefined;
+  for (const owner of writableUsers(ctx)) {
+    const probe = canaryProbe(ctx, owner);
+    const { outcome } = yield* observe(probe);
+    if (!isOwnerMissing(outcome)) return { owner, probe, outcome };
+  }
+  return undefined;
+});
 
-/** No node is at fault for a canary row that something else deleted. */
+/** Builds a bracket, which is one probe whose steps run in the order below. Its `stimuli` are the HTTP requests, and `before` precedes them. */
+function canaryProbe(ctx: CheckContext, owner: Identity): BracketRequest {
+  const row = canaryTokenStatements(ctx, owner, 'shared-database');
+  // The runner generates the token, so that it never enters the record. A request refers to it by name.
+  const canaryToken = { kind: 'ephemeral', name: row.ephemeral } as const;
+  return bracketRequest({
+    title: `a token row of ${owner.username ?? ''}, asked for on every node`,
+    effect: 'mutates',
+    setup: [row.deleteLeftovers, row.insert],
+    before: [row.count],
+    stimuli: probedNodes(ctx.cluster).map((node) => tokenProbe(ctx, toNode(node.id), canaryToken)),
+    teardown: [row.remove],
+  });
+}
+
+/** Returns how many canary rows existed between the INSERT and the requests to the nodes. */
+export const insertedRowCount = (steps: BracketResponse): number | undefined => sqlCountOf(steps.before[0]);
+
+/** Returns the request with which the canary's token was tried on this node. */
+export const tokenRequestTo = (node: string, { probe }: Canary): HttpRequest | undefined =>
+  probe.stimuli.find(({ to }) => to.kind === 'node' && to.id === node);
+
+/** The INSERT looks the owner up in the table `users`. If it adds no row and reports no error, the database lacks that user. */
+function isOwnerMissing(outcome: Outcome): boolean {
+  const steps = stepResultsOf(outcome);
+  if (steps === undefined) return false;
+  return insertedRowCount(steps) === 0 && steps.problems.length === 0;
+}
+
+/** Builds the failure for a canary row that something else deleted. It has a code of its own, because no node is at fault. */
 export const canaryVanishedResult = (key: string): TestResult<{ readonly code: 'row-vanished'; readonly data: ProbeKind['data'] }> =>
   fail('row-vanished', 'a canary row in user_api_tokens was gone before this run deleted it', [key]);

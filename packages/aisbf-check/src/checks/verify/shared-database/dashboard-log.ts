@@ -1,125 +1,146 @@
 import { isVisitResponse } from '../../../contracts/dashboard.js';
 import type { CheckContext } from '../../../engine/check.js';
-import { convergenceWindowMs } from '../../../engine/convergence.js';
 import { attempt, end, type Judging, observe, together } from '../../../engine/judging.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
+import { sqlResponseOf, stepResultsOf } from '../../../engine/outcomes.js';
 import { bracketRequest } from '../../../engine/probes/bracket.js';
 import { asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
 import { sqlRequest } from '../../../engine/probes/sql.js';
 import { answered } from '../../../engine/responses.js';
 import { fail, pass, skippedForMissingSetting } from '../../../engine/results.js';
-import { nameAsKey, sharedAcrossCases } from '../../../engine/shared.js';
+import { nameAsKey, oncePerRun, sharedAcrossCases } from '../../../engine/shared.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import { saltedSeed } from '../../../model/cache-marker.js';
 import { destinationName, digest } from '../../../model/key.js';
 import type { HttpResponse } from '../../../model/observation.js';
-import type { Destination, SqlRequest } from '../../../model/probe-request.js';
-import type { TestResult } from '../../../model/test-result.js';
-import type { SharedDatabaseKind } from './kind.js';
-import { lagResult, possibleLag } from './replica.js';
+import type { Destination, HttpRequest, SqlRequest } from '../../../model/probe-request.js';
+import { type DatabaseResult, decidedBy } from './kind.js';
+import { type Lag, lagResult, possibleLag, rowWaitMs } from './replica.js';
 
-// AISBF logs every request for a dashboard page in its database, with the query string, and even without a login. A unique query string
-// therefore shows which database a process writes to, whatever other clients send meanwhile.
+// AISBF logs every request for a dashboard page in its database, with the query string, and even without a login. A unique marker in the
+// query string therefore shows which database a process writes to, whatever other clients send meanwhile.
 
 /** The table has no index on the query string, so only its newest rows are searched. */
 const SEARCHED_ROWS = 5000;
-const MIN_WAIT_MS = 5000;
 
-/** A visit leaves a log row, as a chat does, so a run that only reads makes none. */
-export const mayVisit = (ctx: CheckContext): boolean => ctx.legacyStores === undefined && isEffectAllowed(ctx, 'spends');
-
-const visitRowRequest = (mark: string, nth: number | string = 0): SqlRequest =>
-  sqlRequest({
-    title: 'log row of a dashboard request',
-    sql: `SELECT id FROM (SELECT id, metadata FROM dashboard_events ORDER BY id DESC LIMIT ${SEARCHED_ROWS}) newest WHERE metadata LIKE ?`,
-    params: [`%${mark}%`],
-    nth,
-  });
-
-export interface Visit {
+/** What became of one request for a dashboard page. */
+export interface DashboardRequest {
   /** `unreadable`: the account may not read the log. `unserved`: no dashboard of AISBF responded, so no row is due. */
   readonly state: 'logged' | 'not-logged' | 'unreadable' | 'unserved';
   readonly evidence: readonly string[];
+  /** The upstream that served the page, if the balancer names it in a header. */
   readonly servedBy?: HttpResponse['servedBy'];
 }
 
-/** The row may have to travel from another primary, or to the replica that the cluster file names. */
-export const rowWaitMs = (ctx: CheckContext): number => Math.max(MIN_WAIT_MS, convergenceWindowMs(ctx));
+/** A dashboard request leaves a row, so it needs the same permission as a chat. The record of an older version (`legacyStores`) has none. */
+export const mayRequestDashboard = (ctx: CheckContext): boolean => ctx.legacyStores === undefined && isEffectAllowed(ctx, 'spends');
 
-const markOf = (ctx: CheckContext, to: Destination, nth: number | string): string =>
-  digest([saltedSeed(ctx), 'visit', destinationName(to), nth]);
+const WHY_UNPROVEN = {
+  unreadable: 'the account of mysql.url cannot read id and metadata of dashboard_events',
+  unserved: 'its dashboard does not respond to this machine',
+} as const;
 
-/** Requests a dashboard page, and waits for its log row in the declared database. Ends the test case if MySQL does not respond. */
-function* visitAndWait(ctx: CheckContext, to: Destination, nth: number | string = 0): Judging<Visit> {
-  const mark = markOf(ctx, to, nth);
-  const path = `${ctx.contract.dashboard.openPage}?aisbf-check=${mark}`;
-  const request = getRequest(ctx, { to, bearer: asNobody, path, ...(to.kind === 'balancer' && { fresh: true }) });
+/**
+ * Decides whether a node uses the declared database, by the log row of a dashboard request. It runs once for each node.
+ *
+ * @example `aisbf-3` serves `GET /dashboard/api/auth-check?aisbf-check=MARKER`, and after 5 s no row of `dashboard_events` holds the
+ * marker. Unless `mysql.url` may be a lagging replica, the node fails with `usage-not-written`.
+ */
+export const proveByDashboardLog = sharedAcrossCases(nameAsKey, function* (ctx, node: string): Judging<DatabaseResult> {
+  const requested = yield* attempt(requestDashboard(ctx, toNode(node)));
+  if (requested.kind === 'ended') return requested.verdict;
+  const { state, evidence } = requested.value;
+  const data = decidedBy('dashboard-log-row');
+  if (state === 'logged') return pass(`a request to ${node} left its log row in the declared database`, evidence, data);
+  if (state === 'not-logged')
+    return fail('usage-not-written', `a request to ${node} left no log row in the declared database`, evidence, data);
+  const reason = `no log row proves that ${node} uses the declared database, because ${WHY_UNPROVEN[state]}`;
+  // With a route that leads directly to a provider, a chat could prove it instead.
+  return skippedForMissingSetting('directRoute', reason, evidence, { visit: state });
+});
+
+/**
+ * Requests a dashboard page, and decides whether it was logged. It reports `not-logged` only if the row cannot be on its way to a replica.
+ *
+ * @param label tells several requests to one destination apart
+ */
+export function* requestDashboard(ctx: CheckContext, to: Destination, label = 0): Judging<DashboardRequest> {
+  const requested = yield* requestAndWaitForRow(ctx, to, label);
+  if (requested.state !== 'not-logged') return requested;
+  const marker = markerOf(ctx, to, label);
+  const lag = yield* possibleLag(ctx, marker);
+  if (lag === undefined) return requested;
+  // A replica applies rows in order. Once the row of a later request has arrived, this row has either arrived too, or was never written.
+  const laterRequest = yield* waitForLaterRow(ctx, to, marker, lag);
+  const lastLookup = logRowQuery(marker, 'after the control');
+  const { outcome } = yield* observe(lastLookup);
+  const evidence = [...requested.evidence, ...laterRequest.evidence, lastLookup.key];
+  const rows = sqlResponseOf(outcome)?.rows;
+  if (rows === undefined) return { state: 'unreadable', evidence };
+  return { state: rows.length > 0 ? 'logged' : 'not-logged', evidence };
+}
+
+/** Requests a page from a node that is known to log. If no such row arrives either, the replica lags, and the test case for `to` ends. */
+function* waitForLaterRow(ctx: CheckContext, to: Destination, marker: string, lag: Lag): Judging<DashboardRequest> {
+  const loggingNode = yield* findLoggingNode(ctx);
+  if (loggingNode !== undefined) {
+    const laterRequest = yield* requestAndWaitForRow(ctx, toNode(loggingNode), `after ${marker}`);
+    if (laterRequest.state === 'logged') return laterRequest;
+  }
+  const inconclusive = lagResult(lag, rowWaitMs(ctx));
+  // The check is about the nodes, so a missing result for the balancer must not make it inconclusive.
+  return end(to.kind === 'node' ? inconclusive : { ...inconclusive, status: 'not-applicable' });
+}
+
+/** Returns the first node whose log row reached the declared database in time. */
+export const findLoggingNode = oncePerRun(function* (ctx): Judging<string | undefined> {
+  if (!mayRequestDashboard(ctx)) return undefined;
+  const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
+  const requests = yield* together(nodes.map((node) => requestAndWaitForRow(ctx, toNode(node), 0)));
+  return nodes.find((_, index) => requests[index]?.state === 'logged');
+});
+
+/** Requests a dashboard page, and polls the declared database for its log row. Ends the test case if MySQL does not respond. */
+function* requestAndWaitForRow(ctx: CheckContext, to: Destination, label: number | string): Judging<DashboardRequest> {
+  const marker = markerOf(ctx, to, label);
+  const request = pageRequest(ctx, to, marker);
   const page = yield* attempt(answered(request));
   if (page.kind === 'ended' || !isVisitResponse(page.value.view)) return { state: 'unserved', evidence: [request.key] };
-  const read = visitRowRequest(mark);
+  const query = logRowQuery(marker);
+  // A bracket is a probe that reads a store around HTTP requests (`stimuli`). This one has none, and only repeats the query until it finds a row.
   const polling = bracketRequest({
     title: `log row of a dashboard request through ${destinationName(to)}`,
     effect: 'read',
     factors: request.factors,
     stimuli: [],
-    after: [{ read, until: { kind: 'key-exists' }, withinMs: rowWaitMs(ctx) }],
+    after: [{ read: query, until: { kind: 'key-exists' }, withinMs: rowWaitMs(ctx) }],
   });
   const { outcome } = yield* observe(polling);
   const evidence = [request.key, polling.key];
-  const last = outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? outcome.answer.after[0] : undefined;
-  if (last?.outcome.kind === 'answered')
-    return { state: last.satisfied ? 'logged' : 'not-logged', evidence, servedBy: page.value.http.servedBy };
-  const failure = withoutResponse(read, last?.outcome ?? outcome);
+  const lastPoll = stepResultsOf(outcome)?.after[0];
+  if (lastPoll?.outcome.kind === 'answered')
+    return { state: lastPoll.satisfied ? 'logged' : 'not-logged', evidence, servedBy: page.value.http.servedBy };
+  const failure = withoutResponse(query, lastPoll?.outcome ?? outcome);
   if (failure?.code === 'store-unreachable') end({ ...failure, evidence: [polling.key] });
   return { state: 'unreadable', evidence };
 }
 
-/** Returns a node whose log row reached the declared database in time. */
-export const loggingNode = sharedAcrossCases(
-  () => '',
-  function* (ctx, _: undefined): Judging<string | undefined> {
-    if (!mayVisit(ctx)) return undefined;
-    const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
-    const visits = yield* together(nodes.map((node) => visitAndWait(ctx, toNode(node))));
-    return nodes[visits.findIndex(({ state }) => state === 'logged')];
-  },
-);
+/** Returns a hash that is unique to this run, destination and label. */
+const markerOf = (ctx: CheckContext, to: Destination, label: number | string): string =>
+  digest([saltedSeed(ctx), 'visit', destinationName(to), label]);
 
-/**
- * Like `visitAndWait`, but a row is `not-logged` only if it cannot be on its way. A replica applies rows in order, so the control is the
- * row of a later request to a node. Ends the test case if that does not arrive either.
- */
-export function* visit(ctx: CheckContext, to: Destination, nth = 0): Judging<Visit> {
-  const visited = yield* visitAndWait(ctx, to, nth);
-  const mark = markOf(ctx, to, nth);
-  const lag = visited.state === 'not-logged' ? yield* possibleLag(ctx, mark) : undefined;
-  if (lag === undefined) return visited;
-  const node = yield* loggingNode(ctx, undefined);
-  const control = node === undefined ? undefined : yield* visitAndWait(ctx, toNode(node), `after ${mark}`);
-  if (control?.state !== 'logged') {
-    const result = lagResult(lag, rowWaitMs(ctx));
-    // The check's title does not depend on the balancer's dashboard.
-    end(to.kind === 'node' ? result : { ...result, status: 'not-applicable' });
-  }
-  const lastRead = visitRowRequest(mark, 'after the control');
-  const { outcome } = yield* observe(lastRead);
-  const evidence = [...visited.evidence, ...control.evidence, lastRead.key];
-  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return { state: 'unreadable', evidence };
-  return { state: outcome.answer.rows.length > 0 ? 'logged' : 'not-logged', evidence };
+function pageRequest(ctx: CheckContext, to: Destination, marker: string): HttpRequest {
+  const path = `${ctx.contract.dashboard.openPage}?aisbf-check=${marker}`;
+  // On a new connection, the balancer may choose another upstream.
+  const connection = to.kind === 'balancer' ? { fresh: true } : {};
+  return getRequest(ctx, { to, bearer: asNobody, path, ...connection });
 }
 
-const OBSTACLES = {
-  unreadable: 'the account of mysql.url cannot read id and metadata of dashboard_events',
-  unserved: 'its dashboard does not respond to this machine',
-} as const;
-
-export const proveByVisit = sharedAcrossCases(nameAsKey, function* (ctx, node: string): Judging<TestResult<SharedDatabaseKind>> {
-  const visited = yield* attempt(visit(ctx, toNode(node)));
-  if (visited.kind === 'ended') return visited.verdict;
-  const { state, evidence } = visited.value;
-  if (state === 'logged') return pass(`a request to ${node} left its log row in the declared database`, evidence, { rung: 'visit' });
-  if (state === 'not-logged')
-    return fail('usage-not-written', `a request to ${node} left no log row in the declared database`, evidence, { rung: 'visit' });
-  const reason = `no log row proves that ${node} uses the declared database, because ${OBSTACLES[state]}`;
-  return skippedForMissingSetting('directRoute', reason, evidence, { visit: state });
-});
+/** Equal queries are sent only once, so a repetition needs another label (`nth`). */
+const logRowQuery = (marker: string, nth: number | string = 0): SqlRequest =>
+  sqlRequest({
+    title: 'log row of a dashboard request',
+    sql: `SELECT id FROM (SELECT id, metadata FROM dashboard_events ORDER BY id DESC LIMIT ${SEARCHED_ROWS}) newest WHERE metadata LIKE ?`,
+    params: [`%${marker}%`],
+    nth,
+  });

@@ -4,45 +4,82 @@ import type { CheckContext } from '../../../engine/check.js';
 import { afterAll, type Judging, together } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { fail, notApplicable, pass } from '../../../engine/results.js';
-import type { TestResult } from '../../../model/test-result.js';
-import { mayVisit, proveByVisit, visit } from './dashboard-log.js';
-import type { SharedDatabaseKind } from './kind.js';
+import { type DashboardRequest, mayRequestDashboard, proveByDashboardLog, requestDashboard } from './dashboard-log.js';
+import type { DatabaseResult } from './kind.js';
 
-const MAX_VISITS = 4;
+const MAX_REQUESTS = 4;
+const BALANCER = { kind: 'balancer' } as const;
 
-export const testsEntryDashboard = (ctx: CheckContext): boolean => ctx.cluster.entry !== undefined && mayVisit(ctx);
+/** The cluster file declares the balancer as `entry`. */
+export const testsEntryDashboard = (ctx: CheckContext): boolean => ctx.cluster.entry !== undefined && mayRequestDashboard(ctx);
 
-/** One visit more than there are nodes reaches an extra instance in a round robin. */
-export const entryVisitCount = ({ cluster }: CheckContext): number => Math.min(MAX_VISITS, probedNodes(cluster).length + 1);
+/** In a round robin, one request more than there are nodes reaches an undeclared instance too. */
+export const balancerRequestCount = ({ cluster }: CheckContext): number => Math.min(MAX_REQUESTS, probedNodes(cluster).length + 1);
 
-/** Tests that the dashboard which browsers reach through the balancer writes to the same database as the nodes. */
-export function* judgeEntryDashboard(ctx: CheckContext): Judging<TestResult<SharedDatabaseKind>> {
-  // Other checks depend on the order in which their requests pass the balancer.
-  const isSteady = servesApiSteadily(yield* afterAll());
-  const first = yield* visit(ctx, { kind: 'balancer' });
-  if (first.state === 'unserved' || first.state === 'unreadable')
-    return notApplicable('inconclusive', 'the balancer serves no dashboard, or its log rows cannot be read', first.evidence, {
-      visit: first.state,
-    });
-  const visits = [first, ...(yield* together(range(1, entryVisitCount(ctx)).map((nth) => visit(ctx, { kind: 'balancer' }, nth))))];
-  const lost = visits.filter(({ state }) => state === 'not-logged');
-  if (lost.length === 0) return pass('the dashboard behind the balancer writes to the declared database', first.evidence);
-  const evidence = lost.flatMap((one) => one.evidence);
-  if (!isSteady && lost.length < visits.length)
+/**
+ * Decides whether the dashboard that browsers reach through the balancer writes to the same database as the nodes. AISBF logs every
+ * request for a dashboard page in its database, so each such request must leave a row.
+ *
+ * @example 4 of 4 requests through the balancer leave no row, while a direct request to each node leaves one. The balancer sends the
+ * dashboard to an instance with another database: `dashboard-elsewhere`.
+ */
+export function* judgeEntryDashboard(ctx: CheckContext): Judging<DatabaseResult> {
+  // This test case goes last, because other checks depend on the order in which their requests pass the balancer.
+  const responsesOfOtherChecks = yield* afterAll();
+  const isApiSteady = servesApiSteadily(responsesOfOtherChecks);
+  const first = yield* requestDashboard(ctx, BALANCER);
+  if (first.state === 'unserved' || first.state === 'unreadable') {
+    const reason = 'the balancer serves no dashboard, or its log rows cannot be read';
+    return notApplicable('inconclusive', reason, first.evidence, { visit: first.state });
+  }
+  const labels = range(1, balancerRequestCount(ctx));
+  const others = yield* together(labels.map((label) => requestDashboard(ctx, BALANCER, label)));
+  const requests = [first, ...others];
+  const unlogged = requests.filter(({ state }) => state === 'not-logged');
+  if (unlogged.length === 0) return pass('the dashboard behind the balancer writes to the declared database', first.evidence);
+  return yield* judgeUnloggedRequests(ctx, unlogged, requests.length, isApiSteady);
+}
+
+/**
+ * Fails the balancer's dashboard for requests that left no row, unless the cause may be one that other test cases report.
+ *
+ * @param isApiSteady whether equal API requests through the balancer got equal statuses, and none failed
+ */
+function* judgeUnloggedRequests(
+  ctx: CheckContext,
+  unlogged: readonly DashboardRequest[],
+  requestCount: number,
+  isApiSteady: boolean,
+): Judging<DatabaseResult> {
+  const evidence = unlogged.flatMap((request) => request.evidence);
+  const areOnlySomeUnlogged = unlogged.length < requestCount;
+  if (areOnlySomeUnlogged && !isApiSteady)
     return notApplicable('inconclusive', 'the balancer has an upstream that treats other requests differently too', evidence);
-  const onNodes = yield* together(probedNodes(ctx.cluster).map(({ id }) => proveByVisit(ctx, id)));
-  // A node that is down or closes its dashboard to this machine is no reason to doubt the result.
-  if (onNodes.some(({ status }) => status === 'fail') || !onNodes.some(({ status }) => status === 'pass'))
-    return notApplicable(
-      'inconclusive',
-      'the nodes themselves are not proven to log dashboard requests in the declared database',
-      evidence,
-    );
-  const reason = `${lost.length} of ${visits.length} dashboard requests through the balancer left no log row in the declared database`;
-  const servedBy = lost.flatMap((one) => one.servedBy ?? []);
-  const isNoNode =
-    servedBy.length === 0 ? onNodes.every(({ status }) => status === 'pass') : servedBy.every(({ node }) => node === undefined);
-  // An instance that serves the dashboard alone gets every visit. One that gets only some takes turns with the nodes.
-  const isExtraUpstream = isNoNode && lost.length < visits.length;
-  return fail('dashboard-elsewhere', reason, evidence, isExtraUpstream ? { upstreams: countBy(servedBy, ({ raw }) => raw) } : {});
+
+  const nodeResults = yield* together(probedNodes(ctx.cluster).map(({ id }) => proveByDashboardLog(ctx, id)));
+  if (!doNodesLog(nodeResults)) {
+    const reason = 'the nodes themselves are not proven to log dashboard requests in the declared database';
+    return notApplicable('inconclusive', reason, evidence);
+  }
+
+  const upstreams = unlogged.flatMap(({ servedBy }) => servedBy ?? []);
+  // An instance that serves the dashboard alone gets every request. One that gets only some takes turns with the nodes.
+  const hasUndeclaredUpstream = areOnlySomeUnlogged && areNodesRuledOut(upstreams, nodeResults);
+  const data = hasUndeclaredUpstream ? { upstreams: countBy(upstreams, ({ raw }) => raw) } : {};
+  const reason = `${unlogged.length} of ${requestCount} dashboard requests through the balancer left no log row in the declared database`;
+  return fail('dashboard-elsewhere', reason, evidence, data);
+}
+
+const isPass = ({ status }: DatabaseResult): boolean => status === 'pass';
+
+/** One node must log a direct request, and none may fail to. A node that is down, or closes its dashboard to this machine, is ignored. */
+function doNodesLog(nodeResults: readonly DatabaseResult[]): boolean {
+  const hasFailure = nodeResults.some(({ status }) => status === 'fail');
+  return nodeResults.some(isPass) && !hasFailure;
+}
+
+/** Whether no declared node served the unlogged requests. The balancer's header shows that. Without one, every node must be proven to log. */
+function areNodesRuledOut(upstreams: readonly { readonly node?: string }[], nodeResults: readonly DatabaseResult[]): boolean {
+  if (upstreams.length === 0) return nodeResults.every(isPass);
+  return upstreams.every(({ node }) => node === undefined);
 }

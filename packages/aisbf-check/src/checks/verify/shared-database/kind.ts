@@ -1,5 +1,24 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
+import type { TestResult } from '../../../model/test-result.js';
 
+/** The value that records store for each proof that a node uses the declared database, which is the one in the cluster file. */
+const STORED_PROOF_NAMES = {
+  'existing-token': 'read',
+  'canary-row': 'mutates',
+  'usage-row': 'spends',
+  'dashboard-log-row': 'visit',
+} as const;
+
+type Proof = keyof typeof STORED_PROOF_NAMES;
+
+/**
+ * Returns the result data that says which proof decided. Records store it under the older key `rung`.
+ *
+ * @example decidedBy('canary-row') // { rung: 'mutates' }
+ */
+export const decidedBy = (proof: Proof) => ({ rung: STORED_PROOF_NAMES[proof] });
+
+/** The codes and the data that a result of the check `shared-database` may have. */
 export interface SharedDatabaseKind {
   readonly code:
     | 'token-unknown'
@@ -12,11 +31,11 @@ export interface SharedDatabaseKind {
     | 'schema-visible-twice'
     | ChatKind['code'];
   readonly data: ChatKind['data'] & {
-    /** Which test decided: an existing token (`read`), a newly inserted token (`mutates`), the usage row of a chat (`spends`), or the log row of a dashboard request (`visit`). */
-    readonly rung: 'read' | 'mutates' | 'spends' | 'visit';
-    /** Why a dashboard request proved nothing. */
+    /** Which proof decided. See {@link decidedBy}. */
+    readonly rung: (typeof STORED_PROOF_NAMES)[Proof];
+    /** Why a dashboard request proved nothing: its log table cannot be read, or no dashboard responded. */
     readonly visit: 'unreadable' | 'unserved';
-    /** The visits that each undeclared upstream served without a log row. It is empty if no header names the upstream. */
+    /** For each undeclared upstream of the balancer, how many of its dashboard requests left no log row. It is empty if no header names the upstream. */
     readonly upstreams: Readonly<Record<string, number>>;
     /** The nodes that would call any disabled provider. */
     readonly faultyNodes: readonly string[];
@@ -42,3 +61,5 @@ export interface SharedDatabaseKind {
     readonly schemas: readonly string[];
   };
 }
+
+export type DatabaseResult = TestResult<SharedDatabaseKind>;

@@ -3,13 +3,16 @@ import type { CheckContext } from '../../../engine/check.js';
 import { nodeEndpoint } from '../../../engine/endpoint.js';
 import type { Judging } from '../../../engine/judging.js';
 
-type ProviderModel = Extract<ModelRef, { readonly kind: 'provider' }>;
+export type ProviderModel = Extract<ModelRef, { readonly kind: 'provider' }>;
 
-/** Reads the public listing, because a user's own listings make the node ignore later changes to that user's configuration. */
+/**
+ * Returns the models of global providers that a node lists, without rotations and autoselects. It reads the public listing, because a
+ * user's own listings make the node ignore later changes to that user's configuration.
+ *
+ * @example The listed `alpha/chat-model` is returned as `{ kind: 'provider', id: 'alpha', model: 'chat-model' }`.
+ */
 export function* listedProviderModels(ctx: CheckContext, node: string): Judging<readonly ProviderModel[]> {
-  const { value } = yield* nodeEndpoint(ctx, node, 'models');
-  return ctx.contract
-    .modelIdsOf(value)
-    .map((id) => ctx.contract.parseModel(id))
-    .filter((model) => model?.kind === 'provider');
+  const { value: listing } = yield* nodeEndpoint(ctx, node, 'models');
+  const models = ctx.contract.modelIdsOf(listing).map((id) => ctx.contract.parseModel(id));
+  return models.filter((model) => model?.kind === 'provider');
 }

@@ -1,5 +1,7 @@
 import type { CheckContext } from '../../../engine/check.js';
+import { convergenceWindowMs } from '../../../engine/convergence.js';
 import { type Judging, observeAll } from '../../../engine/judging.js';
+import { sqlResponseOf } from '../../../engine/outcomes.js';
 import { sqlRequest } from '../../../engine/probes/sql.js';
 import { unknown } from '../../../engine/results.js';
 import type { Observation, Row } from '../../../model/observation.js';
@@ -7,19 +9,27 @@ import type { SqlRequest } from '../../../model/probe-request.js';
 import type { ProbeResult } from '../../../model/test-result.js';
 import { mysqlVariable } from '../database-state/variables.js';
 
-/** MySQL and MariaDB name the lag differently. `SQL_Delay` is the lag that was configured. */
+// The server that this tool reads (`mysql.url`) may be a replica. A row that a node wrote may then be missing only because it is late.
+
+const MIN_ROW_WAIT_MS = 5000;
+
+/** Returns how long to wait for a row that a node wrote. It may have to travel from another primary, or to a replica. */
+export const rowWaitMs = (ctx: CheckContext): number => Math.max(MIN_ROW_WAIT_MS, convergenceWindowMs(ctx));
+
+/** MySQL and MariaDB name the measured lag differently. */
 const LAG_COLUMNS = ['Seconds_Behind_Source', 'Seconds_Behind_Master'];
+/** This column holds the lag that was configured on purpose. */
 const DELAY_COLUMN = 'SQL_Delay';
 
-/** The other columns may quote a failed statement, and so a token. */
-const statusRequest = (nth: string): SqlRequest => ({
-  ...sqlRequest({ title: 'how far it lags as a replica', sql: 'SHOW REPLICA STATUS', nth }),
+const replicaStatusQuery = (label: string): SqlRequest => ({
+  ...sqlRequest({ title: 'how far it lags as a replica', sql: 'SHOW REPLICA STATUS', nth: label }),
+  // The other columns are not recorded, because they may quote a failed statement, and so a token.
   keptColumns: [...LAG_COLUMNS, DELAY_COLUMN],
   isOptional: true,
 });
 
-/** Any account may send these. MySQL 8 has neither `Slaves_running` nor `gtid_slave_pos`. */
-const SIGNS_OF_REPLICATION: readonly SqlRequest[] = [
+/** Unlike SHOW REPLICA STATUS, these need no privilege. MySQL 8 has neither `Slaves_running` nor `gtid_slave_pos`. */
+const VARIABLE_QUERIES: readonly SqlRequest[] = [
   sqlRequest({ title: 'whether it replicates', sql: "SHOW GLOBAL STATUS WHERE variable_name IN ('Slave_running', 'Slaves_running')" }),
   sqlRequest({
     title: 'whether it is set up as a replica',
@@ -28,58 +38,75 @@ const SIGNS_OF_REPLICATION: readonly SqlRequest[] = [
 ];
 
 /** The number of statements that {@link possibleLag} sends. */
-export const REPLICA_READS = 1 + SIGNS_OF_REPLICATION.length;
+export const REPLICA_READS = 1 + VARIABLE_QUERIES.length;
 
 export interface Lag {
   /** False if the server is only known to be read-only. */
   readonly isReplica: boolean;
-  /** Undefined if the server does not tell. */
+  /** It is undefined if replication is stopped, or if the account may not read the lag. */
   readonly seconds: number | undefined;
+  /** Whether the account may run SHOW REPLICA STATUS. */
   readonly mayReadStatus: boolean;
   readonly evidence: readonly string[];
 }
 
-/** Returns undefined if replication is stopped. */
-function secondsBehind(row: Row): number | undefined {
-  const behind = LAG_COLUMNS.map((column) => row[column]).find((value) => value !== undefined && value !== null);
-  return behind === undefined ? undefined : Math.max(Number(behind), Number(row[DELAY_COLUMN] ?? 0));
+/**
+ * Decides whether replication lag could explain a row that has not appeared at `mysql.url`. Returns undefined if it could not.
+ *
+ * @param missingRow names the row. Equal probes are sent only once, so the name gives each row a new reading of the lag.
+ * @example `Seconds_Behind_Master: 12` gives a lag of 12 s. If the account may not read that, `read_only: ON` gives a lag of unknown length.
+ */
+export function* possibleLag(ctx: CheckContext, missingRow: string): Judging<Lag | undefined> {
+  // The record of an older version lacks these queries.
+  if (ctx.legacyReads) return undefined;
+  const queries = [replicaStatusQuery(missingRow), ...VARIABLE_QUERIES];
+  const [status, ...variables] = yield* observeAll(queries);
+  const statusRows = sqlResponseOf(status?.outcome)?.rows;
+  const lag = statusRows === undefined ? lagByVariables(variables) : lagByStatus(statusRows);
+  return lag && { ...lag, evidence: queries.map(({ key }) => key) };
 }
 
-function lagIn([status, ...signs]: readonly Observation[]): Omit<Lag, 'evidence'> | undefined {
-  if (status?.outcome.kind === 'answered' && status.outcome.answer.kind === 'sql') {
-    const lags = status.outcome.answer.rows.map(secondsBehind);
-    if (lags.every((seconds) => seconds === 0)) return undefined;
-    const known = lags.filter((seconds) => seconds !== undefined);
-    return { isReplica: true, seconds: known.length < lags.length ? undefined : Math.max(...known), mayReadStatus: true };
+/** The status has one row for each source that the server replicates from, and none on a primary. The slowest source counts. */
+function lagByStatus(rows: readonly Row[]): Omit<Lag, 'evidence'> | undefined {
+  const lags = rows.map(secondsBehind);
+  const isUpToDate = lags.every((seconds) => seconds === 0);
+  if (isUpToDate) return undefined;
+  const runningLags = lags.filter((seconds) => seconds !== undefined);
+  const isAnyStopped = runningLags.length < lags.length;
+  return { isReplica: true, seconds: isAnyStopped ? undefined : Math.max(...runningLags), mayReadStatus: true };
+}
+
+/** Returns the measured lag or the configured delay, whichever is larger. Returns undefined if replication is stopped: the lag is NULL then. */
+function secondsBehind(row: Row): number | undefined {
+  const values = LAG_COLUMNS.map((column) => row[column]);
+  const measured = values.find((value) => value !== undefined && value !== null);
+  if (measured === undefined) return undefined;
+  return Math.max(Number(measured), Number(row[DELAY_COLUMN] ?? 0));
+}
+
+/** Without the status, a server may lag if it replicates. So may a read-only server, unless it shows that it has never been a replica. */
+function lagByVariables(observations: readonly Observation[]): Omit<Lag, 'evidence'> | undefined {
+  function variable(name: string): string | undefined {
+    const values = observations.map((observation) => mysqlVariable(observation, name));
+    return values.find((value) => value !== undefined);
   }
-  const variable = (name: string): string | undefined => signs.map((sign) => mysqlVariable(sign, name)).find((one) => one !== undefined);
   const isOn = (name: string): boolean => !['OFF', '0', undefined].includes(variable(name));
   const isReplica = isOn('slave_running') || isOn('slaves_running');
+  const isReadOnly = isOn('read_only') || isOn('innodb_read_only');
   const hasNeverReplicated = variable('gtid_slave_pos') === '';
-  const mayBeReplica = (isOn('read_only') || isOn('innodb_read_only')) && !hasNeverReplicated;
+  const mayBeReplica = isReadOnly && !hasNeverReplicated;
   return isReplica || mayBeReplica ? { isReplica, seconds: undefined, mayReadStatus: false } : undefined;
 }
 
-/**
- * Call this when a row has not appeared at `mysql.url`. Returns undefined unless that server may be a replica that lags.
- * @param subject names the missing row, so that each gets a new reading
- */
-export function* possibleLag(ctx: CheckContext, subject: string): Judging<Lag | undefined> {
-  if (ctx.legacyReads) return undefined;
-  const requests = [statusRequest(subject), ...SIGNS_OF_REPLICATION];
-  const lag = lagIn(yield* observeAll(requests));
-  return lag && { ...lag, evidence: requests.map(({ key }) => key) };
+/** Builds the inconclusive result of a proof whose row did not arrive in time. */
+export function lagResult(lag: Lag, waitedMs: number): ProbeResult {
+  const waitedSeconds = waitedMs / 1000;
+  const reason = `no new row arrived within ${waitedSeconds} s, and mysql.url ${describeLag(lag, waitedSeconds)}`;
+  return unknown('inconclusive', reason, lag.evidence, { because: 'replica-lags' });
 }
 
 function describeLag({ isReplica, seconds, mayReadStatus }: Lag, waitedSeconds: number): string {
   if (seconds !== undefined) return `is a replica that lags by at least ${seconds} s`;
   if (mayReadStatus) return 'is a replica whose replication is stopped';
   return `${isReplica ? 'is' : 'is read-only, and may be'} a replica whose lag may exceed ${waitedSeconds} s (its account may not run SHOW REPLICA STATUS)`;
-}
-
-/** Builds the result of a proof whose row did not arrive in time. */
-export function lagResult(lag: Lag, waitedMs: number): ProbeResult {
-  const waitedSeconds = waitedMs / 1000;
-  const reason = `no new row arrived within ${waitedSeconds} s, and mysql.url ${describeLag(lag, waitedSeconds)}`;
-  return unknown('inconclusive', reason, lag.evidence, { because: 'replica-lags' });
 }

@@ -5,37 +5,49 @@ import { fail, pass, worst } from '../../../engine/results.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { Observation } from '../../../model/observation.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
-import type { ProbeResult, TestResult } from '../../../model/test-result.js';
-import { columnsRequest, missingColumns } from '../migration-level/columns.js';
-import type { SharedDatabaseKind } from './kind.js';
+import type { ProbeResult } from '../../../model/test-result.js';
+import { columnsRequest, type MissingColumns, missingColumns } from '../migration-level/columns.js';
+import type { DatabaseResult } from './kind.js';
 
+/** Builds the inventory queries, which list what the database holds, such as its users and its disabled providers. */
 export const inventoryRequests = (ctx: CheckContext): readonly SqlRequest[] =>
   ctx.contract.inventoryQueries.map(({ id, sql }) => sqlRequest({ title: `inventory ${id}`, sql }));
 
-/** A statement that MySQL rejects is a failure. If MySQL does not respond at all, the usual result for a missing response applies. */
-function failureOf({ question, outcome }: Observation): ProbeResult | undefined {
-  if (outcome.kind === 'unanswered' && outcome.class === 'store-error' && question.kind === 'sql')
-    return fail('query-failed', `${question.key} failed: ${outcome.message}`, [question.key], {
-      query: question.sql,
-      message: outcome.message,
-    });
-  return withoutResponse(question, outcome);
-}
-
-export function* judgeSchema(ctx: CheckContext): Judging<TestResult<SharedDatabaseKind>> {
+/**
+ * Decides whether the declared database has the schema that this release of AISBF needs. AISBF stores no schema version, so the columns
+ * are compared, and the inventory queries must run. A missing column is reported first, because it may be why a query fails.
+ *
+ * @example After a skipped migration, the table `provider_manual_disabled` lacks the column `user_id`: `schema-incomplete`.
+ */
+export function* judgeSchema(ctx: CheckContext): Judging<DatabaseResult> {
   const columnsQuery = columnsRequest(ctx);
   const observations = yield* observeAll([columnsQuery, ...inventoryRequests(ctx)]);
-  const columnReport = yield* missingColumns(ctx, undefined);
-  const missing = columnReport?.columns;
-  if (missing !== undefined && Object.keys(missing).length > 0) {
-    const descriptions = Object.entries(missing).map(([table, names]) => `${table}(${names.join(', ')})`);
-    return fail('schema-incomplete', `the declared database lacks ${descriptions.join('; ')}`, [columnsQuery.key], { missing });
-  }
-  const queryFailures = observations.flatMap((observation) => failureOf(observation) ?? []);
-  const accessFailures = columnReport?.hidden.map(({ verdict }) => verdict) ?? [];
-  const result = worst([...queryFailures, ...accessFailures]);
-  if (result !== undefined) return result;
-  if (missing === undefined) return fail('query-failed', 'the columns could not be read', [columnsQuery.key], { query: columnsQuery.sql });
+  // The report is undefined if the columns could not be listed.
+  const report = yield* missingColumns(ctx);
+  const lacksColumns = report !== undefined && Object.keys(report.columns).length > 0;
+  if (lacksColumns) return missingColumnsFailure(report.columns, columnsQuery);
+
+  const queryProblems = observations.flatMap((observation) => problemOf(observation) ?? []);
+  // A table is hidden if the account may not read it.
+  const accessProblems = report?.hidden.map((table) => table.verdict) ?? [];
+  const problem = worst([...queryProblems, ...accessProblems]);
+  if (problem !== undefined) return problem;
+  if (report === undefined) return fail('query-failed', 'the columns could not be read', [columnsQuery.key], { query: columnsQuery.sql });
   const evidence = observations.map(({ question }) => question.key);
   return pass('the declared database has all required columns, and its inventory queries succeed', evidence);
+}
+
+function missingColumnsFailure(missing: MissingColumns['columns'], columnsQuery: SqlRequest): DatabaseResult {
+  const descriptions = Object.entries(missing).map(([table, columns]) => `${table}(${columns.join(', ')})`);
+  return fail('schema-incomplete', `the declared database lacks ${descriptions.join('; ')}`, [columnsQuery.key], { missing });
+}
+
+/** A statement with an SQL error is a failure. Any other reason for a missing response, such as a timeout, gets its usual result. */
+function problemOf({ question: query, outcome }: Observation): ProbeResult | undefined {
+  const isSqlError = outcome.kind === 'unanswered' && outcome.class === 'store-error';
+  if (isSqlError && query.kind === 'sql') {
+    const { message } = outcome;
+    return fail('query-failed', `${query.key} failed: ${message}`, [query.key], { query: query.sql, message });
+  }
+  return withoutResponse(query, outcome);
 }

@@ -3,12 +3,13 @@ import type { CheckContext } from '../../../engine/check.js';
 import { convergenceWindowMs } from '../../../engine/convergence.js';
 import { end, type Judging, observe } from '../../../engine/judging.js';
 import { probedNodes, writableUsers } from '../../../engine/nodes.js';
+import { polledChangesOf, sqlResponseOf } from '../../../engine/outcomes.js';
 import { convergenceRequest } from '../../../engine/probes/convergence.js';
 import { tokenProbe, toNode } from '../../../engine/probes/http.js';
 import { canaryTokenStatements, type TokenRow } from '../../../engine/probes/token-row.js';
 import { needMissing } from '../../../engine/results.js';
 import { sharedAcrossCases } from '../../../engine/shared.js';
-import type { Observation } from '../../../model/observation.js';
+import type { Outcome } from '../../../model/observation.js';
 import type { Change, ConvergenceRequest, HttpRequest, ResponseCondition, Step } from '../../../model/probe-request.js';
 import { isDeactivated } from '../identities/token-owner.js';
 
@@ -16,39 +17,52 @@ import { isDeactivated } from '../identities/token-owner.js';
 const TOKEN_KNOWN: ResponseCondition = { kind: 'refusal', refusal: 'user-token-on-global-path' };
 const TOKEN_UNKNOWN: ResponseCondition = { kind: 'refusal', refusal: 'unknown-token' };
 
+/** The changes that can be made to a temporary token in MySQL, in their order. */
 export const changeNames = ['added', 'switched-off', 'switched-on', 'deleted'] as const;
 export type ChangeName = (typeof changeNames)[number];
 
-const statementFor = (row: TokenRow, name: ChangeName): Step =>
-  ({ added: row.insert, 'switched-off': row.setActive(0), 'switched-on': row.setActive(1), deleted: row.remove })[name];
+/** Checks that request the same changes share one probe. */
+const changesAsKey = (names: readonly ChangeName[]): string => names.join();
 
-/** Each change gets a separate request key, because the responses differ. */
-function pollingRequest(ctx: CheckContext, node: string, row: TokenRow, name: ChangeName): HttpRequest {
-  const request = tokenProbe(ctx, toNode(node), { kind: 'ephemeral', name: row.ephemeral });
-  return { ...request, key: `${request.key} ${name}` };
+/**
+ * Makes changes to a temporary token of the test user, polls every node after each, and returns the probe that did so. Returns undefined
+ * if the database lacks that user. Ends the test case if the user is deactivated. Only an old record has several users to try.
+ *
+ * @example For `['added']`, a token of the user `probe` is inserted. Each node is polled with it until its response is no longer
+ * `403 "Invalid authentication token"`, by default for at most 5 s. The token is then deleted.
+ */
+export const changeTokenAndPollNodes = sharedAcrossCases(changesAsKey, function* (ctx, names): Judging<ConvergenceRequest | undefined> {
+  for (const user of writableUsers(ctx)) {
+    const probe = tokenLifecycleProbe(ctx, user, names);
+    const { outcome } = yield* observe(probe);
+    if (isUserMissing(outcome)) continue;
+    if (isUnknownToAllNodes(outcome) && (yield* isDeactivated(user)))
+      end(needMissing('an active user', `${user.username} is deactivated, so no node accepts a new token of that user`));
+    return probe;
+  }
+  return undefined;
+});
+
+/** The first change is the INSERT, which looks the user up in the table `users`. It adds no row if the user is not there. */
+function isUserMissing(outcome: Outcome): boolean {
+  const insert = polledChangesOf(outcome)?.[0];
+  return sqlResponseOf(insert?.made)?.affected === 0;
 }
 
-function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
-  const isKnown = name === 'added' || name === 'switched-on';
-  return {
-    name,
-    make: statementFor(row, name),
-    withinMs: convergenceWindowMs(ctx),
-    watchers: probedNodes(ctx.cluster).map(({ id }) => ({
-      node: id,
-      ask: pollingRequest(ctx, id, row, name),
-      until: isKnown ? TOKEN_KNOWN : TOKEN_UNKNOWN,
-      meanwhile: isKnown ? TOKEN_UNKNOWN : TOKEN_KNOWN,
-    })),
-  };
+/** Whether no poll of any node showed the inserted token. */
+function isUnknownToAllNodes(outcome: Outcome): boolean {
+  const insert = polledChangesOf(outcome)?.[0];
+  if (insert === undefined) return false;
+  return insert.watched.every(({ shown }) => shown === undefined);
 }
 
-function tokenLifecycleRequest(ctx: CheckContext, identity: Identity, names: readonly ChangeName[]): ConvergenceRequest {
+function tokenLifecycleProbe(ctx: CheckContext, user: Identity, names: readonly ChangeName[]): ConvergenceRequest {
+  // The row is named after the check `revocation`, whichever check requests it, so that all of them build the same probe.
   const ownerCheck = 'revocation';
   const descriptionSuffix = ' revocation';
-  const row = canaryTokenStatements(ctx, identity, ownerCheck, descriptionSuffix);
+  const row = canaryTokenStatements(ctx, user, ownerCheck, descriptionSuffix);
   return convergenceRequest({
-    title: `the life of a token of ${identity.username ?? ''}, watched by every node`,
+    title: `the life of a token of ${user.username ?? ''}, watched by every node`,
     effect: 'mutates',
     setup: [row.deleteLeftovers],
     changes: names.map((name) => changeOf(ctx, row, name)),
@@ -56,32 +70,31 @@ function tokenLifecycleRequest(ctx: CheckContext, identity: Identity, names: rea
   });
 }
 
-function isUserMissing({ outcome }: Observation): boolean {
-  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence') return false;
-  const insert = outcome.answer.changes[0]?.made;
-  return insert?.kind === 'answered' && insert.answer.kind === 'sql' && insert.answer.affected === 0;
+/** Describes one change: the statement that makes it, and how each node is polled until it goes from the old state to the new one. */
+function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
+  const makesTokenValid = name === 'added' || name === 'switched-on';
+  const [oldState, newState] = makesTokenValid ? [TOKEN_UNKNOWN, TOKEN_KNOWN] : [TOKEN_KNOWN, TOKEN_UNKNOWN];
+  return {
+    name,
+    make: statementFor(row, name),
+    withinMs: convergenceWindowMs(ctx),
+    watchers: probedNodes(ctx.cluster).map(({ id }) => ({
+      node: id,
+      ask: pollingRequest(ctx, id, row, name),
+      until: newState,
+      meanwhile: oldState,
+    })),
+  };
 }
 
-const isUnknownToAllNodes = ({ outcome }: Observation): boolean =>
-  outcome.kind === 'answered' &&
-  outcome.answer.kind === 'convergence' &&
-  outcome.answer.changes[0]?.watched.every(({ shown }) => shown === undefined) === true;
+function statementFor(row: TokenRow, name: ChangeName): Step {
+  const statements = { added: row.insert, 'switched-off': row.setActive(0), 'switched-on': row.setActive(1), deleted: row.remove };
+  return statements[name];
+}
 
-/**
- * Changes a token of the dedicated test user while every node is polled, and returns the probe that did so. Returns undefined if the
- * database lacks that user. Checks that request the same changes share the probe.
- */
-export const changeTokenAndPollNodes = sharedAcrossCases(
-  (names: readonly ChangeName[]) => names.join(),
-  function* (ctx, names): Judging<ConvergenceRequest | undefined> {
-    for (const identity of writableUsers(ctx)) {
-      const request = tokenLifecycleRequest(ctx, identity, names);
-      const observation = yield* observe(request);
-      if (isUserMissing(observation)) continue;
-      if (isUnknownToAllNodes(observation) && (yield* isDeactivated(identity)))
-        end(needMissing('an active user', `${identity.username} is deactivated, so no node accepts a new token of that user`));
-      return request;
-    }
-    return undefined;
-  },
-);
+function pollingRequest(ctx: CheckContext, node: string, row: TokenRow, name: ChangeName): HttpRequest {
+  // The runner generates the token, so that it never enters the record. A request refers to it by name.
+  const request = tokenProbe(ctx, toNode(node), { kind: 'ephemeral', name: row.ephemeral });
+  // Requests with equal keys share one recorded response, so each change needs a key of its own.
+  return { ...request, key: `${request.key} ${name}` };
+}

@@ -1,34 +1,46 @@
 import type { CheckContext } from '../../../engine/check.js';
 import { isEffectAllowed } from '../../../engine/nodes.js';
+import { sqlCountOf, stepResultsOf } from '../../../engine/outcomes.js';
 import { bracketRequest } from '../../../engine/probes/bracket.js';
 import { chatRequest, directProvidersOf } from '../../../engine/probes/chat.js';
 import { toNode } from '../../../engine/probes/http.js';
 import type { Outcome } from '../../../model/observation.js';
 import type { BracketRequest, HttpRequest } from '../../../model/probe-request.js';
-import { sqlCountOf } from './canary-row.js';
-import { chatThatWritesUsage, usageCountRequest } from './usage-rows.js';
+import { type CountedChat, chatThatWritesUsage, usageCountRequest } from './usage-rows.js';
 
 export interface UsageProbe {
   readonly chat: HttpRequest;
-  readonly bracket: BracketRequest;
+  /** The probe that sends the chat between two counts of the usage rows. */
+  readonly countingProbe: BracketRequest;
+}
+
+interface UsageProbeOptions {
+  /** A label that keeps other checks from sharing the chat. Equal requests are sent once, and a chat that is reused writes no new row. */
+  readonly nth?: string;
+  /** How long to wait for the row. */
+  readonly withinMs?: number;
+  /** The user and the model of the chat. By default they are chosen from the declared routes. */
+  readonly countedChat?: CountedChat | undefined;
 }
 
 /**
  * Builds a probe that counts a token's usage rows, sends a chat, and waits for the count to rise by 1. A node writes one usage row to MySQL
  * for each chat. Returns undefined if no suitable chat may be sent.
- * The label `nth` keeps other checks from sharing the chat, because a chat that was already sent would write no new row.
+ *
+ * @example `alice` has 7 rows for the provider `alice-home`. After her chat through `aisbf-3`, MySQL is polled for up to 5 s until she has 8.
  */
 export function usageProbe(
   ctx: CheckContext,
   node: string,
-  { nth = 'usage', withinMs = 5000, countedChat = chatThatWritesUsage(ctx) } = {},
+  { nth = 'usage', withinMs = 5000, countedChat = chatThatWritesUsage(ctx) }: UsageProbeOptions = {},
 ): UsageProbe | undefined {
   if (countedChat === undefined || !isEffectAllowed(ctx, 'spends')) return undefined;
   const { identity, model } = countedChat;
   const chat = chatRequest(ctx, { to: toNode(node), identity, model, providers: directProvidersOf(model, identity), nth });
   if (chat === undefined) return undefined;
   const countQuery = usageCountRequest(countedChat, node);
-  const bracket = bracketRequest({
+  // A bracket is one probe whose steps run in this order: the reads `before`, the HTTP requests (`stimuli`), and the reads `after`.
+  const countingProbe = bracketRequest({
     title: `usage rows of ${identity.id} around a chat through ${node}`,
     effect: 'spends',
     factors: chat.factors,
@@ -36,14 +48,16 @@ export function usageProbe(
     stimuli: [chat],
     after: [{ read: countQuery, until: { kind: 'risen-by', column: 'n', by: 1 }, withinMs }],
   });
-  return { chat, bracket };
+  return { chat, countingProbe };
 }
 
-export const rowsBefore = (outcome: Outcome): number | undefined =>
-  outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? sqlCountOf(outcome.answer.before[0]) : undefined;
+/** Returns the number of usage rows before the chat, from the outcome of a counting probe. */
+export const rowsBefore = (outcome: Outcome): number | undefined => sqlCountOf(stepResultsOf(outcome)?.before[0]);
 
+/** Returns by how much the count rose, or undefined if one of the two counts failed. */
 export function usageRowsAdded(outcome: Outcome): number | undefined {
-  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
-  const [before, after] = [rowsBefore(outcome), sqlCountOf(outcome.answer.after[0]?.outcome)];
-  return before === undefined || after === undefined ? undefined : after - before;
+  const before = rowsBefore(outcome);
+  const after = sqlCountOf(stepResultsOf(outcome)?.after[0]?.outcome);
+  if (before === undefined || after === undefined) return undefined;
+  return after - before;
 }

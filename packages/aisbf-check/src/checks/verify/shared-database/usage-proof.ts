@@ -1,48 +1,73 @@
 import { sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe } from '../../../engine/judging.js';
+import { stepResultsOf } from '../../../engine/outcomes.js';
 import { fail, pass, unknown } from '../../../engine/results.js';
 import { withoutResponse } from '../../../engine/without-response.js';
-import type { TestResult } from '../../../model/test-result.js';
-import { rowWaitMs } from './dashboard-log.js';
-import type { SharedDatabaseKind } from './kind.js';
-import { lagResult, possibleLag } from './replica.js';
-import { usageProbe, usageRowsAdded } from './usage-probe.js';
+import type { Outcome } from '../../../model/observation.js';
+import { type DatabaseResult, decidedBy } from './kind.js';
+import { lagResult, possibleLag, rowWaitMs } from './replica.js';
+import { type UsageProbe, usageProbe, usageRowsAdded } from './usage-probe.js';
 import type { CountedChat } from './usage-rows.js';
 
-/** A node writes the row before it responds. */
-const PROMPT_ROW_MS = 500;
+/** A node writes the usage row before it responds. A row that takes longer than this after the response was delayed, as on a replica. */
+const LATE_ROW_MS = 500;
 
-/** Returns undefined if no user's chat may be sent. */
-export function* proveByUsageRow(
-  ctx: CheckContext,
-  node: string,
-  countedChat?: CountedChat,
-): Judging<TestResult<SharedDatabaseKind> | undefined> {
-  const probe = usageProbe(ctx, node, { withinMs: rowWaitMs(ctx), ...(countedChat && { countedChat }) });
-  if (probe === undefined) return undefined;
-  const { chat, bracket } = probe;
-  const { outcome } = yield* observe(bracket);
-  const noResponse = withoutResponse(bracket, outcome);
-  if (noResponse !== undefined) return noResponse;
-  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
-  const completion = yield* sendAndJudgeChat(ctx, chat);
-  const evidence = [chat.key, bracket.key];
-  if (completion.code === 'no-answer' || completion.status === 'not-evaluated') return completion;
-  if (completion.status !== 'pass')
-    return unknown('inconclusive', `the chat that should leave a row did not complete: ${completion.reason}`, evidence, {
-      chat: completion.code,
-    });
-  const risen = usageRowsAdded(outcome);
-  if (risen === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence, { rung: 'spends' });
-  const isRowLate = !ctx.legacyReads && (outcome.answer.after[0]?.waitedMs ?? 0) > PROMPT_ROW_MS;
-  const data = { rung: 'spends' as const, risen, ...(risen === 1 && isRowLate && { isRowLate }) };
-  if (risen === 1) return pass(`a chat through ${node} left its usage row in the declared database`, evidence, data);
-  const lag = risen === 0 ? yield* possibleLag(ctx, bracket.key) : undefined;
-  if (lag !== undefined) return lagResult(lag, rowWaitMs(ctx));
-  if (risen === 0) return fail('usage-not-written', `a chat through ${node} left no usage row in the declared database`, evidence, data);
-  return unknown('inconclusive', `the usage rows rose by ${risen} for one chat`, evidence, {
+/**
+ * Decides whether a node uses the declared database, by the usage row that AISBF writes for each chat of a user. The rows of that user's
+ * token are counted before and after one chat. Returns undefined if no such chat may be sent.
+ *
+ * @param countedChat the user and model to use, in place of those of a declared route
+ * @example `alice` has 7 rows before her chat through `aisbf-3`. With 8 afterwards, the node passes. With 7, it fails with
+ * `usage-not-written`. With 9, another client used her token, and the result is inconclusive.
+ */
+export function* proveByUsageRow(ctx: CheckContext, node: string, countedChat?: CountedChat): Judging<DatabaseResult | undefined> {
+  const usage = usageProbe(ctx, node, { withinMs: rowWaitMs(ctx), countedChat });
+  if (usage === undefined) return undefined;
+  const { outcome } = yield* observe(usage.countingProbe);
+  if (stepResultsOf(outcome) === undefined) return withoutResponse(usage.countingProbe, outcome);
+  const chatProblem = yield* whyChatDidNotComplete(ctx, usage);
+  if (chatProblem !== undefined) return chatProblem;
+  return yield* judgeAddedRows(ctx, node, usage, outcome);
+}
+
+const evidenceOf = ({ chat, countingProbe }: UsageProbe): readonly string[] => [chat.key, countingProbe.key];
+
+/** Only a completed chat must leave a row. A chat that got no response, or was skipped, keeps its own result. Other errors are inconclusive. */
+function* whyChatDidNotComplete(ctx: CheckContext, usage: UsageProbe): Judging<DatabaseResult | undefined> {
+  // The counting probe has already sent the chat, so this call only judges the recorded response.
+  const chatResult = yield* sendAndJudgeChat(ctx, usage.chat);
+  if (chatResult.code === 'no-answer' || chatResult.status === 'not-evaluated') return chatResult;
+  if (chatResult.status === 'pass') return undefined;
+  const reason = `the chat that should leave a row did not complete: ${chatResult.reason}`;
+  return unknown('inconclusive', reason, evidenceOf(usage), { chat: chatResult.code });
+}
+
+function* judgeAddedRows(ctx: CheckContext, node: string, usage: UsageProbe, outcome: Outcome): Judging<DatabaseResult> {
+  const evidence = evidenceOf(usage);
+  const addedRows = usageRowsAdded(outcome);
+  if (addedRows === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence, decidedBy('usage-row'));
+  const data = { ...decidedBy('usage-row'), risen: addedRows };
+  if (addedRows === 1) {
+    const lateness = isRowLate(ctx, outcome) ? { isRowLate: true } : {};
+    return pass(`a chat through ${node} left its usage row in the declared database`, evidence, { ...data, ...lateness });
+  }
+  if (addedRows === 0) {
+    // If this run reads from a replica, the row may still be on its way.
+    const lag = yield* possibleLag(ctx, usage.countingProbe.key);
+    if (lag !== undefined) return lagResult(lag, rowWaitMs(ctx));
+    return fail('usage-not-written', `a chat through ${node} left no usage row in the declared database`, evidence, data);
+  }
+  return unknown('inconclusive', `the usage rows rose by ${addedRows} for one chat`, evidence, {
     ...data,
     because: 'others-used-the-token',
   });
+}
+
+/** A late row may be that of an earlier chat through another node, so the caller looks for a second proof. */
+function isRowLate(ctx: CheckContext, outcome: Outcome): boolean {
+  // The record of an older version lacks the probes of that second proof.
+  if (ctx.legacyReads) return false;
+  const waitedMs = stepResultsOf(outcome)?.after[0]?.waitedMs ?? 0;
+  return waitedMs > LATE_ROW_MS;
 }

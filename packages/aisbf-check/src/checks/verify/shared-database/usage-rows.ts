@@ -1,4 +1,4 @@
-import type { Identity } from '../../../cluster-file/cluster.js';
+import type { Identity, Route } from '../../../cluster-file/cluster.js';
 import type { ModelRef } from '../../../contracts/contract.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { callableRoutes, callerOf, cheapestOf } from '../../../engine/declared-routes.js';
@@ -21,6 +21,7 @@ const COUNT_SQL =
 
 export const isUsageCount = ({ sql }: SqlRequest): boolean => sql === COUNT_SQL;
 
+/** Builds the query that counts the rows of this token and provider. Equal queries are sent once, so a new count needs a new label (`nth`). */
 export const usageCountRequest = ({ identity, model }: CountedChat, nth?: string): SqlRequest =>
   sqlRequest({
     title: `usage rows of ${identity.id} for ${model.id}`,
@@ -30,21 +31,35 @@ export const usageCountRequest = ({ identity, model }: CountedChat, nth?: string
     factors: { identity: identity.id },
   });
 
+/**
+ * Chooses the chat whose usage rows are counted, from the declared routes that lead a user directly to a provider. Routes under `routes`
+ * are preferred to those that only a spec calls. Among them, a user's own provider is preferred to a global one.
+ *
+ * @example Of `alpha/chat-model` as `admin` and `user-provider:alice-home` as `alice`, the second is chosen. A rotation never is.
+ */
 export function chatThatWritesUsage(ctx: CheckContext): CountedChat | undefined {
-  const candidates = callableRoutes(ctx).flatMap((route) => {
-    const model = ctx.contract.parseModel(route.model);
-    if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
-    return route.identities.flatMap((id) => {
-      const identity = callerOf(ctx.cluster, route, id);
-      if (identity?.kind !== 'user' || identity.username === undefined) return [];
-      const canCallModel = ctx.contract.chatTarget(model, identity) !== undefined && ctx.contract.serves(model, identity);
-      return canCallModel ? [{ route, chat: { identity, model } }] : [];
-    });
-  });
+  const candidates = callableRoutes(ctx).flatMap((route) => directUserChatsOn(ctx, route));
   const chats = cheapestOf(candidates).map(({ chat }) => chat);
   return chats.find(({ model }) => model.kind === 'user-provider') ?? chats[0];
 }
 
-/** Counting needs `mutates` too: only a canary row proves that a node uses the declared database, and so must log its chats in it. */
-export const chatForUsageCounting = (ctx: CheckContext): CountedChat | undefined =>
-  isEffectAllowed(ctx, 'spends') && isEffectAllowed(ctx, 'mutates') ? chatThatWritesUsage(ctx) : undefined;
+/** Returns a chat for each user who can call this route, if the route names a single provider. */
+function directUserChatsOn(ctx: CheckContext, route: Route): readonly { readonly route: Route; readonly chat: CountedChat }[] {
+  const model = ctx.contract.parseModel(route.model);
+  if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
+  return route.identities.flatMap((id) => {
+    const identity = callerOf(ctx.cluster, route, id);
+    if (identity?.kind !== 'user' || identity.username === undefined) return [];
+    const canCallModel = ctx.contract.chatTarget(model, identity) !== undefined && ctx.contract.serves(model, identity);
+    return canCallModel ? [{ route, chat: { identity, model } }] : [];
+  });
+}
+
+/**
+ * Returns the chat for checks that treat a missing usage row as lost. They need `mutates` besides `spends`: only a row that this run inserts
+ * (a canary row) proves that a node uses the declared database, and so must log its chats there.
+ */
+export function chatForUsageCounting(ctx: CheckContext): CountedChat | undefined {
+  const isAllowed = isEffectAllowed(ctx, 'spends') && isEffectAllowed(ctx, 'mutates');
+  return isAllowed ? chatThatWritesUsage(ctx) : undefined;
+}
