@@ -2,11 +2,10 @@ import { uniq } from 'es-toolkit';
 import type { RedisTarget } from '../../../cluster-file/cluster.js';
 import type { CheckContext } from '../../../engine/check.js';
 import type { Judging } from '../../../engine/judging.js';
+import { RESPONSE_KEY_START } from '../shared-cache/cached-chat.js';
 import type { PrefixIsolationKind } from './kind.js';
 import { PROVIDER_DISABLED_KEY_PREFIX, readOptionally } from './reads.js';
 
-/** This text follows the prefix in the key of a cached response (see docs/internals/aisbf 5.3). */
-const RESPONSE_KEY_START = 'endpoint:';
 const RESPONSE_KEY_PATTERN = String.raw`endpoint:.*\|model:`;
 
 type Sharers = Pick<PrefixIsolationKind['data'], 'possibleSharers' | 'undeclaredSharers'>;

@@ -63,11 +63,11 @@ function* chatThrough(ctx: CheckContext, redis: RedisTarget, { name, probe, resp
 function* judgeByScanningRedis(
   redis: RedisTarget,
   neighbour: Neighbour,
-  { unprefixedKey, bracket, chat }: SentChat,
+  { unprefixedKey, cacheProbe, chat }: SentChat,
 ): Judging<TestResult<PrefixIsolationKind>> {
   const scan = anyPrefixScanRequest(unprefixedKey);
   const { keys = [] } = yield* queryRedis(scan);
-  const evidence = [bracket.key, chat.key, scan.key];
+  const evidence = [cacheProbe.key, chat.key, scan.key];
   const environment = neighbour.name;
   const theirPrefix = neighbour.responsePrefix;
   const ourPrefix = redis.responsePrefix;
@@ -110,13 +110,13 @@ function* judgeResponses(ctx: CheckContext, redis: RedisTarget, neighbour: Neigh
   const chatAttempt = yield* attempt(chatThrough(ctx, redis, neighbour));
   if (chatAttempt.kind === 'ended') return asNeighbourProblem(environment, chatAttempt.verdict);
   const sent = chatAttempt.value;
-  const noResponseResult = withoutResponse(sent.bracket, sent.outcome);
+  const noResponseResult = withoutResponse(sent.cacheProbe, sent.outcome);
   if (noResponseResult !== undefined) return noResponseResult;
   // The chat was already sent above. The runner never sends a request twice, so this call only judges the response.
   const chatOutcome = yield* sendAndJudgeChat(ctx, sent.chat);
   if (chatOutcome.status !== 'pass') return asNeighbourProblem(environment, chatOutcome);
-  const evidence = [sent.bracket.key, sent.chat.key];
-  const ourEntryIndex = sent.bracket.after.length - 1;
+  const evidence = [sent.cacheProbe.key, sent.chat.key];
+  const ourEntryIndex = sent.cacheProbe.after.length - 1;
   const ourTtl = ttlOf(sent, ourEntryIndex);
   if (ourTtl === undefined) return withData(whyNoTtl(sent, ourEntryIndex), { environment });
   const prefix = redis.responsePrefix;

@@ -4,6 +4,7 @@ import { NO_CHAT_ENDPOINT, prepareChat } from '../../../engine/chat/send-chat.js
 import type { CheckContext } from '../../../engine/check.js';
 import { fetchEndpoint, type Reading } from '../../../engine/endpoint.js';
 import { end, type Judging, observe } from '../../../engine/judging.js';
+import { redisResponseOf, stepResultsOf } from '../../../engine/outcomes.js';
 import { bracketRequest } from '../../../engine/probes/bracket.js';
 import { globLiteral, redisRequest } from '../../../engine/probes/redis.js';
 import { needMissing, unknown } from '../../../engine/results.js';
@@ -20,67 +21,88 @@ const CACHE_WRITE_TIMEOUT_MS = 2000;
 export const TTL_KEY_MISSING = -2;
 export const TTL_NO_EXPIRY = -1;
 
+/** A chat that was sent, together with the lookups of its entry in the response cache. */
 export interface CachedChat {
   readonly chat: HttpRequest;
-  readonly bracket: BracketRequest;
+  /** The probe that sent the chat, and then read the TTL of each expected key. */
+  readonly cacheProbe: BracketRequest;
+  /** The outcome of that probe. */
   readonly outcome: Outcome;
 }
 
-/** A key to look for after the chat. */
-export interface Entry {
+/** A Redis key to look up after the chat. */
+export interface KeyLookup {
   readonly key: string;
+  /** `key-exists` polls until the key appears, and `once` reads it a single time. */
   readonly until: Until;
 }
 
 /**
- * Sends a chat and then looks for its response cache entry under the given Redis keys. A node has several API paths for chats (targets). They
- * are tried in order until one knows the model. Ends the test case if the chat cannot or must not be sent.
+ * Sends a chat and then looks for its response cache entry under the given Redis keys. A node has several API paths for chats, which are
+ * tried in order until one knows the model. If none does, the first attempt is returned. Ends the test case if no chat may be sent.
+ *
+ * @example The first path rejects the model as unknown, and the second completes the chat. Redis then reports that the key lives for
+ * 600 s. The second attempt is returned, and {@link ttlOf} gives 600.
  */
-export function* sendChatAndReadCache(ctx: CheckContext, to: Destination, chat: Chat, entries: readonly Entry[]): Judging<CachedChat> {
-  const { buildRequest, ways } = yield* prepareChat(ctx, { to, chat });
-  const after = entries.map(({ key, until }) => ({ read: redisRequest({ name: 'ttl', key }), until, withinMs: CACHE_WRITE_TIMEOUT_MS }));
-  const destination = to.kind === 'neighbour' ? to.name : destinationName(to);
+export function* sendChatAndReadCache(ctx: CheckContext, to: Destination, chat: Chat, lookups: readonly KeyLookup[]): Judging<CachedChat> {
+  const { buildRequest, ways: apiPaths } = yield* prepareChat(ctx, { to, chat });
   let firstRejected: CachedChat | undefined;
-  for (const target of ways) {
-    const request = buildRequest(to, target);
+  for (const apiPath of apiPaths) {
+    const request = buildRequest(to, apiPath);
     if (request === undefined) continue;
-    const bracket = bracketRequest({
-      title: `response-cache entry of a chat through ${destination}`,
-      effect: 'spends',
-      factors: request.factors,
-      stimuli: [request],
-      after,
-    });
-    const { outcome } = yield* observe(bracket);
-    const sent = { chat: request, bracket, outcome };
+    const cacheProbe = cacheProbeFor(to, request, lookups);
+    const { outcome } = yield* observe(cacheProbe);
+    const sent = { chat: request, cacheProbe, outcome };
     if (outcome.kind !== 'answered') return sent;
-    // The bracket has already sent the chat. The runner never sends a request twice, so this call only classifies the response.
-    const interpretation = yield* sendAndClassifyChat(request);
-    if (interpretation === undefined || !isWrongTarget(interpretation)) return sent;
+    // The probe has already sent the chat. The runner never sends a request twice, so this call only classifies the recorded response.
+    const meaning = yield* sendAndClassifyChat(request);
+    const isWrongPath = meaning !== undefined && isWrongTarget(meaning);
+    if (!isWrongPath) return sent;
     firstRejected ??= sent;
   }
   return firstRejected ?? end(NO_CHAT_ENDPOINT);
 }
 
-const ttlOutcome = ({ outcome }: CachedChat, nth: number): Outcome | undefined =>
-  outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? outcome.answer.after[nth]?.outcome : undefined;
-
-export function ttlOf(sent: CachedChat, nth = 0): number | undefined {
-  const found = ttlOutcome(sent, nth);
-  return found?.kind === 'answered' && found.answer.kind === 'redis' ? found.answer.ttl : undefined;
+/** Builds a bracket, which is one probe with several steps. It sends its HTTP requests (`stimuli`), and then makes the reads under `after`. */
+function cacheProbeFor(to: Destination, chat: HttpRequest, lookups: readonly KeyLookup[]): BracketRequest {
+  // A neighbour is another environment that uses the same Redis, such as staging.
+  const destination = to.kind === 'neighbour' ? to.name : destinationName(to);
+  return bracketRequest({
+    title: `response-cache entry of a chat through ${destination}`,
+    effect: 'spends',
+    factors: chat.factors,
+    stimuli: [chat],
+    after: lookups.map(({ key, until }) => ({ read: redisRequest({ name: 'ttl', key }), until, withinMs: CACHE_WRITE_TIMEOUT_MS })),
+  });
 }
 
-export function whyNoTtl(sent: CachedChat, nth = 0): ProbeResult {
-  const read = sent.bracket.after[nth]?.read;
-  const noResponse = read === undefined ? undefined : withoutResponse(read, ttlOutcome(sent, nth));
-  return noResponse ?? unknown('store-unreachable', 'Redis did not respond', [sent.bracket.key, sent.chat.key]);
+const lookupOutcome = ({ outcome }: CachedChat, lookupIndex: number): Outcome | undefined =>
+  stepResultsOf(outcome)?.after[lookupIndex]?.outcome;
+
+/** Returns the TTL in seconds that Redis reported for one of the keys, or undefined if Redis did not respond. */
+export const ttlOf = (sent: CachedChat, lookupIndex = 0): number | undefined => redisResponseOf(lookupOutcome(sent, lookupIndex))?.ttl;
+
+/** Returns the result for a lookup that gave no TTL. */
+export function whyNoTtl(sent: CachedChat, lookupIndex = 0): ProbeResult {
+  const command = sent.cacheProbe.after[lookupIndex]?.read;
+  const noResponse = command && withoutResponse(command, lookupOutcome(sent, lookupIndex));
+  return noResponse ?? unknown('store-unreachable', 'Redis did not respond', [sent.cacheProbe.key, sent.chat.key]);
 }
 
-/** Builds a scan for the cache keys of the same messages under any prefix. A key holds the hash of its messages as `|msgs:HASH|`. */
+/** Captures `HASH` in a key such as `endpoint:URL|model:chat-model|msgs:HASH|temp:1.0`. */
+const MESSAGES_HASH = /\|msgs:([^|]*)/;
+
+/** Builds a scan for the cache keys of the same messages, whatever their prefix, endpoint and parameters are. */
 export function anyPrefixScanRequest(key: string): RedisRequest {
-  const messagesHash = /\|msgs:([^|]*)/.exec(key)?.[1] ?? '';
+  const messagesHash = MESSAGES_HASH.exec(key)?.[1] ?? '';
   return redisRequest({ name: 'scan', pattern: `*|msgs:${globLiteral(messagesHash)}|*` });
 }
+
+/** After its prefix, the Redis key of every cached response begins with this text (see docs/internals/aisbf 5.3). */
+export const RESPONSE_KEY_START = 'endpoint:';
+
+/** Returns the prefix of a cached response's key: `aisbf:blue:response:` for `aisbf:blue:response:endpoint:URL|model:...`. */
+export const prefixOfResponseKey = (key: string): string => key.split(RESPONSE_KEY_START)[0] ?? '';
 
 /** Returns a provider's endpoint (its URL) as this destination lists it. The URL is part of the cache key. Ends the test case if it is not listed. */
 export function* providerEndpoint(ctx: CheckContext, to: Destination, provider: string): Judging<Reading<string>> {

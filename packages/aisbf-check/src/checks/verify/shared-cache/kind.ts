@@ -1,5 +1,7 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
+import type { TestResult } from '../../../model/test-result.js';
 
+/** The codes and the data that a result of the check `shared-cache` may have. */
 export interface SharedCacheKind {
   readonly code:
     | 'cached-in-redis'
@@ -30,12 +32,14 @@ export interface SharedCacheKind {
     readonly writer: string;
     /** The node that caused a cache miss. */
     readonly faultyNode: string;
-    /** The evidence against `faultyNode`, as a sentence: for example, "node-2 takes part in every miss". */
+    /** The evidence against `faultyNode`, as a sentence: for example, "aisbf-2 serves an entry written by aisbf-1". */
     readonly otherPairs: string;
-    /** The spec that a cached answer fails, and the age of that answer. */
+    /** The spec that a cached response fails, and the age of that response. */
     readonly spec: string;
     readonly ageMs: number;
     /** The result code of the chat, if it did not complete. */
     readonly chat: string;
   };
 }
+
+export type CacheResult = TestResult<SharedCacheKind>;

@@ -1,10 +1,12 @@
 import type { CheckContext } from '../../../engine/check.js';
 import { afterAll, type Judging, type Responses } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
+import { redisResponseOf, stepResultsOf } from '../../../engine/outcomes.js';
 import { fail, notApplicable } from '../../../engine/results.js';
-import { sharedAcrossCases } from '../../../engine/shared.js';
-import type { TestResult } from '../../../model/test-result.js';
-import type { SharedCacheKind } from './kind.js';
+import { oncePerRun } from '../../../engine/shared.js';
+import type { Observation } from '../../../model/observation.js';
+import type { ReadRequest } from '../../../model/probe-request.js';
+import type { CacheResult } from './kind.js';
 
 /** A TTL below this share of the usual TTL is too short. */
 const TOO_SHORT_RATIO = 0.7;
@@ -19,70 +21,93 @@ interface Lifetime {
   readonly upperBound: number;
 }
 
-function lifetimesIn(ctx: CheckContext, responses: Responses): ReadonlyMap<string, Lifetime> {
+/**
+ * Revises the result of a node's write test, which looks for a chat's entry in Redis, with the TTLs that the whole run has seen.
+ * A missing entry may only have expired. An entry that passed may have a much shorter TTL than those of the other nodes.
+ */
+export function* judgeLifetime(ctx: CheckContext, node: string, writeResult: CacheResult): Judging<CacheResult> {
+  if (writeResult.code === 'key-nowhere') return yield* withdrawIfExpired(ctx, node, writeResult);
+  const canCompare = writeResult.status === 'pass' && probedNodes(ctx.cluster).length >= MIN_NODES;
+  return canCompare ? yield* failIfMuchShorter(ctx, node, writeResult) : writeResult;
+}
+
+/**
+ * Withdraws the failure for a missing entry if its chat was already older than the longest TTL of any node when the entry was looked up.
+ *
+ * @example Entries live for 5 s. Another check sent the chat, and the entry was looked up 8 s later. The result is not applicable.
+ */
+function* withdrawIfExpired(ctx: CheckContext, node: string, failure: CacheResult): Judging<CacheResult> {
+  const responses = yield* afterAll();
+  // The evidence of this failure begins with the probe that looked the entry up, and then the chat.
+  const [lookup, chat] = failure.evidence.map((key) => responses.get(key));
+  if (lookup === undefined || chat === undefined) return failure;
+  const ttls = [...longestLifetimeByNode(ctx, responses).values()].map(({ remaining }) => remaining);
+  const ageAtLookupMs = lookup.atMs - chat.atMs;
+  const mayHaveExpired = ttls.length > 0 && ageAtLookupMs >= 1000 * Math.max(...ttls);
+  if (!mayHaveExpired) return failure;
+  return notApplicable('inconclusive', `the entry of ${node} expired before it was looked for`, failure.evidence, { because: 'expired' });
+}
+
+/**
+ * Fails a node whose entries live much shorter than those of the others. Such a TTL is allowed, but causes cache misses on every node.
+ *
+ * @example The entries of `aisbf-1` and `aisbf-2` live for 600 s, and that of `aisbf-3` for 95 s. That is below 70% of 600: `ttl-too-short`.
+ */
+function* failIfMuchShorter(ctx: CheckContext, node: string, passed: CacheResult): Judging<CacheResult> {
+  const lifetimeByNode = yield* lifetimesAfterAllChats(ctx);
+  const lifetime = lifetimeByNode.get(node);
+  if (lifetime === undefined) return passed;
+  const otherLifetimes = [...lifetimeByNode].filter(([otherNode]) => otherNode !== node);
+  const otherTtls = otherLifetimes.map(([, { remaining }]) => remaining);
+  // The usual TTL is the longest allowed one. A node whose TTL is too long must not make the others look too short.
+  const maxAllowed = ctx.cluster.redis?.maxTtlSeconds ?? 0;
+  const usual = Math.max(0, ...otherTtls.filter((otherTtl) => otherTtl <= maxAllowed));
+  if (lifetime.upperBound >= TOO_SHORT_RATIO * usual) return passed;
+  const ttl = lifetime.remaining;
+  const reason = `the entry of a chat through ${node} lives ${ttl} s, those of other nodes ${usual} s`;
+  return fail('ttl-too-short', reason, passed.evidence, { ttl, usual });
+}
+
+const lifetimesAfterAllChats = oncePerRun(function* (ctx) {
+  return longestLifetimeByNode(ctx, yield* afterAll());
+});
+
+/** Returns, for each node, the longest TTL that any check has read after a chat that went directly to that node. */
+function longestLifetimeByNode(ctx: CheckContext, responses: Responses): ReadonlyMap<string, Lifetime> {
   const prefix = ctx.cluster.redis?.responsePrefix ?? '';
   const lifetimeByNode = new Map<string, Lifetime>();
-  for (const { question, outcome, atMs, durationMs } of responses.all()) {
-    const { node, entry } = question.factors;
-    if (question.kind !== 'bracket' || node === undefined || entry !== 'direct') continue;
-    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
-    // A chat that another check has already sent is reused, so its entry is as old as that chat.
-    const writtenMs = Math.min(atMs, ...question.stimuli.map(({ key }) => responses.get(key)?.atMs ?? atMs));
-    for (const [index, { read }] of question.after.entries()) {
-      if (read.kind !== 'redis' || read.op.name !== 'ttl' || !read.op.key.startsWith(prefix)) continue;
-      const found = outcome.answer.after[index]?.outcome;
-      const remaining = found?.kind === 'answered' && found.answer.kind === 'redis' ? (found.answer.ttl ?? 0) : 0;
-      const maxAgeSeconds = (atMs + durationMs - writtenMs) / 1000;
-      if (remaining > (lifetimeByNode.get(node)?.remaining ?? 0))
-        lifetimeByNode.set(node, { remaining, upperBound: remaining + maxAgeSeconds });
+  for (const observation of responses.all()) {
+    const { node, entry } = observation.question.factors;
+    if (node === undefined || entry !== 'direct') continue;
+    for (const lifetime of lifetimesReadBy(observation, prefix, responses)) {
+      // A missing key has a negative TTL, so it is never kept.
+      const longestSoFar = lifetimeByNode.get(node)?.remaining ?? 0;
+      if (lifetime.remaining > longestSoFar) lifetimeByNode.set(node, lifetime);
     }
   }
   return lifetimeByNode;
 }
 
-const lifetimes = sharedAcrossCases(
-  () => '',
-  function* (ctx, _: undefined) {
-    return lifetimesIn(ctx, yield* afterAll());
-  },
-);
-
-/** Withdraws the failure for a missing entry if the entry may have expired: its chat is older than the TTL of every other node's entries. */
-function* unlessExpired(
-  ctx: CheckContext,
-  node: string,
-  missingEntryResult: TestResult<SharedCacheKind>,
-): Judging<TestResult<SharedCacheKind>> {
-  const responses = yield* afterAll();
-  const [lookup, chat] = missingEntryResult.evidence.map((key) => responses.get(key));
-  const otherTtls = [...lifetimesIn(ctx, responses).values()].map(({ remaining }) => remaining);
-  if (lookup === undefined || chat === undefined || otherTtls.length === 0) return missingEntryResult;
-  const ageAtLookupMs = lookup.atMs - chat.atMs;
-  if (ageAtLookupMs < 1000 * Math.max(...otherTtls)) return missingEntryResult;
-  return notApplicable('inconclusive', `the entry of ${node} expired before it was looked for`, missingEntryResult.evidence, {
-    because: 'expired',
+/** Returns the TTLs that one probe read. Only a bracket has any: a probe that sends chats (`stimuli`) and then reads a store (`after`). */
+function lifetimesReadBy(
+  { question: probe, outcome, atMs, durationMs }: Observation,
+  prefix: string,
+  responses: Responses,
+): readonly Lifetime[] {
+  const steps = stepResultsOf(outcome);
+  if (probe.kind !== 'bracket' || steps === undefined) return [];
+  // A chat that another check has already sent is reused, so its entry may be older than this probe.
+  const chatTimesMs = probe.stimuli.map(({ key }) => responses.get(key)?.atMs ?? atMs);
+  const earliestWriteMs = Math.min(atMs, ...chatTimesMs);
+  const maxAgeSeconds = (atMs + durationMs - earliestWriteMs) / 1000;
+  return probe.after.flatMap(({ read }, index) => {
+    if (!readsTtlUnder(prefix, read)) return [];
+    const remaining = redisResponseOf(steps.after[index]?.outcome)?.ttl ?? 0;
+    return [{ remaining, upperBound: remaining + maxAgeSeconds }];
   });
 }
 
-/**
- * Compares the TTL of a node's cache entries with the TTL of the other nodes. A much shorter TTL is within the declared maximum, but causes
- * cache misses on the other nodes.
- *
- * @param writeResult the result of the test that the node writes to the cache. It is returned unchanged if the TTLs show nothing new.
- */
-export function* judgeLifetime(
-  ctx: CheckContext,
-  node: string,
-  writeResult: TestResult<SharedCacheKind>,
-): Judging<TestResult<SharedCacheKind>> {
-  if (writeResult.code === 'key-nowhere') return yield* unlessExpired(ctx, node, writeResult);
-  if (writeResult.status !== 'pass' || probedNodes(ctx.cluster).length < MIN_NODES) return writeResult;
-  const lifetimeByNode = yield* lifetimes(ctx, undefined);
-  const lifetime = lifetimeByNode.get(node);
-  const otherTtls = [...lifetimeByNode].filter(([other]) => other !== node).map(([, { remaining }]) => remaining);
-  const usual = Math.max(0, ...otherTtls.filter((otherTtl) => otherTtl <= (ctx.cluster.redis?.maxTtlSeconds ?? 0)));
-  if (lifetime === undefined || lifetime.upperBound >= TOO_SHORT_RATIO * usual) return writeResult;
-  const ttl = lifetime.remaining;
-  const reason = `the entry of a chat through ${node} lives ${ttl} s, those of other nodes ${usual} s`;
-  return fail('ttl-too-short', reason, writeResult.evidence, { ttl, usual });
+function readsTtlUnder(prefix: string, read: ReadRequest): boolean {
+  if (read.kind !== 'redis') return false;
+  return read.op.name === 'ttl' && read.op.key.startsWith(prefix);
 }
