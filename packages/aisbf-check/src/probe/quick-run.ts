@@ -10,7 +10,7 @@ import type { PlannedCase } from './scheduler/collect-probes.js';
 import { BALANCER_TESTS } from './spot-check.js';
 import { doAllNodesHang } from './targets/hanging-chats.js';
 import type { Ledger, Ledgers } from './targets/ledger.js';
-import { longestQueueMs } from './targets/time-limits.js';
+import { longestQueueMs } from './targets/shortened-timeouts.js';
 
 /** What a quick run needs to find the cause of its failures. */
 export interface Doubt {

@@ -4,7 +4,7 @@ import type { Outcome } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
 import { isTimedOut, type Ledgers } from '../targets/ledger.js';
-import { isAlwaysSlow } from '../targets/target-health.js';
+import { isAlwaysSlow } from '../targets/unreachable-targets.js';
 import { withheldOutcome } from './permissions.js';
 
 /** The requests in flight, and those that declared tests send last, need time for this many of the longest waits so far. */

@@ -4,8 +4,8 @@ import { isSlow } from '../../patterns/slow-thresholds.js';
 import { MIN_SLOW_RESPONSES } from '../../patterns/slowness.js';
 import { isExpensive } from '../../patterns/standstills.js';
 import { BALANCER, chatOf, hasTimedOut, isTimedOut, type Ledger, type Ledgers, type Seen } from '../targets/ledger.js';
-import { hasOnlySlowResponses } from '../targets/target-health.js';
-import { longestQueueMs } from '../targets/time-limits.js';
+import { hasOnlySlowResponses } from '../targets/unreachable-targets.js';
+import { longestQueueMs } from '../targets/shortened-timeouts.js';
 import { withheldOutcome } from './permissions.js';
 
 // Limits the time that a run loses to unhealthy targets. Once stalls have used up the budget, those targets and providers get no further

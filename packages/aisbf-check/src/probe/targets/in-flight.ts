@@ -2,7 +2,7 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import type { Waiting } from '../interim.js';
 import { chatOf, type Ledger, type Ledgers } from './ledger.js';
-import { isOverdue } from './time-limits.js';
+import { isOverdue } from './shortened-timeouts.js';
 
 /** A read that has waited this long is clearly slow. A short pause of this process no longer changes that finding. */
 const LONG_WAIT_MS = 500;

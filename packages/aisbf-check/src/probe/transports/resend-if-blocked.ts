@@ -9,7 +9,7 @@ import { timeModel } from '../scheduler/node-turns.js';
 import type { Session } from '../session.js';
 import type { Visit } from '../targets/ledger.js';
 import { startSideProbe } from '../targets/side-probe.js';
-import { extensionMs, shortenedTimeoutMs } from '../targets/time-limits.js';
+import { extensionMs, shortenedTimeoutMs } from '../targets/shortened-timeouts.js';
 import type { HttpAttempt } from './http/http-probe.js';
 import { outcomeOfThrown } from './safe-outcome.js';
 

@@ -16,7 +16,7 @@ import { mayBeIdleClose } from '../targets/idle-close.js';
 import type { Visit } from '../targets/ledger.js';
 import { hasFailedUnderOwnLoad, hasWaitedAtModel } from '../targets/own-load.js';
 import { noteBacklog, waitForBacklog } from '../targets/side-probe.js';
-import { knownFailure, skipIfSlow, skipIfStuck } from '../targets/target-health.js';
+import { knownFailure, skipIfSlow, skipIfStuck } from '../targets/unreachable-targets.js';
 import { skipUnlessCacheHit } from './cache-hit-guard.js';
 import { isLocalFailure } from './error-codes.js';
 import { pause } from './pause.js';

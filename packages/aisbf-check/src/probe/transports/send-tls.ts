@@ -2,7 +2,7 @@ import { destinationName } from '../../model/key.js';
 import type { Outcome } from '../../model/observation.js';
 import type { TlsRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
-import { knownFailure } from '../targets/target-health.js';
+import { knownFailure } from '../targets/unreachable-targets.js';
 import { safeOutcome } from './safe-outcome.js';
 import { skipIfInterrupted } from './send-http.js';
 

@@ -5,7 +5,7 @@ import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Change, ConvergenceRequest, Step, Watcher } from '../../../model/probe-request.js';
 import { skipIfEffectForbidden, withheldOutcome } from '../../scheduler/permissions.js';
 import type { Session } from '../../session.js';
-import { isAlwaysSlow, knownFailure } from '../../targets/target-health.js';
+import { isAlwaysSlow, knownFailure } from '../../targets/unreachable-targets.js';
 import { poll } from '../poll.js';
 import { safeOutcome } from '../safe-outcome.js';
 import { sendCleanupRequest } from '../send-cleanup.js';

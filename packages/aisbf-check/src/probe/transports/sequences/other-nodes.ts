@@ -6,7 +6,7 @@ import { destinationName } from '../../../model/key.js';
 import type { Outcome } from '../../../model/observation.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import type { Session } from '../../session.js';
-import { knownFailure } from '../../targets/target-health.js';
+import { knownFailure } from '../../targets/unreachable-targets.js';
 import { sendCleanupUnrecorded } from '../send-cleanup.js';
 
 async function logIn(session: Session, login: HttpRequest): Promise<boolean> {

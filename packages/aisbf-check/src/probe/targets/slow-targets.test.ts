@@ -3,7 +3,7 @@ import { answered } from '../../../testing/checks/outcomes.js';
 import { ledgersOf } from '../../../testing/probe/ledgers.js';
 import { chat, get, node } from '../../../testing/probe/requests.js';
 import type { Ledgers } from './ledger.js';
-import { knownFailure, skipIfSlow } from './target-health.js';
+import { knownFailure, skipIfSlow } from './unreachable-targets.js';
 
 /** Returns the ledgers after each node has given so many responses with the given duration. */
 function ledgersAfter(responses: number, times: Readonly<Record<string, number>>): Ledgers {

@@ -7,7 +7,7 @@ import { MIN_WAITS_IF_BUSY } from '../../patterns/slowness.js';
 import { countSeparateIncidents } from '../../patterns/time-spans.js';
 import { withheldOutcome } from '../scheduler/permissions.js';
 import { countsAgainstTarget, isTimedOut, type Ledger, type Ledgers, type Seen } from './ledger.js';
-import { isStoreHanging, longestQueueMs } from './time-limits.js';
+import { isStoreHanging, longestQueueMs } from './shortened-timeouts.js';
 
 // Decides whether a target is still worth a request, so that a run over a sick cluster ends soon.
 

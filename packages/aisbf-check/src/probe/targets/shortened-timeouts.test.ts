@@ -7,7 +7,7 @@ import { sqlRequest } from '../../engine/probes/sql.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Ledgers } from './ledger.js';
-import { extensionMs, isOverdue, shortenedTimeoutMs } from './time-limits.js';
+import { extensionMs, isOverdue, shortenedTimeoutMs } from './shortened-timeouts.js';
 
 const read = (path: string, node = 'a'): HttpRequest => ({
   kind: 'http',
