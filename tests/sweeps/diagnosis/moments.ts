@@ -9,7 +9,7 @@ import type { Observation } from '../../../packages/aisbf-check/src/model/observ
 import type { TestCase } from '../../../packages/aisbf-check/src/model/test-case.js';
 import type { TestResult } from '../../../packages/aisbf-check/src/model/test-result.js';
 import type { RunSnapshot } from '../../../packages/aisbf-check/src/probe/interim.js';
-import { safeToPauseAfterMs, waitingOf } from '../../../packages/aisbf-check/src/probe/targets/in-flight.js';
+import { safeToPauseAfterMs, waitingStateOf } from '../../../packages/aisbf-check/src/probe/targets/in-flight.js';
 import { Ledgers } from '../../../packages/aisbf-check/src/probe/targets/ledger.js';
 import type { RunRecord } from '../../../packages/aisbf-check/src/record/events.js';
 
@@ -46,7 +46,7 @@ function* quietAfter(
   const slowAtMs = ({ question, atMs }: Observation): number => atMs + safeToPauseAfterMs(ledgers, question);
   for (let atMs = Math.max(endOf(last), ...sentBy(endOf(last)).map(slowAtMs)); atMs < endOf(next); atMs += POLL_INTERVAL_MS) {
     const sent = sentBy(atMs);
-    const waiting = waitingOf(
+    const waiting = waitingStateOf(
       sent.map((one) => [one.question, one.atMs] as const),
       atMs + ROUNDING_MS,
     );

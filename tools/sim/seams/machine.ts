@@ -20,7 +20,7 @@ export function startMachine(freezeMs: number, random: Random): void {
   if (freezeMs > 0) schedule();
 }
 
-export const systemTimes = () => ({ waitedMs: freezes.reduce((sum, ms) => sum + ms, 0) });
+export const systemTimes = () => ({ cpuWaitMs: freezes.reduce((sum, ms) => sum + ms, 0) });
 
 export class EventLoopStalls {
   #known = freezes.length;

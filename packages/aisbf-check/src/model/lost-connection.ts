@@ -9,6 +9,10 @@ export const isTimeout = (errorClass: string): boolean => TIMEOUTS.has(errorClas
 /** Whether the connection broke or timed out. An overloaded machine that sends the probes can cause both. */
 export const isLostConnection = (errorClass: string): boolean => isTimeout(errorClass) || CONNECTION_FAILURES.has(errorClass);
 
+/** True if the other side closed or reset the connection before the response was complete. */
+export const wasConnectionDropped = (outcome: Outcome): boolean =>
+  outcome.kind === 'unanswered' && ['closed', 'reset'].includes(outcome.class);
+
 /** True if the run ended a stream that was still delivering. Neither the node nor the provider hung. */
 export const wasStillStreaming = (outcome: Outcome | undefined): boolean =>
   outcome?.kind === 'unanswered' && outcome.partial?.wasStreaming === true;

@@ -1,8 +1,8 @@
 import { uniqBy } from 'es-toolkit';
 import type { RunRecord } from '../record/events.js';
 import { possibleTargetsOf } from './scheduler/required-locks.js';
-import { chatResultOf, isUncounted } from './targets/chat-result.js';
-import { countsAgainstProvider, type FailedCall } from './targets/provider-guard.js';
+import { chatResultOf, countsAgainstProvider, isUncounted } from './targets/chat-result.js';
+import type { FailedCall } from './targets/provider-guard.js';
 
 /** A later run avoids these pairs of node and provider, because further failures would start a cooldown. */
 export function failedCalls({ started, observations }: Pick<RunRecord, 'started' | 'observations'>): readonly FailedCall[] {

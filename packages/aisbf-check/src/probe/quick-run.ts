@@ -8,9 +8,9 @@ import type { Planned, RunRecord } from '../record/events.js';
 import { isInQuickRun } from './plan.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { BALANCER_TESTS } from './spot-check.js';
+import { longestQueueMs } from './targets/extended-timeouts.js';
 import { doAllNodesHang } from './targets/hanging-chats.js';
 import type { Ledger, Ledgers } from './targets/ledger.js';
-import { longestQueueMs } from './targets/shortened-timeouts.js';
 
 /** What a quick run needs to find the cause of its failures. */
 export interface Doubt {
@@ -26,7 +26,7 @@ export type FindDoubt = (soFar: RunRecord, results: ReadonlyMap<CaseId, TestResu
 export function doubtAboutStandstill(ledgers: Ledgers): Doubt | undefined {
   const stoodStill = (node: Ledger): boolean => {
     const minMs = Math.max(DEFAULT_TIMEOUTS_MS.headersTimeoutMs, longestQueueMs(ledgers, node));
-    return node.unusual.some(({ request, status, waitedMs }) => status !== undefined && !isExpensive(request) && waitedMs > minMs);
+    return node.failedOrSlow.some(({ request, status, waitedMs }) => status !== undefined && !isExpensive(request) && waitedMs > minMs);
   };
   return ledgers.nodes.some(stoodStill) ? { tests: ['node-health/steady'], needsControls: false } : undefined;
 }

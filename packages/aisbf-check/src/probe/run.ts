@@ -34,7 +34,7 @@ import { Session } from './session.js';
 import type { ShardOf } from './shard.js';
 import { isBalancerFine } from './spot-check.js';
 import { doAllNodesHang } from './targets/hanging-chats.js';
-import { inFlight, waitingFor, waitingOf } from './targets/in-flight.js';
+import { inFlight, inFlightForAtLeast, waitingStateOf } from './targets/in-flight.js';
 import type { FailedCall } from './targets/provider-guard.js';
 import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-waiting.js';
 import { describeThrown } from './transports/error-codes.js';
@@ -156,7 +156,7 @@ async function executeRun(
   let stopReason: string | undefined;
   let localMachineHealth: ObserverHealth;
   try {
-    using _waitingWatch = watchWaiting((ms) => waitingFor(session.ledgers, ms), options);
+    using _waitingWatch = watchWaiting((ms) => inFlightForAtLeast(session.ledgers, ms), options);
     const decided = await chooseContract(session, options.contract, checks);
     const contractDecided = decidedEvent(decided);
     emit(contractDecided);
@@ -262,7 +262,7 @@ function inspectorOf(
   events: Pick<RunRecord, 'started' | 'decided' | 'planned'>,
   verdicts: RunSnapshot['verdicts'],
 ): Inspector {
-  const waiting = () => waitingOf(inFlight(session.ledgers), session.now());
+  const waiting = () => waitingStateOf(inFlight(session.ledgers), session.now());
   const read = (isIdle: boolean): string | undefined => {
     const ended = endedEvent(session, new Date(events.started.at), session.loadMonitor.health(), 'it is still under way');
     const record = { ...events, observations: [...session.seen.all()], ended };

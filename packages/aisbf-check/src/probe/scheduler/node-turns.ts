@@ -2,12 +2,12 @@ import { DEFAULT_PER_NODE } from '../../cluster-file/cluster.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { isExpensive, SLOW_CHAT_MS } from '../../patterns/standstills.js';
-import type { Ledger, Ledgers, Visit } from '../targets/ledger.js';
+import type { ActiveRequest, Ledger, Ledgers } from '../targets/ledger.js';
 
 // Keeps the requests of this run from queueing behind each other on a node. Cheap requests share a node, and an expensive one has it to
 // itself. A waiting request reserves nothing, so a node that hangs does not hold up the other nodes.
 
-type Turn = Visit<HttpRequest>;
+type Turn = ActiveRequest<HttpRequest>;
 
 /** A cheap request that is this old hangs, and no longer keeps the others waiting. */
 const MAX_CHEAP_TURN_MS = 2000;
@@ -19,7 +19,7 @@ const chatKindOf = ({ chat, factors }: HttpRequest): string =>
   `${chat?.kind} ${chat?.stream} ${chat?.providers ?? chat?.sentinel} ${factors.provider}`;
 
 /** True if the cluster file asks for more concurrency than the default. After a lost chat, only single ones can show what hangs. */
-export const allowsOverlap = (ledgers: Ledgers): boolean => ledgers.cluster.limits.perNode > DEFAULT_PER_NODE && !ledgers.hasLostChat;
+export const allowsOverlap = (ledgers: Ledgers): boolean => ledgers.cluster.limits.perNode > DEFAULT_PER_NODE && !ledgers.hasChatTimedOut;
 
 function mayShareNode(first: HttpRequest, second: HttpRequest): boolean {
   if (first.to.kind === second.to.kind) return destinationName(first.to) === destinationName(second.to);
@@ -52,14 +52,16 @@ function disturb(ledgers: Ledgers, first: Turn, second: Turn): boolean {
 function admit(ledgers: Ledgers, turn: Turn): void {
   const begin = ledgers.waiting.get(turn);
   if (begin === undefined) return;
-  const rivals = turn.isExclusive ? [...ledgers.holders, ...ledgers.sharing(turn.request).flatMap(cheapTurnsOf)] : ledgers.holders;
+  const rivals = turn.isExclusive
+    ? [...ledgers.exclusiveRequests, ...ledgers.sharingNodeWith(turn.request).flatMap(cheapTurnsOf)]
+    : ledgers.exclusiveRequests;
   for (const rival of rivals) if (disturb(ledgers, turn, rival)) return;
   ledgers.waiting.delete(turn);
   begin();
 }
 
-const cheapTurnsOf = ({ visits }: Ledger): readonly Turn[] =>
-  [...visits].filter((visit): visit is Turn => visit.request.kind === 'http' && !visit.isExclusive && visit.isOverdue !== true);
+const cheapTurnsOf = ({ active }: Ledger): readonly Turn[] =>
+  [...active].filter((turn): turn is Turn => turn.request.kind === 'http' && !turn.isExclusive && turn.isOverdue !== true);
 
 /** Starts the requests that may have waited for this one. */
 function admitAfter(ledgers: Ledgers, request: HttpRequest): void {
@@ -72,28 +74,28 @@ function admitAfter(ledgers: Ledgers, request: HttpRequest): void {
 }
 
 /** Waits until the nodes are free for a request, and enters it into its ledger. `end` removes it again. */
-export function takeTurn(ledgers: Ledgers, request: HttpRequest, isAlone: boolean): Promise<{ readonly visit: Turn; end(): void }> {
-  const visit: Turn = { request, isAlone, isExclusive: isAlone || isExpensive(request) };
-  const { visits } = ledgers.of(request);
+export function takeTurn(ledgers: Ledgers, request: HttpRequest, isAlone: boolean): Promise<{ readonly turn: Turn; end(): void }> {
+  const turn: Turn = { request, isAlone, isExclusive: isAlone || isExpensive(request) };
+  const { active } = ledgers.of(request);
   const yieldTurn = (): void => {
-    visit.isOverdue = true;
+    turn.isOverdue = true;
     admitAfter(ledgers, request);
   };
   return new Promise((resolve) => {
-    ledgers.waiting.set(visit, () => {
-      visits.add(visit);
-      if (visit.isExclusive) ledgers.holders.add(visit);
-      const timer = visit.isExclusive ? undefined : setTimeout(yieldTurn, MAX_CHEAP_TURN_MS);
+    ledgers.waiting.set(turn, () => {
+      active.add(turn);
+      if (turn.isExclusive) ledgers.exclusiveRequests.add(turn);
+      const timer = turn.isExclusive ? undefined : setTimeout(yieldTurn, MAX_CHEAP_TURN_MS);
       const end = (): void => {
         clearTimeout(timer);
         if (request.chat !== undefined) ledgers.endedChatKinds.add(chatKindOf(request));
-        visits.delete(visit);
-        ledgers.holders.delete(visit);
+        active.delete(turn);
+        ledgers.exclusiveRequests.delete(turn);
         admitAfter(ledgers, request);
       };
-      resolve({ visit, end });
+      resolve({ turn, end });
     });
-    admit(ledgers, visit);
+    admit(ledgers, turn);
   });
 }
 

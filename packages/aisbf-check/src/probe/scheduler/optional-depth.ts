@@ -4,7 +4,7 @@ import type { Outcome } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
 import { isTimedOut, type Ledgers } from '../targets/ledger.js';
-import { isAlwaysSlow } from '../targets/unreachable-targets.js';
+import { isAlwaysSlow } from '../targets/slow-targets.js';
 import { withheldOutcome } from './permissions.js';
 
 /** The requests in flight, and those that declared tests send last, need time for this many of the longest waits so far. */
@@ -61,6 +61,6 @@ export class OptionalDepth {
 
   /** If a fault has used up the time, the watchers must go on to name it. */
   #isOnlyBusy(): boolean {
-    return !this.ledgers.all.some((ledger) => ledger.unusual.some(isTimedOut) || isAlwaysSlow(this.ledgers, ledger));
+    return !this.ledgers.all.some((ledger) => ledger.failedOrSlow.some(isTimedOut) || isAlwaysSlow(this.ledgers, ledger));
   }
 }

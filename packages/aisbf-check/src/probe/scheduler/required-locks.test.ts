@@ -32,12 +32,12 @@ describe('chats over a rotation whose members are unknown', () => {
 
   it('are forbidden on every target after a provider failure, unless harm is allowed', () => {
     for (const harmAllowed of [false, true]) {
-      const ledger = new ProviderGuard(harmAllowed);
+      const guard = new ProviderGuard(harmAllowed);
       const first = chatTo(n1, 'alice', 'rotation/support');
-      expect(ledger.forbids(first, ['n1'])).toBeUndefined();
-      ledger.record(first, ['n1'], { kind: 'meaning', code: 'all-providers-failed', reachedProvider: true, status: 502 });
+      expect(guard.forbids(first, ['n1'])).toBeUndefined();
+      guard.record(first, ['n1'], { kind: 'response', code: 'all-providers-failed', reachedProvider: true, status: 502 });
       for (const to of [n2, { kind: 'balancer' } as const])
-        expect(ledger.forbids(chatTo(to, 'root1', 'rotation/support'), ['n1', 'n2', 'n3']) === undefined).toBe(harmAllowed);
+        expect(guard.forbids(chatTo(to, 'root1', 'rotation/support'), ['n1', 'n2', 'n3']) === undefined).toBe(harmAllowed);
     }
   });
 

@@ -3,7 +3,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Judging } from '../../engine/judging.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
-import { isQuiet } from '../targets/in-flight.js';
+import { isSafeToPause } from '../targets/in-flight.js';
 import { type PlannedCase, startTestCases } from './collect-probes.js';
 import { Constraints } from './constraints.js';
 import { PendingProbes } from './pending-probes.js';
@@ -24,7 +24,7 @@ export interface Inspector {
 /** An inspection blocks this process. So it must wait while a request is being timed, or while test data still needs cleaning up. */
 function mayInspect({ round, signal, ledgers, specWrites }: Session): boolean {
   const isUnderWay = round > 0 && !signal.aborted;
-  return isUnderWay && isQuiet(ledgers) && !specWrites.needsCleanup;
+  return isUnderWay && isSafeToPause(ledgers) && !specWrites.needsCleanup;
 }
 
 /** Sends the probes that the test cases want until all have ended. Returns why the run ended early, if it did. */

@@ -3,9 +3,9 @@ import type { HttpRequest, ProbeRequest, ReadRequest } from '../../model/probe-r
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { MIN_SLOW_RESPONSES } from '../../patterns/slowness.js';
 import { isExpensive } from '../../patterns/standstills.js';
-import { BALANCER, chatOf, hasTimedOut, isTimedOut, type Ledger, type Ledgers, type Seen } from '../targets/ledger.js';
-import { hasOnlySlowResponses } from '../targets/unreachable-targets.js';
-import { longestQueueMs } from '../targets/shortened-timeouts.js';
+import { longestQueueMs } from '../targets/extended-timeouts.js';
+import { BALANCER, chatOf, type EndedRequest, hasTimedOut, isChat, isTimedOut, type Ledger, type Ledgers } from '../targets/ledger.js';
+import { hasOnlySlowResponses } from '../targets/slow-targets.js';
 import { withheldOutcome } from './permissions.js';
 
 // Limits the time that a run loses to unhealthy targets. Once stalls have used up the budget, those targets and providers get no further
@@ -29,7 +29,7 @@ const MIN_LOST_CHATS = 2;
 const STORE_NAMES: Readonly<Record<string, string>> = { sql: 'MySQL', redis: 'Redis' };
 
 /** A request that cost the run time from `fromMs` on. */
-interface Stall extends Seen {
+interface Stall extends EndedRequest {
   readonly fromMs: number;
 }
 
@@ -38,26 +38,26 @@ interface Stall extends Seen {
  * ordinary reason. It judges by all that is known now, so the first slow response of a busy cluster is forgiven later.
  */
 function stallsOf(ledgers: Ledgers, ledger: Ledger): readonly Stall[] {
-  if (ledger.unusual.length === 0) return [];
+  if (ledger.failedOrSlow.length === 0) return [];
   const [queueMs, isAlwaysSlow] = [longestQueueMs(ledgers, ledger), hasOnlySlowResponses(ledger)];
-  const startOf = (seen: Seen): number | undefined => {
-    const { request, sentMs, status = 0, waitedMs, silentSinceMs } = seen;
-    if (request.step !== undefined || seen.isDoubted || request.kind === 'tls') return undefined;
-    if (seen.failure !== undefined) return isTimedOut(seen) || seen.failure.class === 'store-timeout' ? sentMs : undefined;
+  const startOf = (ended: EndedRequest): number | undefined => {
+    const { request, sentMs, status = 0, waitedMs, silentSinceMs } = ended;
+    if (request.step !== undefined || ended.mayBeOwnFault || request.kind === 'tls') return undefined;
+    if (ended.failure !== undefined) return isTimedOut(ended) || ended.failure.class === 'store-timeout' ? sentMs : undefined;
     if (request.kind !== 'http') return undefined;
     // Chats that are sent concurrently delay each other, and a request that is padded to a large size may be slow to upload.
-    if (request.chat !== undefined) return seen.isLate && request.chat.atOnce !== true ? sentMs : undefined;
+    if (request.chat !== undefined) return ended.isLate && request.chat.atOnce !== true ? sentMs : undefined;
     if (!isSlow(waitedMs, 'stalledResponse') || request.bodyBytes !== undefined) return undefined;
     if (status >= 500) return sentMs;
     // A healthy node takes seconds for a listing, and serves nobody while it waits for the slow model of any client.
     if ((isExpensive(request) && status < 400) || waitedMs <= queueMs) return undefined;
     if (isAlwaysSlow) return sentMs;
     // In a burst, requests queue behind each other while responses keep arriving. Only the time without any response counts.
-    return isSlow(seen.endMs - silentSinceMs, 'stalledResponse') ? silentSinceMs : undefined;
+    return isSlow(ended.endMs - silentSinceMs, 'stalledResponse') ? silentSinceMs : undefined;
   };
-  return ledger.unusual.flatMap((seen) => {
-    const fromMs = startOf(seen);
-    return fromMs === undefined ? [] : [{ ...seen, fromMs }];
+  return ledger.failedOrSlow.flatMap((ended) => {
+    const fromMs = startOf(ended);
+    return fromMs === undefined ? [] : [{ ...ended, fromMs }];
   });
 }
 
@@ -71,8 +71,7 @@ function lostMsTo(stalls: readonly Stall[]): number {
   return lostMs;
 }
 
-const isChat = ({ request }: Seen): boolean => chatOf(request) !== undefined;
-const isNoChat = (seen: Seen): boolean => !isChat(seen);
+const isNoChat = (ended: EndedRequest): boolean => !isChat(ended);
 
 /** If the providers behind a route are unknown, the route itself stands for them. */
 function providersOf(request: ProbeRequest): readonly string[] {
@@ -80,8 +79,8 @@ function providersOf(request: ProbeRequest): readonly string[] {
   return sentinel === undefined ? providers : [sentinel];
 }
 
-const chatsOver = ({ seen }: Ledger, provider: string): readonly Seen[] =>
-  seen.filter(({ request }) => providersOf(request).includes(provider));
+const chatsOver = ({ ended }: Ledger, provider: string): readonly EndedRequest[] =>
+  ended.filter(({ request }) => providersOf(request).includes(provider));
 
 /** Returns the name of a provider that stalled on the way of this chat. A healthy provider is late now and then, so one late chat is not enough. */
 function stalledProviderOf(ledgers: Ledgers, request: ProbeRequest): string | undefined {
@@ -90,8 +89,8 @@ function stalledProviderOf(ledgers: Ledgers, request: ProbeRequest): string | un
   // The balancer may choose the node on which the provider stalled.
   for (const ledger of isClusterWide || own.name === BALANCER ? ledgers.all : [own]) {
     const stalled = new Set(stallsOf(ledgers, ledger).map((stall) => stall.request));
-    const hasStalled = (chat: Seen | undefined): boolean => chat !== undefined && stalled.has(chat.request);
-    const isSevere = (chat: Seen, index: number, chats: readonly Seen[]): boolean =>
+    const hasStalled = (chat: EndedRequest | undefined): boolean => chat !== undefined && stalled.has(chat.request);
+    const isSevere = (chat: EndedRequest, index: number, chats: readonly EndedRequest[]): boolean =>
       hasStalled(chat) &&
       (chat.failure !== undefined || chat.unstarvedShare * chat.waitedMs >= MAX_STALLED_MS || hasStalled(chats[index - 1]));
     const provider = providersOf(request).find((name) => chatsOver(ledger, name).some(isSevere));
@@ -107,7 +106,7 @@ const mayShowWhichProviderStalls = (ledger: Ledger, request: ProbeRequest): bool
 /** True if a target stalled for long, or if most of its chats were late whatever their provider, as they are behind a slow database. */
 function hasCostMuchTime(ledgers: Ledgers, ledger: Ledger): boolean {
   const stalls = stallsOf(ledgers, ledger);
-  const [chats, stalledChats] = [ledger.seen.filter(isChat), stalls.filter(isChat)];
+  const [chats, stalledChats] = [ledger.ended.filter(isChat), stalls.filter(isChat)];
   const lostChats = stalledChats.filter(({ request, failure }) => failure !== undefined && chatOf(request)?.kind === 'direct');
   const areMostChatsLate = stalledChats.length >= MIN_STALLED_CHATS && 2 * stalledChats.length > chats.length;
   const areAllChatsLost = lostChats.length >= MIN_LOST_CHATS && stalledChats.length === chats.length;
@@ -129,7 +128,7 @@ function isAlwaysSent(ledgers: Ledgers, request: HttpRequest | ReadRequest): boo
   if (request.step !== undefined || (chat === undefined ? request.effect !== 'read' : chat.timesStore === true)) return true;
   // The watchers time a target in the last stage. Without these reads, one that is slow but never times out would get no finding.
   if (isReadOnNewConnection(request) && !hasTimedOut(ledger))
-    if (ledger.seen.filter((seen) => isReadOnNewConnection(seen.request)).length < MIN_SLOW_RESPONSES) return true;
+    if (ledger.ended.filter((ended) => isReadOnNewConnection(ended.request)).length < MIN_SLOW_RESPONSES) return true;
   if (request.kind !== 'http' || !ledgers.specProbes.has(request.key)) return false;
   // Only chats that stalled are a reason to skip the chat of a declared route. The reads of other checks are none.
   const targets = ledger.name === BALANCER ? [ledger, ...ledgers.nodes] : [ledger];

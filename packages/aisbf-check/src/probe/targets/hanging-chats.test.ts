@@ -7,17 +7,17 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { skipIfChatsHang } from './hanging-chats.js';
 import type { Ledgers } from './ledger.js';
 
-const GONE: Outcome = { kind: 'unanswered', class: 'store-refused', message: 'connect ECONNREFUSED' };
+const REDIS_REFUSES: Outcome = { kind: 'unanswered', class: 'store-refused', message: 'connect ECONNREFUSED' };
 const direct = (id: string, provider: string): HttpRequest => chat(node(id), 'direct', [provider]);
 const rotation = (id: string): HttpRequest => chat(node(id), 'rotation', ['alpha', 'beta']);
 const models: HttpRequest = { ...get(node('n1'), '/api/models'), needsCache: true };
 
 /** Both nodes have responded to a read. A request without a duration timed out. */
-function ledgersAfter(requests: readonly (readonly [HttpRequest, ms?: number])[], cacheGone?: Outcome): Ledgers {
+function ledgersAfter(requests: readonly (readonly [HttpRequest, ms?: number])[], redisFailure?: Outcome): Ledgers {
   const { ledgers, send } = ledgersOf();
   for (const id of ['n1', 'n2']) send(get(node(id), '/'), 5);
   for (const [request, ms] of requests) send(request, ms ?? 60_000, ms === undefined ? TIMEOUT : undefined);
-  ledgers.cacheGone = cacheGone;
+  ledgers.redisFailure = redisFailure;
   return ledgers;
 }
 
@@ -29,7 +29,7 @@ describe('while the declared Redis is unreachable', () => {
     ['a chat of 15 s', [direct('n1', 'alpha'), 15_000]],
     ['a model listing that hangs', [models]],
   ] as const)('%s stops the chats and listings of its node, and nothing else', (_, request) => {
-    const ledgers = ledgersAfter([request], GONE);
+    const ledgers = ledgersAfter([request], REDIS_REFUSES);
     const detail = 'Redis is unreachable, and a request that needs it already hung on n1';
     for (const one of [direct('n1', 'beta'), models]) expect(skipIfChatsHang(ledgers, one)).toMatchObject({ detail });
     for (const one of [direct('n2', 'beta'), get(node('n1'), '/version')]) expect(isSent(ledgers, one)).toBe(true);
@@ -40,7 +40,7 @@ describe('while the declared Redis is unreachable', () => {
     ['a hanging page that needs no Redis', [get(node('n1'), '/version')]],
     ['a hanging chat through the balancer', [chat({ kind: 'balancer' }, 'direct', ['alpha'])]],
   ] as const)('%s stops nothing', (_, request) => {
-    expect(isSent(ledgersAfter([request], GONE), direct('n1', 'beta'))).toBe(true);
+    expect(isSent(ledgersAfter([request], REDIS_REFUSES), direct('n1', 'beta'))).toBe(true);
   });
 });
 

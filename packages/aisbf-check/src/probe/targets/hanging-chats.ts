@@ -2,69 +2,104 @@ import { isSubset, takeRightWhile, uniq } from 'es-toolkit';
 import { chatTimeouts } from '../../cluster-file/timeouts.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Outcome } from '../../model/observation.js';
-import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
+import type { HttpRequest } from '../../model/probe-request.js';
 import { STALLED_CHAT_MS } from '../../patterns/standstills.js';
 import { withheldOutcome } from '../scheduler/permissions.js';
-import { chatOf, isTimedOut, type Ledger, type Ledgers, type Seen } from './ledger.js';
+import { chatOf, type EndedRequest, gotResponse, isChat, isTimedOut, type Ledger, type Ledgers } from './ledger.js';
 
-// Stops the chats of a run once their fate is known, because each further one would cost a whole time-out.
+// Stops sending chats once it is clear that they will hang, because each further one would cost a whole time-out (60 s by default).
+// A ledger is the run's log of its requests to one target.
 
-/** A timer may fire a little early. */
+/** A chat that waited this share of its time-out has waited in full, because a timer may fire a little early. */
 const FULL_WAIT_SHARE = 0.9;
 
-const isChat = ({ request }: Seen): boolean => chatOf(request) !== undefined;
-const isListing = ({ request }: Seen): boolean => request.kind === 'http' && request.needsCache === true;
-const providersOf = (request: ProbeRequest): readonly string[] => chatOf(request)?.providers ?? [];
-
-const hasTimedOut = (seen: Seen | undefined): boolean => seen?.isDoubted === false && isTimeout(seen.failure?.class ?? '');
-
-const chatsOf = ({ seen, unusual }: Ledger): readonly Seen[] => (unusual.length === 0 ? [] : seen.filter(isChat));
-
-/** Returns the last chats of all nodes if they hung on each. A node that has never responded does not count. */
-function hungChatsOfAll({ hasLostChat, nodes, cluster }: Ledgers): readonly Seen[] {
-  if (!hasLostChat) return [];
-  const responding = nodes.filter(({ seen }) => seen.some(({ failure }) => failure === undefined));
-  const lost = responding.map((node) => takeRightWhile(chatsOf(node), hasTimedOut));
-  // A route or spec may set a time-out that a healthy model misses.
-  const minMs = FULL_WAIT_SHARE * chatTimeouts(cluster.limits, []).headersTimeoutMs.ms;
-  return lost.every((chats) => chats.some(({ waitedMs }) => waitedMs >= minMs)) ? lost.flat() : [];
-}
-
-/** Returns the providers of these chats if they, and not all chats, may be what hangs. */
-function hangingProviders({ nodes }: Ledgers, hung: readonly Seen[]): readonly string[] | undefined {
-  const providers = uniq(hung.flatMap(({ request }) => providersOf(request)));
-  const hasCompleted = nodes.some(({ seen }) => seen.some((one) => isChat(one) && one.status === 200));
-  const areDirect = hung.every(({ request }) => chatOf(request)?.kind === 'direct');
-  return areDirect && (providers.length === 1 || hasCompleted) ? providers : undefined;
-}
-
-export function doAllNodesHang(ledgers: Ledgers): boolean {
-  const hung = hungChatsOfAll(ledgers);
-  return hung.length > 0 && hangingProviders(ledgers, hung) === undefined;
-}
-
-/** A chat that may reach another provider than those which hang is still sent, because it is their control. */
-function wouldHang(ledgers: Ledgers, request: HttpRequest): boolean {
-  if (request.chat === undefined) return doAllNodesHang(ledgers);
-  const hung = hungChatsOfAll(ledgers);
-  if (hung.length === 0) return false;
-  const providers = hangingProviders(ledgers, hung);
-  return providers === undefined || (request.chat?.providers !== undefined && isSubset(providers, request.chat.providers));
-}
-
-function waitsForRedis(node: Ledger): boolean {
-  const chat = chatsOf(node).at(-1);
-  const hasStalled = chat !== undefined && chat.waitedMs >= STALLED_CHAT_MS;
-  return hasStalled || [chat, node.seen.findLast(isListing)].some((seen) => seen !== undefined && isTimedOut(seen));
-}
-
-/** Returns a skipped outcome for a chat or a model listing that would only hang, as those before it did. */
+/**
+ * Returns a skipped outcome for a chat or a model listing that would only hang, as those before it did. Both need Redis on the node.
+ * @example Redis is unreachable, and a chat on `aisbf-1` took 15 s. Further chats and listings on `aisbf-1` are skipped; `/version` is sent.
+ */
 export function skipIfChatsHang(ledgers: Ledgers, request: HttpRequest): Outcome | undefined {
-  if ((request.chat === undefined && request.needsCache !== true) || request.to.kind === 'neighbour') return undefined;
-  // A drill sends such chats to learn how long they hang.
-  if (ledgers.cluster.allow.includes('harm') || request.chat?.providers?.length === 0) return undefined;
-  const waiting = ledgers.cacheGone && ledgers.sharing(request).find((node) => node.isNode && waitsForRedis(node));
-  if (waiting)
-    return withheldOutcome('waited-too-long', `Redis is unreachable, and a request that needs it already hung on ${waiting.name}`);
+  const isChatOrListing = request.chat !== undefined || request.needsCache === true;
+  const goesToOtherCluster = request.to.kind === 'neighbour';
+  if (!isChatOrListing || goesToOtherCluster) return undefined;
+  // An outage drill allows harm, and sends such chats on purpose to learn how long they hang.
+  if (ledgers.cluster.allow.includes('harm')) return undefined;
+  const reachesNoProvider = request.chat?.providers?.length === 0;
+  if (reachesNoProvider) return undefined;
+  const stalledNode = nodeWaitingForRedis(ledgers, request);
+  if (stalledNode !== undefined) {
+    return withheldOutcome('waited-too-long', `Redis is unreachable, and a request that needs it already hung on ${stalledNode.name}`);
+  }
   return wouldHang(ledgers, request) ? withheldOutcome('waited-too-long', 'every node has already left a chat hanging') : undefined;
 }
+
+/** While Redis is unreachable, returns a node that may serve this request and has already hung for lack of Redis. */
+function nodeWaitingForRedis(ledgers: Ledgers, request: HttpRequest): Ledger | undefined {
+  if (ledgers.redisFailure === undefined) return undefined;
+  return ledgers.sharingNodeWith(request).find((ledger) => ledger.isNode && hasLastChatOrListingHung(ledger));
+}
+
+function hasLastChatOrListingHung(node: Ledger): boolean {
+  const lastChat = chatsIfAnyTrouble(node).at(-1);
+  // Without Redis, AISBF still completes a chat, but takes 10 s or more (`STALLED_CHAT_MS`).
+  const hasChatHung = lastChat !== undefined && (lastChat.waitedMs >= STALLED_CHAT_MS || isTimedOut(lastChat));
+  if (hasChatHung) return true;
+  const lastListing = node.ended.findLast(({ request }) => request.kind === 'http' && request.needsCache === true);
+  return lastListing !== undefined && isTimedOut(lastListing);
+}
+
+/**
+ * Decides whether a request would hang, given that chats have hung on every node. If particular providers may be the cause, a chat that can
+ * reach another provider is still sent, because its result tells whether they are.
+ * @example Direct chats over `alpha` timed out on every node. A rotation over only `alpha` would hang; one over `alpha` and `beta` is sent.
+ */
+function wouldHang(ledgers: Ledgers, { chat }: HttpRequest): boolean {
+  const hungChats = chatsHangingOnEveryNode(ledgers);
+  if (hungChats.length === 0) return false;
+  const suspects = suspectedProviders(ledgers, hungChats);
+  if (suspects === undefined) return true;
+  // `isSubset` takes the larger set first: every provider of this chat must be a suspect.
+  return chat?.providers !== undefined && isSubset(suspects, chat.providers);
+}
+
+/** True if chats hang on every node, and no particular provider can be the cause. */
+export function doAllNodesHang(ledgers: Ledgers): boolean {
+  const hungChats = chatsHangingOnEveryNode(ledgers);
+  return hungChats.length > 0 && suspectedProviders(ledgers, hungChats) === undefined;
+}
+
+/**
+ * Returns the chats that have timed out in a row on each node, up to its latest chat. The result is empty unless every node has such a chat.
+ * A node that has never responded to anything is ignored.
+ * @example A chat timed out on both `aisbf-1` and `aisbf-2`, so both chats are returned. Once `aisbf-2` completes a chat, none is.
+ */
+function chatsHangingOnEveryNode({ hasChatTimedOut, nodes, cluster }: Ledgers): readonly EndedRequest[] {
+  if (!hasChatTimedOut) return [];
+  const respondingNodes = nodes.filter(({ ended }) => ended.some(gotResponse));
+  const timeoutsByNode = respondingNodes.map((node) => takeRightWhile(chatsIfAnyTrouble(node), isUnexcusedTimeout));
+  // A route or spec may set a short time-out that a healthy model misses. So each node needs a chat that waited the general time-out.
+  const fullWaitMs = FULL_WAIT_SHARE * chatTimeouts(cluster.limits, []).headersTimeoutMs.ms;
+  const waitedInFull = ({ waitedMs }: EndedRequest): boolean => waitedMs >= fullWaitMs;
+  return timeoutsByNode.every((chats) => chats.some(waitedInFull)) ? timeoutsByNode.flat() : [];
+}
+
+/**
+ * Returns the providers of the hung chats if these providers may be the cause. Returns undefined if the nodes seem to hang on any chat.
+ * @example Only direct chats over `alpha` hung: `['alpha']`. Chats over `alpha` and over `beta` hung, and no chat has completed: undefined.
+ */
+function suspectedProviders({ nodes }: Ledgers, hungChats: readonly EndedRequest[]): readonly string[] | undefined {
+  // Only a direct chat names the provider that it waited for.
+  const areAllDirect = hungChats.every(({ request }) => chatOf(request)?.kind === 'direct');
+  if (!areAllDirect) return undefined;
+  const providers = uniq(hungChats.flatMap(({ request }) => chatOf(request)?.providers ?? []));
+  const hasAnyChatCompleted = nodes.some(({ ended }) => ended.some(isCompletedChat));
+  return providers.length === 1 || hasAnyChatCompleted ? providers : undefined;
+}
+
+const isCompletedChat = (ended: EndedRequest): boolean => isChat(ended) && ended.status === 200;
+
+/** Unlike `isTimedOut`, this includes the time-outs that specs set for themselves. */
+const isUnexcusedTimeout = ({ mayBeOwnFault, failure }: EndedRequest): boolean => !mayBeOwnFault && isTimeout(failure?.class ?? '');
+
+/** Returns the chats of a node. If nothing on the node has failed or been slow, no chat can have hung, so the search is saved. */
+const chatsIfAnyTrouble = ({ ended, failedOrSlow }: Ledger): readonly EndedRequest[] =>
+  failedOrSlow.length === 0 ? [] : ended.filter(isChat);

@@ -1,49 +1,76 @@
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import type { Waiting } from '../interim.js';
-import { chatOf, type Ledger, type Ledgers } from './ledger.js';
+import { chatOf, type EndedRequest, isChat, type Ledger, type Ledgers } from './ledger.js';
 import { isOverdue } from './shortened-timeouts.js';
 
-/** A read that has waited this long is clearly slow. A short pause of this process no longer changes that finding. */
+// Queries about the requests that have been sent and have no response yet. A ledger is the run's log of its requests to one target.
+
+/** A read that has waited this long is clearly slow, so a short pause of this process no longer changes its result. */
 const LONG_WAIT_MS = 500;
 
-type Sent = readonly [request: ProbeRequest, sentMs: number];
+type InFlightRequest = readonly [request: ProbeRequest, sentMs: number];
 
-/** This probe fetches the results of a background poll of Redis. It only sleeps, and waits for no response. */
+/** This request fetches the results of a background poll of Redis. It only sleeps until the poll ends, and waits for no response. */
 const isRedisWatch = (request: ProbeRequest): boolean => request.kind === 'redis' && request.op.name === 'watched';
 
-const sentTo = ({ visits }: Ledger): readonly Sent[] =>
-  [...visits].flatMap(({ request, sentMs }): readonly Sent[] => (sentMs === undefined ? [] : [[request, sentMs]]));
-
-export const inFlight = (ledgers: Ledgers): readonly Sent[] => ledgers.all.flatMap(sentTo);
-
-export function safeToPauseAfterMs(ledgers: Ledgers, request: ProbeRequest): number {
-  const chat = chatOf(request);
-  // A stream is timed chunk by chunk, so a pause is never safe. Any other chat is timed only until its latency limit has passed.
-  if (chat !== undefined) return (chat.stream ? undefined : chat.lateAfterMs) ?? Number.POSITIVE_INFINITY;
-  const lastRead = ledgers.of(request).seen.findLast((seen) => chatOf(seen.request) === undefined && !isRedisWatch(seen.request));
-  return isRedisWatch(request) || isSlow(lastRead?.waitedMs ?? 0, 'response') ? 0 : LONG_WAIT_MS;
+function inFlightTo({ active }: Ledger): readonly InFlightRequest[] {
+  return [...active].flatMap(({ request, sentMs }): readonly InFlightRequest[] => (sentMs === undefined ? [] : [[request, sentMs]]));
 }
 
-/** True if this process may pause for a moment without distorting a measurement. */
-export const isQuiet = (ledgers: Ledgers): boolean =>
+export const inFlight = (ledgers: Ledgers): readonly InFlightRequest[] => ledgers.all.flatMap(inFlightTo);
+
+export function inFlightForAtLeast(ledgers: Ledgers, ms: number): readonly ProbeRequest[] {
+  const oldEnough = inFlight(ledgers).filter(([, sentMs]) => ledgers.clock.now() - sentMs >= ms);
+  return oldEnough.map(([request]) => request);
+}
+
+/**
+ * Decides whether this process may block its event loop for a moment, to diagnose the results so far. Such a pause adds to the measured
+ * duration of each request in flight, so it must not be able to turn a quick response into a slow one.
+ * @example The only request in flight is a read of a quick node. The result is false after 499 ms, and true after 500 ms.
+ */
+export const isSafeToPause = (ledgers: Ledgers): boolean =>
   inFlight(ledgers).every(([request, sentMs]) => ledgers.clock.now() - sentMs >= safeToPauseAfterMs(ledgers, request));
 
-export function waitingOf(sent: readonly Sent[], nowMs: number): Waiting | undefined {
-  const waitedMs = sent.filter(([request]) => !isRedisWatch(request)).map(([, sentMs]) => nowMs - sentMs);
-  if (waitedMs.length === 0) return undefined;
-  return waitedMs.every((ms) => ms >= LONG_WAIT_MS) ? 'long' : 'flowing';
+/**
+ * Returns how long a request must have waited before a pause can no longer change how it is judged.
+ * @example A chat with a latency limit of 3 s: 3000. A read of a node whose last read took 300 ms, which is slow already: 0.
+ */
+export function safeToPauseAfterMs(ledgers: Ledgers, request: ProbeRequest): number {
+  const chat = chatOf(request);
+  // A stream is timed chunk by chunk, so a pause is never safe.
+  if (chat?.stream) return Number.POSITIVE_INFINITY;
+  // Any other chat is timed until its latency limit has passed, or to its end if it has no limit.
+  if (chat !== undefined) return chat.lateAfterMs ?? Number.POSITIVE_INFINITY;
+  const lastRead = ledgers.of(request).ended.findLast(isTimedRead);
+  const isTargetAlreadySlow = isSlow(lastRead?.waitedMs ?? 0, 'response');
+  return isRedisWatch(request) || isTargetAlreadySlow ? 0 : LONG_WAIT_MS;
 }
 
-export const waitingFor = (ledgers: Ledgers, ms: number): readonly ProbeRequest[] =>
-  inFlight(ledgers).flatMap(([request, sentMs]) => (ledgers.clock.now() - sentMs >= ms ? [request] : []));
+const isTimedRead = (ended: EndedRequest): boolean => !isChat(ended) && !isRedisWatch(ended.request);
 
+/**
+ * Tells whether the run only waits for slow requests (`long`) or still makes progress (`flowing`). It is undefined if nothing is awaited.
+ * @example Two requests have waited 600 ms and 900 ms: `long`. With a third that has waited 20 ms: `flowing`.
+ */
+export function waitingStateOf(requests: readonly InFlightRequest[], nowMs: number): Waiting | undefined {
+  const awaited = requests.filter(([request]) => !isRedisWatch(request));
+  if (awaited.length === 0) return undefined;
+  const haveAllWaitedLong = awaited.every(([, sentMs]) => nowMs - sentMs >= LONG_WAIT_MS);
+  return haveAllWaitedLong ? 'long' : 'flowing';
+}
+
+/** Returns the targets at which a read seems to hang. The scheduler sends them nothing new, and goes on with the other targets. */
 export function overdueTargets(ledgers: Ledgers): readonly Ledger[] {
   const nowMs = ledgers.clock.now();
-  const isLate = ([request, sentMs]: Sent): boolean => request.kind === 'http' && isOverdue(ledgers, request, nowMs - sentMs);
-  return ledgers.all.filter((ledger) => ledger.visits.size > 0 && sentTo(ledger).some(isLate));
+  const seemsToHang = ([request, sentMs]: InFlightRequest): boolean =>
+    request.kind === 'http' && isOverdue(ledgers, request, nowMs - sentMs);
+  return ledgers.all.filter((ledger) => ledger.active.size > 0 && inFlightTo(ledger).some(seemsToHang));
 }
 
 /** Returns the targets that are receiving requests in a fixed order (`inTurn`). Any other request would disturb that order. */
-export const orderedTargets = (ledgers: Ledgers): readonly Ledger[] =>
-  ledgers.all.filter((ledger) => sentTo(ledger).some(([request]) => request.kind === 'http' && request.inTurn === true));
+export function orderedTargets(ledgers: Ledgers): readonly Ledger[] {
+  const isOrdered = ([request]: InFlightRequest): boolean => request.kind === 'http' && request.inTurn === true;
+  return ledgers.all.filter((ledger) => inFlightTo(ledger).some(isOrdered));
+}

@@ -8,97 +8,125 @@ import { isExpensive } from '../../patterns/standstills.js';
 import type { LoadMonitor } from './local-machine/load-monitor.js';
 import { ResponseTimes } from './response-times.js';
 
+// A ledger is the run's log of its own requests to one target: a node, the balancer, MySQL or Redis. The runner reads the ledgers to decide
+// when to send a request, how long to wait for it, and when to give up on a target. Times are milliseconds since the run began.
+//
+// A chat, a model listing or a login is "expensive": it can block the only event loop of a node for seconds. Other requests are "cheap".
+
 export type Failure = Extract<Outcome, { kind: 'unanswered' }>;
 
-/** A request of this run that is on its target, or about to be sent there. */
-export interface Visit<T extends ProbeRequest = ProbeRequest> {
+/** A request that the scheduler has admitted to its target. It is in flight, or about to be sent. */
+export interface ActiveRequest<T extends ProbeRequest = ProbeRequest> {
   readonly request: T;
-  /** The request keeps others off its node, as far as they would wait for it. */
+  /** True if requests that would queue behind this one on its node are held back until it ends. */
   readonly isExclusive?: boolean;
-  /** The request keeps even those off that seem harmless. */
+  /** True if all other requests to its node are held back, even if the user allows more concurrency. */
   readonly isAlone?: boolean;
-  /** The request is cheap and hangs, so others no longer wait for it. */
+  /** True if the request is cheap and hangs, so other requests no longer wait for it. */
   isOverdue?: true;
-  /** Set while the request is on the wire. */
+  /** Set while the request is in flight. */
   sentMs?: number | undefined;
   /** The time-out for the headers. */
   limitMs?: number;
 }
 
-/** A request that has ended, without its response. */
-export interface Seen {
+/** The timing and status of a request that has ended. The body of its response is not kept. */
+export interface EndedRequest {
   readonly request: ProbeRequest;
   readonly sentMs: number;
   readonly endMs: number;
+  /** Why there was no response, such as a time-out. An HTTP 500 is a response, and no failure in this sense. */
   readonly failure: Failure | undefined;
   readonly status: number | undefined;
   /** The time until the headers of the response, or until the failure. */
   readonly waitedMs: number;
-  /** Since when no target had responded to anything. It is not before `sentMs`. */
+  /** The time of the last response from any target before this request ended, or `sentMs` if that is later. */
   readonly silentSinceMs: number;
-  /** The share of the wait in which this machine had CPU time. */
+  /** The share of the wait, from 0 to 1, in which this process was not waiting for a CPU. It is 1 for a quick response. */
   readonly unstarvedShare: number;
-  /** The chat completed after its latency limit. */
+  /** True for a chat that completed after the latency limit of its route. */
   readonly isLate: boolean;
-  /** The load of this run may have caused the failure or delay, so it is not held against the target. */
-  readonly isDoubted: boolean;
+  /** True if this run may itself have caused the failure or delay, which is then not held against the target. */
+  readonly mayBeOwnFault: boolean;
 }
 
-/** What this run knows of one node, balancer or store. Every decision about load is a function over the ledgers. */
 export interface Ledger {
+  /** A node id such as `aisbf-3`, or the name of the balancer or of a store. */
   readonly name: string;
   readonly isNode: boolean;
-  readonly visits: Set<Visit>;
-  /** In the order in which the requests ended. */
-  readonly seen: Seen[];
-  /** The part of `seen` that failed or was slow. Most decisions read only this, which keeps large runs cheap. */
-  readonly unusual: Seen[];
-  /** The longest that the node took for a request that a healthy node may be slow to serve (`showsOrdinaryWait`). */
+  readonly active: Set<ActiveRequest>;
+  /** The requests in the order in which they ended. */
+  readonly ended: EndedRequest[];
+  /** The part of `ended` that failed, was late, or took a second or more. Most decisions read only this, which keeps large runs cheap. */
+  readonly failedOrSlow: EndedRequest[];
+  /** The longest wait on this target that a healthy cluster can explain (`isNormalWait`). */
   longestWaitMs: number;
-  /** A request failed while no other of this run was on the target. So later failures are not put down to our load either. */
+  /** True once a request has timed out with no other of this run ahead of it. Later time-outs are then not put down to our load either. */
   hasFailedAlone?: true;
   /** The expensive request that the run gave up, if the node has responded to nothing since. */
   stuckOn?: HttpRequest | undefined;
-  /** Resolves when the node has worked off what piled up behind our last long request. */
+  /** Resolves when the node has served the requests that piled up behind our last long request. */
   backlog?: () => Promise<void>;
-  /** The side probe that all hanging requests through the balancer share. It resolves to true if it timed out. */
+  /** The pending `GET /` that tests this node while requests hang at the balancer. It resolves to true if it timed out. */
   sideProbe?: Promise<boolean> | undefined;
-}
-
-export const chatOf = (request: ProbeRequest): HttpRequest['chat'] => (request.kind === 'http' ? request.chat : undefined);
-
-/** A spec may set a short time-out, which says nothing about its target. */
-export const countsAgainstTarget = ({ request, failure, isDoubted }: Seen): boolean =>
-  !isDoubted && (failure === undefined || request.step?.timeoutMs === undefined);
-
-export const isTimedOut = (seen: Seen): boolean => seen.failure !== undefined && isTimeout(seen.failure.class) && countsAgainstTarget(seen);
-
-export const hasTimedOut = ({ unusual }: Ledger): boolean => unusual.some(isTimedOut);
-
-/** A model, a listing or the chats of applications explain such a wait. A read with a token may have waited for a slow database instead. */
-function showsOrdinaryWait({ request, status = 500, isLate }: Seen): boolean {
-  if (request.kind !== 'http' || status >= 500 || isLate) return false;
-  if (isExpensive(request)) return status === 200;
-  return request.step === undefined && (request.bearer.kind === 'none' || request.health === true);
 }
 
 export const BALANCER = destinationName({ kind: 'balancer' });
 
+export const chatOf = (request: ProbeRequest): HttpRequest['chat'] => (request.kind === 'http' ? request.chat : undefined);
+
+export const isChat = ({ request }: Pick<EndedRequest, 'request'>): boolean => chatOf(request) !== undefined;
+
+export const gotResponse = ({ failure }: EndedRequest): boolean => failure === undefined;
+
+/**
+ * Decides whether a request says anything about the health of its target.
+ * @example A read that times out after the default 11 s does. The step of a user's spec that fails with its own `timeoutMs: 50` does not.
+ */
+export function countsAgainstTarget({ request, failure, mayBeOwnFault }: EndedRequest): boolean {
+  const failedWithOwnTimeout = failure !== undefined && request.step?.timeoutMs !== undefined;
+  return !mayBeOwnFault && !failedWithOwnTimeout;
+}
+
+/** True for a time-out that counts against the target. */
+export function isTimedOut(ended: EndedRequest): boolean {
+  if (ended.failure === undefined) return false;
+  return isTimeout(ended.failure.class) && countsAgainstTarget(ended);
+}
+
+export const hasTimedOut = ({ failedOrSlow }: Ledger): boolean => failedOrSlow.some(isTimedOut);
+
+/**
+ * Decides whether a healthy cluster can explain the wait for a response, however long it was. A model may be slow, and a request that needs
+ * no database may have queued behind the chats of applications.
+ * @example A completed chat of 6 s is normal, and so is `GET /` without a token. A read with a token is not: it may have waited for MySQL.
+ */
+function isNormalWait({ request, status, isLate }: EndedRequest): boolean {
+  if (request.kind !== 'http' || status === undefined) return false;
+  if (status >= 500 || isLate) return false;
+  if (isExpensive(request)) return status === 200;
+  const isFromSpec = request.step !== undefined;
+  const needsNoDatabase = request.bearer.kind === 'none' || request.health === true;
+  return !isFromSpec && needsNoDatabase;
+}
+
+/** The ledgers of all targets, and what the run knows about its load on the cluster as a whole. */
 export class Ledgers {
   readonly #byTarget = new Map<string, Ledger>();
   #lastResponseMs = 0;
-  hasLostChat = false;
+  hasChatTimedOut = false;
   /** The last failure to reach Redis, or undefined while Redis is reachable. */
-  cacheGone: Outcome | undefined;
+  redisFailure: Outcome | undefined;
   readonly responseTimes = new ResponseTimes();
-  /** The requests that wait for their turn, oldest first, each with the function that starts it. */
-  readonly waiting = new Map<Visit<HttpRequest>, () => void>();
-  /** The exclusive visits. Only these can hold up a cheap request, and reading all the others would slow down a large cluster. */
-  readonly holders = new Set<Visit<HttpRequest>>();
-  /** For each kind of chat, whether its model is so slow that the nodes must take turns to call it. */
+  /** The requests that the scheduler has not admitted yet, oldest first, each with the function that starts it. */
+  readonly waiting = new Map<ActiveRequest<HttpRequest>, () => void>();
+  /** The active requests with `isExclusive`. Only these can hold up a cheap request, and reading all others would slow down a large run. */
+  readonly exclusiveRequests = new Set<ActiveRequest<HttpRequest>>();
+  /** For each kind of chat (chats that call the same models), whether its model is so slow that only one node at a time may call it. */
   readonly needsModelAlone = new Map<string, boolean>();
+  /** The kinds of chat of which at least one has ended. */
   readonly endedChatKinds = new Set<string>();
-  /** The keys of the probes that specs and declared routes need. */
+  /** The keys of the requests that the user's specs and routes need. */
   readonly specProbes = new Set<string>();
 
   constructor(
@@ -106,13 +134,14 @@ export class Ledgers {
     readonly clock: Pick<LoadMonitor, 'now' | 'unstarvedMsSince'>,
   ) {}
 
+  /** Returns the ledger of a target, given its name or a request to it. The ledger is created on first use. */
   of(target: string | ProbeRequest): Ledger {
     const name = typeof target === 'string' ? target : targetName(target);
     const existing = this.#byTarget.get(name);
     if (existing !== undefined) return existing;
-    const isNode =
-      typeof target !== 'string' && 'to' in target ? target.to.kind === 'node' : this.cluster.nodes.some(({ id }) => id === name);
-    const ledger: Ledger = { name, isNode, visits: new Set(), seen: [], unusual: [], longestWaitMs: 0 };
+    const hasDestination = typeof target !== 'string' && 'to' in target;
+    const isNode = hasDestination ? target.to.kind === 'node' : this.cluster.nodes.some(({ id }) => id === name);
+    const ledger: Ledger = { name, isNode, active: new Set(), ended: [], failedOrSlow: [], longestWaitMs: 0 };
     this.#byTarget.set(name, ledger);
     return ledger;
   }
@@ -125,41 +154,60 @@ export class Ledgers {
     return this.all.filter(({ isNode }) => isNode);
   }
 
-  /** Returns the ledgers whose requests may meet this one on a node. The balancer may choose any node of this cluster. */
-  sharing(request: HttpRequest): readonly Ledger[] {
+  /**
+   * Returns the ledgers whose requests may be served by the same node as this one. The balancer may choose any node of this cluster.
+   * @example For a request to `aisbf-3` these are `aisbf-3` and the balancer. For one to the balancer, all nodes and the balancer.
+   */
+  sharingNodeWith(request: HttpRequest): readonly Ledger[] {
+    // A neighbour is a node of another cluster.
     if (request.to.kind === 'neighbour') return [this.of(request)];
-    return [...(request.to.kind === 'node' ? [this.of(request)] : this.nodes), this.of(BALANCER)];
+    const nodes = request.to.kind === 'node' ? [this.of(request)] : this.nodes;
+    return [...nodes, this.of(BALANCER)];
   }
 
-  /** Notes that a request has ended. One that was not sent says nothing about its target. */
-  record(request: ProbeRequest, outcome: Outcome, sentMs: number, { isLate = false, isDoubted = false } = {}): void {
+  /** Notes that a request has ended. One that was not sent (`withheld`) says nothing about its target. */
+  record(request: ProbeRequest, outcome: Outcome, sentMs: number, { isLate = false, mayBeOwnFault = false } = {}): void {
     if (outcome.kind === 'withheld') return;
     const endMs = this.clock.now();
     const http = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
     const failure = outcome.kind === 'unanswered' ? outcome : undefined;
     const waitedMs = http?.headersMs ?? endMs - sentMs;
-    const isUnusual = failure !== undefined || isLate || isDoubted || ('to' in request && isSlow(waitedMs, 'chat'));
-    const unstarvedShare = isUnusual && endMs > sentMs ? this.clock.unstarvedMsSince(sentMs) / (endMs - sentMs) : 1;
-    const silentSinceMs = Math.max(sentMs, this.#lastResponseMs);
-    const seen: Seen = {
+    // Only requests to nodes and to the balancer have a destination. The slow reply of a store does not count here.
+    const tookLong = 'to' in request && isSlow(waitedMs, 'chat');
+    const wasSlow = tookLong || isLate;
+    // A gateway's 502 is a response, but it is kept with the failures if this run may have caused it.
+    const hasFailed = failure !== undefined || mayBeOwnFault;
+    const isFailedOrSlow = hasFailed || wasSlow;
+    const ended: EndedRequest = {
       request,
       sentMs,
       endMs,
       failure,
       status: http?.status,
       waitedMs,
-      silentSinceMs,
-      unstarvedShare,
+      silentSinceMs: Math.max(sentMs, this.#lastResponseMs),
+      unstarvedShare: isFailedOrSlow ? this.#unstarvedShare(sentMs, endMs) : 1,
       isLate,
-      isDoubted,
+      mayBeOwnFault,
     };
     const ledger = this.of(request);
-    ledger.seen.push(seen);
-    if (isUnusual) ledger.unusual.push(seen);
-    this.hasLostChat ||= chatOf(request) !== undefined && isTimeout(failure?.class ?? '');
-    if (showsOrdinaryWait(seen)) ledger.longestWaitMs = Math.max(ledger.longestWaitMs, waitedMs);
-    if (failure === undefined) [this.#lastResponseMs, ledger.stuckOn] = [endMs, undefined];
+    ledger.ended.push(ended);
+    if (isFailedOrSlow) ledger.failedOrSlow.push(ended);
+    if (failure === undefined) this.#recordResponse(ledger, ended);
+    else if (isChat(ended) && isTimeout(failure.class)) this.hasChatTimedOut = true;
+  }
+
+  #unstarvedShare(sentMs: number, endMs: number): number {
+    return endMs > sentMs ? this.clock.unstarvedMsSince(sentMs) / (endMs - sentMs) : 1;
+  }
+
+  #recordResponse(ledger: Ledger, ended: EndedRequest): void {
+    const { request, status, waitedMs, endMs } = ended;
+    this.#lastResponseMs = endMs;
+    ledger.stuckOn = undefined;
+    if (isNormalWait(ended)) ledger.longestWaitMs = Math.max(ledger.longestWaitMs, waitedMs);
     // A server error may follow a long wait for a store or a provider, so its duration is not a typical response time.
-    if (request.kind === 'http' && http !== undefined && http.status < 500) this.responseTimes.record(request, waitedMs);
+    const isTypical = status !== undefined && status < 500;
+    if (request.kind === 'http' && isTypical) this.responseTimes.record(request, waitedMs);
   }
 }

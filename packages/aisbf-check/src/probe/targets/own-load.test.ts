@@ -4,15 +4,29 @@ import { chat, get, node } from '../../../testing/probe/requests.js';
 import { hasFailedUnderOwnLoad } from './own-load.js';
 
 it.each([
-  ['headers-timeout', 11_000, 'n1', '/api/models', true],
-  ['headers-timeout', 11_000, 'n2', '/api/models', false],
-  ['headers-timeout', 11_000, 'n1', '/health', false],
-  ['closed', 2500, 'n1', '/health', true],
-  ['closed', 5, 'n1', '/health', false],
-] as const)('a read of n1 that ends with %s after %i ms, beside %s %s, is repeated: %s', (errorClass, tookMs, id, path, isRepeated) => {
+  {
+    name: 'times out beside a model listing on its node',
+    errorClass: 'headers-timeout',
+    tookMs: 11_000,
+    id: 'n1',
+    path: '/api/models',
+    isRepeated: true,
+  },
+  {
+    name: 'times out beside a model listing on another node',
+    errorClass: 'headers-timeout',
+    tookMs: 11_000,
+    id: 'n2',
+    path: '/api/models',
+    isRepeated: false,
+  },
+  { name: 'times out beside a cheap read', errorClass: 'headers-timeout', tookMs: 11_000, id: 'n1', path: '/health', isRepeated: false },
+  { name: 'is closed after a long wait', errorClass: 'closed', tookMs: 2500, id: 'n1', path: '/health', isRepeated: true },
+  { name: 'is closed at once', errorClass: 'closed', tookMs: 5, id: 'n1', path: '/health', isRepeated: false },
+] as const)('a read of n1 that $name is repeated: $isRepeated', ({ errorClass, tookMs, id, path, isRepeated }) => {
   const { ledgers, wait } = ledgersOf();
   const other = get(node(id), path);
-  ledgers.of(other).visits.add({ request: other, sentMs: 0 });
+  ledgers.of(other).active.add({ request: other, sentMs: 0 });
   wait(tookMs);
   const outcome = { kind: 'unanswered', class: errorClass, message: '' } as const;
   expect(hasFailedUnderOwnLoad(ledgers, { request: get(node('n1'), '/') }, outcome, 0)).toBe(isRepeated);
@@ -21,9 +35,9 @@ it.each([
 const chatOver = (provider: string) => chat(node('n1'), 'direct', [provider]);
 
 it.each([
-  [3000, false],
-  [50_000, true],
-])('the time-out of a chat after 60 s, behind a chat of %i ms, is in doubt: %s', (aheadMs, isInDoubt) => {
+  { ahead: 'a short chat', aheadMs: 3000, isInDoubt: false },
+  { ahead: 'a chat that took most of that time', aheadMs: 50_000, isInDoubt: true },
+])('the time-out of a chat after 60 s, behind $ahead, is in doubt: $isInDoubt', ({ aheadMs, isInDoubt }) => {
   const { ledgers, wait, send } = ledgersOf();
   send(chatOver('alpha'), aheadMs);
   wait(60_000 - aheadMs);
@@ -32,8 +46,8 @@ it.each([
 
 it('chats that hang together do not excuse each other', () => {
   const { ledgers, wait } = ledgersOf();
-  const visits = ['alpha', 'beta'].map((provider, sentMs) => ({ request: chatOver(provider), sentMs }));
-  for (const visit of visits) ledgers.of(visit.request).visits.add(visit);
+  const chats = ['alpha', 'beta'].map((provider, sentMs) => ({ request: chatOver(provider), sentMs }));
+  for (const active of chats) ledgers.of(active.request).active.add(active);
   wait(60_000);
-  expect(visits.map((visit) => hasFailedUnderOwnLoad(ledgers, visit, TIMEOUT, visit.sentMs))).toEqual([false, false]);
+  expect(chats.map((active) => hasFailedUnderOwnLoad(ledgers, active, TIMEOUT, active.sentMs))).toEqual([false, false]);
 });

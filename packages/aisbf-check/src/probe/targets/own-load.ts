@@ -1,46 +1,111 @@
 import { wasGivenUp } from '../../contracts/given-up.js';
+import { wasConnectionDropped } from '../../model/lost-connection.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { isExpensive, SLOW_CHAT_MS } from '../../patterns/standstills.js';
 import { mayShareProvider } from '../scheduler/node-turns.js';
-import type { Ledgers, Seen, Visit } from './ledger.js';
+import type { ActiveRequest, EndedRequest, Ledgers } from './ledger.js';
 
-/**
- * Returns true if other requests of this run may have made a request fail, so that nobody else is accused of it.
- * Call it as soon as the request has ended.
- */
-export function hasFailedUnderOwnLoad(ledgers: Ledgers, visit: Visit<HttpRequest>, outcome: Outcome, sentMs: number): boolean {
-  const { request } = visit;
-  // A node that was blocked closes a kept-alive connection as idle, although a request is waiting on it.
-  const wasClosed = outcome.kind === 'unanswered' && ['closed', 'reset'].includes(outcome.class) && request.fresh !== true;
-  if (!wasClosed && !wasGivenUp(request, outcome)) return false;
-  const nowMs = ledgers.clock.now();
-  const minOverlapMs = wasClosed || nowMs - sentMs >= 2 * SLOW_CHAT_MS ? SLOW_CHAT_MS : -1;
-  // The time-out of a chat starts again when the chat ahead has ended.
-  const sinceMs = request.chat !== undefined && outcome.kind === 'unanswered' && !wasClosed ? (sentMs + nowMs) / 2 : sentMs;
-  const shared = ledgers.sharing(request);
-  const ended = shared.flatMap(({ unusual }) => unusual);
-  const inFlight = shared.flatMap(({ visits }) => [...visits]).filter((other) => other !== visit);
-  const delayedIt = (other: Visit & Partial<Pick<Seen, 'endMs' | 'failure' | 'status'>>): boolean => {
-    const { sentMs: fromMs = nowMs + 1, endMs, failure, status } = other;
-    const wasServed = endMs !== undefined && failure === undefined && status !== 502 && status !== 504;
-    // Cheap requests that hang together do not explain each other, and the first of several chats has waited for none.
-    const mayBeAhead = wasServed || wasClosed || (isExpensive(other.request) && (request.chat === undefined || fromMs < sentMs));
-    return mayBeAhead && (endMs ?? nowMs) - Math.max(fromMs, sinceMs) > minOverlapMs;
-  };
-  const ledger = ledgers.of(request);
-  const wasCrowded = [...inFlight, ...ended].some(delayedIt);
-  if (!wasCrowded && !wasClosed) ledger.hasFailedAlone = true;
-  return wasCrowded && (wasClosed || ledger.hasFailedAlone !== true);
+// Decides whether this run delayed its own request, so that the cluster is not accused of it. An AISBF node has one event loop, which an
+// expensive request (a chat, a model listing or a login) can block for seconds. A ledger is the run's log of its requests to one target.
+
+/** Another request explains a long wait only if both were in flight together for more than this time, which is 1 s. */
+const MIN_OVERLAP_MS = SLOW_CHAT_MS;
+/** A wait below 2 s is too short to demand that overlap. Any overlap will do then, even one that is rounded to 0 ms. */
+const SHORT_WAIT = { belowMs: 2 * MIN_OVERLAP_MS, minOverlapMs: -1 } as const;
+/** With these statuses, a gateway says that it has stopped waiting for the node. */
+const GATEWAY_GAVE_UP: ReadonlySet<number | undefined> = new Set([502, 504]);
+
+/** A request that has just failed. */
+interface FailedRequest {
+  readonly request: HttpRequest;
+  readonly sentMs: number;
+  readonly endMs: number;
+  /** `closed` is a reused connection that the other side dropped. The other two mean that this tool, or a gateway, stopped waiting. */
+  readonly how: 'closed' | 'timed-out' | 'gateway-gave-up';
 }
 
-/** True if a late chat may have waited at its model for a chat of this run that was in time. A model may serve one call at a time. */
+/** Another request of this run. It has no `endMs` while it is in flight, and no `sentMs` before it is sent. */
+type OtherRequest = ActiveRequest & Partial<Pick<EndedRequest, 'endMs' | 'failure' | 'status'>>;
+
+/**
+ * Decides whether other requests of this run may have made a request fail. Call it as soon as the request has ended. It also notes in the
+ * ledger when a target times out without our help.
+ * @example `GET /` on `aisbf-1` times out while our `GET /api/models` is pending there: true. Beside our `GET /health`, which is cheap: false.
+ */
+export function hasFailedUnderOwnLoad(ledgers: Ledgers, active: ActiveRequest<HttpRequest>, outcome: Outcome, sentMs: number): boolean {
+  const { request } = active;
+  const how = failureThatLoadCanCause(request, outcome);
+  if (how === undefined) return false;
+  const failed: FailedRequest = { request, sentMs, endMs: ledgers.clock.now(), how };
+  const others = otherRequestsOnSameNode(ledgers, active);
+  const wasDelayedByUs = others.some((other) => mayHaveBeenAhead(other, failed) && hasOverlappedEnough(other, failed));
+  if (how === 'closed') return wasDelayedByUs;
+  // A target that has once timed out by itself is unhealthy, so our load excuses none of its later time-outs.
+  const ledger = ledgers.of(request);
+  if (!wasDelayedByUs) ledger.hasFailedAlone = true;
+  return wasDelayedByUs && ledger.hasFailedAlone !== true;
+}
+
+function failureThatLoadCanCause(request: HttpRequest, outcome: Outcome): FailedRequest['how'] | undefined {
+  // A node that was blocked closes a kept-alive connection as idle, although a request is waiting on it. `fresh` means a new connection.
+  if (wasConnectionDropped(outcome) && request.fresh !== true) return 'closed';
+  if (!wasGivenUp(request, outcome)) return undefined;
+  return outcome.kind === 'unanswered' ? 'timed-out' : 'gateway-gave-up';
+}
+
+/** Of the requests that have ended, only the failed and slow ones can have blocked the node. */
+function otherRequestsOnSameNode(ledgers: Ledgers, own: ActiveRequest<HttpRequest>): readonly OtherRequest[] {
+  const sameNode = ledgers.sharingNodeWith(own.request);
+  const active = sameNode.flatMap((ledger) => [...ledger.active]);
+  const ended = sameNode.flatMap((ledger) => ledger.failedOrSlow);
+  return [...active.filter((other) => other !== own), ...ended];
+}
+
+/**
+ * Decides whether the node may have worked on the other request while the failed one waited.
+ * @example A read timed out. A pending chat may have been ahead of it. Another read that hangs too was not, because both wait for the same thing.
+ */
+function mayHaveBeenAhead(other: OtherRequest, failed: FailedRequest): boolean {
+  // For a dropped connection, any request that waited at the same time shows that the node was blocked.
+  if (failed.how === 'closed') return true;
+  const gotResponse = other.endMs !== undefined && other.failure === undefined;
+  const wasServed = gotResponse && !GATEWAY_GAVE_UP.has(other.status);
+  if (wasServed) return true;
+  // The other request is still pending, or has failed too. It can have blocked the node only if it is expensive.
+  if (!isExpensive(other.request)) return false;
+  // Among chats that hang together, the first has waited for none of the others.
+  const wasSentEarlier = other.sentMs !== undefined && other.sentMs < failed.sentMs;
+  return failed.request.chat === undefined || wasSentEarlier;
+}
+
+/**
+ * Decides whether the two requests were in flight together for long enough to explain the failure.
+ * @example A chat timed out after 60 s. A chat that was in flight for its first 50 s explains that, but one that took 3 s does not.
+ */
+function hasOverlappedEnough(other: OtherRequest, { request, sentMs, endMs, how }: FailedRequest): boolean {
+  if (other.sentMs === undefined) return false;
+  // The time-out of a chat starts again when the chat ahead of it ends. So only the second half of its wait is examined.
+  const isChatTimeout = request.chat !== undefined && how === 'timed-out';
+  const examinedFromMs = isChatTimeout ? (sentMs + endMs) / 2 : sentMs;
+  const overlapMs = (other.endMs ?? endMs) - Math.max(other.sentMs, examinedFromMs);
+  const wasShortWait = how !== 'closed' && endMs - sentMs < SHORT_WAIT.belowMs;
+  return overlapMs > (wasShortWait ? SHORT_WAIT.minOverlapMs : MIN_OVERLAP_MS);
+}
+
+/**
+ * Decides whether a chat that exceeded its latency limit may have queued at its model behind another chat of this run. A model may serve
+ * one call at a time, whichever node it comes from.
+ * @example Two chats over `alpha` start together, with a limit of 5 s. One takes 4 s on `aisbf-1`, so the 8 s on `aisbf-2` are excused.
+ */
 export function hasWaitedAtModel(ledgers: Ledgers, request: HttpRequest, sentMs: number): boolean {
-  const wasAhead = ({ request: other, endMs, failure, isLate, isDoubted }: Seen): boolean =>
-    failure === undefined &&
-    (!isLate || isDoubted) &&
-    endMs > sentMs + SLOW_CHAT_MS &&
-    other.kind === 'http' &&
-    mayShareProvider(other, request);
-  return ledgers.all.some(({ unusual }) => unusual.some(wasAhead));
+  const wasAhead = (other: EndedRequest): boolean => {
+    if (other.request.kind !== 'http' || other.failure !== undefined) return false;
+    // If the other chat was late without an excuse, the model is too slow even for one call.
+    const showsSlowModel = other.isLate && !other.mayBeOwnFault;
+    if (showsSlowModel) return false;
+    const hasOverlapped = other.endMs > sentMs + MIN_OVERLAP_MS;
+    return hasOverlapped && mayShareProvider(other.request, request);
+  };
+  return ledgers.all.some(({ failedOrSlow }) => failedOrSlow.some(wasAhead));
 }

@@ -1,95 +1,148 @@
-import { isPlainObject } from 'es-toolkit';
-import { COOLDOWN_FAILURES, failuresIfBroken, failuresIfRejected } from '../../contracts/failure-counts.js';
+import { COOLDOWN_FAILURES, failuresIfBroken } from '../../contracts/failure-counts.js';
 import type { Failover } from '../../engine/chat/failover.js';
-import { isUserProviderName } from '../../engine/probes/chat.js';
-import { failureText } from '../../model/failure-text.js';
 import { destinationName } from '../../model/key.js';
-import { isTimeout } from '../../model/lost-connection.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
-import { type ChatResult, isLateCompletion, isUncounted, NEVER_SENT } from './chat-result.js';
+import { type ChatResult, countsAgainstProvider, isCompletion, isLateCompletion, isUncounted } from './chat-result.js';
 import { LateChats } from './late-chats.js';
+import { isDeclaredRouteCall, isWorking, linkFailureOf, type ProviderLink, riskOf, wouldRejectionStartCooldown } from './provider-link.js';
 import { UnknownProviderGuard } from './unknown-provider-guard.js';
-
-function describeFailure({ stream, providers }: ChatHarm, result: ChatResult): string {
-  const call = stream ? 'stream' : 'chat';
-  const already = providers?.length === 1 ? 'already' : 'is in a route that already';
-  if (result.kind === 'unanswered') return `${already} left a ${call} unanswered (${failureText(result.class)})`;
-  if (result.status !== 200) return `${already} failed a ${call} with status ${result.status}`;
-  return `${already} ${stream ? 'broke off a stream' : 'returned a malformed response'}`;
-}
-
-export function countsAgainstProvider(result: ChatResult): boolean {
-  if (result.kind === 'unanswered') return !NEVER_SENT.has(result.class);
-  return result.code === 'in-cooldown' || (result.reachedProvider && result.code !== 'completed');
-}
-
-/** The balancer made this error itself. No provider is blamed, because each provider of the chat has already completed a direct chat. */
-const isBalancerError = ({ to }: HttpRequest, result: ChatResult): boolean =>
-  to.kind === 'balancer' && result.kind === 'meaning' && result.code === 'gateway-error';
-
-const isCompletion = (result: ChatResult): boolean => result.kind === 'meaning' && result.code === 'completed';
-
-function troubleOf(result: ChatResult): Failure['trouble'] {
-  if (result.kind === 'unanswered') return isTimeout(result.class) ? 'time-out' : 'error';
-  if (result.code === 'in-cooldown') return 'cooldown';
-  return result.needsStream ? 'needs-stream' : 'error';
-}
 
 export interface FailedCall {
   readonly node: string;
   readonly provider: string;
 }
 
-interface Failure {
-  readonly why: string;
-  /** With `needs-stream`, the provider rejects only plain chats. */
-  readonly trouble: 'cooldown' | 'time-out' | 'needs-stream' | 'error' | 'earlier-run';
-}
-
-/** What the run knows about one provider on one target. A target is a node id or the name of a neighbouring cluster. */
-interface Link {
-  readonly name: string;
-  readonly provider: string;
-  readonly target: string;
-  /** The most failures that the node may have counted for this run since the provider last completed a chat there. */
-  failures: number;
-  /** Set once a direct chat has completed, or was refused without a call of the provider. */
-  control?: 'completed' | 'refused';
-  /** The last failure that a response showed. */
-  failure?: Failure | undefined;
-  /** The chat that clears the failures which a spare has hidden. */
-  reset?: HttpRequest | undefined;
-}
-
-const isWorking = ({ control, failure }: Link): boolean => control === 'completed' && failure === undefined;
-
-/** The failure of such a chat is known to belong to one link. */
-const isPlain = ({ to, chat }: HttpRequest): boolean => to.kind !== 'balancer' && chat?.kind === 'direct' && chat.stream !== true;
-
-const isRouteCall = ({ chat }: HttpRequest): boolean => chat?.declared !== undefined && chat.kind !== 'direct';
-
 /**
- * Counts failures for each node and provider, as a release does. A chat goes out if its worst outcome starts no cooldown, or if its node has
- * shown that it reaches those providers. The one exception is the call that a declared route always gets.
+ * Keeps the run from disabling an LLM provider in production. Each AISBF node counts the failures of each provider. At 3
+ * (`COOLDOWN_FAILURES`), it disables the provider on all nodes, for applications too: a cooldown. The guard keeps the same count for each
+ * link, which is one provider on one node, and forbids the chats that could start a cooldown.
+ *
+ * A direct chat names one provider. A route tries several providers, its members. A route is declared if the user named it in the cluster
+ * file or in a spec. The parameter `targets` lists the nodes that may serve a chat: one node, or several if it goes through the balancer.
  */
 export class ProviderGuard {
-  readonly #links = new Map<string, Map<string, Link>>();
+  readonly #linksByProvider = new Map<string, Map<string, ProviderLink>>();
   readonly #respondingTargets = new Set<string>();
+  /** The other clusters, such as staging, to which the run has sent requests. */
   readonly #neighbours = new Set<string>();
   readonly #unknownProviders = new UnknownProviderGuard();
+  /** The links on which a chat completed after its latency limit. */
   readonly #lateChats = new LateChats();
-  /** The first target of each declared route, and of each of its calls. */
+  /** The target that first got each declared route (`rotation/support`), and each call of a route (`spec greets as admin`). */
   readonly #firstTargets = new Map<string, string>();
+  /** The declared routes that have failed, each with the target on which it failed (`routeOnTarget`). */
   readonly #failedRoutes = new Set<string>();
 
   /** @param harmAllowed true if the user accepts cooldowns; the guard then forbids nothing */
   constructor(readonly harmAllowed: boolean) {}
 
+  /**
+   * Returns why a chat must not be sent, or undefined if it may be sent.
+   * @example
+   * `alpha` has failed on `aisbf-1`, and works on `aisbf-2`. A rotation over `alpha` and `beta` may go to `aisbf-2` if `beta` works there too.
+   * For `aisbf-1` the result is "alpha already failed a chat with status 500 on aisbf-1".
+   */
+  forbids(request: HttpRequest, targets: readonly string[]): string | undefined {
+    const { chat } = request;
+    if (this.harmAllowed || chat === undefined) return undefined;
+    // `sentinel` holds the name of a route whose members are unknown.
+    if (chat.sentinel !== undefined) return this.#unknownProviders.forbids(chat.sentinel);
+    if (!chat.providers) return 'the providers that this chat may reach are unknown, so they cannot be protected';
+    const links = this.#linksOf(request, targets).filter((link) => this.#mayReach(request, link));
+    const riskyLinks = links.filter((link) => riskOf(link, request, this.#lateChats) !== undefined);
+    const [firstRisky] = riskyLinks;
+    if (firstRisky === undefined || this.#isSentDespiteRisk(request, riskyLinks, links)) return undefined;
+    return riskOf(firstRisky, request, this.#lateChats);
+  }
+
+  /** The balancer is assumed to skip a node that has never responded, unless a failure is already recorded there. */
+  #mayReach({ to }: HttpRequest, { target, lastFailure }: ProviderLink): boolean {
+    if (to.kind !== 'balancer') return true;
+    return this.#respondingTargets.has(target) || lastFailure !== undefined;
+  }
+
+  /**
+   * Decides on the one exception. Applications call a declared route anyway, and the user wants to know whether it works. So each call of
+   * such a route goes to one target even if a member has failed, unless there is a safer target.
+   * @example `beta` has failed on every node. A spec's chat over `alpha` and `beta` goes to the first node, and to no other.
+   */
+  #isSentDespiteRisk(request: HttpRequest, riskyLinks: readonly ProviderLink[], links: readonly ProviderLink[]): boolean {
+    const declared = request.chat?.declared;
+    if (declared === undefined || !isDeclaredRouteCall(request)) return false;
+    const hasRouteFailedHere = this.#failedRoutes.has(routeOnTarget(declared.route, request));
+    if (hasRouteFailedHere) return false;
+    const hasSaferTarget = riskyLinks.some(({ provider }) => this.#worksWellOnSomeNode(provider));
+    if (hasSaferTarget) return false;
+    const haveAllFailedEarlier = links.every(({ lastFailure }) => lastFailure?.kind === 'earlier-run');
+    if (haveAllFailedEarlier) return false;
+    // A node serves nothing else while it waits for a slow member. So such a route gets one call in all, and not one for each spec.
+    const hasSlowMember = riskyLinks.some((link) => this.#isSlow(link));
+    const wasRouteCalled = this.#firstTargets.has(declared.route);
+    if (hasSlowMember && wasRouteCalled) return false;
+    const firstTargetOfCall = this.#firstTargets.get(declared.call);
+    return firstTargetOfCall === undefined || firstTargetOfCall === destinationName(request.to);
+  }
+
+  #worksWellOnSomeNode(provider: string): boolean {
+    const linksInCluster = this.#linksTo(provider).filter(({ target }) => !this.#neighbours.has(target));
+    return linksInCluster.some((link) => isWorking(link) && !this.#lateChats.has(link.name));
+  }
+
+  #isSlow({ name, lastFailure }: ProviderLink): boolean {
+    return lastFailure?.kind === 'time-out' || this.#lateChats.has(name);
+  }
+
+  /**
+   * Decides whether a chat that timed out may be sent again. The first attempt may yet fail at its provider, so each provider must be known
+   * to work. A stream is not repeated, because one failed stream starts a cooldown.
+   * @example A direct chat over `alpha` is repeated if `alpha` has completed a chat on `aisbf-2`, and is failing or late on no node.
+   */
+  allowsRepeat({ chat }: HttpRequest): boolean {
+    if (this.harmAllowed) return true;
+    if (chat?.providers === undefined || chat.stream === true) return false;
+    return chat.providers.every((provider) => this.#worksWithoutTrouble(provider));
+  }
+
+  #worksWithoutTrouble(provider: string): boolean {
+    const links = this.#linksTo(provider);
+    const hasTrouble = ({ name, lastFailure }: ProviderLink): boolean => lastFailure !== undefined || this.#lateChats.has(name);
+    return links.some(isWorking) && !links.some(hasTrouble);
+  }
+
+  /**
+   * Decides whether a declared route failed only because an earlier direct chat of this run had raised a member's count. That member's
+   * cooldown then begins at the route's first try, and AISBF spends all further tries on it. A second call skips the member, as the calls of
+   * applications do. Call this before `record`.
+   * @example A direct chat has failed on `alpha`, and `beta` works. The rotation over both fails, and its error counts failures only for `alpha`.
+   */
+  wasSpoiledByDirectChat(request: HttpRequest, targets: readonly string[], result: ChatResult | undefined): boolean {
+    const links = this.#linksOf(request, targets);
+    const failedNow = result?.kind === 'response' ? (result.countedProviders ?? []) : [];
+    if (!isDeclaredRouteCall(request) || failedNow.length === 0) return false;
+    const failedBefore = links.filter(({ lastFailure }) => lastFailure?.kind === 'error').map(({ provider }) => provider);
+    const hadAllFailedBefore = failedNow.every((provider) => failedBefore.includes(provider));
+    return hadAllFailedBefore && links.some(isWorking);
+  }
+
+  /**
+   * Returns the direct chats to send before this chat, so that it is safe. Each sets the count of a working provider to 0, and is returned
+   * only once.
+   * @example `alpha` may have rejected 2 chats of a rotation that `beta` then completed. A third such chat first needs a direct chat to `alpha`.
+   */
+  takeResets(request: HttpRequest, targets: readonly string[]): readonly HttpRequest[] {
+    const needsReset = (link: ProviderLink): boolean => isWorking(link) && wouldRejectionStartCooldown(link, request);
+    const links = this.#linksOf(request, targets).filter(needsReset);
+    const resetChats = links.flatMap(({ resetChat }) => resetChat ?? []);
+    for (const link of links) link.resetChat = undefined;
+    return resetChats;
+  }
+
   /** Takes over a failure from an earlier run, so that this run does not add a second one. */
   failedEarlier({ node, provider }: FailedCall): void {
     const link = this.#link(provider, node);
     link.failures = COOLDOWN_FAILURES;
-    link.failure = { why: 'failed an earlier attempt', trouble: 'earlier-run' };
+    link.lastFailure = { description: 'failed an earlier attempt', kind: 'earlier-run' };
+    // If the members of a route were unknown, `provider` holds the name of that route.
     this.#unknownProviders.stop(provider, 'a call failed in an earlier attempt');
   }
 
@@ -99,161 +152,113 @@ export class ProviderGuard {
   }
 
   recordSending({ chat, to }: HttpRequest): void {
-    if (to.kind === 'neighbour') this.#neighbours.add(destinationName(to));
+    const target = destinationName(to);
+    if (to.kind === 'neighbour') this.#neighbours.add(target);
     if (chat?.declared === undefined) return;
-    for (const name of [chat.declared.route, chat.declared.call])
-      if (!this.#firstTargets.has(name)) this.#firstTargets.set(name, destinationName(to));
+    for (const name of [chat.declared.route, chat.declared.call]) {
+      if (!this.#firstTargets.has(name)) this.#firstTargets.set(name, target);
+    }
   }
 
-  /** Records the result of a chat. @param targets the node that served it, or all candidates if that is unknown */
+  /**
+   * Updates the counts with the result of a chat.
+   * @param targets the node that served the chat, or all that may have served it
+   * @example A direct chat over `alpha` on `aisbf-3` gets the provider's 500, so that link's count rises by 2. A completion sets it to 0.
+   */
   record(request: HttpRequest, targets: readonly string[], result: ChatResult): void {
     const { chat } = request;
     if (chat?.sentinel !== undefined) this.#unknownProviders.record(chat.sentinel, result);
     if (!chat?.providers || isBalancerError(request, result)) return;
     const links = this.#linksOf(request, targets);
     if (countsAgainstProvider(result)) {
-      if (chat.declared) this.#failedRoutes.add(routeKey(chat.declared.route, request));
-      for (const link of links.filter(({ provider }) => !isUncounted(result, provider))) {
-        link.failures += failuresIfBroken(chat);
-        link.failure = { why: describeFailure(chat, result), trouble: troubleOf(result) };
-      }
+      if (chat.declared) this.#failedRoutes.add(routeOnTarget(chat.declared.route, request));
+      countFailure(links, chat, result);
       return;
     }
-    const isLate = isLateCompletion(result);
-    if (isLate) for (const { name } of links) this.#lateChats.recordLate(name, request);
-    else if (chat.confirms !== undefined && isCompletion(result)) this.#lateChats.withdraw(chat.confirms);
-    // Only a direct chat on a known node shows that a provider works. A rotation may have failed over to another provider.
+    this.#recordLateness(links, request, result);
+    // Only a direct chat on a known node shows that a provider works. A route may have failed over to another provider.
     if (chat.kind !== 'direct' || targets.length > 1) return;
     for (const link of links) {
-      if (isCompletion(result)) this.#recordSuccess(link, isLate);
-      else if (result.kind === 'meaning') link.control ??= 'refused';
+      if (isCompletion(result)) this.#recordSuccess(link, isLateCompletion(result));
+      else if (result.kind === 'response') link.directChat ??= 'refused';
     }
   }
 
-  #recordSuccess(link: Link, isLate: boolean): void {
-    link.control = 'completed';
-    if (!isLate) this.#lateChats.recordInTime(link.name);
-    // A provider that needs a stream would fail the next plain chat again.
-    if (link.failure?.trouble === 'needs-stream') return;
-    link.failures = 0;
-    link.failure = undefined;
+  /** The runner repeats a late chat once. If that repeat is in time, the late chat was chance and is forgotten. */
+  #recordLateness(links: readonly ProviderLink[], request: HttpRequest, result: ChatResult): void {
+    const repeatedKey = request.chat?.confirms;
+    if (isLateCompletion(result)) {
+      for (const { name } of links) this.#lateChats.recordLate(name, request);
+    } else if (repeatedKey !== undefined && isCompletion(result)) {
+      this.#lateChats.withdraw(repeatedKey);
+    }
   }
 
-  /** Counts the rejections that a completed route may have hidden. */
-  recordFailover({ chat, to }: HttpRequest, { node, answeredBy, passedOver }: Failover): void {
-    // A member may also have failed so badly that its cooldown has begun. One reset after each declared call shows that.
-    const isFirstInDoubt = answeredBy === undefined && this.#firstTargets.get(chat?.declared?.call ?? '') === destinationName(to);
-    if (answeredBy !== undefined && isWorking(this.#link(answeredBy, node))) this.#link(answeredBy, node).failures = 0;
+  #recordSuccess(link: ProviderLink, isLate: boolean): void {
+    link.directChat = 'completed';
+    if (!isLate) this.#lateChats.recordInTime(link.name);
+    // A provider that only streams would reject the next chat that is not streamed, so its failure stays.
+    if (link.lastFailure?.kind === 'needs-stream') return;
+    link.failures = 0;
+    link.lastFailure = undefined;
+  }
+
+  /**
+   * Counts the rejections that a completed route may have hidden. A node counts a member's rejection even if the next member responds.
+   * @example `beta` completed a rotation that may have tried `alpha` first. The count of `beta` drops to 0, and that of `alpha` rises.
+   */
+  recordFailover(request: HttpRequest, { node, answeredBy, passedOver }: Failover): void {
+    if (answeredBy !== undefined) {
+      const link = this.#link(answeredBy, node);
+      if (isWorking(link)) link.failures = 0;
+    }
+    // If it is unknown which member responded, another may have failed so badly that its cooldown has begun. A count just below the limit
+    // makes the reset chat due at once, and that chat reveals a cooldown. Doing so on the first target of each declared call is enough.
+    const needsResetAtOnce = answeredBy === undefined && this.#isFirstTargetOfCall(request);
     for (const { provider, failures, reset } of passedOver) {
       const link = this.#link(provider, node);
-      link.failures += isFirstInDoubt ? COOLDOWN_FAILURES - 1 : failures;
-      link.reset = reset;
+      link.failures += needsResetAtOnce ? COOLDOWN_FAILURES - 1 : failures;
+      link.resetChat = reset;
     }
   }
 
-  /** Returns the chats that clear the count of each working provider which would go into cooldown if it rejected this chat. */
-  takeResets(request: HttpRequest, targets: readonly string[]): readonly HttpRequest[] {
-    const due = this.#linksOf(request, targets).filter((link) => isWorking(link) && link.reset && isNearCooldown(link, request));
-    const resets = due.flatMap(({ reset }) => reset ?? []);
-    for (const link of due) link.reset = undefined;
-    return resets;
+  #isFirstTargetOfCall({ chat, to }: HttpRequest): boolean {
+    return chat?.declared !== undefined && this.#firstTargets.get(chat.declared.call) === destinationName(to);
   }
 
-  /**
-   * True if a route failed only because the run's control chat had failed before it. The member's cooldown then begins at its first try, and
-   * a release spends all further tries on it. The next call skips that member, as the calls of applications do.
-   */
-  wasSpoiledByControl(request: HttpRequest, targets: readonly string[], result: ChatResult | undefined): boolean {
-    const counted = result?.kind === 'meaning' ? (result.countedProviders ?? []) : [];
-    const links = this.#linksOf(request, targets);
-    const hadFailed = (provider: string): boolean => links.some((link) => link.provider === provider && link.failure?.trouble === 'error');
-    return isRouteCall(request) && counted.length > 0 && counted.every(hadFailed) && links.some(isWorking);
+  /** Returns a link for each provider of the chat on each target. */
+  #linksOf({ chat }: HttpRequest, targets: readonly string[]): readonly ProviderLink[] {
+    const providers = chat?.providers ?? [];
+    return targets.flatMap((target) => providers.map((provider) => this.#link(provider, target)));
   }
 
-  /** A chat that was given up may yet fail at its provider. So it is repeated only if each of its providers is known to work. */
-  allowsRepeat({ chat }: HttpRequest): boolean {
-    const works = (provider: string): boolean => {
-      const links = this.#linksTo(provider);
-      return links.some(isWorking) && links.every(({ name, failure }) => failure === undefined && !this.#lateChats.has(name));
-    };
-    return this.harmAllowed || (chat?.stream !== true && chat?.providers?.every(works) === true);
+  #linksTo(provider: string): readonly ProviderLink[] {
+    return [...(this.#linksByProvider.get(provider)?.values() ?? [])];
   }
 
-  /** Returns why a chat must not be sent, or undefined. */
-  forbids(request: HttpRequest, targets: readonly string[]): string | undefined {
-    const { chat, to } = request;
-    if (this.harmAllowed || chat === undefined) return undefined;
-    if (chat.sentinel !== undefined) return this.#unknownProviders.forbids(chat.sentinel);
-    if (!chat.providers) return 'the providers that this chat may reach are unknown, so they cannot be protected';
-    const mayServe = ({ target, failure }: Link): boolean =>
-      to.kind !== 'balancer' || failure !== undefined || this.#respondingTargets.has(target);
-    const links = this.#linksOf(request, targets).filter(mayServe);
-    const risky = links.filter((link) => this.#riskOf(link, request) !== undefined);
-    const [first] = risky;
-    return first === undefined || this.#isOneCall(request, risky, links) ? undefined : this.#riskOf(first, request);
-  }
-
-  #riskOf(link: Link, request: HttpRequest): string | undefined {
-    const { provider, target, failure } = link;
-    if (failure === undefined && !this.#lateChats.allows(link.name, request, isPlain(request)))
-      return `${provider} already completed a chat too late on ${target}`;
-    if (isPlain(request) && link.failures + failuresIfBroken({ kind: 'direct' }) < COOLDOWN_FAILURES) return undefined;
-    if (failure !== undefined) return isHarmlessAfter(failure, provider, request) ? undefined : `${provider} ${failure.why} on ${target}`;
-    // A reset that is still due is sent before the chat.
-    const lacksReset = isNearCooldown(link, request) && link.reset === undefined;
-    if (isWorking(link)) return lacksReset ? `${provider} may have rejected the last chats on ${target}` : undefined;
-    // A route may have the key or the role that a direct chat lacks, and then only the route can show that its provider works.
-    if (link.control === 'refused' && isRouteCall(request)) return undefined;
-    return `${provider} has not completed a direct chat on ${target}, and one failure of this chat could put it into cooldown`;
-  }
-
-  /**
-   * A declared route is what applications call anyway, so each of its calls goes to one target even if a member has failed. No other node may
-   * reach that member, so no target works better.
-   */
-  #isOneCall(request: HttpRequest, risky: readonly Link[], links: readonly Link[]): boolean {
-    const declared = request.chat?.declared;
-    if (declared === undefined || !isRouteCall(request) || this.#failedRoutes.has(routeKey(declared.route, request))) return false;
-    const isLate = ({ name }: Link): boolean => this.#lateChats.has(name);
-    const worksElsewhere = ({ provider }: Link): boolean =>
-      this.#linksTo(provider).some((other) => isWorking(other) && !isLate(other) && !this.#neighbours.has(other.target));
-    if (risky.some(worksElsewhere) || links.every(({ failure }) => failure?.trouble === 'earlier-run')) return false;
-    // A slow member would block its node again for each further call.
-    const isSlow = risky.some((link) => link.failure?.trouble === 'time-out' || isLate(link));
-    if (isSlow && this.#firstTargets.has(declared.route)) return false;
-    const target = destinationName(request.to);
-    return (this.#firstTargets.get(declared.call) ?? target) === target;
-  }
-
-  #linksOf({ chat }: HttpRequest, targets: readonly string[]): readonly Link[] {
-    return targets.flatMap((target) => (chat?.providers ?? []).map((provider) => this.#link(provider, target)));
-  }
-
-  #linksTo(provider: string): readonly Link[] {
-    return [...(this.#links.get(provider)?.values() ?? [])];
-  }
-
-  #link(provider: string, target: string): Link {
-    const byTarget = this.#links.get(provider) ?? new Map<string, Link>();
+  /** Returns the link, which it creates on first use. */
+  #link(provider: string, target: string): ProviderLink {
+    const byTarget = this.#linksByProvider.get(provider) ?? new Map<string, ProviderLink>();
     const link = byTarget.get(target) ?? { name: JSON.stringify([target, provider]), provider, target, failures: 0 };
-    this.#links.set(provider, byTarget.set(target, link));
+    byTarget.set(target, link);
+    this.#linksByProvider.set(provider, byTarget);
     return link;
   }
 }
 
-function isHarmlessAfter({ trouble }: Failure, provider: string, request: HttpRequest): boolean {
-  // A route does not call a provider in cooldown.
-  if (trouble === 'cooldown') return isRouteCall(request);
-  if (trouble === 'needs-stream' && request.chat?.stream === true) return true;
-  // A node counts the failures of a user's own provider anew for each request, and only a stream can reach 3 by itself.
-  const isStream = isPlainObject(request.body) && request.body['stream'] === true;
-  return trouble === 'error' && isUserProviderName(provider) && !isStream;
+/** Any provider of the chat may be the one that failed. So each gets the worst count, unless the response says that its count is 0. */
+function countFailure(links: readonly ProviderLink[], chat: ChatHarm, result: ChatResult): void {
+  for (const link of links) {
+    if (isUncounted(result, link.provider)) continue;
+    link.failures += failuresIfBroken(chat);
+    link.lastFailure = linkFailureOf(chat, result);
+  }
 }
 
-/** A provider that completed a control chat accepts the other built-in chats too. It may reject a stream, or what the user wrote. */
-function isNearCooldown({ failures }: Link, { chat, step }: HttpRequest): boolean {
-  const mayBeRejected = chat?.stream === true || step !== undefined || (chat?.declared !== undefined && chat.variant === undefined);
-  return chat !== undefined && mayBeRejected && failures > 0 && failures + failuresIfRejected(chat) >= COOLDOWN_FAILURES;
+/** The balancer made this error itself. It counts against no provider, because each provider of the chat has completed a direct chat. */
+function isBalancerError({ to }: HttpRequest, result: ChatResult): boolean {
+  const isGatewayError = result.kind === 'response' && result.code === 'gateway-error';
+  return to.kind === 'balancer' && isGatewayError;
 }
 
-const routeKey = (route: string, { to }: HttpRequest): string => JSON.stringify([route, destinationName(to)]);
+const routeOnTarget = (route: string, { to }: HttpRequest): string => JSON.stringify([route, destinationName(to)]);

@@ -5,61 +5,76 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { pause } from '../transports/pause.js';
 import { RateLimitPace } from './rate-limit-pace.js';
 
-const targetOf = ({ to }: HttpRequest): string => destinationName(to);
-/** Names a target together with the identity that calls it, such as `node-1 alice`, because a node limits each token separately. */
-const callerOf = (request: HttpRequest): string => `${targetOf(request)} ${request.factors.identity ?? request.bearer.kind}`;
+/** A gateway (the balancer, or a proxy in front of a node) limits all our requests together. Its key is the target, such as `aisbf-1`. */
+const gatewayLimitKey = ({ to }: HttpRequest): string => destinationName(to);
 
+/** A node limits each token separately. Its key is the target with the caller, such as `aisbf-1 alice`. */
+const nodeLimitKey = ({ to, factors, bearer }: HttpRequest): string => `${destinationName(to)} ${factors.identity ?? bearer.kind}`;
+
+/** Slows the run down for each rate limit that it has hit. Requests are not paced until a limit has rejected one. */
 export class RateLimits {
-  // A key of these maps is a target (`targetOf`) for the limit of a gateway, or a caller (`callerOf`) for the limit of a node.
-  readonly #acceptedCounts = new Map<string, number>();
-  readonly #paces = new Map<string, RateLimitPace>();
+  readonly #acceptedByLimit = new Map<string, number>();
+  readonly #pacesByLimit = new Map<string, RateLimitPace>();
 
   constructor(
     readonly now: () => number,
     readonly signal: AbortSignal,
   ) {}
 
-  /** Waits until the request may be sent. Returns false at once if that would be later than `latestMs`. */
+  isPaced(request: HttpRequest): boolean {
+    return this.#pacesOf(request).length > 0;
+  }
+
+  /** Waits until each limit has a slot for the request. Returns false at once if that would be later than `latestMs`. */
   async waitForSlot(request: HttpRequest, latestMs: number): Promise<boolean> {
     for (const pace of this.#pacesOf(request)) {
-      for (;;) {
-        const waitMs = pace.reserveSlot(this.now());
-        if (waitMs <= 0 || this.signal.aborted) break;
+      // Another request may take the slot during the pause, so the reservation is tried again after it.
+      let waitMs = pace.reserveSlot(this.now());
+      while (waitMs > 0 && !this.signal.aborted) {
         if (this.now() + waitMs > latestMs) return false;
         await pause(waitMs, this.signal);
+        waitMs = pace.reserveSlot(this.now());
       }
     }
     return true;
   }
 
-  isPaced(request: HttpRequest): boolean {
-    return this.#pacesOf(request).length > 0;
-  }
-
-  /** Learns from a response. Returns the rejection if the request should be sent again. */
+  /**
+   * Adjusts the pace to a response. Returns the rejection if the request should be sent again, and undefined if the response is final.
+   * @example After 60 requests, `aisbf-1` itself returns 429 to `alice`. Her requests to that node are paced, and those of `admin` are not.
+   */
   record(request: HttpRequest, http: HttpResponse, sentMs: number): LimitResponse | undefined {
     const rejection = clientRateLimitIn(http);
     if (rejection === undefined) {
-      this.#countAccepted(targetOf(request));
-      // A node applies its limit after authentication, and exempts /health.
-      if (request.health !== true && http.status !== 401 && http.status !== 403) this.#countAccepted(callerOf(request));
-      for (const pace of this.#pacesOf(request)) pace.recordAccepted();
+      this.#recordAccepted(request, http.status);
       return undefined;
     }
     // The `rate-limit` token exists to test the rate limit, so its rejections are expected.
     if (request.bearer.kind === 'rate-limit') return undefined;
-    const limitKey = rejection.by === 'node' ? callerOf(request) : targetOf(request);
-    const pace = this.#paces.get(limitKey) ?? new RateLimitPace(this.#acceptedCounts.get(limitKey) ?? 0, this.now());
-    this.#paces.set(limitKey, pace);
-    return pace.recordRejected(rejection, sentMs, this.now()) ? rejection : undefined;
+    const limitKey = rejection.by === 'node' ? nodeLimitKey(request) : gatewayLimitKey(request);
+    const accepted = this.#acceptedByLimit.get(limitKey) ?? 0;
+    const pace = this.#pacesByLimit.get(limitKey) ?? new RateLimitPace(accepted, this.now());
+    this.#pacesByLimit.set(limitKey, pace);
+    const shouldResend = pace.recordRejected(rejection, sentMs, this.now());
+    return shouldResend ? rejection : undefined;
   }
 
-  #countAccepted(name: string): void {
-    this.#acceptedCounts.set(name, (this.#acceptedCounts.get(name) ?? 0) + 1);
+  #recordAccepted(request: HttpRequest, status: number): void {
+    this.#countAccepted(gatewayLimitKey(request));
+    // A node applies its limit after authentication, and exempts /health.
+    const hasFailedAuthentication = status === 401 || status === 403;
+    const wasCountedByNode = !hasFailedAuthentication && request.health !== true;
+    if (wasCountedByNode) this.#countAccepted(nodeLimitKey(request));
+    for (const pace of this.#pacesOf(request)) pace.recordAccepted();
+  }
+
+  #countAccepted(limitKey: string): void {
+    this.#acceptedByLimit.set(limitKey, (this.#acceptedByLimit.get(limitKey) ?? 0) + 1);
   }
 
   #pacesOf(request: HttpRequest): readonly RateLimitPace[] {
-    if (this.#paces.size === 0) return [];
-    return [callerOf(request), targetOf(request)].map((name) => this.#paces.get(name)).filter((pace) => pace !== undefined);
+    if (this.#pacesByLimit.size === 0) return [];
+    const limitKeys = [nodeLimitKey(request), gatewayLimitKey(request)];
+    return limitKeys.flatMap((limitKey) => this.#pacesByLimit.get(limitKey) ?? []);
   }
 }

@@ -10,14 +10,16 @@ interface Statistics {
   count: number;
 }
 
+/** Response times are grouped by endpoint, and into these two groups. Every request that is no chat counts as a read. */
 export const ALL_READS = 'reads';
 export const ALL_CHATS = 'chats';
 
-/** The query is dropped, because most probes add a random query to bypass caches. */
+/** Returns a name such as `GET /health`. The query is dropped, because most probes add a random query to bypass caches. */
 export const endpointOf = ({ method, path }: HttpRequest): string => `${method} ${path.split('?', 1)[0]}`;
 
 const groupsOf = (request: HttpRequest): readonly string[] => (request.chat === undefined ? [endpointOf(request), ALL_READS] : [ALL_CHATS]);
 
+/** Keeps the slowest response time of each group, over all targets, so that time-outs can be shortened to what this cluster needs. */
 export class ResponseTimes {
   readonly #groups = new Map<string, Statistics>();
 
@@ -28,7 +30,10 @@ export class ResponseTimes {
     }
   }
 
-  /** Returns a time-out of at least `minMs` that no slow response would reach, or undefined if the group has too few responses. */
+  /**
+   * Returns a time-out of at least `minMs` that no slow response would reach, or undefined if the group has too few responses.
+   * @example `GET /health` took 5, 5, 5, 5 and 700 ms. With `minMs` 2000 the result is 7000. After only four responses it is undefined.
+   */
   safeTimeoutMs(group: string, minMs: number): number | undefined {
     const { slowestMs = 0, count = 0 } = this.#groups.get(group) ?? {};
     return count < MIN_RESPONSES ? undefined : Math.max(minMs, SLOWEST_FACTOR * slowestMs);

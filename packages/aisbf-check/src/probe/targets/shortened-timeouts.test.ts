@@ -1,13 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { clusterOf, LIMITS } from '../../../testing/probe/clusters.js';
 import { ledgersOf, TIMEOUT } from '../../../testing/probe/ledgers.js';
 import { chat, node } from '../../../testing/probe/requests.js';
-import { DEFAULT_TIMEOUTS_MS } from '../../cluster-file/timeouts.js';
 import { sqlRequest } from '../../engine/probes/sql.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Ledgers } from './ledger.js';
-import { extensionMs, isOverdue, shortenedTimeoutMs } from './shortened-timeouts.js';
+import { isOverdue, shortenedTimeoutMs } from './shortened-timeouts.js';
 
 const read = (path: string, node = 'a'): HttpRequest => ({
   kind: 'http',
@@ -105,29 +103,4 @@ describe('a request is overdue', () => {
     const known = ledgersAfter({ timeouts: 1, responses: [5, 5, 5, 5, 5] });
     expect(overdueAfter(known, { ...read('/health'), effect: 'mutates' })).toBe(Number.POSITIVE_INFINITY);
   });
-});
-
-const DEFAULT_LIMITS = { ...LIMITS, ...DEFAULT_TIMEOUTS_MS, observeMs: 10_000, declaredTimeouts: [] };
-
-it.each([
-  ['nothing', [], DEFAULT_LIMITS, 5, 0],
-  ['its limit again in a run that watches', ['spends'], DEFAULT_LIMITS, 5, 11_000],
-  ['four times the wait on another node', [], DEFAULT_LIMITS, 6000, 24_000],
-  ['no more than a chat', [], DEFAULT_LIMITS, 30_000, 49_000],
-  ['nothing if the user chose its limit', ['spends'], { ...DEFAULT_LIMITS, declaredTimeouts: ['headersTimeoutMs'] }, 6000, 0],
-] as const)('at its time-out, a read gets %s', (_, allow, limits, otherMs, moreMs) => {
-  const { ledgers, send, wait } = ledgersOf(clusterOf([], { allow, limits }));
-  send(read('/'), 40_000);
-  send(read('/', 'b'), otherMs);
-  wait(11_000);
-  expect(extensionMs(ledgers, { request: read('/'), limitMs: 11_000 }, 40_000 + otherMs, 11_000)).toBe(moreMs);
-});
-
-it.each([
-  ['a', 11_000],
-  ['b', 0],
-])('the limit of a read of %s starts again after a chat on a, which leaves %i ms', (id, moreMs) => {
-  const { ledgers, send } = ledgersOf();
-  send(chat(node('a'), 'direct', ['alpha']), 13_000);
-  expect(extensionMs(ledgers, { request: read('/', id) }, 0, 11_000)).toBe(moreMs);
 });

@@ -1,15 +1,11 @@
-import { once } from 'es-toolkit';
-import { wasGivenUp } from '../../contracts/given-up.js';
-import type { Outcome, SideProbe } from '../../model/observation.js';
+import type { SideProbe } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import { isSlow } from '../../patterns/slow-thresholds.js';
-import { isExpensive, SLOW_CHAT_MS } from '../../patterns/standstills.js';
-import { allowsOverlap } from '../scheduler/node-turns.js';
-import { possibleTargetsOf } from '../scheduler/required-locks.js';
+import { SLOW_CHAT_MS } from '../../patterns/standstills.js';
 import type { Ledger, Ledgers } from './ledger.js';
 
-// An AISBF node serves no other request while it waits for some types of provider (docs/internals/aisbf 12.B 11). The side probe, an
-// unrecorded `GET /`, shows whether it does.
+// An AISBF node serves no other request while it waits for some types of provider (docs/internals/aisbf 12.B 11). A side probe shows whether
+// that is happening. It is a `GET /` that is sent beside a slow request. It needs no store and no provider, so it is slow only if the whole
+// node is blocked.
 
 /**
  * Sends the side probe once the node has a free slot. Resolves to true if the node responded.
@@ -17,110 +13,87 @@ import type { Ledger, Ledgers } from './ledger.js';
  */
 export type SendSideProbe = (node: string, confirmStart?: () => boolean) => Promise<boolean>;
 
-/** A node alternates between the requests in its queue, so one quick response may have slipped in between them. */
-const QUICK_RESPONSES_IN_ROW = 2;
-/** This is half the default time-out of a read, which leaves the other half to the side probe. */
+/** Call this when the slow request has ended. It returns the timing of the side probe, or undefined if there is none to report. */
+type StopSideProbe = () => SideProbe | undefined;
+
+/** A request through the balancer hangs after this time. It is about half the default time-out, which leaves the rest to the side probe. */
 const HANGING_MS = 5000;
 
-/** Sends the side probe if a chat becomes slow. */
-function probeBesideChat(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest): () => SideProbe | undefined {
-  const { clock } = ledgers;
-  let hasEnded = false;
-  let probe: { readonly atMs: number; waitedMs?: number } | undefined;
-  const begin = (): boolean => {
-    if (!hasEnded) probe = { atMs: clock.now() };
-    return !hasEnded;
-  };
-  const timer = setTimeout(async () => {
-    const isAnswered = request.to.kind === 'node' && (await send(request.to.id, begin));
-    if (probe === undefined) return;
-    const waitedMs = clock.now() - probe.atMs;
-    // A side probe that failed quickly proves nothing. One that timed out shows a blocked node.
-    probe = isAnswered || waitedMs >= SLOW_CHAT_MS ? { ...probe, waitedMs } : undefined;
-  }, SLOW_CHAT_MS);
-  return () => {
-    clearTimeout(timer);
-    hasEnded = true;
-    return probe && { atMs: probe.atMs, waitedMs: probe.waitedMs ?? clock.now() - probe.atMs };
-  };
-}
+/** A side probe that fails within a second (`SLOW_CHAT_MS`) met a node that is down. One that fails later has waited for a blocked node. */
+export const showsBlockedNode = (hasResponded: boolean, waitedMs: number): boolean => !hasResponded && waitedMs >= SLOW_CHAT_MS;
 
-/** A request that hangs may wait for the balancer or for a node. Only a request to the nodes at the same time tells these apart. */
-function probeBesideBalancer(ledgers: Ledgers, send: SendSideProbe): () => SideProbe | undefined {
-  const { clock } = ledgers;
-  const respondedMs = new Map<string, number>();
-  let atMs: number | undefined;
-  let hasEnded = false;
-  const poll = async (node: Ledger): Promise<void> => {
-    while (!hasEnded && !respondedMs.has(node.name)) {
-      const sentMs = clock.now();
-      node.sideProbe ??= send(node.name).then((isAnswered) => {
-        node.sideProbe = undefined;
-        return !isAnswered && clock.now() - sentMs >= SLOW_CHAT_MS;
-      });
-      if (!(await node.sideProbe)) respondedMs.set(node.name, clock.now());
-    }
-  };
-  const timer = setTimeout(() => {
-    atMs = clock.now();
-    for (const node of ledgers.nodes) void poll(node);
-  }, HANGING_MS);
-  return () => {
-    clearTimeout(timer);
-    hasEnded = true;
-    if (atMs === undefined) return undefined;
-    const halfTimeMs = (atMs + clock.now()) / 2;
-    const silentNodes = ledgers.nodes.map(({ name }) => name).filter((name) => (respondedMs.get(name) ?? Infinity) > halfTimeMs);
-    return { atMs, waitedMs: clock.now() - atMs, silentNodes };
-  };
-}
-
-/** Call the result when the request has ended. */
-export function startSideProbe(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest): (() => SideProbe | undefined) | undefined {
+/** Starts a timer that sends side probes if the request becomes slow. Only chats and requests through the balancer get them. */
+export function startSideProbe(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest): StopSideProbe | undefined {
   if (request.to.kind === 'balancer') return probeBesideBalancer(ledgers, send);
-  return request.chat && probeBesideChat(ledgers, send, request);
-}
-
-/** Polls a node until it has caught up. After abandoned work, any response shows that. */
-async function pollUntilFree(ledgers: Ledgers, send: SendSideProbe, node: string, untilMs: number, abandoned?: HttpRequest): Promise<void> {
-  const { clock } = ledgers;
-  for (let quickResponses = 0; quickResponses < QUICK_RESPONSES_IN_ROW && clock.now() < untilMs; ) {
-    const sentMs = clock.now();
-    const isAnswered = await send(node);
-    const waitedMs = clock.now() - sentMs;
-    // A node that fails at once is down, not busy.
-    if (isAnswered || waitedMs < SLOW_CHAT_MS) ledgers.of(node).stuckOn = undefined;
-    if (abandoned ? ledgers.of(node).stuckOn === undefined : !isAnswered) return;
-    quickResponses = isSlow(waitedMs, 'response') ? 0 : quickResponses + 1;
-  }
-}
-
-/** Waiting does not help a node that is never quick, or has stopped responding. */
-function isWorthWaitingFor({ seen }: Ledger): boolean {
-  const sinceFailure = seen.slice(seen.findLastIndex(({ failure }) => failure !== undefined) + 1);
-  return sinceFailure.some(({ waitedMs }) => !isSlow(waitedMs, 'responseOnBusyMachine'));
+  return request.chat === undefined ? undefined : probeBesideChat(ledgers, send, request);
 }
 
 /**
- * The requests of applications pile up behind a long request of ours, and a node goes on with one that its client has given up.
- * Call this before the request is recorded. The next request then waits for its node, for as long once more at most.
+ * Measures whether a slow chat blocks its node. One side probe is sent when the chat has taken a second.
+ * @example A chat on `aisbf-1` takes 6 s. The side probe reports a `waitedMs` of about 5000 if the node is blocked, and of a few ms if not.
  */
-export function noteBacklog(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest, outcome: Outcome, tookMs: number): void {
-  if (!isExpensive(request) || request.to.kind === 'neighbour' || !isSlow(tookMs, 'chat')) return;
-  const isAbandoned = wasGivenUp(request, outcome);
-  if (!isAbandoned && !isSlow(tookMs, 'stalledResponse')) return;
-  const untilMs = ledgers.clock.now() + tookMs;
-  for (const node of possibleTargetsOf(request, ledgers.cluster)) {
-    const ledger = ledgers.of(node);
-    if (isAbandoned ? ledger.seen.at(-1)?.status === undefined : !isWorthWaitingFor(ledger)) continue;
-    ledger.stuckOn = isAbandoned ? request : undefined;
-    ledger.backlog = once(() => pollUntilFree(ledgers, send, node, untilMs, ledger.stuckOn));
-  }
+function probeBesideChat({ clock }: Ledgers, send: SendSideProbe, { to }: HttpRequest): StopSideProbe {
+  let hasChatEnded = false;
+  let probe: { readonly atMs: number; readonly waitedMs?: number } | undefined;
+  const confirmStart = (): boolean => {
+    if (hasChatEnded) return false;
+    probe = { atMs: clock.now() };
+    return true;
+  };
+  const timer = setTimeout(async () => {
+    if (to.kind !== 'node') return;
+    const hasResponded = await send(to.id, confirmStart);
+    if (probe === undefined) return;
+    const waitedMs = clock.now() - probe.atMs;
+    const isMeaningful = hasResponded || showsBlockedNode(hasResponded, waitedMs);
+    probe = isMeaningful ? { ...probe, waitedMs } : undefined;
+  }, SLOW_CHAT_MS);
+  return () => {
+    clearTimeout(timer);
+    hasChatEnded = true;
+    if (probe === undefined) return undefined;
+    // If the side probe is still pending, its wait so far is reported.
+    return { atMs: probe.atMs, waitedMs: probe.waitedMs ?? clock.now() - probe.atMs };
+  };
 }
 
-export async function waitForBacklog(ledgers: Ledgers, request: HttpRequest): Promise<void> {
-  // The time limit of a spec's later step is already running.
-  const letsApplicationsPass = isExpensive(request) && !allowsOverlap(ledgers) && !request.step?.isFollowUp;
-  const backlogs = ledgers.sharing(request).flatMap(({ backlog, stuckOn }) => (stuckOn || letsApplicationsPass ? (backlog ?? []) : []));
-  if (backlogs.length > 0) await Promise.all(backlogs.map((wait) => wait()));
+/**
+ * Finds out whether a request that hangs at the balancer waits for the balancer or for a node, by probing every node meanwhile. A node is
+ * silent if it stays blocked for more than half of the time from then until the request ends.
+ * @example A request hangs for 11 s, so the nodes are probed from second 5. Only `aisbf-2` has not responded by second 8: it is silent.
+ */
+function probeBesideBalancer(ledgers: Ledgers, send: SendSideProbe): StopSideProbe {
+  const { clock } = ledgers;
+  const unblockedAtMs = new Map<string, number>();
+  let startedMs: number | undefined;
+  let hasRequestEnded = false;
+  const probeUntilUnblocked = async (node: Ledger): Promise<void> => {
+    while (!hasRequestEnded && !unblockedAtMs.has(node.name)) {
+      const isBlocked = await sharedSideProbe(ledgers, send, node);
+      if (!isBlocked) unblockedAtMs.set(node.name, clock.now());
+    }
+  };
+  const timer = setTimeout(() => {
+    startedMs = clock.now();
+    for (const node of ledgers.nodes) void probeUntilUnblocked(node);
+  }, HANGING_MS);
+  return () => {
+    clearTimeout(timer);
+    hasRequestEnded = true;
+    if (startedMs === undefined) return undefined;
+    const halfTimeMs = (startedMs + clock.now()) / 2;
+    const wasSilent = (node: string): boolean => (unblockedAtMs.get(node) ?? Number.POSITIVE_INFINITY) > halfTimeMs;
+    const silentNodes = ledgers.nodes.map(({ name }) => name).filter(wasSilent);
+    return { atMs: startedMs, waitedMs: clock.now() - startedMs, silentNodes };
+  };
+}
+
+/** Resolves to true if the node is blocked. All requests that hang at the same time share one pending side probe for each node. */
+function sharedSideProbe({ clock }: Ledgers, send: SendSideProbe, node: Ledger): Promise<boolean> {
+  const sentMs = clock.now();
+  node.sideProbe ??= send(node.name).then((hasResponded) => {
+    node.sideProbe = undefined;
+    return showsBlockedNode(hasResponded, clock.now() - sentMs);
+  });
+  return node.sideProbe;
 }

@@ -13,56 +13,64 @@ const PROVIDER_FAILURES: ReadonlySet<string> = new Set([
 /** A node or a provider may have caused these failures. `garbage` is a response that fits no expected format. */
 const AMBIGUOUS_FAILURES: ReadonlySet<string> = new Set(['internal-error', 'gateway-error', 'garbage']);
 
-/** After this many ambiguous failures without any completed chat, a provider is blamed. The failing nodes have the providers in common. */
+/** After this many ambiguous failures without any completed chat, a provider is suspected, because the nodes have the providers in common. */
 const MAX_AMBIGUOUS_FAILURES = 2;
 
 interface RouteState {
   readonly hasCompletedChat: boolean;
   readonly ambiguousFailures: number;
+  /** Set once the route gets no more chats. It continues the sentence "the members of ROUTE are unknown, and ...". */
   readonly stopReason?: string;
 }
 
 const UNTRIED_ROUTE: RouteState = { hasCompletedChat: false, ambiguousFailures: 0 };
 
 /**
- * Protects the providers behind a route when it is unknown which providers the route uses. Repeated failures may disable a provider on all
- * nodes. So one provider failure stops the route's chats on every node. If only a node fails, the next node is still tried.
+ * Protects the providers behind a route (its members) when the run cannot find out which they are. After repeated failures, AISBF disables
+ * a provider on all nodes. So one failure of a provider stops the route's chats on every node. If only a node fails, the next node is tried.
  */
 export class UnknownProviderGuard {
   readonly #routes = new Map<string, RouteState>();
 
   record(route: string, result: ChatResult): void {
     const state = this.#routes.get(route) ?? UNTRIED_ROUTE;
-    if (state.stopReason === undefined) this.#routes.set(route, withResult(state, result));
+    if (state.stopReason === undefined) this.#routes.set(route, stateAfter(state, result));
   }
 
   stop(route: string, stopReason: string): void {
     this.#routes.set(route, { ...UNTRIED_ROUTE, stopReason });
   }
 
+  /** Returns why the route gets no more chats, or undefined if it still does. */
   forbids(route: string): string | undefined {
     const stopReason = this.#routes.get(route)?.stopReason;
     return stopReason === undefined ? undefined : `the members of ${route} are unknown, and ${stopReason}`;
   }
 }
 
-/** In the reasons, "them" refers to the route's providers. */
-function withResult(state: RouteState, result: ChatResult): RouteState {
-  if (result.kind === 'unanswered')
-    return NEVER_SENT.has(result.class) ? state : withAmbiguousFailure(state, `no response (${failureText(result.class)})`);
-  if (result.code === 'completed') {
-    return result.failedOver === true
-      ? { ...state, stopReason: 'an earlier response says that one of them failed' }
-      : { ...state, hasCompletedChat: true };
+/**
+ * Decides whether the result of a chat stops its route.
+ * @example One `upstream-failed` stops it. One `internal-error` does not, but a time-out after that does. A refused connection never does.
+ */
+function stateAfter(state: RouteState, result: ChatResult): RouteState {
+  if (result.kind === 'unanswered') {
+    if (NEVER_SENT.has(result.class)) return state;
+    return stateAfterAmbiguousFailure(state, `no response (${failureText(result.class)})`);
   }
-  if (PROVIDER_FAILURES.has(result.code))
-    return { ...state, stopReason: `one of them already failed: ${failureText(result.code)}, HTTP ${result.status}` };
-  return AMBIGUOUS_FAILURES.has(result.code) ? withAmbiguousFailure(state, `${failureText(result.code)}, HTTP ${result.status}`) : state;
+  if (result.code === 'completed') {
+    if (result.failedOver === true) return { ...state, stopReason: 'an earlier response says that one of them failed' };
+    return { ...state, hasCompletedChat: true };
+  }
+  const failure = `${failureText(result.code)}, HTTP ${result.status}`;
+  if (PROVIDER_FAILURES.has(result.code)) return { ...state, stopReason: `one of them already failed: ${failure}` };
+  if (AMBIGUOUS_FAILURES.has(result.code)) return stateAfterAmbiguousFailure(state, failure);
+  return state;
 }
 
-function withAmbiguousFailure(state: RouteState, failure: string): RouteState {
+function stateAfterAmbiguousFailure(state: RouteState, failure: string): RouteState {
   const updated = { ...state, ambiguousFailures: state.ambiguousFailures + 1 };
-  if (updated.hasCompletedChat || updated.ambiguousFailures < MAX_AMBIGUOUS_FAILURES) return updated;
+  const isProviderSuspected = !updated.hasCompletedChat && updated.ambiguousFailures >= MAX_AMBIGUOUS_FAILURES;
+  if (!isProviderSuspected) return updated;
   const stopReason = `${MAX_AMBIGUOUS_FAILURES} nodes failed the same way, which a provider may have caused: ${failure}`;
   return { ...updated, stopReason };
 }

@@ -1,105 +1,69 @@
+import { takeRightWhile } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest, ProbeRequest, TlsRequest } from '../../model/probe-request.js';
 import { needsTokenLookup } from '../../patterns/series.js';
-import { isSlow } from '../../patterns/slow-thresholds.js';
-import { MIN_WAITS_IF_BUSY } from '../../patterns/slowness.js';
-import { countSeparateIncidents } from '../../patterns/time-spans.js';
-import { withheldOutcome } from '../scheduler/permissions.js';
-import { countsAgainstTarget, isTimedOut, type Ledger, type Ledgers, type Seen } from './ledger.js';
-import { isStoreHanging, longestQueueMs } from './shortened-timeouts.js';
+import { countsAgainstTarget, type EndedRequest, type Failure, gotResponse, isTimedOut, type Ledgers } from './ledger.js';
 
-// Decides whether a target is still worth a request, so that a run over a sick cluster ends soon.
+// A circuit breaker: the run stops calling a node or balancer that does not respond, so that it need not wait for every time-out.
+// A ledger is the run's log of its requests to one target.
 
-/** One of these errors is enough to give up on a target. A refused connection is not listed, because trying again costs no time. */
+/** One of these errors is enough to give up on a target that never responded. A refused connection is not, because trying costs no time. */
 const UNREACHABLE: ReadonlySet<ErrorClass | undefined> = new Set(['connect-timeout', 'unreachable', 'proxy'] as const);
-/** A target that never responded is given up after this many time-outs, or after `limits.perNode` time-outs if that is more. */
+/** A target that never responded is given up after this many time-outs, or after `limits.perNode` (its concurrency) if that is more. */
 const MIN_TIMEOUTS_TO_GIVE_UP = 3;
+/** A node that has responded before is given up after this many time-outs in a row. */
+const MIN_TIMEOUTS_IN_ROW = 12;
+/** This many of those time-outs must be the node's own fault: their requests needed no store and no provider. */
+const MIN_TIMEOUTS_OF_NODE_ITSELF = 2;
+
 /**
- * A target that has responded before is given up after `all` time-outs in a row. At least `ownFault` of these time-outs must be the
- * target's own fault: the requests needed no store and no provider.
+ * Decides whether the run has given up on the target. If so, it returns an earlier failure, to report instead of sending the request.
+ * @example
+ * `aisbf-2` has never responded, and `limits.perNode` is 4. It is given up after 4 time-outs, or after one `connect-timeout`.
+ * If it had responded before, it would take 12 time-outs in a row.
  */
-const TIMEOUTS_IN_ROW_TO_GIVE_UP = { all: 12, ownFault: 2 } as const;
-/** This many slow responses show that a target is slow for every request. More requests would take minutes and add nothing. */
-const MIN_RESPONSES_TO_CALL_SLOW = 8;
-
-/** Returns the failure to report in place of further requests, if those that were seen show that they are pointless. */
-function failureAfter({ limits }: Cluster, seen: readonly Seen[], isOwnFault: (request: ProbeRequest) => boolean): Outcome | undefined {
-  const maxTimeouts = Math.max(MIN_TIMEOUTS_TO_GIVE_UP, limits.perNode);
-  const { failure } = seen.find((one) => UNREACHABLE.has(one.failure?.class)) ?? seen.filter(isTimedOut)[maxTimeouts - 1] ?? {};
-  const lastResponse = seen.findLastIndex((one) => one.failure === undefined);
-  const inRow = seen.slice(lastResponse + 1).filter(isTimedOut);
-  const ownFaults = inRow.filter(({ request }) => isOwnFault(request));
-  const hasStopped = inRow.length >= TIMEOUTS_IN_ROW_TO_GIVE_UP.all && ownFaults.length >= TIMEOUTS_IN_ROW_TO_GIVE_UP.ownFault;
-  if (failure === undefined || (lastResponse >= 0 && !hasStopped)) return undefined;
-  // A proxy's error already says what is unreachable and what to do.
-  return failure.class === 'proxy' ? failure : { ...failure, message: `${failure.message} (known unreachable, not probed again)` };
-}
-
-function needsOnlyNode(request: ProbeRequest, cluster: Cluster): boolean {
-  if (request.kind !== 'http' || request.method !== 'GET' || request.step !== undefined || request.jar !== undefined) return false;
-  return request.needsCache !== true && !needsTokenLookup(request, cluster);
-}
-
-/** Returns the failure to report instead of sending the request, if the run has given up on the target. */
 export function knownFailure(ledgers: Ledgers, request: HttpRequest | TlsRequest): Outcome | undefined {
   const { cluster } = ledgers;
   const ledger = ledgers.of(request);
-  if (!ledger.unusual.some(({ failure }) => failure !== undefined)) return undefined;
-  // Only a node can be blamed for a time-out. Behind a balancer, other nodes may still respond.
-  return failureAfter(cluster, ledger.seen.filter(countsAgainstTarget), (sent) => ledger.isNode && needsOnlyNode(sent, cluster));
+  if (ledger.failedOrSlow.every(gotResponse)) return undefined;
+  const history = ledger.ended.filter(countsAgainstTarget);
+  const failure = decisiveFailure(history, cluster);
+  if (failure === undefined) return undefined;
+  const hasNeverResponded = !history.some(gotResponse);
+  // A balancer that has once responded is never given up, because some of its nodes may still respond.
+  const hasNodeStopped = ledger.isNode && hasStoppedResponding(history, cluster);
+  if (!hasNeverResponded && !hasNodeStopped) return undefined;
+  // The error of this tool's own HTTP proxy already says what is unreachable and what to do.
+  return failure.class === 'proxy' ? failure : { ...failure, message: `${failure.message} (known unreachable, not probed again)` };
 }
 
-/** Requests on a new connection are left out, because connecting alone may be slow. */
-const isComparableRead = ({ request, status }: Seen): boolean =>
-  status !== undefined && request.kind === 'http' && !(request.chat || request.fresh || request.step) && request.to.kind !== 'neighbour';
-
-/** Returns undefined if too few reads were timed. */
-function quickestMsOf({ seen }: Ledger): number | undefined {
-  const reads = seen.filter(isComparableRead);
-  return reads.length < MIN_RESPONSES_TO_CALL_SLOW ? undefined : reads.reduce((least, { waitedMs }) => Math.min(least, waitedMs), Infinity);
-}
-
-export const hasOnlySlowResponses = (ledger: Ledger): boolean =>
-  ledger.unusual.length >= MIN_RESPONSES_TO_CALL_SLOW && isSlow(quickestMsOf(ledger) ?? 0, 'stalledResponse');
-
-export function isAlwaysSlow(ledgers: Ledgers, ledger: Ledger): boolean {
-  if (!hasOnlySlowResponses(ledger)) return false;
-  const quickestMs = quickestMsOf(ledger) ?? 0;
-  // On a busy cluster a whole burst may wait in one queue. Only many waits in a row tell a slow node from that.
-  const reads = ledger.seen.filter(isComparableRead).map(({ sentMs, endMs }) => ({ fromMs: sentMs, toMs: endMs }));
-  if (quickestMs <= longestQueueMs(ledgers, ledger) && countSeparateIncidents(reads) < MIN_WAITS_IF_BUSY) return false;
-  return ledgers.all.some((other) => isSlow(quickestMs, 'stalledResponse', quickestMsOf(other) ?? quickestMs));
+/** Returns the first failure that shows the target to be unreachable, or else the time-out with which it reached the maximum. */
+function decisiveFailure(history: readonly EndedRequest[], { limits }: Cluster): Failure | undefined {
+  const unreachable = history.find(({ failure }) => UNREACHABLE.has(failure?.class));
+  if (unreachable !== undefined) return unreachable.failure;
+  const maxTimeouts = Math.max(MIN_TIMEOUTS_TO_GIVE_UP, limits.perNode);
+  const timeouts = history.filter(isTimedOut);
+  return timeouts[maxTimeouts - 1]?.failure;
 }
 
 /**
- * Returns a skipped outcome for a read or chat to a target that is always slow. Writes and clean-up are always sent. Requests that sample
- * which nodes a balancer uses are also always sent, because a smaller sample could miss a node.
+ * Decides whether a node that used to respond has stopped.
+ * @example 12 time-outs of `GET /` in a row show that. 20 time-outs of chats do not, because a provider or a store may be what hangs.
  */
-export function skipIfSlow(ledgers: Ledgers, request: HttpRequest): Outcome | undefined {
-  const { to, chat, effect, fresh } = request;
-  const ledger = ledgers.of(request);
-  const isAlwaysSent = (chat === undefined && effect !== 'read') || (to.kind === 'balancer' && fresh === true);
-  if (isAlwaysSent || !isAlwaysSlow(ledgers, ledger)) return undefined;
-  const seconds = ((quickestMsOf(ledger) ?? 0) / 1000).toFixed(1);
-  return withheldOutcome(
-    'known-slow',
-    `${to.kind === 'balancer' ? 'the balancer' : ledger.name} takes ${seconds} s or more for every response`,
-  );
+function hasStoppedResponding(history: readonly EndedRequest[], cluster: Cluster): boolean {
+  const sinceLastResponse = takeRightWhile(history, (ended) => !gotResponse(ended));
+  const timeouts = sinceLastResponse.filter(isTimedOut);
+  const timeoutsOfNodeItself = timeouts.filter(({ request }) => needsOnlyNode(request, cluster));
+  return timeouts.length >= MIN_TIMEOUTS_IN_ROW && timeoutsOfNodeItself.length >= MIN_TIMEOUTS_OF_NODE_ITSELF;
 }
 
-/**
- * Skips a request to a node that is stuck on a request of this run, if a store hangs or another node waits for the same provider. Its
- * time-out would accuse the node or the balancer.
- */
-export function skipIfStuck(ledgers: Ledgers, request: HttpRequest): Outcome | undefined {
-  if (request.step !== undefined || (request.chat === undefined && request.effect !== 'read')) return undefined;
-  const silentNodes = request.to.kind === 'balancer' ? ledgers.nodes.filter(({ seen }) => seen.slice(-1).some(isTimedOut)) : [];
-  if (2 * silentNodes.length > ledgers.cluster.nodes.length && isStoreHanging(ledgers))
-    return withheldOutcome('waited-too-long', 'a store hangs, and most nodes behind the balancer have stopped responding');
-  const providersOf = ({ stuckOn }: Ledger): readonly string[] => (stuckOn?.to.kind === 'node' && stuckOn.chat?.providers) || [];
-  const hasCompany = (node: Ledger): boolean =>
-    providersOf(node).some((provider) => ledgers.nodes.some((other) => other !== node && providersOf(other).includes(provider)));
-  const stuck = ledgers.sharing(request).find((node) => node.stuckOn !== undefined && (isStoreHanging(ledgers) || hasCompany(node)));
-  return stuck && withheldOutcome('waited-too-long', `${stuck.name} is still busy with a request that this run gave up`);
+/** True if a node can serve the request without MySQL, Redis or a provider. */
+function needsOnlyNode(request: ProbeRequest, cluster: Cluster): boolean {
+  if (request.kind !== 'http' || request.method !== 'GET') return false;
+  // It is unknown what the request of a user's spec needs.
+  if (request.step !== undefined) return false;
+  const hasDashboardSession = request.jar !== undefined;
+  const needsMysql = hasDashboardSession || needsTokenLookup(request, cluster);
+  return !needsMysql && request.needsCache !== true;
 }

@@ -1,16 +1,18 @@
 import { interpretResponse } from '../../contracts/reading.js';
 import { destinationName } from '../../model/key.js';
+import { wasConnectionDropped } from '../../model/lost-connection.js';
 import type { Outcome } from '../../model/observation.js';
 import { OPENAI_HEADERS } from '../../model/openai-headers.js';
 import { pathRoot } from '../../model/path-root.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
+/** The User-Agent of OpenAI's Python client, which a firewall in front of AISBF is likely to accept. */
 const CLIENT_USER_AGENT = OPENAI_HEADERS.Python['user-agent'];
+/** A request without an override carries the User-Agent of aisbf-check. */
+const OUR_USER_AGENT = undefined;
 
 /** Firewall rules respond with these statuses. */
 const FIREWALL_STATUSES: readonly number[] = [400, 401, 403, 404, 406, 418, 451];
-
-const OUR_USER_AGENT = undefined;
 
 /**
  * Control requests are harmless copies of a rejected request, sent with these User-Agents in turn. The order is irregular, so that a
@@ -20,24 +22,28 @@ const CONTROL_USER_AGENTS = [CLIENT_USER_AGENT, CLIENT_USER_AGENT, OUR_USER_AGEN
 
 type SendControl = (request: HttpRequest, userAgent: string | undefined) => Promise<Outcome>;
 
-const isDropped = (outcome: Outcome): boolean => outcome.kind === 'unanswered' && ['closed', 'reset'].includes(outcome.class);
-
+/** True if the response has a firewall's status, and comes from a balancer or proxy instead of an AISBF node. */
 function isRejectedByFirewall(request: HttpRequest, outcome: Outcome): boolean {
   const response = interpretResponse(request, outcome);
   return FIREWALL_STATUSES.includes(response.status ?? 0) && response.isFromGateway;
 }
 
-/** Returns the target, method and first path segment of a request. Firewall rules often apply only to such a scope. */
+/** Returns the target, method and start of the path, such as `aisbf-1 GET /api/u`. Firewall rules often apply only to such a scope. */
 const scopeOf = ({ to, method, path }: HttpRequest): string => `${destinationName(to)} ${method} ${pathRoot(path)}`;
 
 /** Returns a copy of a read or chat that has no side effect, or undefined for a write. A chat with an empty body reaches no provider. */
 function controlFor({ kind, key, factors, to, bearer, method, path, chat, effect }: HttpRequest): HttpRequest | undefined {
-  if (chat === undefined && effect !== 'read') return undefined;
+  const isWrite = chat === undefined && effect !== 'read';
+  if (isWrite) return undefined;
   const emptyBody = method === 'POST' ? { body: {} } : {};
   return { kind, key, factors, to, bearer, method, path, effect: 'read', fresh: true, ...emptyBody };
 }
 
-/** Returns true if every control request with the client's User-Agent is accepted, and every one with ours is rejected. */
+/**
+ * Decides whether the User-Agent is why a request is rejected. Every control request with the client's User-Agent must be accepted, and
+ * every one with ours must be rejected.
+ * @example The five control requests get 200, 200, 403, 403 and 200 from nginx: true. If the first gets 403 too: false, and no more are sent.
+ */
 async function dependsOnUserAgent(control: HttpRequest, send: SendControl): Promise<boolean> {
   for (const userAgent of CONTROL_USER_AGENTS) {
     const outcome = await send(control, userAgent);
@@ -54,25 +60,29 @@ async function dependsOnUserAgent(control: HttpRequest, send: SendControl): Prom
  */
 export class UserAgents {
   readonly #acceptingScopes = new Set<string>();
-  readonly #controlResultsByScope = new Map<string, Promise<boolean>>();
+  readonly #isUserAgentTheCauseByScope = new Map<string, Promise<boolean>>();
   readonly #switchedTargets = new Set<string>();
-  /** Whether a dropped connection may still be a firewall's reaction to the User-Agent. */
-  #areDropsSuspect = true;
+  #hasNodeDroppedConnection = false;
 
   constructor(readonly send: SendControl) {}
 
   /** Returns the User-Agent to send to the request's target, or undefined for ours. */
-  userAgentFor({ to }: HttpRequest): string | undefined {
-    return this.#switchedTargets.has(destinationName(to)) ? CLIENT_USER_AGENT : undefined;
+  userAgentFor(request: HttpRequest): string | undefined {
+    return this.#hasSwitched(request) ? CLIENT_USER_AGENT : OUR_USER_AGENT;
   }
 
-  /** Records the outcome of a request with our User-Agent. Returns true if the User-Agent may be why it failed. */
+  /**
+   * Records the outcome of a request with our User-Agent, and decides whether the User-Agent may be why it failed.
+   * @example nginx returns 403 to the first `GET /api/models`: true. If the same target has accepted that request before: false.
+   */
   isSuspect(request: HttpRequest, outcome: Outcome): boolean {
-    // A balancer may reject a request by closing the connection (nginx: 444). If nodes close connections too, the cause is the network or a ban.
-    if (isDropped(outcome) && request.to.kind !== 'balancer') this.#areDropsSuspect = false;
+    const wasDropped = wasConnectionDropped(outcome);
+    if (wasDropped && request.to.kind !== 'balancer') this.#hasNodeDroppedConnection = true;
     const scope = scopeOf(request);
     if (this.#acceptingScopes.has(scope)) return false;
-    if (isDropped(outcome)) return this.#areDropsSuspect && request.effect === 'read';
+    // A balancer may reject a request by closing the connection (nginx: 444). If nodes close connections too, the cause is the network or a
+    // ban. Only a read is suspected, because a dropped write or chat may have taken effect, and must not be sent again.
+    if (wasDropped) return !this.#hasNodeDroppedConnection && request.effect === 'read';
     if (isRejectedByFirewall(request, outcome)) return true;
     if (outcome.kind === 'answered') this.#acceptingScopes.add(scope);
     return false;
@@ -81,11 +91,16 @@ export class UserAgents {
   /** Sends the control requests, once for each scope. Returns true if the target gets the client's User-Agent from now on. */
   async tryClientUserAgent(request: HttpRequest): Promise<boolean> {
     const control = controlFor(request);
-    if (control !== undefined && this.userAgentFor(request) === undefined) {
-      const isUserAgentTheCause = this.#controlResultsByScope.get(scopeOf(request)) ?? dependsOnUserAgent(control, this.send);
-      this.#controlResultsByScope.set(scopeOf(request), isUserAgentTheCause);
+    if (control !== undefined && !this.#hasSwitched(request)) {
+      const scope = scopeOf(request);
+      const isUserAgentTheCause = this.#isUserAgentTheCauseByScope.get(scope) ?? dependsOnUserAgent(control, this.send);
+      this.#isUserAgentTheCauseByScope.set(scope, isUserAgentTheCause);
       if (await isUserAgentTheCause) this.#switchedTargets.add(destinationName(request.to));
     }
-    return this.userAgentFor(request) !== undefined;
+    return this.#hasSwitched(request);
+  }
+
+  #hasSwitched({ to }: HttpRequest): boolean {
+    return this.#switchedTargets.has(destinationName(to));
   }
 }

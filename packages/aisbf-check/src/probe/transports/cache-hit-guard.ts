@@ -18,7 +18,7 @@ const TTL_KEY_MISSING = -2;
 const uncertain = (why: string): Outcome => withheldOutcome('may-fill-cache', why);
 
 async function read(session: Session, op: RedisRequest['op']): Promise<RedisResponse | undefined> {
-  const outcome = session.ledgers.cacheGone ?? (await session.redis.send(redisRequest(op)));
+  const outcome = session.ledgers.redisFailure ?? (await session.redis.send(redisRequest(op)));
   return outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer : undefined;
 }
 

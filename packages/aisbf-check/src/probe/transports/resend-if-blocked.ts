@@ -7,9 +7,10 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { timeModel } from '../scheduler/node-turns.js';
 import type { Session } from '../session.js';
-import type { Visit } from '../targets/ledger.js';
+import { extensionMs } from '../targets/extended-timeouts.js';
+import type { ActiveRequest } from '../targets/ledger.js';
+import { shortenedTimeoutMs } from '../targets/shortened-timeouts.js';
 import { startSideProbe } from '../targets/side-probe.js';
-import { extensionMs, shortenedTimeoutMs } from '../targets/shortened-timeouts.js';
 import type { HttpAttempt } from './http/http-probe.js';
 import { outcomeOfThrown } from './safe-outcome.js';
 
@@ -23,24 +24,29 @@ interface LastAttempt extends Attempt {
   readonly admission: Admission | undefined;
 }
 
-async function sendOnce(session: Session, visit: Visit<HttpRequest>, traceparent: string, userAgent: string | undefined): Promise<Attempt> {
+async function sendOnce(
+  session: Session,
+  active: ActiveRequest<HttpRequest>,
+  traceparent: string,
+  userAgent: string | undefined,
+): Promise<Attempt> {
   const { context, ledgers } = session;
-  const { request } = visit;
+  const { request } = active;
   const sentMs = session.now();
   // The context is unset early in a run. The default time-outs then apply.
   const timeouts = context === undefined ? nonChatTimeouts(session.cluster.limits) : timeoutsOf(context, request);
   const limitMs = timeouts.headersTimeoutMs.ms;
   const headersTimeoutMs = shortenedTimeoutMs(ledgers, request);
   const isShortened = headersTimeoutMs !== undefined && (request.chat !== undefined || headersTimeoutMs < limitMs);
-  const extension = isShortened ? undefined : (reachedMs: number) => extensionMs(ledgers, visit, sentMs, reachedMs);
+  const extension = isShortened ? undefined : (reachedMs: number) => extensionMs(ledgers, active, sentMs, reachedMs);
   const endSideProbe = startSideProbe(ledgers, session.sendSideProbe, request);
   const noteCompletion = request.chat && timeModel(ledgers, request, limitMs);
   const isUninterruptible = !session.signal.aborted && session.uninterruptible.has(request.key);
-  Object.assign(visit, { sentMs, limitMs });
+  Object.assign(active, { sentMs, limitMs });
   const { outcome, thrown } = await session.http
     .send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, isUninterruptible })
     .catch((error: unknown): HttpAttempt => ({ outcome: outcomeOfThrown(error) }));
-  visit.sentMs = undefined;
+  active.sentMs = undefined;
   if (outcome.kind === 'answered') noteCompletion?.();
   return { outcome, thrown, sideProbe: endSideProbe?.() };
 }
@@ -54,19 +60,19 @@ function admissionOf(userAgent: string | undefined, rateLimitRejections: readonl
 /** Sends a request again if the target blocked this tool's User-Agent or request rate. `maxWaitMs` limits the wait for a rate limit. */
 export async function sendAndResendIfBlocked(
   session: Session,
-  visit: Visit<HttpRequest>,
+  active: ActiveRequest<HttpRequest>,
   traceparent: string,
   maxWaitMs: number,
 ): Promise<LastAttempt> {
   const { rateLimits, userAgents } = session;
-  const { request } = visit;
+  const { request } = active;
   const deadlineMs = session.now() + maxWaitMs;
   const rateLimitRejections: LimitResponse[] = [];
   for (;;) {
     const isWaitTooLong = rateLimits.isPaced(request) && !(await rateLimits.waitForSlot(request, deadlineMs));
     const fromMs = session.now();
     const userAgent = userAgents.userAgentFor(request);
-    const { outcome, ...details } = await sendOnce(session, visit, traceparent, userAgent);
+    const { outcome, ...details } = await sendOnce(session, active, traceparent, userAgent);
     const attempt = { outcome, ...details, fromMs, toMs: session.now(), admission: admissionOf(userAgent, rateLimitRejections) };
     const response = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
     // If the request can wait no longer, its response is final even if it is a rejection.

@@ -10,13 +10,15 @@ import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions
 import { chatLocks, orderLock, possibleTargetsOf } from '../scheduler/required-locks.js';
 import { skipIfBudgetUsedUp } from '../scheduler/wait-budget.js';
 import type { SentProbe, Session } from '../session.js';
+import { noteBacklog, waitForBacklog } from '../targets/backlog.js';
 import { chatResultOf, isLateCompletion } from '../targets/chat-result.js';
 import { skipIfChatsHang } from '../targets/hanging-chats.js';
 import { mayBeIdleClose } from '../targets/idle-close.js';
-import type { Visit } from '../targets/ledger.js';
+import type { ActiveRequest } from '../targets/ledger.js';
 import { hasFailedUnderOwnLoad, hasWaitedAtModel } from '../targets/own-load.js';
-import { noteBacklog, waitForBacklog } from '../targets/side-probe.js';
-import { knownFailure, skipIfSlow, skipIfStuck } from '../targets/unreachable-targets.js';
+import { skipIfSlow } from '../targets/slow-targets.js';
+import { skipIfStuck } from '../targets/stuck-nodes.js';
+import { knownFailure } from '../targets/unreachable-targets.js';
 import { skipUnlessCacheHit } from './cache-hit-guard.js';
 import { isLocalFailure } from './error-codes.js';
 import { pause } from './pause.js';
@@ -115,18 +117,18 @@ async function sendInTurn(session: Session, request: HttpRequest, options: SendO
     skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session) ?? skipIfOutOfTime(session, request, options);
   if (forbidden) return { outcome: forbidden, fromMs: sinceMs, sent: { attempt: 1 } };
   const isAlone = options.isAlone === true || request.chat?.confirms !== undefined || request.step?.isTimed === true;
-  const turn = await takeTurn(session.ledgers, request, isAlone);
+  const { turn, end: endTurn } = await takeTurn(session.ledgers, request, isAlone);
   await waitForBacklog(session.ledgers, request);
   session.queueTimes.locked(request, sinceMs);
   const unlockOrder = request.inTurn ? await acquireLocks(session, request, [orderLock(request)]) : undefined;
   // The slot is acquired last, so that a request occupies no slot while it waits for a lock.
   const releaseSlot = await session.concurrency.acquire(destinationName(request.to));
   const arrivalTimer = unlockOrder && setTimeout(unlockOrder, SURELY_ARRIVED_MS);
-  const first = await send(session, turn.visit, options).finally(() => {
+  const first = await send(session, turn, options).finally(() => {
     releaseSlot();
     clearTimeout(arrivalTimer);
     unlockOrder?.();
-    turn.end();
+    endTurn();
   });
   if (first.repeat === undefined) return first;
   const second = await sendInTurn(session, first.repeat, { ...options, isAlone: true });
@@ -160,9 +162,9 @@ export const skipIfInterrupted = (session: Session): Outcome | undefined =>
   session.signal.aborted ? withheldOutcome('interrupted', `the run ended before it was sent: ${reasonOf(session.signal)}`) : undefined;
 
 /** Sends a request unless something forbids it, and retries if this machine failed to send it. */
-async function send(session: Session, visit: Visit<HttpRequest>, options: SendOptions): Promise<SentRequest> {
+async function send(session: Session, active: ActiveRequest<HttpRequest>, options: SendOptions): Promise<SentRequest> {
   const { ledgers } = session;
-  const { request } = visit;
+  const { request } = active;
   const { maxWaitMs = maxWaitOf(request), maySkip } = options;
   const markedChat = request.step?.markedChat;
   for (let attempt = 1; ; attempt++) {
@@ -177,12 +179,12 @@ async function send(session: Session, visit: Visit<HttpRequest>, options: SendOp
     if (outcomeWithoutSending) return { outcome: outcomeWithoutSending, fromMs: session.now(), sent: { attempt } };
     session.providerGuard.recordSending(request);
     const traceparent = session.trace.next();
-    const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAndResendIfBlocked(session, visit, traceparent, maxWaitMs);
+    const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAndResendIfBlocked(session, active, traceparent, maxWaitMs);
     session.budget.settle(request, outcome);
     const sent = { attempt, traceparent, admission, sideProbe, doneMs: toMs };
     const retryPauseMs = RETRY_PAUSES_MS[attempt - 1];
     if (retryPauseMs === undefined || !isLocalFailure(thrown) || session.signal.aborted) {
-      const isInDoubt = hasFailedUnderOwnLoad(ledgers, visit, outcome, fromMs) && !visit.isAlone;
+      const isInDoubt = hasFailedUnderOwnLoad(ledgers, active, outcome, fromMs) && !active.isAlone;
       const first = { outcome, fromMs, sent };
       const doubted = isInDoubt
         ? doubtFailure(session, request, first, options)
@@ -192,7 +194,7 @@ async function send(session: Session, visit: Visit<HttpRequest>, options: SendOp
       const hasWaited = isLate && hasWaitedAtModel(ledgers, request, fromMs);
       if (doubted === undefined) informProviderGuard(session, request, outcome, isLate && !hasWaited);
       noteBacklog(ledgers, session.sendSideProbe, request, outcome, toMs - fromMs);
-      ledgers.record(request, outcome, fromMs, { isLate, isDoubted: doubted !== undefined || hasWaited });
+      ledgers.record(request, outcome, fromMs, { isLate, mayBeOwnFault: doubted !== undefined || hasWaited });
       return doubted ?? { outcome, fromMs, sent, late: isLate };
     }
     await pause(retryPauseMs, session.signal);
@@ -228,7 +230,7 @@ function doubtFailure(session: Session, request: HttpRequest, first: SentRequest
 function repeatIfSpoiled(session: Session, request: HttpRequest, first: SentRequest, { isAlone }: SendOptions): SentRequest | undefined {
   if (request.chat === undefined || isAlone) return undefined;
   const targets = possibleTargetsOf(request, session.cluster);
-  return session.providerGuard.wasSpoiledByControl(request, targets, chatResultOf(request, first.outcome))
+  return session.providerGuard.wasSpoiledByDirectChat(request, targets, chatResultOf(request, first.outcome))
     ? { ...first, repeat: request }
     : undefined;
 }

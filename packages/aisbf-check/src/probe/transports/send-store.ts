@@ -34,8 +34,8 @@ export async function readInSequence(session: Session, request: ReadRequest): Pr
   const sentMs = session.now();
   const outcome = await session.redis.send(withSecretsRestored(session, request));
   session.ledgers.record(request, outcome, sentMs);
-  if (outcome.kind === 'answered') session.ledgers.cacheGone = undefined;
-  else if (outcome.kind === 'unanswered' && STORE_DOWN.has(outcome.class)) session.ledgers.cacheGone = outcome;
+  if (outcome.kind === 'answered') session.ledgers.redisFailure = undefined;
+  else if (outcome.kind === 'unanswered' && STORE_DOWN.has(outcome.class)) session.ledgers.redisFailure = outcome;
   return outcome;
 }
 
@@ -46,8 +46,8 @@ export async function readStore(session: Session, request: ReadRequest): Promise
   }
   const skipped = skipIfBudgetUsedUp(session.ledgers, request);
   if (skipped !== undefined) return skipped;
-  const { visits } = session.ledgers.of(request);
-  const visit = { request, sentMs: session.now() };
-  visits.add(visit);
-  return readInSequence(session, request).finally(() => visits.delete(visit));
+  const { active } = session.ledgers.of(request);
+  const read = { request, sentMs: session.now() };
+  active.add(read);
+  return readInSequence(session, request).finally(() => active.delete(read));
 }

@@ -7,22 +7,31 @@ import type { Slice } from './starved-spans.js';
 import { STARVED_WAITING_SHARE, starvedSpans } from './starved-spans.js';
 import { type SystemTimes, systemTimes } from './system-times.js';
 
-/** Returns how long this process waited for a CPU in the given period. A slice that partly overlaps it counts proportionally. */
-export const waitedWithin = (slices: readonly Slice[], fromMs: number, toMs: number): number =>
-  slices.reduce((sum, slice) => {
-    const overlap = Math.min(slice.toMs, toMs) - Math.max(slice.fromMs, fromMs);
-    return overlap <= 0 ? sum : sum + ((slice.waitedMs ?? 0) * overlap) / (slice.toMs - slice.fromMs);
-  }, 0);
-
 /** The run is measured in consecutive periods of this length, called slices. */
 const SLICE_MS = 500;
 /** The histogram measures the time between ticks of its timer, so even an idle process shows this delay. */
 const RESOLUTION_MS = 10;
 
+/**
+ * Returns how long this process waited for a CPU in the given period. A slice that partly overlaps the period counts proportionally.
+ * @example The slice from 500 to 1000 ms has 400 ms of waiting. The period from 600 to 700 ms gets a fifth of that: 80 ms.
+ */
+export function cpuWaitWithin(slices: readonly Slice[], fromMs: number, toMs: number): number {
+  let totalMs = 0;
+  for (const slice of slices) {
+    const overlapMs = Math.min(slice.toMs, toMs) - Math.max(slice.fromMs, fromMs);
+    if (overlapMs > 0) totalMs += ((slice.cpuWaitMs ?? 0) * overlapMs) / (slice.toMs - slice.fromMs);
+  }
+  return totalMs;
+}
+
 const toDelayMs = (nanoseconds: number): number => Math.max(0, Math.round(nanoseconds / 1e6) - RESOLUTION_MS);
 const roundedShare = (part: number, whole: number): number => (whole <= 0 ? 0 : Math.round((100 * part) / whole) / 100);
 
-/** Measures event loop delay and CPU starvation during a run, so that the tool does not blame the cluster for its own slowness. */
+/**
+ * Measures event loop delay and CPU starvation during a run, so that the tool does not blame the cluster for its own slowness. A process is
+ * starved while it is ready to run but waits for a CPU. The "observer" is the machine that runs this tool.
+ */
 export class LoadMonitor {
   readonly #totalDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   readonly #sliceDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
@@ -30,9 +39,9 @@ export class LoadMonitor {
   readonly #startTimes = systemTimes();
   readonly #startCpuUsage = process.cpuUsage();
   readonly #startedMs: number;
-  #lastTimes = this.#startTimes;
-  #lastMs: number;
-  #localFailures = 0;
+  #sliceStartTimes = this.#startTimes;
+  #sliceStartMs: number;
+  #observerFailures = 0;
   #lostConnections = 0;
   readonly #timer: NodeJS.Timeout;
   #pendingClose: NodeJS.Immediate | undefined;
@@ -40,7 +49,7 @@ export class LoadMonitor {
   /** @param now milliseconds since the run began */
   constructor(readonly now: () => number) {
     this.#startedMs = now();
-    this.#lastMs = this.#startedMs;
+    this.#sliceStartMs = this.#startedMs;
     this.#totalDelay.enable();
     this.#sliceDelay.enable();
     // setImmediate runs after all timers. So the histogram's timer has recorded any stall before the slice is closed.
@@ -49,38 +58,46 @@ export class LoadMonitor {
     }, SLICE_MS).unref();
   }
 
-  /** Counts local failures and lost connections. Only a local failure causes a retry, so each retry counts as a local failure. */
+  /**
+   * Counts lost connections, and failures of the observer such as running out of file descriptors. Only a failure of the observer causes a
+   * retry, so each earlier attempt counts as one.
+   */
   record(outcome: Outcome, attempt: number): void {
-    this.#localFailures += attempt - 1;
+    this.#observerFailures += attempt - 1;
     if (outcome.kind !== 'unanswered') return;
-    if (outcome.class === 'observer') this.#localFailures++;
+    if (outcome.class === 'observer') this.#observerFailures++;
     if (isLostConnection(outcome.class)) this.#lostConnections++;
   }
 
-  /** Leaves out the time in which this process waited for a CPU, which is not the cluster's fault. */
+  /** Returns the time since `fromMs` without the time in which this process waited for a CPU, which is not the cluster's fault. */
   unstarvedMsSince(fromMs: number): number {
-    const { slice } = this.#openSlice();
-    return slice.toMs - fromMs - waitedWithin([...this.#slices, slice], fromMs, slice.toMs);
+    const { slice } = this.#readCurrentSlice();
+    return slice.toMs - fromMs - cpuWaitWithin([...this.#slices, slice], fromMs, slice.toMs);
   }
 
-  wasStarvedFor(lastMs: number): boolean {
-    const maxUnstarvedShare = 1 - STARVED_WAITING_SHARE;
-    return this.unstarvedMsSince(this.now() - lastMs) <= maxUnstarvedShare * lastMs;
+  /**
+   * Decides whether this process was starved during the last `durationMs`. A time-out that expires then says nothing about the cluster.
+   * @example In the last 10 s, the process waited 9 s for a CPU. That is at least 80% (`STARVED_WAITING_SHARE`), so the result is true.
+   */
+  wasStarvedFor(durationMs: number): boolean {
+    const unstarvedMs = this.unstarvedMsSince(this.now() - durationMs);
+    const unstarvedMsIfStarved = (1 - STARVED_WAITING_SHARE) * durationMs;
+    return unstarvedMs <= unstarvedMsIfStarved;
   }
 
-  #openSlice(): { readonly times: SystemTimes; readonly slice: Slice } {
-    const [times, toMs] = [systemTimes(), this.now()];
-    const waitedMs = times.waitedMs === undefined ? undefined : times.waitedMs - (this.#lastTimes.waitedMs ?? 0);
-    return { times, slice: { fromMs: this.#lastMs, toMs, delayMs: toDelayMs(this.#sliceDelay.max), waitedMs } };
+  #readCurrentSlice(): { readonly times: SystemTimes; readonly slice: Slice } {
+    const times = systemTimes();
+    const toMs = this.now();
+    const cpuWaitMs = times.cpuWaitMs === undefined ? undefined : times.cpuWaitMs - (this.#sliceStartTimes.cpuWaitMs ?? 0);
+    return { times, slice: { fromMs: this.#sliceStartMs, toMs, loopDelayMs: toDelayMs(this.#sliceDelay.max), cpuWaitMs } };
   }
 
   #closeSlice(): void {
-    const { times, slice } = this.#openSlice();
-    const { toMs } = slice;
+    const { times, slice } = this.#readCurrentSlice();
     this.#slices.push(slice);
     this.#sliceDelay.reset();
-    this.#lastTimes = times;
-    this.#lastMs = toMs;
+    this.#sliceStartTimes = times;
+    this.#sliceStartMs = slice.toMs;
   }
 
   close(): ObserverHealth {
@@ -103,13 +120,15 @@ export class LoadMonitor {
     }
   }
 
+  /** Summarises the load on the observer. The shares and the starved periods cover the slices that have been closed. */
   health(): ObserverHealth {
     const [load] = loadavg();
     const { user, system } = process.cpuUsage(this.#startCpuUsage);
-    const { waitedMs, ticks } = this.#lastTimes;
+    const { cpuWaitMs, ticks } = this.#sliceStartTimes;
     const start = this.#startTimes;
+    // Windows always reports a load average of 0.
     const hasLoad = load !== undefined && load !== 0;
-    const hasWaitTimes = waitedMs !== undefined && start.waitedMs !== undefined;
+    const hasWaitTimes = cpuWaitMs !== undefined && start.cpuWaitMs !== undefined;
     const hasTicks = ticks !== undefined && start.ticks !== undefined;
     return {
       loopDelayMs: {
@@ -120,10 +139,10 @@ export class LoadMonitor {
       cores: availableParallelism(),
       cpuMs: Math.round((user + system) / 1000),
       ...(hasLoad ? { load: Math.round(load * 10) / 10 } : {}),
-      ...(hasWaitTimes ? { waitingShare: roundedShare(waitedMs - start.waitedMs, this.#lastMs - this.#startedMs) } : {}),
+      ...(hasWaitTimes ? { waitingShare: roundedShare(cpuWaitMs - start.cpuWaitMs, this.#sliceStartMs - this.#startedMs) } : {}),
       // Stolen ticks are CPU time that the hypervisor gave to other virtual machines.
       ...(hasTicks ? { stolenShare: roundedShare(ticks.stolen - start.ticks.stolen, ticks.all - start.ticks.all) } : {}),
-      ownFailures: this.#localFailures,
+      ownFailures: this.#observerFailures,
       lostConnections: this.#lostConnections,
       starved: starvedSpans(this.#slices),
     };

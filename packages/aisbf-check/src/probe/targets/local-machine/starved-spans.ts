@@ -1,9 +1,11 @@
+/** A short period of the run, with what slowed this process down during it. */
 export interface Slice {
   readonly fromMs: number;
   readonly toMs: number;
-  readonly delayMs: number;
+  /** The longest delay of the event loop. */
+  readonly loopDelayMs: number;
   /** The time spent waiting for a CPU, or undefined if the system does not report it. */
-  readonly waitedMs: number | undefined;
+  readonly cpuWaitMs: number | undefined;
 }
 
 /** An event loop delay of this length makes a prompt response look late, and an open connection look lost. */
@@ -11,16 +13,23 @@ const STARVED_LOOP_DELAY_MS = 500;
 /** A process that waits for a CPU this share of its time runs 5 times slower. Smaller shares are normal load and cost milliseconds. */
 export const STARVED_WAITING_SHARE = 0.8;
 
-const isStarved = ({ fromMs, toMs, delayMs, waitedMs = 0 }: Slice): boolean =>
-  delayMs >= STARVED_LOOP_DELAY_MS || waitedMs >= STARVED_WAITING_SHARE * (toMs - fromMs);
+function isStarved({ fromMs, toMs, loopDelayMs, cpuWaitMs = 0 }: Slice): boolean {
+  const hasEventLoopStalled = loopDelayMs >= STARVED_LOOP_DELAY_MS;
+  const hasMostlyWaitedForCpu = cpuWaitMs >= STARVED_WAITING_SHARE * (toMs - fromMs);
+  return hasEventLoopStalled || hasMostlyWaitedForCpu;
+}
 
-/** Returns the periods in which this process was starved of CPU, each as `[fromMs, toMs]`. Adjacent slices are merged. */
+/**
+ * Returns the periods in which this process was starved of CPU, each as `[fromMs, toMs]`. Adjacent slices are merged.
+ * @example The slices 500-1000 and 1000-1500 each waited 450 ms for a CPU, and the others did not. The result is `[[500, 1500]]`.
+ */
 export function starvedSpans(slices: readonly Slice[]): readonly (readonly [number, number])[] {
-  const spans: (readonly [number, number])[] = [];
+  const spans: { readonly fromMs: number; toMs: number }[] = [];
   for (const { fromMs, toMs } of slices.filter(isStarved)) {
-    const last = spans.at(-1);
-    if (last !== undefined && last[1] >= fromMs) spans[spans.length - 1] = [last[0], toMs];
-    else spans.push([fromMs, toMs]);
+    const previous = spans.at(-1);
+    const continuesPrevious = previous !== undefined && previous.toMs >= fromMs;
+    if (continuesPrevious) previous.toMs = toMs;
+    else spans.push({ fromMs, toMs });
   }
-  return spans;
+  return spans.map(({ fromMs, toMs }) => [fromMs, toMs]);
 }

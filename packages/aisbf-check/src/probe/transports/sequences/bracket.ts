@@ -59,9 +59,9 @@ function skipIfForbidden(session: Session, state: BracketState): void {
 }
 
 /** If Redis is down and the bracket's results would all come from Redis, returns the Redis error. The bracket then spends nothing. */
-function skipIfRedisIsDown({ ledgers: { cacheGone } }: Session, { after }: BracketRequest): Outcome | undefined {
+function skipIfRedisIsDown({ ledgers: { redisFailure } }: Session, { after }: BracketRequest): Outcome | undefined {
   const readsOnlyRedis = after.length > 0 && after.every(({ read }) => read.kind === 'redis');
-  return readsOnlyRedis ? cacheGone : undefined;
+  return readsOnlyRedis ? redisFailure : undefined;
 }
 
 function mustSend(session: Session, stimulus: HttpRequest, brackets: readonly BracketRequest[]): boolean {

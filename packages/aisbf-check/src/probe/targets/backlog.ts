@@ -1,0 +1,80 @@
+import { once, takeRightWhile } from 'es-toolkit';
+import { wasGivenUp } from '../../contracts/given-up.js';
+import type { Outcome } from '../../model/observation.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import { isSlow } from '../../patterns/slow-thresholds.js';
+import { isExpensive } from '../../patterns/standstills.js';
+import { allowsOverlap } from '../scheduler/node-turns.js';
+import { possibleTargetsOf } from '../scheduler/required-locks.js';
+import { gotResponse, type Ledger, type Ledgers } from './ledger.js';
+import { type SendSideProbe, showsBlockedNode } from './side-probe.js';
+
+// Lets a node catch up after an expensive request of ours: a chat, a model listing or a login, which can block its only event loop.
+// A node can be behind for two reasons. The requests of applications have piled up behind ours, or the node is still working on a request
+// that we gave up, which makes it "stuck". The run polls such a node with `GET /` (a side probe) before it sends more.
+// A ledger is the run's log of its requests to one target.
+
+/** A node alternates between the requests in its queue, so one quick response may have slipped in between them. */
+const QUICK_RESPONSES_IN_ROW = 2;
+
+/**
+ * Decides whether a request that has just ended leaves its node behind, and if so notes that in the node's ledger. Call this before the
+ * request is recorded there. The wait for the node lasts at most as long again as the request took.
+ * @example A chat completed on `aisbf-1` after 6 s. The next chat waits until that node responds quickly twice in a row, or for 6 s.
+ */
+export function noteBacklog(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest, outcome: Outcome, tookMs: number): void {
+  const goesToOtherCluster = request.to.kind === 'neighbour';
+  if (!isExpensive(request) || goesToOtherCluster) return;
+  const isAbandoned = wasGivenUp(request, outcome);
+  // A request that was given up counts from 1 s, and any other from 2 s.
+  const tookLong = isSlow(tookMs, isAbandoned ? 'chat' : 'stalledResponse');
+  if (!tookLong) return;
+  const untilMs = ledgers.clock.now() + tookMs;
+  for (const node of possibleTargetsOf(request, ledgers.cluster)) {
+    const ledger = ledgers.of(node);
+    // Waiting does not help a node that was unresponsive or slow even before this request.
+    const mayCatchUp = isAbandoned ? hasRespondedToLastRequest(ledger) : hasBeenQuickSinceLastFailure(ledger);
+    if (!mayCatchUp) continue;
+    ledger.stuckOn = isAbandoned ? request : undefined;
+    ledger.backlog = once(() => pollUntilCaughtUp(ledgers, send, ledger, untilMs));
+  }
+}
+
+const hasRespondedToLastRequest = ({ ended }: Ledger): boolean => ended.at(-1)?.status !== undefined;
+
+function hasBeenQuickSinceLastFailure({ ended }: Ledger): boolean {
+  const sinceLastFailure = takeRightWhile(ended, gotResponse);
+  return sinceLastFailure.some(({ waitedMs }) => !isSlow(waitedMs, 'responseOnBusyMachine'));
+}
+
+/**
+ * Waits for the nodes that may serve a request. Every request waits for a stuck node. Only an expensive request waits for the applications'
+ * requests to pass, because it would hold them up again.
+ * @example After a completed chat of 6 s on `aisbf-1`, `GET /version` goes there at once, and the next chat waits.
+ */
+export async function waitForBacklog(ledgers: Ledgers, request: HttpRequest): Promise<void> {
+  // The user may have asked for more concurrency than the default. And the time limit of a spec's later step is already running.
+  const isUrgent = allowsOverlap(ledgers) || request.step?.isFollowUp === true;
+  const letsApplicationsPass = isExpensive(request) && !isUrgent;
+  const awaitedNodes = ledgers.sharingNodeWith(request).filter(({ stuckOn }) => stuckOn !== undefined || letsApplicationsPass);
+  const backlogs = awaitedNodes.flatMap(({ backlog }) => backlog ?? []);
+  if (backlogs.length > 0) await Promise.all(backlogs.map((wait) => wait()));
+}
+
+/**
+ * Polls a node until it has caught up. A stuck node has caught up once it no longer blocks a side probe. Any other node must respond
+ * quickly twice in a row, and is not polled again if it does not respond at all.
+ */
+async function pollUntilCaughtUp({ clock }: Ledgers, send: SendSideProbe, node: Ledger, untilMs: number): Promise<void> {
+  const wasStuck = node.stuckOn !== undefined;
+  let quickResponses = 0;
+  while (quickResponses < QUICK_RESPONSES_IN_ROW && clock.now() < untilMs) {
+    const sentMs = clock.now();
+    const hasResponded = await send(node.name);
+    const waitedMs = clock.now() - sentMs;
+    if (!showsBlockedNode(hasResponded, waitedMs)) node.stuckOn = undefined;
+    if (wasStuck && node.stuckOn === undefined) return;
+    if (!wasStuck && !hasResponded) return;
+    quickResponses = isSlow(waitedMs, 'response') ? 0 : quickResponses + 1;
+  }
+}

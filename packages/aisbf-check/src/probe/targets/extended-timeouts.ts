@@ -1,0 +1,94 @@
+import { DEFAULT_CHAT_TIMEOUT_MS, isDeclared, TIMEOUT_KEYS } from '../../cluster-file/timeouts.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import { isSlow } from '../../patterns/slow-thresholds.js';
+import { MAX_QUEUED_REQUESTS, SLOW_CHAT_MS } from '../../patterns/standstills.js';
+import { mayShareProvider } from '../scheduler/node-turns.js';
+import { type ActiveRequest, type EndedRequest, gotResponse, hasTimedOut, isChat, type Ledger, type Ledgers } from './ledger.js';
+
+// Extends the time-out of a request that may only be waiting in a queue. An AISBF node may serve nothing else during a chat, so a read can
+// wait for many seconds on a healthy node. A ledger is the run's log of its requests to one target. `limitMs` is the request's time-out.
+
+/** A request behind a pending chat checks this often whether that chat has ended. */
+const RECHECK_MS = 500;
+
+/**
+ * Returns how much longer to wait for a request that has reached its time-out, or 0 to give it up.
+ * @example A read has waited its 11 s, and another node has needed 6 s for a response. The read gets 4 × 6 s = 24 s more.
+ */
+export function extensionMs(ledgers: Ledgers, active: ActiveRequest<HttpRequest>, sentMs: number, limitMs: number): number {
+  const { request } = active;
+  const behindOwnChatMs = extensionBehindOwnChatMs(ledgers, active, sentMs, limitMs);
+  // Only a read with the default time-out also gets time for the chats of applications.
+  if (request.chat !== undefined || hasUserSetTimeout(ledgers, request)) return behindOwnChatMs;
+  // The time-out of the read begins after the queue, but a read never gets more time than a chat.
+  const allowedMs = Math.min(DEFAULT_CHAT_TIMEOUT_MS, timeForApplicationsMs(ledgers, active) + limitMs);
+  const waitedMs = ledgers.clock.now() - sentMs;
+  return Math.max(behindOwnChatMs, allowedMs - waitedMs);
+}
+
+function hasUserSetTimeout({ cluster }: Ledgers, request: HttpRequest): boolean {
+  const isSetInSpec = request.step?.timeoutMs !== undefined;
+  return isSetInSpec || TIMEOUT_KEYS.some((key) => isDeclared(cluster.limits, key));
+}
+
+/** Returns how long a read may have to queue behind the chats of applications. */
+function timeForApplicationsMs(ledgers: Ledgers, active: ActiveRequest<HttpRequest>): number {
+  const { limits, allow } = ledgers.cluster;
+  const ledger = ledgers.of(active.request);
+  // Before the run has seen any slow response, an application's long chat looks like a hang. A run that goes on to observe its nodes can
+  // tell the two apart later. So it allows a second time-out period, until the target has really timed out once.
+  const observesNodes = allow.includes('spends') && limits.observeMs > 0;
+  const getsSecondPeriod = observesNodes && !hasTimedOut(ledger);
+  const secondPeriodMs = getsSecondPeriod ? (active.limitMs ?? 0) : 0;
+  return Math.max(longestQueueMs(ledgers, ledger), secondPeriodMs);
+}
+
+/**
+ * Estimates how long a read may queue on a healthy node of this cluster: behind 4 requests (`MAX_QUEUED_REQUESTS`) that are as slow as the
+ * slowest seen. The other nodes are the measure, so that a slow node does not excuse itself.
+ * @example The longest wait on the other nodes was 6 s, so the result is 24 s. If it was under 1 s, the cluster is idle, and the result is 0.
+ */
+export function longestQueueMs(ledgers: Ledgers, ledger: Ledger): number {
+  const { nodes } = ledgers;
+  const others = nodes.length === 1 ? nodes : nodes.filter((node) => node !== ledger);
+  const longestMs = others.reduce((longest, { longestWaitMs }) => Math.max(longest, longestWaitMs), 0);
+  return isSlow(longestMs, 'chat') ? MAX_QUEUED_REQUESTS * longestMs : 0;
+}
+
+/**
+ * Starts the time-out again at the end of each chat of this run that may have blocked the request, on its node or at its model.
+ * @example A read with a time-out of 11 s was sent to `aisbf-1` together with a chat. When the chat completes after 13 s, the read has 11 s left.
+ */
+function extensionBehindOwnChatMs(ledgers: Ledgers, own: ActiveRequest<HttpRequest>, sentMs: number, limitMs: number): number {
+  const nowMs = ledgers.clock.now();
+  const mayHaveBlockedNode = (other: ActiveRequest): boolean => {
+    if (!isChat(other) || other.sentMs === undefined) return false;
+    const isOldEnough = nowMs - other.sentMs >= SLOW_CHAT_MS;
+    const wasSentBeforeTimeout = other.sentMs < sentMs + limitMs;
+    return isOldEnough && wasSentBeforeTimeout;
+  };
+  const sameNode = ledgers.sharingNodeWith(own.request);
+
+  // Only a pending chat with a longer time-out counts. With equal ones, requests to a hanging node would extend each other forever.
+  const active = sameNode.flatMap((ledger) => [...ledger.active]);
+  const longerLived = active.filter((other) => other !== own && (other.limitMs ?? 0) > limitMs);
+  const untilRecheckMs = longerLived.some(mayHaveBlockedNode) ? RECHECK_MS : 0;
+
+  const aheadOnNode = sameNode.flatMap(slowResponsesOf).filter(mayHaveBlockedNode);
+  const endedChatsAhead = [...aheadOnNode, ...chatsAheadAtModel(ledgers, own.request, sentMs)];
+  const remainingMs = endedChatsAhead.map(({ endMs }) => endMs + limitMs - nowMs);
+  return remainingMs.reduce((longest, ms) => Math.max(longest, ms), untilRecheckMs);
+}
+
+/** A model may serve one call at a time, whichever node it comes from. A chat that was sent up to 1 s later may still have arrived first. */
+function chatsAheadAtModel(ledgers: Ledgers, request: HttpRequest, sentMs: number): readonly EndedRequest[] {
+  if (request.chat === undefined) return [];
+  const mayHaveBeenAhead = (other: EndedRequest): boolean => {
+    const mayHaveArrivedFirst = other.sentMs < sentMs + SLOW_CHAT_MS;
+    const mayCallSameModel = other.request.kind === 'http' && mayShareProvider(other.request, request);
+    return mayHaveArrivedFirst && mayCallSameModel;
+  };
+  return ledgers.all.flatMap(slowResponsesOf).filter(mayHaveBeenAhead);
+}
+
+const slowResponsesOf = ({ failedOrSlow }: Ledger): readonly EndedRequest[] => failedOrSlow.filter(gotResponse);

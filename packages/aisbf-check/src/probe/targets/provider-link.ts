@@ -1,0 +1,133 @@
+import { isPlainObject } from 'es-toolkit';
+import { COOLDOWN_FAILURES, failuresIfBroken, failuresIfRejected } from '../../contracts/failure-counts.js';
+import { isUserProviderName } from '../../engine/probes/chat.js';
+import { failureText } from '../../model/failure-text.js';
+import { isTimeout } from '../../model/lost-connection.js';
+import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
+import type { ChatResult } from './chat-result.js';
+import type { LateChats } from './late-chats.js';
+
+// Decides whether one chat is safe for one provider on one node. Each node counts the failures of each provider, and a completed chat sets
+// that count to 0. At 3 (`COOLDOWN_FAILURES`), the node disables the provider on all nodes, for applications too: a cooldown.
+//
+// A direct chat names one provider. A route (a rotation or an autoselect) chooses among several providers, its members.
+
+/** What the run knows about one provider on one target, such as `alpha` on `aisbf-3`. */
+export interface ProviderLink {
+  /** Identifies this pair of provider and target. */
+  readonly name: string;
+  readonly provider: string;
+  /** A node id, or the name of a neighbouring cluster. */
+  readonly target: string;
+  /** The most failures that the node may have counted for this run since the provider last completed a chat there. */
+  failures: number;
+  /** Set once a direct chat has completed, or the node has refused one without calling the provider. */
+  directChat?: 'completed' | 'refused';
+  /** The last failure that a chat showed. A completed direct chat clears it. */
+  lastFailure?: LinkFailure | undefined;
+  /** A direct chat that sets the count to 0 again. It is set when a route may have hidden a rejection by trying its next member. */
+  resetChat?: HttpRequest | undefined;
+}
+
+interface LinkFailure {
+  /** The words between provider and target in a reason, as in "alpha already failed a chat with status 500 on aisbf-3". */
+  readonly description: string;
+  /** With `needs-stream`, the provider rejects only chats that are not streamed. */
+  readonly kind: 'cooldown' | 'time-out' | 'needs-stream' | 'error' | 'earlier-run';
+}
+
+export const linkFailureOf = (chat: ChatHarm, result: ChatResult): LinkFailure => ({
+  description: describeFailure(chat, result),
+  kind: failureKindOf(result),
+});
+
+function describeFailure({ stream, providers }: ChatHarm, result: ChatResult): string {
+  const call = stream ? 'stream' : 'chat';
+  const already = providers?.length === 1 ? 'already' : 'is in a route that already';
+  if (result.kind === 'unanswered') return `${already} left a ${call} unanswered (${failureText(result.class)})`;
+  if (result.status !== 200) return `${already} failed a ${call} with status ${result.status}`;
+  return `${already} ${stream ? 'broke off a stream' : 'returned a malformed response'}`;
+}
+
+function failureKindOf(result: ChatResult): LinkFailure['kind'] {
+  if (result.kind === 'unanswered') return isTimeout(result.class) ? 'time-out' : 'error';
+  if (result.code === 'in-cooldown') return 'cooldown';
+  return result.needsStream ? 'needs-stream' : 'error';
+}
+
+export const isWorking = (link: ProviderLink): boolean => link.directChat === 'completed' && link.lastFailure === undefined;
+
+/** True for the call of a route that the user named in the cluster file or in a spec. Applications make such calls too. */
+export const isDeclaredRouteCall = ({ chat }: HttpRequest): boolean => chat?.declared !== undefined && chat.kind !== 'direct';
+
+/** True for a direct chat that goes straight to a node and is not streamed. Its failure belongs to one link, and counts only 2. */
+function isPlainDirectChat({ to, chat }: HttpRequest): boolean {
+  if (to.kind === 'balancer' || chat?.kind !== 'direct') return false;
+  return chat.stream !== true;
+}
+
+/**
+ * Returns why a chat could harm this link, or undefined if it is safe. A chat is safe if its failure would start no cooldown, or if the
+ * provider is known to work on this node.
+ * @example
+ * The first direct chat to `alpha` on `aisbf-3` is safe, because its failure would count 2 of 3. If it fails with a 500, the next one
+ * gets "alpha already failed a chat with status 500 on aisbf-3".
+ */
+export function riskOf(link: ProviderLink, request: HttpRequest, lateChats: LateChats): string | undefined {
+  const { provider, target, lastFailure } = link;
+  const isPlain = isPlainDirectChat(request);
+  const isTooSlow = lastFailure === undefined && !lateChats.allows(link.name, request, isPlain);
+  if (isTooSlow) return `${provider} already completed a chat too late on ${target}`;
+
+  const canAffordFailure = isPlain && link.failures + failuresIfBroken({ kind: 'direct' }) < COOLDOWN_FAILURES;
+  if (canAffordFailure) return undefined;
+
+  if (lastFailure !== undefined) {
+    return isHarmlessAfter(lastFailure, provider, request) ? undefined : `${provider} ${lastFailure.description} on ${target}`;
+  }
+
+  if (isWorking(link)) {
+    // If the link has a reset chat, the runner sends that first, so the count is no danger.
+    const isCountTooHigh = wouldRejectionStartCooldown(link, request) && link.resetChat === undefined;
+    return isCountTooHigh ? `${provider} may have rejected the last chats on ${target}` : undefined;
+  }
+
+  // A route may have the API key or the user role that the direct chat lacked. Then only the route can show that the provider works.
+  const isOnlyTestableByRoute = link.directChat === 'refused' && isDeclaredRouteCall(request);
+  if (isOnlyTestableByRoute) return undefined;
+  return `${provider} has not completed a direct chat on ${target}, and one failure of this chat could put it into cooldown`;
+}
+
+/**
+ * Decides whether a chat may still go to a provider that has failed. It may in three cases, in which the chat can start no new cooldown.
+ * @example `alpha` is already in cooldown. The call of a declared rotation over `alpha` and `beta` is harmless to it; a direct chat is not.
+ */
+function isHarmlessAfter(failure: LinkFailure, provider: string, request: HttpRequest): boolean {
+  // A route skips a member that is in cooldown.
+  if (failure.kind === 'cooldown') return isDeclaredRouteCall(request);
+  // The provider asked for a stream, so it will accept one.
+  if (failure.kind === 'needs-stream') return request.chat?.stream === true;
+  // For a provider that a user has added to their own account, a node starts the count at 0 on each request. Only a stream reaches 3 alone.
+  const isUserProviderError = failure.kind === 'error' && isUserProviderName(provider);
+  const isStream = isPlainObject(request.body) && request.body['stream'] === true;
+  return isUserProviderError && !isStream;
+}
+
+/**
+ * Decides whether a working provider would go into cooldown if it rejected this chat, because earlier rejections have raised its count.
+ * @example `alpha` has a count of 2. A spec's chat over a rotation would add 1 if `alpha` rejected it, so the result is true.
+ */
+export function wouldRejectionStartCooldown({ failures }: ProviderLink, request: HttpRequest): boolean {
+  const { chat } = request;
+  if (chat === undefined || failures === 0) return false;
+  return mayBeRejected(request, chat) && failures + failuresIfRejected(chat) >= COOLDOWN_FAILURES;
+}
+
+/** A provider that has completed one built-in chat accepts the others too. It may still reject a stream, or a request that the user wrote. */
+function mayBeRejected({ step }: HttpRequest, chat: ChatHarm): boolean {
+  const isFromSpec = step !== undefined;
+  // A variant replaces the declared route's prompt with a built-in one.
+  const isAsDeclared = chat.declared !== undefined && chat.variant === undefined;
+  const isWrittenByUser = isFromSpec || isAsDeclared;
+  return chat.stream === true || isWrittenByUser;
+}
