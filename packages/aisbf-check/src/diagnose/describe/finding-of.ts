@@ -5,7 +5,7 @@ import type { Finding } from '../../model/finding.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { sparedTargetFacts } from '../claims/declared-routes.js';
 import { evidenceOf } from '../claims/evidence.js';
-import { patternOfClaim } from '../facts/failure-patterns.js';
+import { patternOfClaim } from '../facts/claim-pattern.js';
 import { failedRequestCommand } from '../phrases/failed-request.js';
 import { suspectNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';

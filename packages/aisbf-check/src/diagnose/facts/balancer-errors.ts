@@ -6,28 +6,19 @@ import { mostFrequentResponse } from './error-responses.js';
 import { exchangesWith } from './exchanges.js';
 import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
 
-/** A wait that is shorter than this is not taken for a timeout. */
-export const MIN_TIMEOUT_LIKE_WAIT_MS = 100;
-
-/** This many responses are needed to show that the wait is constant. */
-const MIN_WAITS = 3;
-
-/** The wait counts as constant if its median is at most this many times the shortest wait. */
-const MAX_WAIT_RATIO = 1.5;
-
-/** True if the balancer says that it has no node for the request. No node has received that request. */
-export const saysNoUpstream = ({ reading: { words } }: ExchangeWithResponse): boolean => NO_UPSTREAM.test(words);
-
-/** Returns how long the balancer waits before it reports that it has no node. Returns undefined if the wait is short or varies. */
-export function constantWaitMs(errors: readonly ExchangeWithResponse[]): number | undefined {
-  const waitsMs = errors.filter(saysNoUpstream).map(({ tookMs }) => tookMs);
-  if (waitsMs.length < MIN_WAITS) return undefined;
-  const [shortest, usual] = [Math.min(...waitsMs), median(waitsMs)];
-  return shortest >= MIN_TIMEOUT_LIKE_WAIT_MS && usual <= MAX_WAIT_RATIO * shortest ? Math.round(usual) : undefined;
+/** Returns the responses with which the balancer made these test cases fail. A node's correct responses among their requests are left out. */
+export function balancerErrorsOf(view: RunView, failures: readonly JudgedCase[]): readonly ExchangeWithResponse[] {
+  const requestKeys = new Set(failures.flatMap(({ verdict }) => verdict.evidence));
+  const exchanges = exchangesWith(view, 'balancer').filter(({ request }) => requestKeys.has(request.key));
+  return exchanges.filter((exchange) => !isCorrectResponseOfNode(exchange));
 }
 
-export const classifyNoUpstream = (errors: readonly ExchangeWithResponse[]): 'no-upstream' | 'no-upstream-after-wait' =>
-  constantWaitMs(errors) === undefined ? 'no-upstream' : 'no-upstream-after-wait';
+function isCorrectResponseOfNode({ request, http, reading }: ExchangeWithResponse): boolean {
+  if (reading.isFromGateway) return false;
+  // The run sends some chats with an empty body on purpose, and a node is right to reject them.
+  const rejectsEmptyChat = isEqual(request.body, {}) && [400, 422].includes(http.status);
+  return http.status < 300 || rejectsEmptyChat;
+}
 
 /** The kind of error that the balancer returns. It decides what a finding tells the user to check first. */
 export type BalancerError =
@@ -40,28 +31,57 @@ export type BalancerError =
   | 'streams' // Only streamed chats fail.
   | 'partly'; // Some requests fail, and nothing distinguishes them from the successful ones.
 
+/**
+ * Names the kind of error from the most frequent response. If that says nothing, it goes by `scope`, which tells which requests fail.
+ *
+ * @example
+ * `503 "no healthy upstream"`, returned at once, is `no-upstream`. `502 "Bad Gateway"` for streamed chats only is `streams`.
+ */
 export function classifyBalancerErrors(
   errors: readonly ExchangeWithResponse[],
   scope: FailureScope | undefined,
 ): BalancerError | undefined {
-  const response = mostFrequentResponse(errors);
-  const quotation = response?.quotation;
-  if (response?.status === 404) return 'unknown-path';
-  if (response?.challenge !== undefined) return 'own-login';
-  if (quotation !== undefined && NO_UPSTREAM.test(quotation)) return classifyNoUpstream(errors);
-  const isNonJsonPage = response?.status === 200 && quotation !== undefined && !quotation.startsWith('{');
-  if (isNonJsonPage) return 'own-page';
+  const { status, challenge: loginHeader, quotation: text } = mostFrequentResponse(errors) ?? {};
+  if (status === 404) return 'unknown-path';
+  if (loginHeader !== undefined) return 'own-login';
+  if (text !== undefined && NO_UPSTREAM.test(text)) return classifyNoUpstream(errors);
+  const isTextButNotJson = text !== undefined && !text.startsWith('{');
+  if (status === 200 && isTextButNotJson) return 'own-page';
   if (scope?.by === 'path') return 'one-path';
   if (failsOnlyStreams(scope)) return 'streams';
   return scope?.by === 'chance' ? 'partly' : undefined;
 }
 
-/** Returns what these failed tests got from the balancer in place of a success. A node rightly rejects the run's own empty chats. */
-export function balancerErrorsOf(view: RunView, failures: readonly JudgedCase[]): readonly ExchangeWithResponse[] {
-  const keys = new Set(failures.flatMap(({ verdict }) => verdict.evidence));
-  const isIntended = ({ request, http }: ExchangeWithResponse): boolean =>
-    http.status < 300 || (isEqual(request.body, {}) && [400, 422].includes(http.status));
-  return exchangesWith(view, 'balancer').filter((one) => keys.has(one.request.key) && (one.reading.isFromGateway || !isIntended(one)));
+export const classifyNoUpstream = (errors: readonly ExchangeWithResponse[]): 'no-upstream' | 'no-upstream-after-wait' =>
+  constantWaitMs(errors) === undefined ? 'no-upstream' : 'no-upstream-after-wait';
+
+/** True if the balancer says that it has no node for the request. No node has received that request. */
+export const saysNoUpstream = ({ reading: { words } }: ExchangeWithResponse): boolean => NO_UPSTREAM.test(words);
+
+/** A wait that is shorter than this is not taken for a timeout. */
+export const MIN_TIMEOUT_LIKE_WAIT_MS = 100;
+
+/** This many responses are needed to show that the wait is constant. */
+const MIN_WAITS = 3;
+
+/** The wait counts as constant if its median is at most this many times the shortest wait. */
+const MAX_WAIT_RATIO = 1.5;
+
+/**
+ * Returns how long the balancer waits before it reports that it has no node. A constant wait points to a timeout in the balancer.
+ * Returns undefined if the wait is short or varies.
+ *
+ * @example
+ * Waits of 1001, 1004 and 1030 ms give 1004. Waits of 2, 3 and 5 ms give undefined, and so do waits of 200, 900 and 3000 ms.
+ */
+export function constantWaitMs(errors: readonly ExchangeWithResponse[]): number | undefined {
+  const waitsMs = errors.filter(saysNoUpstream).map(({ tookMs }) => tookMs);
+  if (waitsMs.length < MIN_WAITS) return undefined;
+  const shortestMs = Math.min(...waitsMs);
+  const medianMs = median(waitsMs);
+  const isLongEnough = shortestMs >= MIN_TIMEOUT_LIKE_WAIT_MS;
+  const isConstant = medianMs <= MAX_WAIT_RATIO * shortestMs;
+  return isLongEnough && isConstant ? Math.round(medianMs) : undefined;
 }
 
 export interface Redirect {
@@ -70,15 +90,24 @@ export interface Redirect {
   readonly address: string;
 }
 
-/** Returns the target of the redirects, if all these errors are redirects. */
+const isRedirect = ({ http: { status } }: ExchangeWithResponse): boolean => status >= 300 && status < 400;
+
+/**
+ * Returns where the balancer sends its callers, if all these errors are redirects.
+ *
+ * @example
+ * `/api/v1/models` leads to `https://new.example/api/v1/models`: the API has moved to `https://new.example`.
+ * It leads to `https://sso.example/login?next=1`: the API has not moved, and the address is `https://sso.example/login`.
+ */
 export function redirectOf(view: RunView, errors: readonly ExchangeWithResponse[]): Redirect | undefined {
   // Only a path other than the root shows whether the redirect keeps the path.
   const example = errors.findLast(({ request }) => request.path !== '/') ?? errors[0];
-  const location = example?.http.headers['location'];
+  if (example === undefined || !errors.every(isRedirect)) return undefined;
+  const location = example.http.headers['location'];
+  if (location === undefined) return undefined;
   const balancerUrl = view.ctx.cluster.entry?.url;
-  if (location === undefined || errors.some(({ http: { status } }) => status < 300 || status >= 400)) return undefined;
   if (!URL.canParse(location, balancerUrl)) return { isMoved: false, address: location };
   const { origin, pathname } = new URL(location, balancerUrl);
-  const isMoved = pathname === example?.request.path.split('?')[0];
-  return { isMoved, address: isMoved ? origin : origin + pathname };
+  const [requestedPath] = example.request.path.split('?');
+  return pathname === requestedPath ? { isMoved: true, address: origin } : { isMoved: false, address: origin + pathname };
 }

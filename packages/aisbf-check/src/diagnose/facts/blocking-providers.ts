@@ -8,9 +8,9 @@ import type { Observation } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { SLOW_CHAT_MS, showsResponsiveNode, showsStandstill } from '../../patterns/standstills.js';
 
-// Finds slow AI providers that block whole nodes: while a node waits for such a provider, it serves no other request.
+// A slow AI provider can block a whole node: while the node waits for that provider, it serves no other request.
 // The run detects this by sending a trivial second request to a node whose chat is slow. If that request has to wait too, the node has
-// stalled (`showsStandstill`).
+// stalled (`showsStandstill`). If it is served at once, the node has not (`showsResponsiveNode`).
 
 /** After a stalled node resumes, it needs at most this long for the requests that were queued. */
 export const CATCH_UP_MS = 2000;
@@ -18,7 +18,92 @@ export const CATCH_UP_MS = 2000;
 /** The second request is sent `SLOW_CHAT_MS` into a chat, and must then wait for `SLOW_CHAT_MS` to show a stall. Shorter stalls go unnoticed. */
 const MIN_BLOCKING_MS = 2 * SLOW_CHAT_MS;
 
+/** An HTTP request (`question`) with its outcome and timing. */
 export type HttpObservation = Observation & { readonly question: HttpRequest };
+
+/** A provider with the chats that measure its speed. {@link blockingProviders} returns only those that stalled nodes. */
+export interface BlockingProvider {
+  readonly provider: string;
+  /** The unstreamed chats that were addressed directly to this provider. */
+  readonly calls: readonly HttpObservation[];
+}
+
+/**
+ * Finds the providers whose calls stalled whole nodes. A provider is not included if it was slow only behind another provider's calls.
+ *
+ * @example
+ * Every chat with beta takes 5 s, on aisbf-1 and on aisbf-2, and a `GET /` to the same node waits until the chat ends.
+ * Chats with alpha take 0.2 s unless they queue behind beta. The result is beta.
+ */
+export function blockingProviders(view: RunView): readonly BlockingProvider[] {
+  const sent = [...view.seen.all()].filter(wasSentOverHttp);
+  if (!sent.some(showsStandstill)) return [];
+  // A node also stalls while it waits for MySQL or Redis, and every provider looks slow then.
+  if (view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
+
+  const chats = chatsThatMeasureProviders(sent);
+  const chatsByProvider = groupedBy(chats, ({ question }) => question.factors.provider);
+  const providers = [...chatsByProvider].map(([provider, calls]) => ({ provider, calls }));
+  const slowProviders = providers.filter(isAlwaysSlow);
+  const quickCallers = new Set(sent.filter(isQuick).map(callerOf));
+  const candidates = slowProviders.filter(({ calls }) => stallNodes(view, calls) && hasQuickCaller(calls, quickCallers));
+  const blockers = candidates.filter((candidate) => isSlowOnItsOwn(candidate, candidates));
+
+  // If several providers were called and all are slow, they may all be waiting for something that they share.
+  const mayShareCause = providers.length > 1 && slowProviders.length === providers.length;
+  if (mayShareCause && !otherChatsQueuedBehind(blockers, chats)) return [];
+  return blockers;
+}
+
+/** Returns the chats whose duration shows how long one provider takes. The response cache serves a repeated prompt, so repeats are left out. */
+function chatsThatMeasureProviders(sent: readonly HttpObservation[]): readonly HttpObservation[] {
+  const oldestFirst = sent.filter(measuresProvider).toSorted((a, b) => a.atMs - b.atMs);
+  return uniqBy(oldestFirst, promptOf);
+}
+
+/** True for an unstreamed chat with one provider that completed or timed out. */
+function measuresProvider({ question: request, outcome }: HttpObservation): boolean {
+  const isUnstreamedDirectChat = request.chat?.kind === 'direct' && request.chat.stream !== true;
+  const isToOtherEnvironment = request.to.kind === 'neighbour';
+  if (!isUnstreamedDirectChat || isToOtherEnvironment) return false;
+  if (outcome.kind === 'unanswered') return isTimeout(outcome.class);
+  return interpretResponse(request, outcome).meaning.code === 'completed';
+}
+
+const promptOf = ({ question: { body } }: HttpObservation): string => JSON.stringify(isPlainObject(body) ? body['messages'] : body);
+
+const isAlwaysSlow = ({ calls }: BlockingProvider): boolean => calls.every(({ durationMs }) => durationMs >= MIN_BLOCKING_MS);
+
+const isQuick = ({ outcome, durationMs }: Observation): boolean => outcome.kind === 'answered' && durationMs < SLOW_CHAT_MS;
+
+const callerOf = ({ question }: Observation): string | undefined => question.factors.identity;
+
+/** A caller that never got a quick response may be waiting for the lookup of its token, and not for a provider. */
+const hasQuickCaller = (calls: readonly HttpObservation[], quickCallers: ReadonlySet<string | undefined>): boolean =>
+  calls.some((call) => quickCallers.has(callerOf(call)));
+
+/** True if the calls went to several nodes, and the node stalled in more of them than it kept responding. */
+function stallNodes(view: RunView, calls: readonly HttpObservation[]): boolean {
+  const mostlyStalled = calls.filter(showsStandstill).length > calls.filter(showsResponsiveNode).length;
+  return isOnSeveralNodes(view, calls) && mostlyStalled;
+}
+
+/** True if one of the candidate's slow calls overlaps with no call of another candidate, so that it did not just wait in a queue. */
+function isSlowOnItsOwn(candidate: BlockingProvider, candidates: readonly BlockingProvider[]): boolean {
+  const otherCandidates = candidates.filter((other) => other !== candidate);
+  const otherCalls = otherCandidates.flatMap(({ calls }) => calls);
+  const mayHaveQueued = (call: HttpObservation): boolean => otherCalls.some((other) => mayOverlapOnNode(call, other));
+  return !candidate.calls.every(mayHaveQueued);
+}
+
+/** True if there are chats with other providers, and each of them overlapped with a blocker's call and ended at about the same time. */
+function otherChatsQueuedBehind(blockers: readonly BlockingProvider[], chats: readonly HttpObservation[]): boolean {
+  const blockingCalls = blockers.flatMap(({ calls }) => calls);
+  const otherChats = chats.filter((chat) => !blockingCalls.includes(chat));
+  const hasQueued = (chat: HttpObservation): boolean =>
+    blockingCalls.some((call) => mayOverlapOnNode(call, chat) && Math.abs(endMsOf(call) - endMsOf(chat)) <= CATCH_UP_MS);
+  return otherChats.length > 0 && otherChats.every(hasQueued);
+}
 
 export const wasSentOverHttp = (observation: Observation): observation is HttpObservation =>
   observation.question.kind === 'http' && observation.outcome.kind !== 'withheld';
@@ -27,68 +112,16 @@ export const endMsOf = ({ atMs, durationMs }: Observation): number => atMs + dur
 
 export const targetNameOf = ({ question }: HttpObservation): string => destinationName(question.to);
 
+/** True if both requests were in flight at the same time, and may have been on the same node. The balancer may choose any node. */
 export function mayOverlapOnNode(first: HttpObservation, second: HttpObservation): boolean {
-  const mayShareNode =
-    [first, second].some(({ question }) => question.to.kind === 'balancer') || targetNameOf(first) === targetNameOf(second);
-  return mayShareNode && first.atMs < endMsOf(second) && second.atMs < endMsOf(first);
+  const usesBalancer = first.question.to.kind === 'balancer' || second.question.to.kind === 'balancer';
+  const mayShareNode = usesBalancer || targetNameOf(first) === targetNameOf(second);
+  const overlapInTime = first.atMs < endMsOf(second) && second.atMs < endMsOf(first);
+  return mayShareNode && overlapInTime;
 }
 
-export const isOnSeveralNodes = (view: RunView, observations: readonly HttpObservation[]): boolean =>
-  observations.length > 0 && unique(observations.map(targetNameOf)).length >= Math.min(2, probedNodesOf(view).length);
-
-/** A provider that was slow in every call, and during whose calls the nodes served no other request. */
-export interface BlockingProvider {
-  readonly provider: string;
-  /** The unstreamed chats that were addressed directly to this provider. */
-  readonly calls: readonly HttpObservation[];
-}
-
-const isQuick = ({ outcome, durationMs }: Observation): boolean => outcome.kind === 'answered' && durationMs < SLOW_CHAT_MS;
-
-/** True if the request's duration shows how long one provider takes: it is an unstreamed, direct chat that completed or timed out. */
-function measuresProvider({ question, outcome }: HttpObservation): boolean {
-  const isUnstreamedDirectChat = question.chat?.kind === 'direct' && question.chat.stream !== true;
-  const isToOtherEnvironment = question.to.kind === 'neighbour';
-  if (!isUnstreamedDirectChat || isToOtherEnvironment) return false;
-  return outcome.kind === 'unanswered' ? isTimeout(outcome.class) : interpretResponse(question, outcome).meaning.code === 'completed';
-}
-
-const promptOf = ({ question: { body } }: HttpObservation): string => JSON.stringify(isPlainObject(body) ? body['messages'] : body);
-
-/** Returns the providers whose calls stalled whole nodes. A provider is not included if it was slow only behind another provider's calls. */
-export function blockingProviders(view: RunView): readonly BlockingProvider[] {
-  const sent = [...view.seen.all()].filter(wasSentOverHttp);
-  // A node also stalls while it waits for MySQL or Redis, and every provider looks slow then.
-  if (!sent.some(showsStandstill) || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
-  // The response cache serves a repeated prompt, so only the first chat with each prompt reached the provider.
-  const firstChats = uniqBy(
-    sent.filter(measuresProvider).toSorted((a, b) => a.atMs - b.atMs),
-    promptOf,
-  );
-  const providers = [...groupedBy(firstChats, ({ question }) => question.factors.provider)].map(([provider, calls]) => ({
-    provider,
-    calls,
-  }));
-  const slow = providers.filter(({ calls }) => calls.every(({ durationMs }) => durationMs >= MIN_BLOCKING_MS));
-  // These callers got at least 1 quick response. Any other caller may be waiting for the lookup of its token, not for a provider.
-  const quickCallers = new Set(sent.filter(isQuick).map(({ question }) => question.factors.identity));
-  const candidates = slow.filter(
-    ({ calls }) =>
-      isOnSeveralNodes(view, calls) &&
-      calls.filter(showsStandstill).length > calls.filter(showsResponsiveNode).length &&
-      calls.some(({ question }) => quickCallers.has(question.factors.identity)),
-  );
-  // A real blocker is also slow in a call that overlaps with no call of another candidate.
-  const blockers = candidates.filter(({ provider, calls }) => {
-    const callsOfOtherCandidates = candidates.flatMap((other) => (other.provider === provider ? [] : other.calls));
-    return calls.some((call) => !callsOfOtherCandidates.some((other) => mayOverlapOnNode(call, other)));
-  });
-  const areAllOfSeveralSlow = providers.length !== 1 && slow.length === providers.length;
-  if (!areAllOfSeveralSlow) return blockers;
-  // The providers may all wait for something that they share. The blockers are the cause only if all other calls queued behind their calls.
-  const blockingCalls = blockers.flatMap(({ calls }) => calls);
-  const nonBlockingCalls = firstChats.filter((call) => !blockingCalls.includes(call));
-  const endedWithBlocker = (call: HttpObservation): boolean =>
-    blockingCalls.some((blocking) => mayOverlapOnNode(blocking, call) && Math.abs(endMsOf(blocking) - endMsOf(call)) <= CATCH_UP_MS);
-  return nonBlockingCalls.length > 0 && nonBlockingCalls.every(endedWithBlocker) ? blockers : [];
+/** True if the requests went to at least 2 targets. In a cluster with a single node, 1 target is enough. */
+export function isOnSeveralNodes(view: RunView, observations: readonly HttpObservation[]): boolean {
+  const targets = unique(observations.map(targetNameOf));
+  return targets.length > 0 && targets.length >= Math.min(2, probedNodesOf(view).length);
 }

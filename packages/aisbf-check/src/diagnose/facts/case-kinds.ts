@@ -14,14 +14,20 @@ import { memoizePerObject } from '../../model/once.js';
 import { isBlockedByOtherFailure } from './consequences.js';
 import { acceptedIdentities } from './node-states.js';
 
+// The definitions of findings select test cases with these predicates. A test case's `cell` says what it tested: the check, and the node,
+// identity (the caller) and route. `cell.part` tells the different test cases of one check apart.
+
 export const hasNode = ({ cell }: JudgedCase): boolean => cell.node !== undefined;
 
 export const isThroughBalancer = ({ cell }: JudgedCase): boolean => cell.entry === 'balancer';
 
+/** True if the requests went to a node's own address. */
 export const isDirect = (testCase: JudgedCase): boolean => hasNode(testCase) && !isThroughBalancer(testCase);
 
+/** True if the caller is a user, whose token is a row in MySQL. */
 export const isUserCase = (view: RunView, { cell }: JudgedCase): boolean => isUser(view, cell.identity);
 
+/** True if the caller has a global token, which is in each node's own configuration file. */
 export const isGlobalCase = (view: RunView, { cell }: JudgedCase): boolean => identityOf(view, cell.identity)?.kind === 'global';
 
 /** True if the test case checks that a node accepts a declared token. */
@@ -43,15 +49,19 @@ export const balancerTrafficCases = memoizePerObject((view: RunView): ReadonlySe
   return new Set(reads === undefined ? chats : [...chats, reads]);
 });
 
+/** True if the test case checks that a node serves a cache entry which another node wrote. */
 export const isCacheRead = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-cache') && testCase.cell.part === 'read';
 
+/** True if the node does not know the token, as in `403 "Invalid authentication token"`. */
 export const isUnknownToken = (testCase: JudgedCase): boolean => wasRejectedAs(testCase, 'unknown-token');
 
 export const isUnknownRoute = (testCase: JudgedCase): boolean => failedWith(testCase, 'route-unknown', 'provider-unknown');
 
+/** True if the test case failed, or another failure kept it from a result. */
 export const isFailedOrBlocked = (testCase: JudgedCase): boolean => isFailedCase(testCase) || isBlockedByOtherFailure(testCase);
 
 /** True if some node that checks tokens accepts the identity of the test case. */
 export const hasAcceptedIdentity = (view: RunView, { cell }: JudgedCase): boolean => acceptedIdentities(view).has(cell.identity ?? '');
 
+/** Returns the provider that the test case calls directly. A chat over a route with several providers has none. */
 export const providerOf = (testCase: JudgedCase): string | undefined => testCase.factors.provider ?? dataString(testCase, 'provider');

@@ -7,42 +7,77 @@ import { sentExchanges } from './exchanges.js';
 import { isCompleted } from './provider-calls.js';
 import { errorTextOf } from './stated-error.js';
 
-/** Returns the chats that were sent to this cluster, those of specs included. */
+// A chat is a request for a completion, which a node passes on to an AI provider. An `Exchange` is one request with its response.
+
+/** Returns the chats that were sent to this cluster, those of specs included. A `neighbour` belongs to another environment. */
 export const chatsOf = memoizePerObject((view: RunView): readonly Exchange[] =>
   sentExchanges(view).filter(({ request }) => request.chat !== undefined && request.to.kind !== 'neighbour'),
 );
 
 const chatsByKey = memoizePerObject((view: RunView) => new Map(chatsOf(view).map((chat) => [chat.request.key, chat])));
 
-/** Returns the chat that decided a test case, whether or not it got a response. */
-export const decisiveChat = (view: RunView, { verdict }: JudgedCase): Exchange | undefined =>
-  chatsByKey(view).get(verdict.evidence[0] ?? '');
+/** Returns the chat that decided a test case, whether or not it got a response. A result cites the deciding request first. */
+export function decisiveChat(view: RunView, { verdict }: JudgedCase): Exchange | undefined {
+  const [decidingKey = ''] = verdict.evidence;
+  return chatsByKey(view).get(decidingKey);
+}
 
+/** Returns the node that got the chat, or undefined if it went through a balancer that does not name the node. */
 export const nodeOfChat = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
 
+/** Returns the `model` field of the request, such as `rotation/support`. */
 export const modelOfChat = ({ request: { body } }: Exchange): string | undefined =>
   isPlainObject(body) && typeof body['model'] === 'string' ? body['model'] : undefined;
 
-/** A node ends a stream without a word if its provider sent something else than a stream. A proxy that cuts streams leaves their beginning. */
-export const isEmptyStream = ({ request, http }: Exchange): boolean =>
-  request.chat?.stream === true && http?.status === 200 && http.incomplete !== true && http.body === '';
+/** Returns the provider that a chat names, or else every provider that its rotation or autoselect may choose. */
+export function reachableProvidersOf({ request: { factors, chat } }: Exchange): readonly string[] {
+  if (factors.provider !== undefined) return [factors.provider];
+  return factors.candidates ?? chat?.providers ?? [];
+}
 
-export const isProviderError = (chat: Exchange): boolean =>
-  (chat.reading.author === 'provider' && !isCompleted(chat)) || isEmptyStream(chat);
+/**
+ * True if a streamed chat got status 200 and a complete but empty body. A node responds so if its provider sent something other than a
+ * stream. A proxy that cuts streams looks different: it leaves their beginning.
+ */
+export function isEmptyStream({ request, http }: Exchange): boolean {
+  if (request.chat?.stream !== true || http?.status !== 200) return false;
+  return http.body === '' && http.incomplete !== true;
+}
 
-/** True if a node wrote the response itself, although it looks like the answer or the error of a provider. */
+/** True if the node passed on a provider's failure, as an error or as an empty stream. */
+export function isProviderError(chat: Exchange): boolean {
+  const passesOnError = chat.reading.author === 'provider' && !isCompleted(chat);
+  return passesOnError || isEmptyStream(chat);
+}
+
+/**
+ * True if a node wrote the response itself, although it looks like a provider's. That happens when the node splits a long request into
+ * several calls and joins their completions, and when it reports its own rejection in the form of a provider's error (`400: REASON`).
+ */
 export const isWrittenByNode = ({ reading: { meaning } }: Exchange): boolean =>
   meaning.joinedParts !== undefined || isOwnRejection(meaning);
 
-export function mayHaveFailedAtProvider(call: Exchange): boolean {
-  // The error `observer` means that this machine failed to send the request.
-  if (call.http === undefined) return call.lost !== 'observer';
-  if (isWrittenByNode(call)) return false;
-  return isProviderError(call) || (call.reading.meaning.reachedProvider && !isCompleted(call));
+/**
+ * True unless the chat completed, or is known to have failed before it reached a provider.
+ *
+ * @example
+ * It is true for a timeout and for `500 "Error code: 429 - ..."`, and false for `403 "Invalid authentication token"`.
+ */
+export function mayHaveFailedAtProvider(chat: Exchange): boolean {
+  // The error `observer` means that the machine that runs this tool failed to send the request.
+  if (chat.http === undefined) return chat.lost !== 'observer';
+  if (isWrittenByNode(chat)) return false;
+  if (isProviderError(chat)) return true;
+  return chat.reading.meaning.reachedProvider && !isCompleted(chat);
 }
 
-/** Errors are the same if they differ only in numbers, such as times and ids. */
-export const errorKeyOf = (chat: Exchange): string => chat.lost ?? errorTextOf(chat).replaceAll(/\d{4,}|\d+\.\d+/g, '');
+/** Matches the numbers that vary from one occurrence of an error to the next, such as `1767225600` or `1.52`, but no HTTP status. */
+const VARYING_NUMBERS = /\d{4,}|\d+\.\d+/g;
 
-export const reachableProvidersOf = ({ request: { factors, chat } }: Exchange): readonly string[] =>
-  factors.provider === undefined ? (factors.candidates ?? chat?.providers ?? []) : [factors.provider];
+/**
+ * Returns a key that is equal for chats with the same error. Without a response, the key is the class of the error, such as `reset`.
+ *
+ * @example
+ * "Retry in 1.52s" and "Retry in 0.8s" have the same key. "Error code: 429" and "Error code: 503" do not.
+ */
+export const errorKeyOf = (chat: Exchange): string => chat.lost ?? errorTextOf(chat).replaceAll(VARYING_NUMBERS, '');

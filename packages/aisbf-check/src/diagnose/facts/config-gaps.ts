@@ -3,6 +3,9 @@ import { directChatsOn, isPassedCase, unique } from '../../judge/result-queries.
 import type { RunView } from '../../judge/run-view.js';
 import { type ConfigItem, declaredItems, itemName, itemStateIn, type NodeListings, nodeListings } from './node-listings.js';
 
+// Each node has its own configuration files, so nodes can drift apart. An item is one entry of these files: a provider, a rotation
+// (whose members are providers) or an autoselect (whose members are rotations). A declared route is one that the cluster file lists.
+
 /** Items that declared routes need, and that one set of nodes lacks while other nodes have them. */
 export interface ConfigGap {
   /** `isEmpty` is true if one of the `lacking` nodes has the item, but without members. */
@@ -14,67 +17,80 @@ export interface ConfigGap {
   readonly routes: readonly string[];
 }
 
-/** Returns everything that a node needs to serve the item: the item itself and, recursively, the members that this node lists for it. */
-function itemsNeededFor(listings: NodeListings, item: ConfigItem): readonly ConfigItem[] {
-  if (item.kind === 'provider' || itemStateIn(listings, item) !== 'usable') return [item];
-  if (item.kind === 'rotation')
-    return [item, ...(listings.rotations.get(item.id) ?? []).map(({ provider }): ConfigItem => ({ kind: 'provider', id: provider }))];
-  const rotations = listings.autoselects.get(item.id)?.rotations ?? [];
-  return [item, ...rotations.flatMap((id) => itemsNeededFor(listings, { kind: 'rotation', id }))];
-}
-
-interface MissingItem {
+/** One node lacks one item that one route needs. */
+interface Absence {
   readonly node: string;
   readonly route: string;
   readonly item: ConfigItem;
   readonly isEmpty: boolean;
 }
 
-function missingItemsOn(view: RunView, listings: NodeListings): readonly MissingItem[] {
-  const { node } = listings;
-  const hasCompleted = (route: string): boolean =>
-    directChatsOn(view, node).some((chat) => chat.cell.route === route && isPassedCase(chat));
-  return declaredItems(view).flatMap((declared) =>
-    itemsNeededFor(listings, declared.item).flatMap((item) => {
-      const state = itemStateIn(listings, item);
-      // A completed chat proves that the route's own item exists. It proves nothing about a member, which the node may have skipped.
-      const isProvenToExist = item === declared.item && hasCompleted(declared.route);
-      const isLacking = (state === 'missing' || state === 'empty') && !isProvenToExist;
-      return isLacking ? { node, route: declared.route, item, isEmpty: state === 'empty' } : [];
-    }),
-  );
+/**
+ * Finds the items that declared routes need and only some nodes have. A node that lacks an item is at fault even if most nodes lack it.
+ * Items that the same nodes lack form one gap.
+ *
+ * @example
+ * A route calls the rotation `support`, whose members are alpha and beta. aisbf-3 lists that rotation, but no provider beta.
+ * The gap has the item `provider beta`, with `lacking: ['aisbf-3']` and `having: ['aisbf-1', 'aisbf-2']`.
+ */
+export function configGaps(view: RunView): readonly ConfigGap[] {
+  const absences = nodeListings(view).flatMap((listings) => absencesOn(view, listings));
+  const absencesByItem = groupBy(absences, ({ item }) => itemName(item));
+  const gaps = Object.values(absencesByItem).flatMap((absencesOfItem) => gapOfItem(view, absencesOfItem) ?? []);
+  const gapsByLackingNodes = groupBy(gaps, ({ lacking }) => JSON.stringify(lacking));
+  return Object.values(gapsByLackingNodes).flatMap((gapsOfSameNodes) => mergeGaps(gapsOfSameNodes) ?? []);
 }
 
-function gapOfItem(view: RunView, absences: readonly MissingItem[]): readonly ConfigGap[] {
-  const [first] = absences;
-  if (first === undefined) return [];
+function absencesOn(view: RunView, listings: NodeListings): readonly Absence[] {
+  const { node } = listings;
+  const absences: Absence[] = [];
+  for (const { route, item: calledItem } of declaredItems(view)) {
+    for (const item of itemsNeededFor(listings, calledItem)) {
+      const state = itemStateIn(listings, item);
+      const isLacking = state === 'missing' || state === 'empty';
+      // A completed chat proves that the route's own item exists. It proves nothing about a member, which the node may have skipped.
+      const isProvenToExist = item === calledItem && hasCompletedChat(view, node, route);
+      if (isLacking && !isProvenToExist) absences.push({ node, route, item, isEmpty: state === 'empty' });
+    }
+  }
+  return absences;
+}
+
+const hasCompletedChat = (view: RunView, node: string, route: string): boolean =>
+  directChatsOn(view, node).some((chat) => chat.cell.route === route && isPassedCase(chat));
+
+/** Returns everything that a node needs to serve the item: the item itself and, recursively, the members that this node lists for it. */
+function itemsNeededFor(listings: NodeListings, item: ConfigItem): readonly ConfigItem[] {
+  if (item.kind === 'provider' || itemStateIn(listings, item) !== 'usable') return [item];
+  if (item.kind === 'rotation') {
+    const members = listings.rotations.get(item.id) ?? [];
+    return [item, ...members.map(({ provider }): ConfigItem => ({ kind: 'provider', id: provider }))];
+  }
+  const rotationIds = listings.autoselects.get(item.id)?.rotations ?? [];
+  return [item, ...rotationIds.flatMap((id) => itemsNeededFor(listings, { kind: 'rotation', id }))];
+}
+
+/** Joins the absences of one item. Returns undefined if no node has the item, because the nodes then do not differ. */
+function gapOfItem(view: RunView, absences: readonly Absence[]): ConfigGap | undefined {
+  const item = absences[0]?.item;
+  if (item === undefined) return undefined;
   const isEmpty = absences.some((absence) => absence.isEmpty);
   // The state `listed` means that a node names the item, but the run could not read its members. Such a node counts as having the item,
   // unless the problem is that the item has no members.
   const statesOfHaving = isEmpty ? ['usable'] : ['usable', 'listed'];
-  const having = nodeListings(view)
-    .filter((listings) => statesOfHaving.includes(itemStateIn(listings, first.item)))
-    .map(({ node }) => node);
-  if (having.length === 0) return [];
-  return [
-    {
-      items: [{ ...first.item, isEmpty }],
-      having,
-      lacking: unique(absences.map(({ node }) => node)),
-      routes: unique(absences.map(({ route }) => route)),
-    },
-  ];
+  const listingsWithItem = nodeListings(view).filter((listings) => statesOfHaving.includes(itemStateIn(listings, item)));
+  if (listingsWithItem.length === 0) return undefined;
+  return {
+    items: [{ ...item, isEmpty }],
+    having: listingsWithItem.map(({ node }) => node),
+    lacking: unique(absences.map(({ node }) => node)),
+    routes: unique(absences.map(({ route }) => route)),
+  };
 }
 
-/** Returns the items that declared routes need and only some nodes have. A node that lacks an item is at fault even if most nodes lack it. */
-export function configGaps(view: RunView): readonly ConfigGap[] {
-  const absences = nodeListings(view).flatMap((listings) => missingItemsOn(view, listings));
-  const absencesByItem = groupBy(absences, ({ item }) => itemName(item));
-  const gaps = Object.values(absencesByItem).flatMap((absencesOfItem) => gapOfItem(view, absencesOfItem));
-  const gapsByNodes = groupBy(gaps, ({ lacking }) => JSON.stringify(lacking));
-  return Object.values(gapsByNodes).flatMap((group) => {
-    const [first] = group;
-    if (first === undefined) return [];
-    return { ...first, items: group.flatMap(({ items }) => items), routes: unique(group.flatMap(({ routes }) => routes)) };
-  });
+function mergeGaps(gaps: readonly ConfigGap[]): ConfigGap | undefined {
+  const [first] = gaps;
+  const items = gaps.flatMap((gap) => gap.items);
+  const routes = unique(gaps.flatMap((gap) => gap.routes));
+  return first && { ...first, items, routes };
 }

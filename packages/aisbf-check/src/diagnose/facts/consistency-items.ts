@@ -11,41 +11,70 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { memoizePerObject } from '../../model/once.js';
-import { CONSISTENCY_CHECK, NOBODY, SPECS_CHECK } from '../../model/spec.js';
+import { CONSISTENCY_CHECK, NOBODY, SPECS_CHECK, type Spec } from '../../model/spec.js';
 import { specsOfItems } from '../../specs/consistency-items.js';
 
-/** Returns the `consistency` items of a run as if they were its only specs. Their tests keep their ids. */
+// An item is one entry under `consistency:` in the cluster file, such as `{ id: rotations, as: ops, request: GET /api/rotations }`.
+// It sends one request to every node and checks the JSON that comes back, so it has one test case for each node.
+
+const itemIdOf = ({ cell }: JudgedCase): string | undefined => cell.part;
+
+/**
+ * Returns a view of the run in which the items are the only specs (the tests that a user writes in YAML), and their test cases are the
+ * only test cases. The code that diagnoses failed specs then works for items too. The test cases keep their ids.
+ */
 export const itemsAsSpecs = memoizePerObject((view: RunView): RunView => {
-  const { ctx } = view;
-  const specs = specsOfItems(ctx.cluster);
-  const cells = casesOfCheck(view, CONSISTENCY_CHECK).flatMap((test): readonly JudgedCase[] => {
-    const spec = specs.get(test.cell.part ?? '');
-    if (spec === undefined) return [];
-    const [identity = NOBODY] = spec.identities;
-    return [
-      { ...test, cell: { ...test.cell, check: SPECS_CHECK, part: spec.name, entry: 'direct', ...(identity !== NOBODY && { identity }) } },
-    ];
+  const specByItemId = specsOfItems(view.ctx.cluster);
+  const cases = casesOfCheck(view, CONSISTENCY_CHECK).flatMap((testCase) => {
+    const spec = specByItemId.get(itemIdOf(testCase) ?? '');
+    return spec === undefined ? [] : [asCaseOfSpec(testCase, spec)];
   });
-  return { ...view, cells, ctx: { ...ctx, cluster: { ...ctx.cluster, specs: [...specs.values()] } } };
+  const cluster = { ...view.ctx.cluster, specs: [...specByItemId.values()] };
+  return { ...view, cells: cases, ctx: { ...view.ctx, cluster } };
+});
+
+/** Labels a test case as a spec's would be: with the spec's name, with its caller, and as sent directly to a node and not to the balancer. */
+function asCaseOfSpec(testCase: JudgedCase, spec: Spec): JudgedCase {
+  const [identity = NOBODY] = spec.identities;
+  const caller = identity === NOBODY ? {} : { identity };
+  return { ...testCase, cell: { ...testCase.cell, check: SPECS_CHECK, part: spec.name, entry: 'direct', ...caller } };
+}
+
+/** It is false for a result that recorded no status. */
+const has5xxStatus = (testCase: JudgedCase): boolean => dataNumber(testCase, 'status') >= 500;
+
+const casesOfOtherChecks = (view: RunView): readonly JudgedCase[] =>
+  view.cells.filter((testCase) => !isOfCheck(testCase, CONSISTENCY_CHECK));
+
+/**
+ * Returns the failures of items that pass on no node. Such an item has no control, that is, no passing node that shows that the item
+ * itself is right. Its failures are therefore blamed on the item, and not on a component of the cluster.
+ *
+ * @example
+ * An item expects `status: ok`, and all 3 nodes return `status: healthy`. All 3 failures are returned. If aisbf-1 passed, none would be.
+ */
+export const itemFailuresWithoutControl = memoizePerObject((view: RunView): ReadonlySet<CaseId> => {
+  const casesByItem = groupedBy(casesOfCheck(view, CONSISTENCY_CHECK), itemIdOf);
+  const itemsThatNeverPass = [...casesByItem.values()].filter((cases) => !cases.some(isPassedCase));
+  const failures = itemsThatNeverPass.flat().filter(isFailedCase);
+  // A server error may have the same cause as the failure of another check, such as a broken database. It is left to that diagnosis.
+  const otherCheckFails = casesOfOtherChecks(view).some(isFailedCase);
+  const mayShareCause = (failure: JudgedCase): boolean => otherCheckFails && has5xxStatus(failure);
+  const blamedOnItem = failures.filter((failure) => !mayShareCause(failure));
+  return new Set(blamedOnItem.map(({ id }) => id));
 });
 
 /**
- * Returns the failures of items that pass on no node. Without a control they blame no component, because the item may be wrong.
- * A server error is left out if another check fails too, because both may have one cause.
+ * Returns those of {@link itemFailuresWithoutControl} that show that the item requests a wrong path: the response has an unexpected
+ * status below 500, or is not JSON (`garbage`). If another check has the same result code, the cluster may be at fault instead.
+ *
+ * @example
+ * An item requests `GET /api/rotatoins` and gets 404 on every node, and no other check gets an unexpected status. Its failures are returned.
  */
-export const itemFailuresWithoutControl = memoizePerObject((view: RunView): ReadonlySet<CaseId> => {
-  const items = [...groupedBy(casesOfCheck(view, CONSISTENCY_CHECK), ({ cell }) => cell.part).values()];
-  const failures = items.flatMap((tests) => (tests.some(isPassedCase) ? [] : tests.filter(isFailedCase)));
-  const failsElsewhere = view.cells.some((test) => isFailedCase(test) && !isOfCheck(test, CONSISTENCY_CHECK));
-  return new Set(failures.filter((test) => dataNumber(test, 'status') < 500 || !failsElsewhere).map(({ id }) => id));
-});
-
-/** Returns the failures of items whose path gives no JSON on any node, unless another check got such a response. The path is then wrong. */
 export function failuresOfWrongPaths(view: RunView): ReadonlySet<CaseId> {
-  const isSeenElsewhere = ({ verdict }: JudgedCase): boolean =>
-    view.cells.some((other) => !isOfCheck(other, CONSISTENCY_CHECK) && other.verdict.code === verdict.code);
-  const failures = casesWithIds(view, itemFailuresWithoutControl(view)).filter(
-    (test) => failedWith(test, 'garbage', 'unexpected-status') && dataNumber(test, 'status') < 500 && !isSeenElsewhere(test),
-  );
-  return new Set(failures.map(({ id }) => id));
+  const failures = casesWithIds(view, itemFailuresWithoutControl(view));
+  const suggestingWrongPath = failures.filter((failure) => failedWith(failure, 'garbage', 'unexpected-status') && !has5xxStatus(failure));
+  const codesOfOtherChecks = new Set(casesOfOtherChecks(view).map(({ verdict }) => verdict.code));
+  const onlyInItems = suggestingWrongPath.filter(({ verdict }) => !codesOfOtherChecks.has(verdict.code));
+  return new Set(onlyInItems.map(({ id }) => id));
 }

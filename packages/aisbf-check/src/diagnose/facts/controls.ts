@@ -2,83 +2,42 @@ import { interpretResponse, type ResponseReading } from '../../contracts/reading
 import { asksForStream } from '../../contracts/stream-only.js';
 import {
   casesOfCheck,
+  dataFieldIs,
   dataString,
   directChats,
   hasCode,
-  isConclusive,
+  isFailedCase,
   isNodesOwnError,
   isPassedCase,
-  isUser,
-  providersOf,
   type ResultCode,
-  unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { classifyError } from '../../model/error-classes.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
-import { decisiveExchange } from './exchanges.js';
-import { errorTextOf, quotedStatusIn } from './stated-error.js';
+import { providerOf } from './case-kinds.js';
+import { alwaysFailingIdentities } from './failing-identities.js';
 
 /**
- * A control is a direct call to one provider through one node. Like the control in an experiment, it isolates one variable: it shows whether
- * that provider works on that node, with no other provider to fall back on.
+ * A control is a chat that goes through one node to one provider, with no other provider to fall back on. Like the control in an
+ * experiment, it isolates one variable: it shows whether that provider works on that node.
+ *
+ * @example
+ * { node: 'aisbf-1', provider: 'beta', outcome: 'ok' }
+ * { node: 'aisbf-3', provider: 'beta', outcome: { code: 'upstream-failed' } }
  */
 export interface Control {
   readonly node: string;
   readonly provider: string;
-  /** `cooldown` means that the node has paused the provider. An object is a failure, and `by: 'upstream'` says that the provider caused it. */
+  /**
+   * - `ok`: the chat completed.
+   * - `cooldown`: the node did not call the provider, because it has paused or disabled it.
+   * - an object: the chat failed. `by: 'upstream'` says that a rate limit or a malformed response came from the provider, not the node.
+   */
   readonly outcome: 'ok' | 'cooldown' | { readonly code: ProviderCode; readonly by?: string };
 }
 
-/** Returns undefined if the response says nothing about the provider. */
-function outcomeOf({ meaning, author }: ResponseReading): Control['outcome'] | undefined {
-  if (meaning.code === 'internal-error' && author !== 'provider') return undefined;
-  switch (meaning.code) {
-    case 'completed':
-      return 'ok';
-    case 'in-cooldown':
-    case 'manually-disabled':
-      return 'cooldown';
-    case 'upstream-rate-limited':
-      return { code: 'rate-limited', by: 'upstream' };
-    case 'upstream-garbled':
-      return { code: 'garbage', by: 'upstream' };
-    case 'upstream-failed':
-    case 'all-providers-failed':
-    case 'internal-error':
-    case 'garbage':
-      return { code: meaning.code };
-    default:
-      return undefined;
-  }
-}
-
-type ControlTarget = Pick<Control, 'node' | 'provider'>;
-
-export const targetKey = ({ node, provider }: ControlTarget): string => JSON.stringify([node, provider]);
-
-function controlTargetOf({ question }: Observation): ControlTarget | undefined {
-  if (question.kind !== 'http' || question.chat?.kind !== 'direct' || question.to.kind !== 'node') return undefined;
-  const provider = question.factors.provider ?? question.chat.providers?.[0];
-  return provider === undefined ? undefined : { node: question.to.id, provider };
-}
-
-function observedOutcome({ question, outcome }: Observation): Control['outcome'] | undefined {
-  if (outcome.kind === 'unanswered') return isTimeout(outcome.class) ? { code: 'no-answer' } : undefined;
-  return outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcomeOf(interpretResponse(question, outcome)) : undefined;
-}
-
-const providersOfDeclaredPlainChats = memoizePerObject(({ seen }: RunView): ReadonlySet<string> => {
-  const requests = [...seen.all()].flatMap(({ question }) => (question.kind === 'http' ? [question] : []));
-  return new Set(requests.flatMap(({ step, chat }) => ((step ?? chat?.declared) && !chat?.stream ? (chat?.providers ?? []) : [])));
-});
-
-/** A model that only streams is healthy if every declared chat over it is a stream. */
-const onlyLacksStream = (view: RunView, provider: string, { question, outcome }: Observation): boolean =>
-  !providersOfDeclaredPlainChats(view).has(provider) && asksForStream(interpretResponse(question, outcome).meaning);
-
+/** The result codes of a failed chat that its provider may have caused. */
 const PROVIDER_CODES = [
   'upstream-failed',
   'all-providers-failed',
@@ -95,86 +54,141 @@ const PROVIDER_CODES = [
 
 export type ProviderCode = (typeof PROVIDER_CODES)[number];
 
-export const isProviderCode = (code: string): code is ProviderCode => PROVIDER_CODES.some((one) => one === code);
+export const isProviderCode = (code: string): code is ProviderCode => PROVIDER_CODES.some((providerCode) => providerCode === code);
 
-/** True if the node's error repeats an HTTP status of the provider, or says why the call to the provider failed. */
-function quotesProvider(view: RunView, chat: JudgedCase): boolean {
-  const exchange = decisiveExchange(view, chat);
-  if (exchange?.reading.author !== 'provider') return false;
-  const message = errorTextOf(exchange);
-  return quotedStatusIn(message) > 0 || classifyError({ text: message }) !== undefined || message === 'Connection error.';
+type ControlTarget = Pick<Control, 'node' | 'provider'>;
+
+export const targetKey = ({ node, provider }: ControlTarget): string => JSON.stringify([node, provider]);
+
+/**
+ * Collects the controls of a run. Test cases come first, because they also check what the user expects of a route, such as its latency.
+ * For a node and provider without such a test case, the recorded requests fill the gap.
+ *
+ * @example
+ * The test case of the route `beta/model` passes on aisbf-1, which gives the control `ok`. No declared route calls alpha directly, but a
+ * recorded chat with alpha timed out on aisbf-1, which gives the control `{ code: 'no-answer' }`.
+ */
+export const providerControlsOf = memoizePerObject((view: RunView): readonly Control[] => {
+  const fromCases = directChats(view).flatMap((chat) => controlFromCase(view, chat) ?? []);
+  return [...fromCases, ...controlsFromRequests(view, fromCases)];
+});
+
+function controlFromCase(view: RunView, chat: JudgedCase): Control | undefined {
+  const { node, identity = '' } = chat.cell;
+  const provider = providerOf(chat);
+  if (node === undefined || provider === undefined) return undefined;
+  const canFailOver = dataFieldIs(chat, 'kind', 'rotation', 'autoselect');
+  if (canFailOver || alwaysFailingIdentities(view).has(identity)) return undefined;
+  const outcome = outcomeOfCase(chat);
+  return outcome && { node, provider, outcome };
 }
 
-/** The chats of these identities fail with several providers while others succeed, so they are no evidence against a provider. */
-const alwaysFailingIdentities = memoizePerObject((view: RunView): ReadonlySet<string> => {
-  const chats = directChats(view).filter((testCase) => isConclusive(testCase) && testCase.cell.identity !== undefined);
-  const passingIds = new Set(chats.filter(isPassedCase).map(({ cell }) => cell.identity));
-  const failingIds = unique(chats.flatMap(({ cell }) => cell.identity ?? [])).filter((id) => !passingIds.has(id));
-  const workingProviders = new Set(chats.filter(isPassedCase).flatMap(providersOf));
+/** Returns undefined if the result says nothing about the provider. */
+function outcomeOfCase(chat: JudgedCase): Control['outcome'] | undefined {
+  if (isPassedCase(chat)) return 'ok';
+  if (hasCode(chat, 'in-cooldown')) return 'cooldown';
+  const { code } = chat.verdict;
+  if (!isFailedCase(chat) || !isProviderCode(code)) return undefined;
+  if (failedOutsideProvider(chat)) return undefined;
+  const by = dataString(chat, 'by');
+  return by === undefined ? { code } : { code, by };
+}
 
-  // No identity is to blame if none passes, or if broken providers explain all their failures.
-  const failedAtBrokenProvider = (chat: JudgedCase): boolean =>
-    quotesProvider(view, chat) && !providersOf(chat).some((provider) => workingProviders.has(provider));
-  const failsOnlyAtBrokenProviders = (id: string): boolean =>
-    chats.filter((chat) => chat.cell.identity === id).every(failedAtBrokenProvider);
-  if (passingIds.size === 0 || failingIds.every(failsOnlyAtBrokenProviders)) return new Set();
+/** True if the node or a proxy in front of it made the chat fail. */
+function failedOutsideProvider(chat: JudgedCase): boolean {
+  if (hasCode(chat, 'gateway-error') || isNodesOwnError(chat)) return true;
+  // A node reports a provider's failure in a response. A slow provider can cause a timeout, but it cannot break our connection.
+  const lostConnection = hasCode(chat, 'no-answer') && !isTimeout(dataString(chat, 'class') ?? '');
+  const hitClientRateLimit = dataString(chat, 'by') === 'client';
+  return lostConnection || hitClientRateLimit;
+}
 
-  const calledSeveralProviders = (ids: readonly string[]): boolean =>
-    new Set(chats.filter(({ cell }) => ids.includes(cell.identity ?? '')).flatMap(providersOf)).size > 1;
-  // All users depend on the database, so they can fail together. It is then enough that they called several providers between them.
-  const failingUsers = failingIds.filter((id) => isUser(view, id));
-  const someUserPasses = [...passingIds].some((id) => isUser(view, id));
-  const usersFailAsGroup = failingUsers.length > 1 && !someUserPasses && calledSeveralProviders(failingUsers);
-  const failingAlone = failingIds.filter((id) => calledSeveralProviders([id]));
-  return new Set(usersFailAsGroup ? [...failingUsers, ...failingAlone] : failingAlone);
-});
+/** Returns the controls that recorded requests give for the nodes and providers that `known` does not cover. */
+function controlsFromRequests(view: RunView, known: readonly Control[]): readonly Control[] {
+  const knownTargets = new Set(known.map(targetKey));
+  // The code `observer-failed` means that the machine that runs this tool failed or was too busy, so its requests prove nothing.
+  const unreliableCases = view.cells.filter((testCase) => hasCode(testCase, 'observer-failed'));
+  const unreliableRequestKeys = new Set(unreliableCases.flatMap(({ verdict }) => verdict.evidence));
 
-/** Test cases are preferred, because they also check the route's expectations. Recorded requests fill the gaps. */
-export const providerControlsOf = memoizePerObject((view: RunView): readonly Control[] => {
-  const fromCases = directChats(view).flatMap((testCase): readonly Control[] => {
-    const provider = testCase.factors.provider ?? dataString(testCase, 'provider');
-    const { status, code } = testCase.verdict;
-    const kind = dataString(testCase, 'kind');
-    if (testCase.cell.node === undefined || provider === undefined || kind === 'rotation' || kind === 'autoselect') return [];
-    if (alwaysFailingIdentities(view).has(testCase.cell.identity ?? '')) return [];
-    const target = { node: testCase.cell.node, provider };
-    if (status === 'pass') return [{ ...target, outcome: 'ok' }];
-    if (hasCode(testCase, 'in-cooldown')) return [{ ...target, outcome: 'cooldown' }];
-    // A provider is blamed only if it was called, and not for errors of the node or of a proxy in front of it.
-    if (status !== 'fail' || !isProviderCode(code) || code === 'gateway-error' || isNodesOwnError(testCase)) return [];
-    // A node reports a provider's failure in a response, so a broken connection is the node's fault.
-    if (code === 'no-answer' && !isTimeout(dataString(testCase, 'class') ?? '')) return [];
-    const causedBy = dataString(testCase, 'by');
-    if (causedBy === 'client') return [];
-    return [{ ...target, outcome: causedBy === undefined ? { code } : { code, by: causedBy } }];
-  });
-  const targetsWithCases = new Set(fromCases.map(targetKey));
-  // The keys of requests that may have failed because of this machine, and not because of the cluster.
-  const doubtfulRequestKeys = new Set(
-    view.cells.flatMap((testCase) => (hasCode(testCase, 'observer-failed') ? testCase.verdict.evidence : [])),
-  );
-  const fromRequests = [...view.seen.all()].flatMap((observation): readonly Control[] => {
+  return [...view.seen.all()].flatMap((observation): readonly Control[] => {
     const { key, factors } = observation.question;
-    const target = controlTargetOf(observation);
+    const target = targetOfRequest(observation);
     // Parsing every response would be slow, so requests are ruled out first.
-    if (target === undefined || targetsWithCases.has(targetKey(target))) return [];
-    if (doubtfulRequestKeys.has(key) || alwaysFailingIdentities(view).has(factors.identity ?? '')) return [];
-    const outcome = observedOutcome(observation);
-    return outcome === undefined || onlyLacksStream(view, target.provider, observation) ? [] : [{ ...target, outcome }];
+    if (target === undefined || knownTargets.has(targetKey(target))) return [];
+    if (unreliableRequestKeys.has(key) || alwaysFailingIdentities(view).has(factors.identity ?? '')) return [];
+    const outcome = outcomeOfRequest(observation);
+    if (outcome === undefined || isHarmlessDemandForStream(view, target.provider, observation)) return [];
+    return [{ ...target, outcome }];
   });
-  return [...fromCases, ...fromRequests];
+}
+
+/** Returns undefined unless the request is a chat that names one node and one provider. */
+function targetOfRequest({ question: request }: Observation): ControlTarget | undefined {
+  if (request.kind !== 'http') return undefined;
+  if (request.chat?.kind !== 'direct' || request.to.kind !== 'node') return undefined;
+  const provider = request.factors.provider ?? request.chat.providers?.[0];
+  return provider === undefined ? undefined : { node: request.to.id, provider };
+}
+
+function outcomeOfRequest({ question: request, outcome }: Observation): Control['outcome'] | undefined {
+  if (outcome.kind === 'unanswered') return isTimeout(outcome.class) ? { code: 'no-answer' } : undefined;
+  const hasHttpResponse = outcome.kind === 'answered' && outcome.answer.kind === 'http';
+  return hasHttpResponse ? outcomeOfResponse(interpretResponse(request, outcome)) : undefined;
+}
+
+/** Returns undefined if the response says nothing about the provider. */
+function outcomeOfResponse({ meaning: { code }, author }: ResponseReading): Control['outcome'] | undefined {
+  switch (code) {
+    case 'completed':
+      return 'ok';
+    case 'in-cooldown':
+    case 'manually-disabled':
+      return 'cooldown';
+    case 'upstream-rate-limited':
+      return { code: 'rate-limited', by: 'upstream' };
+    case 'upstream-garbled':
+      return { code: 'garbage', by: 'upstream' };
+    case 'internal-error':
+      return author === 'provider' ? { code } : undefined;
+    case 'upstream-failed':
+    case 'all-providers-failed':
+    case 'garbage':
+      return { code };
+    default:
+      return undefined;
+  }
+}
+
+/** Some models reject every chat that is not streamed. That is no fault as long as the user's routes and specs only stream from them. */
+function isHarmlessDemandForStream(view: RunView, provider: string, { question: request, outcome }: Observation): boolean {
+  if (providersNeededWithoutStream(view).has(provider)) return false;
+  return asksForStream(interpretResponse(request, outcome).meaning);
+}
+
+/** Returns the providers that an unstreamed chat of a spec or a declared route may reach. */
+const providersNeededWithoutStream = memoizePerObject(({ seen }: RunView): ReadonlySet<string> => {
+  const providers = [...seen.all()].flatMap(({ question: request }) => {
+    if (request.kind !== 'http' || request.chat === undefined) return [];
+    const isDeclaredByUser = request.step !== undefined || request.chat.declared !== undefined;
+    return isDeclaredByUser && !request.chat.stream ? (request.chat.providers ?? []) : [];
+  });
+  return new Set(providers);
 });
 
-/** A cooldown shows that more calls have failed than this run has seen. */
-export const wentIntoCooldown = (view: RunView, provider: string): boolean =>
-  providerControlsOf(view).some((control) => control.provider === provider && control.outcome === 'cooldown');
+/** True if some node has paused the provider. A cooldown follows repeated failures, so more calls have failed than this run may have seen. */
+export function wentIntoCooldown(view: RunView, provider: string): boolean {
+  return providerControlsOf(view).some((control) => control.provider === provider && control.outcome === 'cooldown');
+}
 
-export const streamControlsOf = (view: RunView): readonly Control[] =>
-  casesOfCheck(view, 'streaming').flatMap((testCase): readonly Control[] => {
-    const { node, entry } = testCase.cell;
-    const provider = testCase.factors.provider ?? dataString(testCase, 'provider');
-    if (node === undefined || entry !== 'direct' || provider === undefined) return [];
-    if (isPassedCase(testCase)) return [{ node, provider, outcome: 'ok' }];
-    const { status, code } = testCase.verdict;
-    return status === 'fail' && isProviderCode(code) ? [{ node, provider, outcome: { code } }] : [];
+/** Collects the controls for streamed chats, from the test cases of the check `streaming` that went directly to a node. */
+export function streamControlsOf(view: RunView): readonly Control[] {
+  const directStreams = casesOfCheck(view, 'streaming').filter(({ cell }) => cell.entry === 'direct');
+  return directStreams.flatMap((stream): readonly Control[] => {
+    const { node } = stream.cell;
+    const provider = providerOf(stream);
+    if (node === undefined || provider === undefined) return [];
+    if (isPassedCase(stream)) return [{ node, provider, outcome: 'ok' }];
+    const { code } = stream.verdict;
+    return isFailedCase(stream) && isProviderCode(code) ? [{ node, provider, outcome: { code } }] : [];
   });
+}

@@ -4,9 +4,16 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange } from './exchanges.js';
 import { misspeltModelOf } from './logged-model.js';
 
-/** Returns why a node turned the caller of a test case away. A node words an unknown spelling of a model like a missing role. */
+/**
+ * Returns why a node denied the request that decided a test case, or undefined if no node denied it.
+ *
+ * @example
+ * `402 "Subscription expired"` from a node gives `subscription-expired`. A 403 page of the balancer gives undefined.
+ */
 export function denialOfCase(view: RunView, testCase: JudgedCase): Denial | undefined {
   const exchange = decisiveExchange(view, testCase);
-  const isOfNode = exchange !== undefined && !exchange.reading.isFromGateway && misspeltModelOf(view, testCase) === undefined;
-  return isOfNode ? denialOf(responseView(exchange.http)) : undefined;
+  if (exchange === undefined || exchange.reading.isFromGateway) return undefined;
+  // A node rejects a misspelt model with the same message as a user who lacks the admin role, so that message is no denial here.
+  if (misspeltModelOf(view, testCase) !== undefined) return undefined;
+  return denialOf(responseView(exchange.http));
 }

@@ -1,8 +1,16 @@
 import { disabledByHandRequest, globallyDisabledIn } from '../../engine/chat/disabled-providers.js';
 import type { RunView } from '../../judge/run-view.js';
 
-/** Returns the global providers that MySQL lists as disabled by hand. */
-export function disabledInMysql({ ctx, seen }: RunView): readonly string[] {
-  const outcome = seen.get(disabledByHandRequest(ctx)?.key ?? '')?.outcome;
-  return outcome?.kind === 'answered' && outcome.answer.kind === 'sql' ? globallyDisabledIn(outcome.answer.rows) : [];
+/**
+ * Returns the providers that an operator has disabled for all users, from the SQL query that the run recorded. The list is empty if the
+ * query was not sent or failed.
+ *
+ * @example
+ * The table `provider_manual_disabled` has a row for beta that belongs to no user. The result is `['beta']`.
+ */
+export function disabledInMysql({ ctx, seen: observations }: RunView): readonly string[] {
+  const query = disabledByHandRequest(ctx);
+  const outcome = observations.get(query?.key ?? '')?.outcome;
+  if (outcome?.kind !== 'answered' || outcome.answer.kind !== 'sql') return [];
+  return globallyDisabledIn(outcome.answer.rows);
 }

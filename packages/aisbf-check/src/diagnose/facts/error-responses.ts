@@ -7,60 +7,84 @@ import { shortenInMiddle } from '../../model/shortened.js';
 import { decisiveExchange } from './exchanges.js';
 import { errorTextOf, majorityErrorClass } from './stated-error.js';
 
+/** A response in the short form in which a finding quotes it. */
+export interface QuotedResponse {
+  readonly status: number;
+  readonly body: 'text' | 'empty' | 'binary' | 'compressed';
+  /** The shortened message, if the body is text. */
+  readonly quotation?: string;
+  /** The `Server` header. */
+  readonly server: string | undefined;
+  /** The header by which a gateway (the balancer or a proxy) asks for a login, such as `WWW-Authenticate: Basic`. */
+  readonly challenge: string | undefined;
+}
+
+/** Returns the response that decided each test case, if it is an error or the test case found it malformed (`garbage`). */
+export function errorResponsesOf(view: RunView, cases: readonly JudgedCase[]): readonly ExchangeWithResponse[] {
+  return cases.flatMap((testCase) => {
+    const exchange = decisiveExchange(view, testCase);
+    if (exchange === undefined) return [];
+    return isError(exchange) || hasCode(testCase, 'garbage') ? [exchange] : [];
+  });
+}
+
+/** A failed rotation and a failed stream can have status 200, and report their error in the body. */
+function isError({ http, reading: { meaning } }: ExchangeWithResponse): boolean {
+  const hasErrorInBody = meaning.lastError !== undefined || meaning.streamError !== undefined;
+  return http.status >= 300 || hasErrorInBody;
+}
+
+/**
+ * Chooses the response that a finding quotes: the most frequent one, or the earliest in a tie. If most of the errors that give a reason
+ * agree on it, only those errors count.
+ *
+ * @example
+ * Of 5 errors, 3 say "Internal Server Error" and 2 say "Too many connections". The second is chosen, with `count: 2`, because it gives a reason.
+ */
+export function mostFrequentResponse(
+  exchanges: readonly ExchangeWithResponse[],
+): (QuotedResponse & { readonly count: number }) | undefined {
+  const preferred = majorityErrorClass(exchanges)?.errors ?? exchanges;
+  const groups = groupedBy(preferred.map(quote), responseKey);
+  const largestGroup = maxBy([...groups.values()], (group) => group.length) ?? [];
+  const [response] = largestGroup;
+  return response && { ...response, count: largestGroup.length };
+}
+
+const responseKey = ({ status, body, quotation, server }: QuotedResponse): string => JSON.stringify([status, body, quotation, server]);
+
 /** The reason may stand anywhere in an error, so an error is quoted at greater length than a body that is merely unexpected. */
-const MAX_LENGTH = { error: 500, body: 160 } as const;
+const MAX_CHARACTERS = { error: 500, body: 160 } as const;
 
 /** UTF-8 decoding replaces invalid bytes with this character. */
 const REPLACEMENT_CHARACTER = '\ufffd';
 /** The first bytes of gzip, decoded as text. */
 const GZIP_SIGNATURE = '\u001f\ufffd\u0008';
 
-export interface QuotedResponse {
-  readonly status: number;
-  readonly body: 'text' | 'empty' | 'binary' | 'compressed';
-  /** The shortened message, if the body is text. */
-  readonly quotation?: string;
-  readonly server: string | undefined;
-  /** The header by which a gateway asks for a login, with its name. */
-  readonly challenge: string | undefined;
-}
-
-const isError = ({ http, reading: { meaning } }: ExchangeWithResponse): boolean =>
-  http.status >= 300 || meaning.lastError !== undefined || meaning.streamError !== undefined;
-
-function challengeOf({ http: { headers }, reading }: ExchangeWithResponse): string | undefined {
-  const name = ['WWW-Authenticate', 'Proxy-Authenticate'].find((header) => header.toLowerCase() in headers);
-  if (name === undefined || !reading.isFromGateway) return undefined;
-  return shortenInMiddle(`${name}: ${headers[name.toLowerCase()]}`, MAX_LENGTH.body);
-}
-
 function quote(exchange: ExchangeWithResponse): QuotedResponse {
   const { status, body, headers } = exchange.http;
   const response = { status, server: headers['server'], challenge: challengeOf(exchange) };
   if (body.startsWith(GZIP_SIGNATURE)) return { ...response, body: 'compressed' };
-  // A single replacement character may be a character that was cut in two.
-  const replacements = body.slice(0, MAX_LENGTH.body).split(REPLACEMENT_CHARACTER).length - 1;
-  if (replacements > 1) return { ...response, body: 'binary' };
-  const text = errorTextOf(exchange);
-  const quotation = isError(exchange) ? shortenInMiddle(innermostMessage(text), MAX_LENGTH.error) : shortenInMiddle(text, MAX_LENGTH.body);
+  if (looksBinary(body)) return { ...response, body: 'binary' };
+  const quotation = shortMessageOf(exchange);
   return quotation === '' ? { ...response, body: 'empty' } : { ...response, body: 'text', quotation };
 }
 
-/** Returns the most frequent response and its count. Errors that name a cause are preferred to vague ones, and the earliest wins a tie. */
-export function mostFrequentResponse(
-  exchanges: readonly ExchangeWithResponse[],
-): (QuotedResponse & { readonly count: number }) | undefined {
-  const preferred = majorityErrorClass(exchanges)?.errors ?? exchanges;
-  const groups = groupedBy(preferred.map(quote), ({ status, body, quotation, server }) =>
-    JSON.stringify([status, body, quotation, server]),
-  );
-  const largest = maxBy([...groups.values()], (group) => group.length);
-  return largest?.[0] && { ...largest[0], count: largest.length };
+function looksBinary(body: string): boolean {
+  const beginning = body.slice(0, MAX_CHARACTERS.body);
+  const invalidCharacters = beginning.split(REPLACEMENT_CHARACTER).length - 1;
+  // A single one may be a valid character that was cut in two.
+  return invalidCharacters > 1;
 }
 
-export const errorResponsesOf = (view: RunView, cases: readonly JudgedCase[]): readonly ExchangeWithResponse[] =>
-  cases.flatMap((testCase) => {
-    const exchange = decisiveExchange(view, testCase);
-    if (exchange === undefined) return [];
-    return isError(exchange) || hasCode(testCase, 'garbage') ? exchange : [];
-  });
+function shortMessageOf(exchange: ExchangeWithResponse): string {
+  const text = errorTextOf(exchange);
+  if (isError(exchange)) return shortenInMiddle(innermostMessage(text), MAX_CHARACTERS.error);
+  return shortenInMiddle(text, MAX_CHARACTERS.body);
+}
+
+function challengeOf({ http: { headers }, reading }: ExchangeWithResponse): string | undefined {
+  const name = ['WWW-Authenticate', 'Proxy-Authenticate'].find((header) => header.toLowerCase() in headers);
+  if (name === undefined || !reading.isFromGateway) return undefined;
+  return shortenInMiddle(`${name}: ${headers[name.toLowerCase()]}`, MAX_CHARACTERS.body);
+}

@@ -1,4 +1,4 @@
-import { showsAuthor } from '../../contracts/author.js';
+import { type Author, showsAuthor } from '../../contracts/author.js';
 import { type ExchangeWithResponse, hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import { groupedBy } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -6,35 +6,46 @@ import { destinationName } from '../../model/key.js';
 import type { Observation } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
 
-// A gateway's own error must not be blamed on a node, an identity, a route or a provider.
+// An exchange is one recorded HTTP request with its response. The author of a response is the component that produced it: a node,
+// a provider, a store, or a gateway (the balancer, or a proxy in front of a node).
 
+/** Returns every HTTP request that the run sent, whether or not it got a response. */
 export const sentExchanges = memoizePerObject((view: RunView) => httpExchanges(view.seen.all()));
 
-/** Some kinds of request never show who produced the response. */
-const attributableExchanges = (observations: Iterable<Observation>): readonly ExchangeWithResponse[] =>
-  httpExchanges(observations)
-    .filter(hasResponse)
-    .filter(({ request }) => showsAuthor(request));
+/** Keeps the exchanges whose response can show its author. A response to HEAD cannot, nor can a dashboard page, which looks like a gateway's. */
+function attributableExchanges(observations: Iterable<Observation>): readonly ExchangeWithResponse[] {
+  const withResponse = httpExchanges(observations).filter(hasResponse);
+  return withResponse.filter(({ request }) => showsAuthor(request));
+}
 
-const exchangesByTarget = memoizePerObject((view: RunView) =>
-  groupedBy(
-    attributableExchanges(view.seen.all()).toSorted((a, b) => a.fromMs - b.fromMs),
-    ({ request }) => destinationName(request.to),
-  ),
-);
+const exchangesByTarget = memoizePerObject((view: RunView) => {
+  const oldestFirst = attributableExchanges(view.seen.all()).toSorted((a, b) => a.fromMs - b.fromMs);
+  return groupedBy(oldestFirst, ({ request }) => destinationName(request.to));
+});
 
-/** Returns all responses from a target (a node id or `balancer`), in the order of their requests. */
+/** Returns the attributable responses from a target (a node id or `balancer`), in the order of their requests. */
 export const exchangesWith = (view: RunView, target: string): readonly ExchangeWithResponse[] => exchangesByTarget(view).get(target) ?? [];
 
+/** Returns the exchange that decided a test case, which is the first that its result cites. Returns undefined if that has no attributable response. */
 export function decisiveExchange(view: RunView, { verdict: { evidence } }: JudgedCase): ExchangeWithResponse | undefined {
   const [decidingKey = ''] = evidence;
   const observation = view.seen.get(decidingKey);
   return observation === undefined ? undefined : attributableExchanges([observation])[0];
 }
 
-/** True if gateways produced the responses of these test cases. Responses of unknown origin are ignored, but at least 1 must be known. */
+/**
+ * True if gateways produced the deciding responses of these test cases. A gateway's own error must not be blamed on a node, an identity,
+ * a route or a provider. Responses of unknown origin are ignored, but at least 1 must be known.
+ *
+ * @example
+ * It is true for two 502 pages of the balancer and one timeout. It is false if one test case got a node's 500.
+ */
 export function areMadeByGateway(cases: readonly JudgedCase[]): boolean {
-  const withStatus = cases.map(({ basis }) => basis).filter((basis) => basis?.status !== undefined);
-  const authors = withStatus.map((basis) => basis?.author).filter((author) => author !== 'unknown');
-  return authors.length > 0 && authors.every((author) => author === 'balancer' || author === 'proxy');
+  // `basis` describes the deciding response. It has no status if no response arrived.
+  const withResponse = cases.filter(({ basis }) => basis?.status !== undefined);
+  const authors = withResponse.map(({ basis }) => basis?.author);
+  const knownAuthors = authors.filter((author) => author !== 'unknown');
+  return knownAuthors.length > 0 && knownAuthors.every(isGateway);
 }
+
+const isGateway = (author: Author | undefined): boolean => author === 'balancer' || author === 'proxy';

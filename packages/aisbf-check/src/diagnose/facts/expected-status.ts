@@ -7,69 +7,100 @@ import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { sentExchanges } from './exchanges.js';
 
+/** A finding prints a curl command that repeats a failed request. This is what the user should expect that command to get. */
 export interface ExpectedStatus {
   /** The HTTP status that the request got, or `no response`. */
   readonly result: string;
   /** How often the same request got that result at this address. */
   readonly failures: number;
+  /** How often the same request was sent to this address. */
   readonly attempts: number;
-  /** A node on which the same request got a healthy response, with that response's status. */
+  /** A node to compare with: the same request always got another, healthy status there. */
   readonly control: { readonly node: string; readonly status: number } | undefined;
 }
 
-const chatBody = z.object({ model: z.unknown().optional(), stream: z.unknown().optional() }).catch({});
+/** The exchanges of one request, by the node id or `balancer` that they were sent to. */
+type ExchangesByAddress = ReadonlyMap<string, readonly Exchange[]>;
 
-/** Returns a key that is equal for the same request to any address. It ignores the prompt, because each chat has a different one. */
-const requestSignature = ({ method, path, bearer, chat, body, bodyBytes, headers }: HttpRequest): string =>
-  JSON.stringify([method, path.split('?')[0], bearer, chat === undefined ? body : chatBody.parse(body), bodyBytes, headers]);
-
-const exchangesBySignatureAndAddress = memoizePerObject((view: RunView) => {
-  const signatureGroups = [...groupedBy(sentExchanges(view), ({ request }) => requestSignature(request))];
-  return new Map(
-    signatureGroups.map(([signature, equalExchanges]) => [
-      signature,
-      groupedBy(equalExchanges, ({ request }) => destinationName(request.to)),
-    ]),
-  );
-});
-
-/** The deciding request comes first in the evidence of a result. */
-const passedKeys = memoizePerObject(({ cells }: RunView) => new Set(cells.filter(isPassedCase).map(({ verdict }) => verdict.evidence[0])));
-
-export const statusTextOf = ({ http }: Exchange): string => String(http?.status ?? 'no response');
-
-/** True for a success, and for a rejection that a test expected. */
-export const isHealthyResponse = (view: RunView, { request, http }: Exchange): boolean =>
-  http !== undefined && (http.status < 300 || (http.status < 500 && passedKeys(view).has(request.key)));
-
+/**
+ * Compares a failed request with every time that the run sent the same request.
+ *
+ * @example
+ * `GET /api/v1/models` got 403 in 5 of 6 attempts on aisbf-3, and always 200 on aisbf-1.
+ * The result is `{ result: '403', failures: 5, attempts: 6, control: { node: 'aisbf-1', status: 200 } }`.
+ */
 export function expectedStatusOf(view: RunView, exchange: Exchange): ExpectedStatus {
-  const byAddress = exchangesBySignatureAndAddress(view).get(requestSignature(exchange.request));
-  const atSameAddress = byAddress?.get(destinationName(exchange.request.to)) ?? [exchange];
+  const byAddress: ExchangesByAddress = exchangesBySignature(view).get(requestSignature(exchange.request)) ?? new Map();
+  const attempts = byAddress.get(destinationName(exchange.request.to)) ?? [exchange];
   const result = statusTextOf(exchange);
-  const isHealthyInstead = (other: Exchange): boolean => statusTextOf(other) !== result && isHealthyResponse(view, other);
-  const controlNode = view.ctx.cluster.nodes.find(({ id }) => byAddress?.get(id)?.every(isHealthyInstead))?.id;
-  const controlStatus = controlNode === undefined ? undefined : byAddress?.get(controlNode)?.[0]?.http?.status;
   return {
     result,
-    failures: atSameAddress.filter((other) => statusTextOf(other) === result).length,
-    attempts: atSameAddress.length,
-    control: controlNode === undefined || controlStatus === undefined ? undefined : { node: controlNode, status: controlStatus },
+    failures: attempts.filter((attempt) => statusTextOf(attempt) === result).length,
+    attempts: attempts.length,
+    control: firstHealthyNode(view, byAddress, result),
   };
 }
 
-const shellSafe = (name: string): string => name.replace(/[^\w.-]/g, '_');
+function firstHealthyNode(view: RunView, byAddress: ExchangesByAddress, failedResult: string): ExpectedStatus['control'] {
+  const isHealthyInstead = (attempt: Exchange): boolean => statusTextOf(attempt) !== failedResult && isHealthyResponse(view, attempt);
+  for (const { id: node } of view.ctx.cluster.nodes) {
+    const attempts = byAddress.get(node) ?? [];
+    const status = attempts[0]?.http?.status;
+    if (status !== undefined && attempts.every(isHealthyInstead)) return { node, status };
+  }
+  return undefined;
+}
+
+export const statusTextOf = ({ http }: Exchange): string => String(http?.status ?? 'no response');
+
+/** True for a success, and for a status below 500 that a passed test case expected, such as 401 for a request without a token. */
+export function isHealthyResponse(view: RunView, { request, http }: Exchange): boolean {
+  if (http === undefined || http.status >= 500) return false;
+  return http.status < 300 || passedRequestKeys(view).has(request.key);
+}
+
+/** Returns the key of the request that decided each passed test case. A result cites that request first. */
+const passedRequestKeys = memoizePerObject((view: RunView) => {
+  const passedCases = view.cells.filter(isPassedCase);
+  return new Set(passedCases.map(({ verdict }) => verdict.evidence[0]));
+});
+
+/** Parsing a chat's body with this schema drops the prompt, which differs in every chat. */
+const chatWithoutPrompt = z.object({ model: z.unknown().optional(), stream: z.unknown().optional() }).catch({});
+
+/** Returns a key that is equal for the same request to any address. */
+function requestSignature({ method, path, bearer, chat, body, bodyBytes, headers }: HttpRequest): string {
+  const [pathWithoutQuery] = path.split('?');
+  const comparableBody = chat === undefined ? body : chatWithoutPrompt.parse(body);
+  return JSON.stringify([method, pathWithoutQuery, bearer, comparableBody, bodyBytes, headers]);
+}
+
+const groupByAddress = (exchanges: readonly Exchange[]): ExchangesByAddress =>
+  groupedBy(exchanges, ({ request }) => destinationName(request.to));
+
+const exchangesBySignature = memoizePerObject((view: RunView): ReadonlyMap<string, ExchangesByAddress> => {
+  const groups = groupedBy(sentExchanges(view), ({ request }) => requestSignature(request));
+  return new Map([...groups].map(([signature, exchanges]) => [signature, groupByAddress(exchanges)]));
+});
+
+/** Matches every character that a shell might interpret, which is all but letters, digits, `_`, `.` and `-`. */
+const UNSAFE_IN_SHELL = /[^\w.-]/g;
 
 /**
- * Returns a shell comment such as `; # 403 here, 200 on aisbf-1`. The semicolon is needed, because an interactive zsh does not treat `#`
+ * Returns the shell comment that follows the curl command. The semicolon is needed, because an interactive zsh does not treat `#`
  * as a comment by default. Without the semicolon, curl would take the words of the comment for hosts, and send them the token.
+ *
+ * @example
+ * `; # 403 here in 5 of 6, 200 on aisbf-1`
  */
 export function expectedStatusComment({ result, failures, attempts, control }: ExpectedStatus): string {
   const share = failures === attempts ? '' : ` in ${failures} of ${attempts}`;
-  const comparison = control === undefined ? '' : `, ${control.status} on ${shellSafe(control.node)}`;
+  const comparison = control === undefined ? '' : `, ${control.status} on ${control.node.replace(UNSAFE_IN_SHELL, '_')}`;
   return `; # ${result} here${share}${comparison}`;
 }
 
-export function commentOnFirstFailure(view: RunView, isRepeated: (request: HttpRequest) => boolean): string {
-  const failure = sentExchanges(view).find((exchange) => isRepeated(exchange.request) && !isHealthyResponse(view, exchange));
+/** Returns that comment for the first failed request that the command repeats, or an empty text if none failed. */
+export function commentOnFirstFailure(view: RunView, isRepeatedByCommand: (request: HttpRequest) => boolean): string {
+  const failure = sentExchanges(view).find((exchange) => isRepeatedByCommand(exchange.request) && !isHealthyResponse(view, exchange));
   return failure === undefined ? '' : expectedStatusComment(expectedStatusOf(view, failure));
 }

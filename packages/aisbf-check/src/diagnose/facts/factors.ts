@@ -3,58 +3,81 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
 
+// The terms come from the design of experiments. A factor is something that varies between test cases, such as the node. A level is one
+// of its values, such as `aisbf-3`. A suspect is a factor with a level. `testCase.cell` holds the fields that identify a test case.
+
 /** The factors whose failure rates are compared. This order breaks ties between suspects. */
 export const countedFactors = ['node', 'identity', 'route', 'provider', 'entry', 'vantage'] as const satisfies readonly FactorName[];
 
-/** Checks that compare environments, such as staging and production, put the environment's name in `cell.part`. These values are no such name. */
-const PARTS_ABOUT_ALL_ENVIRONMENTS: readonly string[] = ['declared', 'strays'];
-/** Every test case depends on these factors. */
+/** Every test case depends on these factors, so their only level is `ANY_LEVEL`. */
 const GLOBAL_FACTORS: readonly FactorName[] = ['store', 'setting', 'everything'];
 
 const ANY_LEVEL = '*';
 
-/** The steps of a spec may fail on another node than the one on which they began. */
-function onlyFailingNode(testCase: JudgedCase): string | undefined {
-  const [firstTarget, secondTarget] = dataStrings(testCase, 'failedOn');
-  return secondTarget === undefined && firstTarget !== 'balancer' ? firstTarget : undefined;
-}
+const toList = (level: string | undefined): readonly string[] => (level === undefined ? [] : [level]);
 
-/** There may be no level, or several if a chat can reach several providers. */
+/**
+ * Returns the levels of a factor that a test case involves. There may be none, or several.
+ *
+ * @example
+ * A chat on aisbf-3 over a rotation of alpha and beta has `['aisbf-3']` for the factor `node`, and `['alpha', 'beta']` for `provider`.
+ */
 export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly string[] {
-  const toList = (level: string | undefined): readonly string[] => (level === undefined ? [] : [level]);
   switch (factor) {
     case 'node':
-      if (hasDataField(testCase, 'faultyNodes')) return dataStrings(testCase, 'faultyNodes');
-      return toList(dataString(testCase, 'faultyNode') ?? onlyFailingNode(testCase) ?? servingNodeOf(testCase));
+      return responsibleNodesOf(testCase);
     case 'identity':
-      return toList(testCase.cell.identity);
     case 'route':
-      return toList(testCase.cell.route);
     case 'entry':
-      return toList(testCase.cell.entry);
     case 'vantage':
-      return toList(testCase.cell.vantage);
+      return toList(testCase.cell[factor]);
     case 'spec':
+      // The test case of a spec has the spec's name in `part`.
       return toList(testCase.cell.part);
     case 'provider':
       return providersOf(testCase);
-    case 'environment': {
-      const { part } = testCase.cell;
-      const isAboutAll = part !== undefined && PARTS_ABOUT_ALL_ENVIRONMENTS.includes(part);
-      return toList(dataString(testCase, 'environment') ?? (isAboutAll ? undefined : part));
-    }
+    case 'environment':
+      return toList(environmentOf(testCase));
     default:
       return [ANY_LEVEL];
   }
 }
 
-/** True if the test case matches the suspects in every factor. Example: it ran on a suspected node and called a suspected provider. */
+/** Returns the nodes that the result itself blames. If it blames none, it returns the node that served the test case. */
+function responsibleNodesOf(testCase: JudgedCase): readonly string[] {
+  if (hasDataField(testCase, 'faultyNodes')) return dataStrings(testCase, 'faultyNodes');
+  const blamedNode = dataString(testCase, 'faultyNode') ?? onlyNodeOfFailedStep(testCase);
+  return toList(blamedNode ?? servingNodeOf(testCase));
+}
+
+/** A step of a spec may fail on another node than the one on which the spec began. Returns that node, if there is exactly one. */
+function onlyNodeOfFailedStep(testCase: JudgedCase): string | undefined {
+  const targets = dataStrings(testCase, 'failedOn');
+  if (targets.length !== 1) return undefined;
+  return targets[0] === 'balancer' ? undefined : targets[0];
+}
+
+/** Checks that compare environments, such as staging and production, put the environment's name in `part`. These values are no such name. */
+const PARTS_ABOUT_ALL_ENVIRONMENTS: readonly (string | undefined)[] = ['declared', 'strays'];
+
+function environmentOf(testCase: JudgedCase): string | undefined {
+  const { part } = testCase.cell;
+  const namedByPart = PARTS_ABOUT_ALL_ENVIRONMENTS.includes(part) ? undefined : part;
+  return dataString(testCase, 'environment') ?? namedByPart;
+}
+
+/**
+ * True if the test case involves a suspect of each suspected factor.
+ *
+ * @example
+ * The suspects are the nodes aisbf-2 and aisbf-3, and the provider beta. A chat with beta on aisbf-3 involves them. One with alpha does not.
+ */
 export function involvesSuspects(testCase: JudgedCase, suspects: readonly Suspect[]): boolean {
   const factors = new Set(suspects.map((suspect) => suspect.factor));
   return [...factors].every((factor) => {
     if (GLOBAL_FACTORS.includes(factor)) return true;
-    const suspectedLevels = suspects.filter((suspect) => suspect.factor === factor).map((suspect) => suspect.level);
-    return levelsOf(testCase, factor).some((level) => suspectedLevels.includes(level));
+    const levels = levelsOf(testCase, factor);
+    return suspects.some((suspect) => suspect.factor === factor && levels.includes(suspect.level));
   });
 }
 
@@ -62,8 +85,12 @@ export function involvesSuspects(testCase: JudgedCase, suspects: readonly Suspec
 export const hasFactorsOf = (testCase: JudgedCase, suspects: readonly Suspect[]): boolean =>
   suspects.every(({ factor }) => GLOBAL_FACTORS.includes(factor) || levelsOf(testCase, factor).length > 0);
 
-/** The identifying fields of a test case that may change when the level of a factor changes. */
-const FIELDS_BY_FACTOR: Readonly<Partial<Record<FactorName, readonly (keyof TestCase)[]>>> = {
+/** The fields that together identify a test case. */
+const NAME_FIELDS = ['check', 'node', 'identity', 'route', 'entry', 'part', 'vantage'] as const satisfies readonly (keyof TestCase)[];
+export type NameField = (typeof NAME_FIELDS)[number];
+
+/** The fields that may change with the level of a factor. To reach another provider, for example, a chat needs another route or identity. */
+const FIELDS_BY_FACTOR: Readonly<Partial<Record<FactorName, readonly NameField[]>>> = {
   node: ['node'],
   identity: ['identity'],
   route: ['route'],
@@ -73,13 +100,15 @@ const FIELDS_BY_FACTOR: Readonly<Partial<Record<FactorName, readonly (keyof Test
   environment: ['part'],
 };
 
-const nameFields = ['check', 'node', 'identity', 'route', 'entry', 'part', 'vantage'] as const satisfies readonly (keyof TestCase)[];
-export type NameField = (typeof nameFields)[number];
-
-/** Returns the identifying fields of a test case that do not depend on the suspects. Test cases that agree in these are comparable. */
+/**
+ * Returns the identifying fields that do not depend on the suspects. Test cases that agree in these fields are comparable.
+ *
+ * @example
+ * For a suspected node, the result is every field but `node`. The same test case on two nodes then has the same {@link caseKeyBy}.
+ */
 export function fieldsIndependentOf(suspects: readonly Suspect[]): readonly NameField[] {
-  const dropped = new Set(suspects.flatMap((suspect) => FIELDS_BY_FACTOR[suspect.factor] ?? []));
-  return nameFields.filter((field) => !dropped.has(field));
+  const dependentFields = new Set(suspects.flatMap((suspect) => FIELDS_BY_FACTOR[suspect.factor] ?? []));
+  return NAME_FIELDS.filter((field) => !dependentFields.has(field));
 }
 
 export const caseKeyBy = (fields: readonly NameField[], testCase: TestCase): string =>

@@ -7,58 +7,84 @@ import type { Observation } from '../../model/observation.js';
 import type { Diagnosis } from '../diagnosis.js';
 import { hitCooldown } from './missing-results.js';
 
-function isFailedProbe({ question, outcome }: Observation): boolean {
-  if (outcome.kind !== 'answered') return outcome.kind === 'unanswered';
-  if (outcome.answer.kind !== 'http' || question.kind !== 'http') return false;
-  if (outcome.answer.status >= 500) return true;
-  if (question.chat === undefined) return false;
-  const { code, reachedProvider } = interpretResponse(question, outcome).meaning;
-  return reachedProvider && code !== 'completed';
-}
+/**
+ * Finds the probes (the single requests of a run) that failed without any failed test case or finding to show for it. The report
+ * mentions them in a remark, so that they do not go unnoticed.
+ *
+ * @example
+ * A request to aisbf-2 gets 500, but its test case passes on other evidence. The request is returned, unless a finding blames aisbf-2.
+ */
+export function unreportedFailures(view: RunView, diagnosis: Diagnosis): readonly Observation[] {
+  if (diagnosis.findings.some(mayExplainAnyFailure)) return [];
+  const probes = [...generalEvidenceIn(view.seen).all()];
+  const failures = probes.filter((probe) => isFailedProbe(probe) && !failsOnHealthyCluster(view, probe));
+  if (failures.length === 0) return [];
 
-function mayHaveCaused({ factor, level }: Suspect, { question, outcome }: Observation): boolean {
-  const { node, identity, provider, candidates = [], entry } = question.factors;
-  const wentThroughBalancer = entry === 'balancer';
-  if (factor === 'node') return node === level || wentThroughBalancer;
-  if (factor === 'entry') return wentThroughBalancer;
-  if (factor === 'provider') return provider === level || candidates.includes(level);
-  if (factor === 'identity') return identity === level;
-  return factor === 'setting' && outcome.kind === 'unanswered' && outcome.setting === level;
+  const accountingCases = view.cells.filter((testCase) => accountsForItsProbes(view, diagnosis, testCase));
+  const accountedKeys = new Set(accountingCases.flatMap(({ verdict }) => verdict.evidence));
+  const suspects = diagnosis.findings.flatMap(({ culprits }) => culprits);
+  const involvesSuspect = (failure: Observation): boolean => suspects.some((suspect) => mayHaveCaused(suspect, failure));
+  return failures.filter((failure) => !accountedKeys.has(failure.question.key) && !involvesSuspect(failure));
 }
 
 /** True if a finding may explain any failed probe: it is no mere warning, and it blames MySQL, Redis or the whole cluster. */
-const mayExplainAnyFailure = ({ severity, culprits }: Finding): boolean =>
-  severity !== 'warning' && culprits.some(({ factor }) => factor === 'store' || factor === 'everything');
+function mayExplainAnyFailure({ severity, culprits: suspects }: Finding): boolean {
+  if (severity === 'warning') return false;
+  return suspects.some(({ factor }) => factor === 'store' || factor === 'everything');
+}
+
+/** True if the probe got no response or a 5xx status, or is a chat that reached a provider and did not complete. */
+function isFailedProbe({ question: request, outcome }: Observation): boolean {
+  if (outcome.kind !== 'answered') return outcome.kind === 'unanswered';
+  if (outcome.answer.kind !== 'http' || request.kind !== 'http') return false;
+  if (outcome.answer.status >= 500) return true;
+  if (request.chat === undefined) return false;
+  const { code, reachedProvider } = interpretResponse(request, outcome).meaning;
+  return reachedProvider && code !== 'completed';
+}
 
 /** The run tests the nodes' MySQL privileges with a write in a read-only transaction. This error is the expected result. */
 const READ_ONLY_TRANSACTION = 'ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION';
 
-/** True if a healthy cluster fails the probe in this way. */
-function isMeantToFail({ ctx: { contract } }: RunView, { question, outcome }: Observation): boolean {
-  // An account may lack the optional grants. A denial that matters leaves a test without a result, which says so.
-  if (outcome.kind === 'unanswered' && outcome.class === 'store-denied') return true;
-  if (outcome.kind === 'unanswered') return question.kind === 'sql' && outcome.message.includes(READ_ONLY_TRANSACTION);
+function failsOnHealthyCluster({ ctx: { contract } }: RunView, { question: request, outcome }: Observation): boolean {
+  if (outcome.kind === 'unanswered') {
+    // A store account may lack optional grants. If a denial matters, its test case has no result and reports that itself.
+    const lacksGrant = outcome.class === 'store-denied';
+    const isPrivilegeTest = request.kind === 'sql' && outcome.message.includes(READ_ONLY_TRANSACTION);
+    return lacksGrant || isPrivilegeTest;
+  }
   // Some AISBF releases reload a user's configuration and then return 500 (docs/internals/aisbf 1.9).
-  return question.kind === 'http' && contract.quirks.has('reload-config-fails') && question.path === contract.dashboard.reload;
+  const isReload = request.kind === 'http' && request.path === contract.dashboard.reload;
+  return isReload && contract.quirks.has('reload-config-fails');
+}
+
+/** True if the report already tells of the test case, or if it passed because its route is declared to return an error. */
+function accountsForItsProbes(view: RunView, { explained }: Diagnosis, testCase: JudgedCase): boolean {
+  if (isFailedCase(testCase)) return true;
+  // A provider's cooldown spreads to nodes that no finding names. Such a probe is accounted for only if it involves a suspect.
+  if (explained.has(testCase.id) && !hitCooldown(testCase, view)) return true;
+  return isPassedCase(testCase) && expectsErrorStatus(view, testCase.cell.route);
 }
 
 const expectsErrorStatus = ({ ctx }: RunView, route: string | undefined): boolean =>
   ctx.cluster.routes.some(({ id, expect }) => id === route && expect.status !== 200);
 
-export function unreportedFailures(view: RunView, { findings, explained }: Diagnosis): readonly Observation[] {
-  if (findings.some(mayExplainAnyFailure)) return [];
-  const failures = [...generalEvidenceIn(view.seen).all()].filter(
-    (observation) => isFailedProbe(observation) && !isMeantToFail(view, observation),
-  );
-  if (failures.length === 0) return [];
-  // A cooldown can reach nodes that no finding names, so only the suspects below account for it.
-  const isReported = (testCase: JudgedCase): boolean =>
-    isFailedCase(testCase) ||
-    (explained.has(testCase.id) && !hitCooldown(testCase, view)) ||
-    (isPassedCase(testCase) && expectsErrorStatus(view, testCase.cell.route));
-  const reportedRequestKeys = new Set(view.cells.filter(isReported).flatMap(({ verdict }) => verdict.evidence));
-  const suspects = findings.flatMap(({ culprits }) => culprits);
-  return failures.filter(
-    (failure) => !reportedRequestKeys.has(failure.question.key) && !suspects.some((suspect) => mayHaveCaused(suspect, failure)),
-  );
+function mayHaveCaused({ factor, level: name }: Suspect, { question: request, outcome }: Observation): boolean {
+  const { node, identity, provider, candidates: possibleProviders = [], entry } = request.factors;
+  const wentThroughBalancer = entry === 'balancer';
+  switch (factor) {
+    case 'node':
+      return node === name || wentThroughBalancer;
+    case 'entry':
+      return wentThroughBalancer;
+    case 'provider':
+      return provider === name || possibleProviders.includes(name);
+    case 'identity':
+      return identity === name;
+    case 'setting':
+      // A failed request to a store records the setting that holds the store's URL, such as `mysql.writeUrl`.
+      return outcome.kind === 'unanswered' && outcome.setting === name;
+    default:
+      return false;
+  }
 }

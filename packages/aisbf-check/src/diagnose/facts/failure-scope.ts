@@ -2,6 +2,7 @@ import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { isFailedCase, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
+import type { HttpRequest } from '../../model/probe-request.js';
 import { decisiveExchange } from './exchanges.js';
 
 /** What separates the failing requests from those that succeed. `chance` means that no property of the requests does. */
@@ -11,27 +12,48 @@ export type FailureScope =
   | { readonly by: 'streaming'; readonly isStream: boolean }
   | { readonly by: 'chance'; readonly failed: number; readonly of: number };
 
-/** Finds a property that all failing requests have and no other request has. */
-export function scopeOfErrors(errors: readonly ExchangeWithResponse[], all: readonly ExchangeWithResponse[]): FailureScope | undefined {
-  const failing = new Set(errors);
-  const successes = all.filter((exchange) => !failing.has(exchange));
-  if (errors.length < 2 || successes.length === 0) return undefined;
-  const exclusiveValue = <T>(read: (request: ExchangeWithResponse['request']) => T): T | undefined => {
-    const [value, secondValue] = unique(errors.map(({ request }) => read(request)));
-    return secondValue === undefined && !successes.some(({ request }) => read(request) === value) ? value : undefined;
-  };
-  const method = exclusiveValue((request) => request.method);
+/** A single failed request shows no rule. */
+const MIN_ERRORS = 2;
+
+/**
+ * Finds a property that all failing requests have and no other request has: the method, the first 2 segments of the path, or being
+ * streamed. `compared` holds the other requests. It may hold the errors too.
+ *
+ * @example
+ * `GET /api/u/alice/models` and `GET /api/u/bob/models` fail, and `GET /api/v1/models` passes. The scope is `{ by: 'path', path: '/api/u' }`.
+ */
+export function scopeOfErrors(
+  errors: readonly ExchangeWithResponse[],
+  compared: readonly ExchangeWithResponse[],
+): FailureScope | undefined {
+  const errorSet = new Set(errors);
+  const successes = compared.filter((exchange) => !errorSet.has(exchange));
+  if (errors.length < MIN_ERRORS || successes.length === 0) return undefined;
+
+  /** Returns the value of a property if all errors share it, and no success has it. */
+  function valueOnlyInErrors<Value>(propertyOf: (request: HttpRequest) => Value): Value | undefined {
+    const [value, ...otherValues] = unique(errors.map(({ request }) => propertyOf(request)));
+    if (otherValues.length > 0) return undefined;
+    return successes.some(({ request }) => propertyOf(request) === value) ? undefined : value;
+  }
+
+  const method = valueOnlyInErrors((request) => request.method);
   if (method !== undefined) return { by: 'method', method };
-  const path = exclusiveValue((request) => pathRoot(request.path));
+  const path = valueOnlyInErrors((request) => pathRoot(request.path));
   if (path !== undefined) return { by: 'path', path };
-  const isStream = exclusiveValue((request) => Boolean(request.chat?.stream));
+  const isStream = valueOnlyInErrors((request) => Boolean(request.chat?.stream));
   return isStream === undefined ? undefined : { by: 'streaming', isStream };
 }
 
-/** Returns what distinguishes the failed chats from those that passed, or undefined if all or none failed. */
+/**
+ * Returns what distinguishes the failed chats from those that passed, or undefined if all or none failed.
+ *
+ * @example
+ * 2 of 6 equal chats fail. The scope is `{ by: 'chance', failed: 2, of: 6 }`.
+ */
 export function scopeOfChats(view: RunView, chats: readonly JudgedCase[]): FailureScope | undefined {
-  const exchangesOf = (cases: readonly JudgedCase[]) => cases.flatMap((testCase) => decisiveExchange(view, testCase) ?? []);
-  const [errors, successes] = [exchangesOf(chats.filter(isFailedCase)), exchangesOf(chats.filter(isPassedCase))];
+  const errors = chats.filter(isFailedCase).flatMap((chat) => decisiveExchange(view, chat) ?? []);
+  const successes = chats.filter(isPassedCase).flatMap((chat) => decisiveExchange(view, chat) ?? []);
   if (errors.length === 0 || successes.length === 0) return undefined;
   return scopeOfErrors(errors, successes) ?? { by: 'chance', failed: errors.length, of: errors.length + successes.length };
 }

@@ -2,14 +2,28 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveChat, modelOfChat } from './chats.js';
 import { specOfCase } from './spec-cases.js';
 
-/** Returns both spellings if a node did not understand the model of a logged request, which it would under another spelling. */
-export function misspeltModelOf(view: RunView, test: JudgedCase): Readonly<Record<'sent' | 'accepted', string>> | undefined {
-  const chat = decisiveChat(view, test);
-  const sent = (chat && modelOfChat(chat)) ?? '';
-  const isLogged = specOfCase(view, test)?.steps.some(
-    ({ action }) => action.kind === 'chat' && action.isModelLogged && action.model === sent,
-  );
-  const model = isLogged && chat?.reading.meaning.code === 'model-malformed' ? view.ctx.contract.parseModel(sent) : undefined;
-  const accepted = model && view.ctx.contract.spellModel(model);
-  return accepted === undefined || accepted === sent ? undefined : { sent, accepted };
+/**
+ * A spec (a test that the user wrote) can replay a request from an application's log, whose model is then sent exactly as it is spelt
+ * there. Decides whether the node rejected that model only for its spelling, and returns both spellings if so.
+ *
+ * @example
+ * The log has `rotation:support`, and released nodes need a slash. The result is `{ sent: 'rotation:support', accepted: 'rotation/support' }`.
+ */
+export function misspeltModelOf(view: RunView, testCase: JudgedCase): Readonly<Record<'sent' | 'accepted', string>> | undefined {
+  const chat = decisiveChat(view, testCase);
+  if (chat === undefined) return undefined;
+  const sent = modelOfChat(chat) ?? '';
+  if (!loggedModelsOf(view, testCase).includes(sent)) return undefined;
+  if (chat.reading.meaning.code !== 'model-malformed') return undefined;
+  // The contract describes this release of AISBF. It parses either spelling, and writes the one that the release accepts.
+  const { contract } = view.ctx;
+  const model = contract.parseModel(sent);
+  if (model === undefined) return undefined;
+  const accepted = contract.spellModel(model);
+  return accepted === sent ? undefined : { sent, accepted };
+}
+
+function loggedModelsOf(view: RunView, testCase: JudgedCase): readonly string[] {
+  const steps = specOfCase(view, testCase)?.steps ?? [];
+  return steps.flatMap(({ action }) => (action.kind === 'chat' && action.isModelLogged ? [action.model] : []));
 }

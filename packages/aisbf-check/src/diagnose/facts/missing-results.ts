@@ -1,3 +1,5 @@
+import { intersection } from 'es-toolkit';
+import { httpResponseOf } from '../../contracts/http-response.js';
 import { interpretResponse } from '../../contracts/reading.js';
 import { isSkippedForMissingSetting } from '../../engine/results.js';
 import { casesWithIds, dataFieldIs, didNotPass, hasCode, isFailedCase } from '../../judge/result-queries.js';
@@ -5,11 +7,47 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
+import { isThroughBalancer } from './case-kinds.js';
 
+/** A finding with the ids of the test cases that it is already known to explain. */
 interface ExplainingFinding {
   readonly finding: Pick<Finding, 'culprits' | 'severity'>;
   readonly cells: readonly CaseId[];
 }
+
+/**
+ * Finds the inconclusive and skipped test cases that are a side effect of a finding, although the finding does not list them.
+ * Such a test case need not be reported as a gap of its own.
+ *
+ * @example
+ * A finding says that aisbf-2 is unreachable. A test case is inconclusive because the balancer returned 502. It is returned if the
+ * balancer chose aisbf-2 or names no node. It is not returned if the balancer chose aisbf-1.
+ */
+export function missingResults(view: RunView, findings: readonly ExplainingFinding[]): readonly CaseId[] {
+  // A warning stops no probe, so it cannot be why a result is missing.
+  const seriousFindings = findings.filter(({ finding }) => finding.severity !== 'warning');
+  if (seriousFindings.length === 0) return [];
+
+  const explainedIds = new Set(findings.flatMap(({ cells }) => cells));
+  const unexplained = view.cells.filter((testCase) => lacksResult(testCase) && !explainedIds.has(testCase.id));
+  const candidates = unexplained.filter((testCase) => !isUnrelatedToCluster(testCase, view));
+
+  const impacts = seriousFindings.map((finding) => impactOf(finding, view));
+  const directlyHit = candidates.filter((testCase) => isHitByAny(impacts, testCase, view));
+
+  const seriousIds = seriousFindings.flatMap(({ cells }) => cells);
+  const stopped = stoppedToProtectProviders(candidates, [...casesWithIds(view, seriousIds), ...directlyHit], view);
+  return [...new Set([...directlyHit, ...stopped].map(({ id }) => id))];
+}
+
+const lacksResult = ({ verdict: { status } }: JudgedCase): boolean => status === 'unknown' || status === 'not-evaluated';
+
+const probesOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observation[] =>
+  verdict.evidence.flatMap((key) => seen.get(key) ?? []);
+
+/** Returns the reason for each probe of the test case that the run did not send. */
+const skipReasonsOf = (testCase: JudgedCase, view: RunView): readonly string[] =>
+  probesOf(testCase, view).flatMap(({ outcome }) => (outcome.kind === 'withheld' ? [outcome.because] : []));
 
 /** These reasons for skipping a probe do not depend on the cluster, so no finding explains them. */
 const TOOL_SKIP_REASONS: readonly unknown[] = [
@@ -25,141 +63,165 @@ const TOOL_SKIP_REASONS: readonly unknown[] = [
   'fake-node',
 ];
 
-const probesOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observation[] =>
-  verdict.evidence.flatMap((key) => seen.get(key) ?? []);
-
-/** True if the test case lacks a result because of the run, its permissions, the cluster file or this machine. */
+/** True if the test case lacks a result because of the run, its permissions, the cluster file or the machine that runs this tool. */
 export function isUnrelatedToCluster(testCase: JudgedCase, view: RunView): boolean {
-  const { data } = testCase.verdict;
-  if (isSkippedForMissingSetting(testCase.verdict) || hasCode(testCase, 'store-access') || TOOL_SKIP_REASONS.includes(data['because']))
-    return true;
-  // A finding may still explain the test case if this machine was only busy.
-  if (hasCode(testCase, 'observer-failed')) return data['because'] !== 'busy';
-  return probesOf(testCase, view).some(({ outcome }) => outcome.kind === 'withheld' && TOOL_SKIP_REASONS.includes(outcome.because));
+  const reason = testCase.verdict.data['because'];
+  const lacksSettingOrAccess = isSkippedForMissingSetting(testCase.verdict) || hasCode(testCase, 'store-access');
+  if (lacksSettingOrAccess || TOOL_SKIP_REASONS.includes(reason)) return true;
+  // The code `observer-failed` blames this machine. If it was only busy, a finding may still be the real cause.
+  if (hasCode(testCase, 'observer-failed')) return reason !== 'busy';
+  return skipReasonsOf(testCase, view).some((skipReason) => TOOL_SKIP_REASONS.includes(skipReason));
 }
 
-function isFailedProbe({ question, outcome }: Observation): boolean {
+/** True if the probe was not sent, got no response, or got an HTTP response other than a node's complete success. */
+function isFailedProbe({ question: request, outcome }: Observation): boolean {
   if (outcome.kind !== 'answered') return true;
-  if (question.kind !== 'http' || outcome.answer.kind !== 'http') return false;
+  if (request.kind !== 'http' || outcome.answer.kind !== 'http') return false;
   if (outcome.answer.status >= 300 || outcome.answer.incomplete === true) return true;
-  const { isFromGateway, meaning } = interpretResponse(question, outcome);
-  return isFromGateway || (question.chat !== undefined && meaning.code !== 'completed');
+  const { isFromGateway, meaning } = interpretResponse(request, outcome);
+  const isFailedChat = request.chat !== undefined && meaning.code !== 'completed';
+  return isFromGateway || isFailedChat;
 }
+
+const failedProbesOf = (testCase: JudgedCase, view: RunView): readonly Observation[] => probesOf(testCase, view).filter(isFailedProbe);
 
 const NODE_PREFIX = 'node ';
 
-/** Returns the target of a probe, such as `node n1`, `balancer`, `sql` or `redis`. */
-function targetOf({ question }: Observation): string {
-  if (question.kind !== 'http' && question.kind !== 'tls') return question.kind;
-  return question.to.kind === 'node' ? `${NODE_PREFIX}${question.to.id}` : question.to.kind;
+/** Returns where a probe was sent, such as `node aisbf-1`, `balancer`, `sql` or `redis`. */
+function targetOf({ question: request }: Observation): string {
+  if (request.kind !== 'http' && request.kind !== 'tls') return request.kind;
+  return request.to.kind === 'node' ? `${NODE_PREFIX}${request.to.id}` : request.to.kind;
 }
 
-const servedBy = ({ outcome }: Observation): string | undefined =>
-  outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
+/** Returns the provider that the test case calls, or else every provider that its route may reach. */
+function possibleProvidersOf({ factors, verdict }: JudgedCase): readonly string[] {
+  const provider = factors.provider ?? verdict.factors?.provider;
+  if (provider !== undefined) return [provider];
+  return factors.candidates ?? verdict.factors?.candidates ?? [];
+}
 
-const providersOf = ({ factors, verdict }: JudgedCase): readonly string[] => {
-  const { provider = verdict.factors?.provider, candidates = verdict.factors?.candidates ?? [] } = factors;
-  return provider === undefined ? candidates : [provider];
-};
+/** The kinds of suspect for which a single probe shows whether it was involved. That is not so for MySQL, Redis or a setting. */
+const TRACEABLE_FACTORS: readonly Suspect['factor'][] = ['node', 'entry', 'provider', 'identity', 'route'];
 
-const isThroughBalancer = ({ cell }: JudgedCase): boolean => cell.entry === 'balancer';
+/** What a finding is known to break. */
+interface Impact {
+  readonly traceableSuspects: readonly Suspect[];
+  /** If the finding has other suspects, such as MySQL, they are taken to break every target at which one of its probes failed. */
+  readonly brokenTargets: ReadonlySet<string>;
+  /** The checks in which the finding explains a test case that did not pass. */
+  readonly failingChecks: ReadonlySet<string>;
+}
 
-/** True if a failed probe involved the suspect. A balancer that names no node may have chosen any. */
-function involvesSuspect(suspect: Suspect, testCase: JudgedCase, observation: Observation): boolean {
-  const { factor, level } = suspect;
-  const target = targetOf(observation);
-  if (factor === 'node') {
-    if (target !== 'balancer') return target === `${NODE_PREFIX}${level}`;
-    const chosenNode = servedBy(observation);
-    return chosenNode === undefined || chosenNode === level;
+function impactOf({ finding: { culprits: suspects }, cells: caseIds }: ExplainingFinding, view: RunView): Impact {
+  const explainedCases = casesWithIds(view, caseIds);
+  const traceableSuspects = suspects.filter(({ factor }) => TRACEABLE_FACTORS.includes(factor));
+  const hasOtherSuspects = traceableSuspects.length < suspects.length;
+  return {
+    traceableSuspects,
+    brokenTargets: new Set(hasOtherSuspects ? failedTargetsOf(explainedCases, view) : []),
+    failingChecks: new Set(explainedCases.filter(didNotPass).map(({ cell }) => cell.check)),
+  };
+}
+
+/** Returns the targets of the failed probes. The balancer counts too if a node behind it does. */
+function failedTargetsOf(cases: readonly JudgedCase[], view: RunView): readonly string[] {
+  const targets = cases.flatMap((testCase) => failedProbesOf(testCase, view)).map(targetOf);
+  const hasNode = targets.some((target) => target.startsWith(NODE_PREFIX));
+  return hasNode ? [...targets, 'balancer'] : targets;
+}
+
+/** True if a probe of the test case failed at something that a finding breaks, or if the test case needed results that a finding took away. */
+function isHitByAny(impacts: readonly Impact[], testCase: JudgedCase, view: RunView): boolean {
+  const failedProbes = failedProbesOf(testCase, view);
+  if (failedProbes.length === 0) {
+    const hasFailureInSameCheck = impacts.some(({ failingChecks }) => failingChecks.has(testCase.cell.check));
+    return needsOtherResults(testCase) && hasFailureInSameCheck;
   }
-  if (factor === 'entry') return target === 'balancer';
-  if (factor === 'provider') return providersOf(testCase).includes(level) || observation.question.factors.provider === level;
-  if (factor === 'identity') return testCase.cell.identity === level || observation.question.factors.identity === level;
-  return factor === 'route' && testCase.cell.route === level;
+  return impacts.some((impact) => failedProbes.some((probe) => hitsProbe(impact, testCase, probe)));
 }
-
-/** The kinds of suspect that `involvesSuspect` can match to a single probe. */
-const SPECIFIC_FACTORS: readonly Suspect['factor'][] = ['node', 'entry', 'provider', 'identity', 'route'];
 
 const needsOtherResults = (testCase: JudgedCase): boolean =>
   hasCode(testCase, 'need-missing') || dataFieldIs(testCase, 'because', 'nobody-to-compare-with', 'nothing-to-compare-with');
 
-/** Tests whether one finding explains why a test case has no result. */
-type Explainer = (testCase: JudgedCase, failedProbes: readonly Observation[]) => boolean;
-
-function explainerFor({ finding, cells }: ExplainingFinding, view: RunView): Explainer {
-  const specificSuspects = finding.culprits.filter(({ factor }) => SPECIFIC_FACTORS.includes(factor));
-  const explainedCases = casesWithIds(view, cells);
-  // Other suspects, such as MySQL, are shared by many targets. They affect every target to which one of the finding's probes failed.
-  const isShared = specificSuspects.length < finding.culprits.length;
-  const affectedTargets = new Set(
-    isShared ? explainedCases.flatMap((testCase) => probesOf(testCase, view).filter(isFailedProbe).map(targetOf)) : [],
-  );
-  // The balancer is affected too if a node behind it is.
-  if ([...affectedTargets].some((target) => target.startsWith(NODE_PREFIX))) affectedTargets.add('balancer');
-  const failingChecks = new Set(explainedCases.filter(didNotPass).map(({ cell }) => cell.check));
-  return (testCase, failedProbes) => {
-    // Without a failed probe, the test case is explained only if it needed other results of its check, and the finding explains a failure of that check.
-    if (failedProbes.length === 0) return needsOtherResults(testCase) && failingChecks.has(testCase.cell.check);
-    return failedProbes.some(
-      (probe) => affectedTargets.has(targetOf(probe)) || specificSuspects.some((suspect) => involvesSuspect(suspect, testCase, probe)),
-    );
-  };
+function hitsProbe({ brokenTargets, traceableSuspects }: Impact, testCase: JudgedCase, probe: Observation): boolean {
+  if (brokenTargets.has(targetOf(probe))) return true;
+  return traceableSuspects.some((suspect) => isInvolvedIn(suspect, testCase, probe));
 }
 
-const providersOfProbe = ({ question: { factors } }: Observation): readonly string[] => factors.candidates ?? [];
+function isInvolvedIn({ factor, level: name }: Suspect, testCase: JudgedCase, probe: Observation): boolean {
+  const { provider, identity } = probe.question.factors;
+  switch (factor) {
+    case 'node':
+      return mayHaveReachedNode(probe, name);
+    case 'entry':
+      return targetOf(probe) === 'balancer';
+    case 'provider':
+      return possibleProvidersOf(testCase).includes(name) || provider === name;
+    case 'identity':
+      return testCase.cell.identity === name || identity === name;
+    case 'route':
+      return testCase.cell.route === name;
+    default:
+      return false;
+  }
+}
 
-export const hitCooldown = (testCase: JudgedCase, view: RunView): boolean =>
-  hasCode(testCase, 'in-cooldown') ||
-  probesOf(testCase, view).some(
-    ({ question, outcome }) => outcome.kind !== 'withheld' && interpretResponse(question, outcome).meaning.code === 'in-cooldown',
-  );
+/** A balancer that does not name the node that it chose may have chosen any. */
+function mayHaveReachedNode(probe: Observation, node: string): boolean {
+  const target = targetOf(probe);
+  if (target !== 'balancer') return target === `${NODE_PREFIX}${node}`;
+  const chosenNode = httpResponseOf(probe)?.servedBy?.node;
+  return chosenNode === undefined || chosenNode === node;
+}
 
-/** True if a chat of the test case met a provider's cooldown, or was not sent to avoid one. */
-const waitsForProvider = (testCase: JudgedCase, view: RunView): boolean =>
-  hasCode(testCase, 'withheld') ||
-  hitCooldown(testCase, view) ||
-  probesOf(testCase, view).some(({ outcome }) => outcome.kind === 'withheld' && outcome.because === 'would-trip-cooldown');
+/** True if a node refused a chat of the test case because its provider was in cooldown: AISBF pauses a provider after repeated failures. */
+export function hitCooldown(testCase: JudgedCase, view: RunView): boolean {
+  if (hasCode(testCase, 'in-cooldown')) return true;
+  const sentProbes = probesOf(testCase, view).filter(({ outcome }) => outcome.kind !== 'withheld');
+  return sentProbes.some(({ question, outcome }) => interpretResponse(question, outcome).meaning.code === 'in-cooldown');
+}
 
 /**
- * Returns the ids of further test cases that the findings explain. Such a test case has no result because a probe failed at a blamed component,
- * because a probe was skipped after an earlier failure, or because nothing was left to compare with. Warnings are ignored, because they stop no probe.
+ * Returns the candidates that were stopped because an already explained chat with the same provider had gone wrong. Either a node had
+ * put the provider into cooldown, or the run did not send the chat so as not to cause one.
+ *
+ * @example
+ * A chat with alpha fails through the balancer, so the run skips the chat with alpha on aisbf-1. The skipped test case is returned.
  */
-export function missingResults(view: RunView, findings: readonly ExplainingFinding[]): readonly CaseId[] {
-  const seriousFindings = findings.filter(({ finding }) => finding.severity !== 'warning');
-  if (seriousFindings.length === 0) return [];
-  const explained = new Set(findings.flatMap(({ cells }) => cells));
-  const withoutResult = view.cells.filter(
-    (testCase) =>
-      (testCase.verdict.status === 'unknown' || testCase.verdict.status === 'not-evaluated') &&
-      !explained.has(testCase.id) &&
-      !isUnrelatedToCluster(testCase, view),
-  );
-  const explainers = seriousFindings.map((finding) => explainerFor(finding, view));
-  const directlyExplained = withoutResult.filter((testCase) => {
-    const failedProbes = probesOf(testCase, view).filter(isFailedProbe);
-    return explainers.some((explains) => explains(testCase, failedProbes));
-  });
-  const seriousIds = new Set(seriousFindings.flatMap(({ cells }) => cells));
-  const calledBy = (testCase: JudgedCase): readonly string[] => [
-    ...providersOf(testCase),
-    ...probesOf(testCase, view).filter(isFailedProbe).flatMap(providersOfProbe),
-  ];
-  const triggers = [...casesWithIds(view, seriousIds), ...directlyExplained]
+function stoppedToProtectProviders(
+  candidates: readonly JudgedCase[],
+  explained: readonly JudgedCase[],
+  view: RunView,
+): readonly JudgedCase[] {
+  const causes = explained
     .filter((testCase) => !hasCode(testCase, 'withheld'))
-    .map((testCase) => ({ testCase, providers: calledBy(testCase) }))
+    .map((cause) => ({ cause, providers: providersCalledBy(cause, view) }))
     .filter(({ providers }) => providers.length > 0);
-  // Nodes share their cooldowns, so a provider's errors through one node stop its chats on all.
-  const reaches = (trigger: JudgedCase, testCase: JudgedCase): boolean =>
-    (isFailedCase(trigger) && trigger.basis?.author === 'provider') ||
-    (!hasCode(testCase, 'in-cooldown') &&
-      (isThroughBalancer(trigger) || isThroughBalancer(testCase) || trigger.cell.node === testCase.cell.node));
-  const skippedAfterFailure = withoutResult.filter((testCase) => {
-    const awaited = waitsForProvider(testCase, view) ? calledBy(testCase) : [];
-    return awaited.some((provider) =>
-      triggers.some((trigger) => trigger.providers.includes(provider) && reaches(trigger.testCase, testCase)),
-    );
-  });
-  return [...new Set([...directlyExplained, ...skippedAfterFailure].map(({ id }) => id))];
+  const hasCause = (testCase: JudgedCase): boolean => {
+    const neededProviders = providersCalledBy(testCase, view);
+    const withSameProvider = causes.filter(({ providers }) => intersection(providers, neededProviders).length > 0);
+    return withSameProvider.some(({ cause }) => canStop(cause, testCase));
+  };
+  return candidates.filter((testCase) => wasSkippedOrInCooldown(testCase, view) && hasCause(testCase));
+}
+
+function wasSkippedOrInCooldown(testCase: JudgedCase, view: RunView): boolean {
+  if (hasCode(testCase, 'withheld') || hitCooldown(testCase, view)) return true;
+  return skipReasonsOf(testCase, view).includes('would-trip-cooldown');
+}
+
+const providersCalledBy = (testCase: JudgedCase, view: RunView): readonly string[] => [
+  ...possibleProvidersOf(testCase),
+  ...failedProbesOf(testCase, view).flatMap(({ question }) => question.factors.candidates ?? []),
+];
+
+/** True if what happened to `cause` can stop another test case that needs the same provider. */
+function canStop(cause: JudgedCase, testCase: JudgedCase): boolean {
+  // Nodes share their cooldowns, so a provider's errors through one node stop its chats on all nodes.
+  const isProviderError = isFailedCase(cause) && cause.basis?.author === 'provider';
+  if (isProviderError) return true;
+  // Any other problem explains no cooldown. It explains only that the run skipped chats that may go to the same node.
+  if (hasCode(testCase, 'in-cooldown')) return false;
+  const mayUseAnyNode = isThroughBalancer(cause) || isThroughBalancer(testCase);
+  return mayUseAnyNode || cause.cell.node === testCase.cell.node;
 }

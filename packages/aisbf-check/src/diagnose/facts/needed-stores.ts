@@ -3,6 +3,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathOf } from '../../model/path.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
+/** The stores that all nodes share. */
 export type StoreName = 'mysql' | 'redis';
 
 /**
@@ -29,28 +30,34 @@ export interface NeededStores {
 
 export type StoresOf = (testCase: JudgedCase) => NeededStores;
 
-const storesIn = (request: ProbeRequest): readonly string[] =>
-  pathOf(request)
-    .filter(({ kind }) => kind === 'store')
-    .map(({ id }) => id);
+/** Returns the stores among the components that a request passes through. */
+function storesOnPathOf(request: ProbeRequest): readonly string[] {
+  const stores = pathOf(request).filter(({ kind }) => kind === 'store');
+  return stores.map(({ id }) => id);
+}
 
 /** True if the identity or dashboard account with this id is a user. Users are rows of the database. */
 function isInDatabase(view: RunView, id: string | undefined): boolean {
   if (isUser(view, id)) return true;
   const { identities, dashboards = [] } = view.ctx.cluster;
   const dashboardUsername = dashboards.find((account) => account.id === id)?.username;
-  return dashboardUsername !== undefined && identities.some(({ kind, username }) => kind === 'user' && username === dashboardUsername);
+  if (dashboardUsername === undefined) return false;
+  return identities.some(({ kind, username }) => kind === 'user' && username === dashboardUsername);
 }
 
-/** A global token needs no store, because it is in the node's own files. */
+/**
+ * Returns the stores without which a test case cannot pass. A user's token needs MySQL. A global token needs no store, because it is in
+ * the node's own files.
+ *
+ * @example
+ * A test case of `shared-cache` that the user alice sends has `{ byCheck: ['redis'], byToken: ['mysql'] }`.
+ */
 export function neededStores(view: RunView, { cell, verdict }: JudgedCase): NeededStores {
-  const checkStore = STORE_OF_CHECK.get(cell.check);
-  const probed = verdict.evidence.flatMap((requestKey) => {
-    const request = view.seen.get(requestKey)?.question;
-    return request === undefined ? [] : storesIn(request);
-  });
+  const testedStore = STORE_OF_CHECK.get(cell.check);
+  const requests = verdict.evidence.flatMap((requestKey) => view.seen.get(requestKey)?.question ?? []);
+  const probedStores = requests.flatMap(storesOnPathOf);
   return {
-    byCheck: unique([...(checkStore === undefined ? [] : [checkStore]), ...probed]),
+    byCheck: unique(testedStore === undefined ? probedStores : [testedStore, ...probedStores]),
     byToken: isInDatabase(view, cell.identity) ? ['mysql'] : [],
   };
 }

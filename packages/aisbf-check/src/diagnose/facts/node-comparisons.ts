@@ -17,55 +17,86 @@ import { isOnTokenCheckingNode } from './node-of-case.js';
 import { brokenNodes } from './node-states.js';
 import { areNodeSpecificFailures } from './partial-failures.js';
 
-const requestKeyOf = ({ cell: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
+// Most test cases run once directly on each node, and some also through the balancer. Comparing those results shows whether a failure
+// belongs to one node, to the balancer or to the whole cluster.
 
-const directByRequest = memoizePerObject((view: RunView) =>
-  groupedBy(view.cells, (testCase) => (isDirect(testCase) ? requestKeyOf(testCase) : undefined)),
-);
+/** Returns a key that is equal for the same test case on any node, and through the balancer. */
+const keyWithoutNode = ({ cell: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
 
-export const sameCaseOnEachNode = (view: RunView, testCase: JudgedCase): readonly JudgedCase[] =>
-  isChat(testCase) ? sameChatOnEachNode(view, testCase) : (directByRequest(view).get(requestKeyOf(testCase)) ?? []);
+const directCasesByKey = memoizePerObject((view: RunView) => groupedBy(view.cells.filter(isDirect), keyWithoutNode));
+
+/**
+ * Returns the test cases that test the same thing directly on a node. A direct test case is itself among them.
+ *
+ * @example
+ * For admin's chat over the route `support` through the balancer, it returns admin's chats over `support` on aisbf-1, aisbf-2 and aisbf-3.
+ */
+export function sameCaseOnEachNode(view: RunView, testCase: JudgedCase): readonly JudgedCase[] {
+  // Several checks judge the same chat, so chats are matched by route and identity alone.
+  if (isChat(testCase)) return sameChatOnEachNode(view, testCase);
+  return directCasesByKey(view).get(keyWithoutNode(testCase)) ?? [];
+}
 
 export const passesOnSomeNode = (view: RunView, testCase: JudgedCase): boolean => sameCaseOnEachNode(view, testCase).some(isPassedCase);
 
-export const passesOnEveryNode = (view: RunView, testCase: JudgedCase): boolean =>
-  passesOnSomeNode(view, testCase) && sameCaseOnEachNode(view, testCase).every(isPassedCase);
-
-export function passesOnMostNodes(view: RunView, testCase: JudgedCase): boolean {
-  const countedCases = sameCaseOnEachNode(view, testCase).filter((same) => isOnTokenCheckingNode(view, same));
-  return 2 * countedCases.filter(isPassedCase).length > countedCases.length;
+export function passesOnEveryNode(view: RunView, testCase: JudgedCase): boolean {
+  const onNodes = sameCaseOnEachNode(view, testCase);
+  return onNodes.length > 0 && onNodes.every(isPassedCase);
 }
 
-/** True if the test case failed in every attempt. If it was not repeated, it must have failed on every node, and on at least 2. */
-export const failsRepeatedly = (view: RunView, testCase: JudgedCase): boolean =>
-  testCase.attempts === undefined
-    ? probedNodesOf(view).length > 1 && sameCaseOnEachNode(view, testCase).every(isFailedCase)
-    : testCase.attempts.failed === testCase.attempts.of;
+/** True if the test case passes on more than half of the nodes. Unreachable nodes do not count, nor do nodes that accept any token. */
+export function passesOnMostNodes(view: RunView, testCase: JudgedCase): boolean {
+  const countedCases = sameCaseOnEachNode(view, testCase).filter((onNode) => isOnTokenCheckingNode(view, onNode));
+  return countedCases.filter(isPassedCase).length > countedCases.length / 2;
+}
 
-/** True if a test case through the balancer also fails directly, with the same code. If its serving node is known, only that node counts. */
+/** True if the test case failed in every attempt. If it was not repeated, it must have failed on every node of a cluster with several. */
+export function failsRepeatedly(view: RunView, testCase: JudgedCase): boolean {
+  const { attempts } = testCase;
+  if (attempts !== undefined) return attempts.failed === attempts.of;
+  return probedNodesOf(view).length > 1 && sameCaseOnEachNode(view, testCase).every(isFailedCase);
+}
+
+/**
+ * True if a test case through the balancer also fails directly, with the same code. If its serving node is known, only that node counts.
+ *
+ * @example
+ * A chat is rejected through the balancer, and directly on aisbf-3. That is true unless the balancer says that another node served it.
+ */
 export function failsDirectlyToo(view: RunView, testCase: JudgedCase): boolean {
   const servingNode = servingNodeOf(testCase);
   const mayHaveServed = (direct: JudgedCase): boolean => servingNode === undefined || servingNode === direct.cell.node;
   return sameCaseOnEachNode(view, testCase).some((direct) => failsWithSameCode(direct, testCase) && mayHaveServed(direct));
 }
 
+/** True if the chat passes directly on some node, and fails on none. */
 export function chatPassesDirectly(view: RunView, chat: JudgedCase): boolean {
-  const direct = sameChatOnEachNode(view, chat);
-  return direct.some(isPassedCase) && !direct.some(isFailedCase);
+  const onNodes = sameChatOnEachNode(view, chat);
+  return onNodes.some(isPassedCase) && !onNodes.some(isFailedCase);
 }
 
+/** True if the chat passes directly on some node, and no node fails it with the same code. Nodes may fail it in other ways. */
 export function chatPassesOrFailsDifferentlyOnNodes(view: RunView, chat: JudgedCase): boolean {
-  const direct = sameChatOnEachNode(view, chat);
-  return direct.some(isPassedCase) && !direct.some((same) => failsWithSameCode(same, chat));
+  const onNodes = sameChatOnEachNode(view, chat);
+  return onNodes.some(isPassedCase) && !onNodes.some((onNode) => failsWithSameCode(onNode, chat));
 }
 
-/** True if every working node has one of these failures. In a cluster of several nodes, at least 2 must be working. */
+/**
+ * True if every working node has one of these failures. In a cluster of several nodes, at least 2 must be working.
+ *
+ * @example
+ * aisbf-2 is down, and the failures are on aisbf-1 and aisbf-3. That is true. With aisbf-3 down too, one failing node would prove nothing.
+ */
 export function areOnEveryWorkingNode(view: RunView, failures: readonly JudgedCase[]): boolean {
-  const working = probedNodesOf(view).filter((node) => !brokenNodes(view).has(node));
-  const failing = new Set(failures.map(({ cell }) => cell.node));
-  return failures.length > 0 && working.length >= Math.min(2, probedNodesOf(view).length) && working.every((node) => failing.has(node));
+  const nodes = probedNodesOf(view);
+  const workingNodes = nodes.filter((node) => !brokenNodes(view).has(node));
+  const hasEnoughWorkingNodes = workingNodes.length >= Math.min(2, nodes.length);
+  if (failures.length === 0 || !hasEnoughWorkingNodes) return false;
+  const failingNodes = new Set(failures.map(({ cell }) => cell.node));
+  return workingNodes.every((node) => failingNodes.has(node));
 }
 
+/** True if the cluster has other nodes, and comparing with them points to the one node that has these failures. */
 export const areSpecificToNode = (view: RunView, failures: readonly JudgedCase[]): boolean =>
   probedNodesOf(view).length > 1 && areNodeSpecificFailures(view, failures);
 

@@ -7,18 +7,25 @@ import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { exchangesWith } from './exchanges.js';
 
-/** Each node has these in its own files. */
+const ITEM_KINDS = ['provider', 'rotation', 'autoselect'] as const;
+
+/**
+ * One entry of a node's own configuration files: a provider, a rotation (a route whose members are providers), or an autoselect (a route
+ * whose members are rotations).
+ */
 export interface ConfigItem {
-  readonly kind: 'provider' | 'rotation' | 'autoselect';
+  readonly kind: (typeof ITEM_KINDS)[number];
   readonly id: string;
 }
 
-/** The configuration that one node listed. If the node did not serve a listing, that listing is empty here. */
+/** The configuration that one node showed in its responses. If the node did not serve a listing, that listing is empty here. */
 export interface NodeListings {
   readonly node: string;
   /** The ids that the node lists at `GET /`. Undefined if the node did not serve that page. */
   readonly ids: Readonly<Record<ConfigItem['kind'], readonly string[]>> | undefined;
+  /** The members of each rotation, from `GET /api/rotations`. */
   readonly rotations: ReturnType<Contract['rotationsOf']>;
+  /** The rotations of each autoselect, from `GET /api/autoselect`. */
   readonly autoselects: ReturnType<Contract['autoselectsOf']>;
   /** Maps the {@link itemName} of each rotation and autoselect to whether it lacks members. The value is undefined if that is unknown. */
   readonly isEmpty: ReadonlyMap<string, boolean | undefined>;
@@ -26,64 +33,98 @@ export interface NodeListings {
 
 export const itemName = ({ kind, id }: ConfigItem): string => `${kind} ${id}`;
 
-export const declaredItems = ({ ctx: { cluster, contract } }: RunView): readonly { readonly route: string; readonly item: ConfigItem }[] =>
-  cluster.routes.flatMap((route) => {
+/**
+ * Returns the item that each route of the cluster file calls. Routes to a user's own items are left out, because those are in MySQL.
+ *
+ * @example
+ * A route with `model: rotation/support` calls `{ kind: 'rotation', id: 'support' }`.
+ */
+export function declaredItems({ ctx: { cluster, contract } }: RunView): readonly { readonly route: string; readonly item: ConfigItem }[] {
+  return cluster.routes.flatMap((route) => {
     const model = contract.parseModel(route.model);
-    if (model?.kind !== 'provider' && model?.kind !== 'rotation' && model?.kind !== 'autoselect') return [];
-    return { route: route.id, item: { kind: model.kind, id: model.id } };
+    const kind = ITEM_KINDS.find((itemKind) => itemKind === model?.kind);
+    if (model === undefined || kind === undefined) return [];
+    return [{ route: route.id, item: { kind, id: model.id } }];
   });
+}
 
+/** Returns the JSON of the node's first response with status 200 for this path. */
 export function jsonFrom(view: RunView, node: string, path: string): unknown {
   const exchange = exchangesWith(view, node).find(({ request, http }) => request.path === path && http.status === 200);
   return exchange === undefined ? undefined : responseView(exchange.http).json;
 }
 
-/** A node may list a rotation without models although it has providers. The configuration decides, or else the chats. Undefined means unknown. */
-function isEmptyRotation(view: RunView, node: string, rotation: string): boolean | undefined {
+/** Reads the configuration of each probed node from the recorded responses. */
+export const nodeListings = memoizePerObject((view: RunView): readonly NodeListings[] =>
+  probedNodesOf(view).map((node) => listingsOfNode(view, node)),
+);
+
+function listingsOfNode(view: RunView, node: string): NodeListings {
+  const { contract } = view.ctx;
+  const root = rootSchema.safeParse(jsonFrom(view, node, contract.endpoints.root.path)).data;
+  const ids = root && { provider: root.providers, rotation: root.rotations, autoselect: root.autoselect };
+  const rotationsJson = jsonFrom(view, node, contract.endpoints.rotations.path);
+  const rotations = contract.rotationsOf(rotationsJson);
+  const autoselects = contract.autoselectsOf(jsonFrom(view, node, contract.endpoints.autoselects.path));
+
+  const isEmptyByRotation = emptinessOfRotations(view, node, rotations);
+  const isEmptyByAutoselect = emptinessOfAutoselects(autoselects, isEmptyByRotation, { areRotationsKnown: rotationsJson !== undefined });
+  const isEmpty = new Map<string, boolean | undefined>();
+  for (const [id, value] of isEmptyByRotation) isEmpty.set(itemName({ kind: 'rotation', id }), value);
+  for (const [id, value] of isEmptyByAutoselect) isEmpty.set(itemName({ kind: 'autoselect', id }), value);
+  return { node, ids, rotations, autoselects, isEmpty };
+}
+
+/** Maps each id to whether that item lacks members. The value is undefined if that is unknown. */
+type Emptiness = ReadonlyMap<string, boolean | undefined>;
+
+function emptinessOfRotations(view: RunView, node: string, rotations: NodeListings['rotations']): Emptiness {
+  const withoutListedMembers = rotationsListedEmpty(rotations);
+  const isEmpty = (id: string): boolean | undefined => (withoutListedMembers.includes(id) ? isReallyEmpty(view, node, id) : false);
+  return new Map([...rotations.keys()].map((id) => [id, isEmpty(id)]));
+}
+
+/**
+ * Decides whether a rotation that is listed without members really has none: the listing omits members that name no model.
+ * The rotation's own configuration decides. If the run did not read that, the chats over the rotation do. Undefined means unknown.
+ */
+function isReallyEmpty(view: RunView, node: string, rotation: string): boolean | undefined {
   const byConfiguration = hasNoProviders(jsonFrom(view, node, rotationPath(rotation)));
   if (byConfiguration !== undefined) return byConfiguration;
-  const routes = declaredItems(view)
-    .filter(({ item }) => item.kind === 'rotation' && item.id === rotation)
-    .map(({ route }) => route);
+  const callers = declaredItems(view).filter(({ item }) => item.kind === 'rotation' && item.id === rotation);
+  const routes = callers.map(({ route }) => route);
   const chats = directChatsOn(view, node).filter((chat) => routes.includes(chat.cell.route ?? ''));
   if (chats.some(isPassedCase)) return false;
   return chats.some((chat) => failedWith(chat, 'all-providers-failed')) ? true : undefined;
 }
 
-function listingsOfNode(view: RunView, node: string): NodeListings {
-  const { contract } = view.ctx;
-  const root = rootSchema.safeParse(jsonFrom(view, node, contract.endpoints.root.path)).data;
-  const rotationsJson = jsonFrom(view, node, contract.endpoints.rotations.path);
-  const rotations = contract.rotationsOf(rotationsJson);
-  const autoselects = contract.autoselectsOf(jsonFrom(view, node, contract.endpoints.autoselects.path));
-  // This map has only the rotations that are listed without models.
-  const isReallyEmpty = new Map(rotationsListedEmpty(rotations).map((id) => [id, isEmptyRotation(view, node, id)]));
-  const surelyEmptyRotations = [...isReallyEmpty.keys()].filter((id) => isReallyEmpty.get(id) === true);
-  const possiblyEmptyRotations = [...isReallyEmpty.keys()].filter((id) => isReallyEmpty.get(id) !== false);
-  const surelyEmptyAutoselects = emptyAutoselects(autoselects, surelyEmptyRotations);
-  const possiblyEmptyAutoselects = emptyAutoselects(autoselects, possiblyEmptyRotations);
-  const isEmpty = new Map<string, boolean | undefined>();
-  for (const id of rotations.keys()) isEmpty.set(itemName({ kind: 'rotation', id }), isReallyEmpty.has(id) ? isReallyEmpty.get(id) : false);
-  for (const id of autoselects.keys()) {
-    const isUndecided = possiblyEmptyAutoselects.includes(id) || rotationsJson === undefined;
-    const name = itemName({ kind: 'autoselect', id });
-    if (surelyEmptyAutoselects.includes(id)) isEmpty.set(name, true);
-    else isEmpty.set(name, isUndecided ? undefined : false);
-  }
-  return {
-    node,
-    ids: root && { provider: root.providers, rotation: root.rotations, autoselect: root.autoselect },
-    rotations,
-    autoselects,
-    isEmpty,
+/** An autoselect is empty if all its rotations are. If that depends on a rotation whose state is unknown, its own state is unknown too. */
+function emptinessOfAutoselects(
+  autoselects: NodeListings['autoselects'],
+  isEmptyByRotation: Emptiness,
+  { areRotationsKnown }: { readonly areRotationsKnown: boolean },
+): Emptiness {
+  const rotationIds = [...isEmptyByRotation.keys()];
+  const surelyEmptyRotations = rotationIds.filter((id) => isEmptyByRotation.get(id) === true);
+  const possiblyEmptyRotations = rotationIds.filter((id) => isEmptyByRotation.get(id) !== false);
+  const surelyEmpty = emptyAutoselects(autoselects, surelyEmptyRotations);
+  const possiblyEmpty = emptyAutoselects(autoselects, possiblyEmptyRotations);
+  const isEmpty = (id: string): boolean | undefined => {
+    if (surelyEmpty.includes(id)) return true;
+    const isUnknown = possiblyEmpty.includes(id) || !areRotationsKnown;
+    return isUnknown ? undefined : false;
   };
+  return new Map([...autoselects.keys()].map((id) => [id, isEmpty(id)]));
 }
 
-export const nodeListings = memoizePerObject((view: RunView): readonly NodeListings[] =>
-  probedNodesOf(view).map((node) => listingsOfNode(view, node)),
-);
-
-/** Returns the state of an item on a node. `listed` means that the node names it, but did not show its members. */
+/**
+ * Returns the state of an item on a node.
+ * - `usable`: the node has it, with members if it is a route
+ * - `empty`: the node has the route, but without members
+ * - `listed`: `GET /` names the route, but the run could not tell whether it has members
+ * - `missing`: `GET /` does not name it
+ * - `unknown`: the node did not serve `GET /`
+ */
 export function itemStateIn(listings: NodeListings, item: ConfigItem): 'usable' | 'listed' | 'empty' | 'missing' | 'unknown' {
   const isEmpty = listings.isEmpty.get(itemName(item));
   if (isEmpty !== undefined) return isEmpty ? 'empty' : 'usable';
@@ -92,8 +133,9 @@ export function itemStateIn(listings: NodeListings, item: ConfigItem): 'usable' 
   return item.kind === 'provider' ? 'usable' : 'listed';
 }
 
+/** Returns the kinds of item, such as `autoselect`, of which no node lists a single one. Returns none if no node served `GET /`. */
 export function kindsThatNoNodeHas(view: RunView): readonly ConfigItem['kind'][] {
-  const pages = nodeListings(view).flatMap(({ ids }) => ids ?? []);
-  const kinds = ['provider', 'rotation', 'autoselect'] as const;
-  return pages.length === 0 ? [] : kinds.filter((kind) => pages.every((ids) => ids[kind].length === 0));
+  const idsOfEachNode = nodeListings(view).flatMap(({ ids }) => ids ?? []);
+  if (idsOfEachNode.length === 0) return [];
+  return ITEM_KINDS.filter((kind) => idsOfEachNode.every((ids) => ids[kind].length === 0));
 }

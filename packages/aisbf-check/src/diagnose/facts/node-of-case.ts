@@ -6,28 +6,45 @@ import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { failurePatternAt, requestSeriesOfComponent } from './failure-patterns.js';
 import { brokenNodes, nodesOnOtherDatabase, nodesWithAuthSignal, nodesWithoutAuth, unreachableNodes } from './node-states.js';
 
+// These predicates tell in which state the node of a test case is. They are false for a test case that names no node.
+
 const tokenCheckingNodes = memoizePerObject((view: RunView) => new Set(nodesWithAuthSignal(view)));
 
 const isOnOneOf = (nodes: ReadonlySet<string>, { cell: { node } }: JudgedCase): boolean => node !== undefined && nodes.has(node);
 
 export const hasOneNode = (view: RunView): boolean => probedNodesOf(view).length === 1;
 
+/** True if the node is reachable and checks tokens, so that its responses are evidence about a token. */
 export const isOnTokenCheckingNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(tokenCheckingNodes(view), testCase);
 
 export const isOnNodeWithoutAuth = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesWithoutAuth(view), testCase);
 
 export const isOnUnreachableNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(unreachableNodes(view), testCase);
 
+/** True if the node never responds, or completes no chat. */
 export const isOnBrokenNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(brokenNodes(view), testCase);
 
+/** True if the node does not use the shared MySQL database. */
 export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesOnOtherDatabase(view), testCase);
 
-/** Returns the nodes that stopped responding at their own address. Requests through the balancer are ignored: they may still reach the node. */
-const nodesStoppedDirectly = memoizePerObject((view: RunView): ReadonlySet<string> => {
-  const directRequestsTo = (node: string) =>
-    requestSeriesOfComponent(view, 'node', node)?.samples.filter(({ exchange }) => exchange?.request.to.kind === 'node') ?? [];
-  return new Set(probedNodesOf(view).filter((node) => failurePatternOf(directRequestsTo(node))?.pattern === 'stopped'));
-});
+/**
+ * Returns the pattern of the failures on the test case's node, such as `always`, `outages` or `stopped` (it worked, and then failed to the end).
+ *
+ * @example
+ * aisbf-3 refuses every connection to its own address from the middle of the run on. Its pattern is `stopped`, even if the balancer still
+ * reaches it.
+ */
+export function nodePatternOf(view: RunView, testCase: JudgedCase): PatternName | undefined {
+  if (isOnOneOf(nodesStoppedAtOwnAddress(view), testCase)) return 'stopped';
+  return failurePatternAt(view, 'node', testCase.cell.node);
+}
 
-export const nodePatternOf = (view: RunView, testCase: JudgedCase): PatternName | undefined =>
-  isOnOneOf(nodesStoppedDirectly(view), testCase) ? 'stopped' : failurePatternAt(view, 'node', testCase.cell.node);
+const nodesStoppedAtOwnAddress = memoizePerObject(
+  (view: RunView): ReadonlySet<string> => new Set(probedNodesOf(view).filter((node) => hasStoppedAtOwnAddress(view, node))),
+);
+
+function hasStoppedAtOwnAddress(view: RunView, node: string): boolean {
+  const requests = requestSeriesOfComponent(view, 'node', node)?.samples ?? [];
+  const directRequests = requests.filter(({ exchange }) => exchange?.request.to.kind === 'node');
+  return failurePatternOf(directRequests)?.pattern === 'stopped';
+}

@@ -8,56 +8,76 @@ import {
   isPassedCase,
   isUser,
   tokenAcceptanceCases,
-  wasRejectedAs,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
+import { hasNode, isUnknownToken, isUserCase } from './case-kinds.js';
 import { isBlockedByOtherFailure } from './consequences.js';
 import { nodesOnOtherDatabase, nodesWithAuthSignal } from './node-states.js';
 
-/** These checks change the declared database, so a node that uses another database fails them. */
-const CHANGE_CHECKS: readonly CheckId[] = ['revocation', 'config-convergence'];
+// Users and their tokens are rows in the shared MySQL database. A node that uses another database, such as a local SQLite file, does not
+// know them. Global tokens are in the node's own files, and keep working.
 
-const isUnknownToken = (testCase: JudgedCase): boolean => wasRejectedAs(testCase, 'unknown-token');
+/** These checks compare a node with the shared database, or change that database and wait for the node to follow. */
+const SHARED_DATABASE_CHECKS: readonly CheckId[] = ['shared-database', 'migration-level', 'revocation', 'config-convergence'];
 
-/** True if the test case used a user's token. A test case of the `consistency` check takes its identity from `as` in the cluster file. */
-const isSentAsUser = (view: RunView, testCase: JudgedCase): boolean => {
+/**
+ * Decides whether a test case is of a kind that goes wrong on a node that uses another database.
+ *
+ * @example
+ * The token of the user alice gets `403 "Invalid authentication token"`: true. A chat with a global token times out: false.
+ */
+export function isEffectOfOtherDatabase(view: RunView, testCase: JudgedCase): boolean {
+  if (isOfCheck(testCase, ...SHARED_DATABASE_CHECKS)) return true;
+  if (isFailedOrBlockedLogin(testCase)) return true;
+  if (isUserTokenUnknown(view, testCase) || neededChatWasRejected(testCase)) return true;
+  return isSentAsUser(view, testCase) && isBlockedByOtherFailure(testCase);
+}
+
+/** True if a node rejected a user's token because it does not know it. Some results record the `kind` of token themselves. */
+export function isUserTokenUnknown(view: RunView, testCase: JudgedCase): boolean {
+  if (!isUnknownToken(testCase)) return false;
+  return isSentAsUser(view, testCase) || dataString(testCase, 'kind') === 'user';
+}
+
+function isSentAsUser(view: RunView, testCase: JudgedCase): boolean {
   const { identity, part } = testCase.cell;
-  const comparison = view.ctx.cluster.consistency.find(({ id }) => id === part);
-  const comparisonIdentity = isOfCheck(testCase, 'consistency') ? comparison?.as : undefined;
-  return isUser(view, identity ?? comparisonIdentity);
-};
+  if (identity !== undefined || !isOfCheck(testCase, 'consistency')) return isUser(view, identity);
+  // A test case of the check `consistency` has no identity. It names an entry of the cluster file in `part`, whose `as` is the caller.
+  const entry = view.ctx.cluster.consistency.find(({ id }) => id === part);
+  return isUser(view, entry?.as);
+}
 
-export const isUserTokenUnknown = (view: RunView, testCase: JudgedCase): boolean =>
-  isUnknownToken(testCase) && (isSentAsUser(view, testCase) || dataString(testCase, 'kind') === 'user');
-
-const isChatRefused = (testCase: JudgedCase): boolean =>
+/** True if the test case is inconclusive because it needed a chat, and the node rejected that chat's token. */
+const neededChatWasRejected = (testCase: JudgedCase): boolean =>
   testCase.verdict.status === 'unknown' && dataString(testCase, 'chat') === 'refused';
 
 /** A dashboard login writes to the database. A read-only replica rejects the write, and the node then returns an error. */
-const isFailedOrBlockedLogin = (testCase: JudgedCase): boolean =>
-  isOfCheck(testCase, 'dashboard-session') &&
-  (failedWith(testCase, 'login-failed', 'unexpected-status') || isBlockedByOtherFailure(testCase));
-
-export const isEffectOfOtherDatabase = (view: RunView, testCase: JudgedCase): boolean =>
-  ['shared-database', 'migration-level', ...CHANGE_CHECKS].includes(testCase.cell.check) ||
-  isFailedOrBlockedLogin(testCase) ||
-  isUserTokenUnknown(view, testCase) ||
-  isChatRefused(testCase) ||
-  (isSentAsUser(view, testCase) && isBlockedByOtherFailure(testCase));
+function isFailedOrBlockedLogin(testCase: JudgedCase): boolean {
+  if (!isOfCheck(testCase, 'dashboard-session')) return false;
+  return failedWith(testCase, 'login-failed', 'unexpected-status') || isBlockedByOtherFailure(testCase);
+}
 
 /**
- * Returns the test cases that try the users' tokens, if all of them failed as "unknown token" and there are at least 2 users.
- * Returns an empty set otherwise, and also if other results already show which database the nodes use.
+ * Returns the test cases that try the users' tokens, if every one failed as "unknown token". That suggests that no node uses the shared
+ * database. One user may just have a wrong token, so at least 2 are needed. The set is empty otherwise.
+ *
+ * @example
+ * All 3 nodes reject the tokens of both alice and admin as unknown, and the run had no access to MySQL. The 6 test cases are returned.
  */
 export const probesIfAllUsersUnknown = memoizePerObject((view: RunView): ReadonlySet<JudgedCase> => {
+  if (isDatabaseOfNodesKnown(view)) return new Set();
   const tokenCheckingNodes = new Set(nodesWithAuthSignal(view));
-  const cases = tokenAcceptanceCases(view).filter(({ cell }) => tokenCheckingNodes.has(cell.node ?? '') && isUser(view, cell.identity));
-  const hasOtherEvidence =
-    nodesOnOtherDatabase(view).size > 0 ||
-    casesOfCheck(view, 'shared-database').some((testCase) => testCase.cell.node !== undefined && isPassedCase(testCase)) ||
-    directChats(view).some((testCase) => isUser(view, testCase.cell.identity) && isPassedCase(testCase));
+  const userTokenCases = tokenAcceptanceCases(view).filter((testCase) => isUserCase(view, testCase));
+  const cases = userTokenCases.filter(({ cell }) => tokenCheckingNodes.has(cell.node ?? ''));
   const hasSeveralUsers = new Set(cases.map(({ cell }) => cell.identity)).size > 1;
-  if (hasOtherEvidence || !hasSeveralUsers) return new Set();
-  return new Set(cases.every(isUnknownToken) ? cases : []);
+  return new Set(hasSeveralUsers && cases.every(isUnknownToken) ? cases : []);
 });
+
+/** True if other results already show which database some node uses, so that there is no need to infer it from rejected tokens. */
+function isDatabaseOfNodesKnown(view: RunView): boolean {
+  if (nodesOnOtherDatabase(view).size > 0) return true;
+  const someNodeUsesSharedDatabase = casesOfCheck(view, 'shared-database').filter(hasNode).some(isPassedCase);
+  const someUserCanChat = directChats(view).some((chat) => isUserCase(view, chat) && isPassedCase(chat));
+  return someNodeUsesSharedDatabase || someUserCanChat;
+}

@@ -8,10 +8,13 @@ import { chatsOf, isProviderError, nodeOfChat, reachableProvidersOf } from './ch
 import { isCompleted } from './provider-calls.js';
 import { neverCompletes } from './responding-providers.js';
 
+// After 2 failed calls to a provider on one node, AISBF stops calling that provider on all nodes for a while: a cooldown. That also hits
+// real applications, so the report must say if this run's own chats started one.
+
 /** A cooldown that a chat of this run started. */
 export interface OwnCooldown {
   readonly provider: string;
-  /** Undefined if the balancer did not name it. */
+  /** The node of that chat. It is undefined if the chat went through a balancer that did not name the node. */
   readonly node: string | undefined;
   /** In milliseconds since the run began. */
   readonly fromMs: number;
@@ -20,67 +23,112 @@ export interface OwnCooldown {
   readonly isEndStated: boolean;
 }
 
-/** True if the node did not call the provider, because it was in cooldown. */
-export const isCooldownRefusalOf = (provider: string, { request, reading: { meaning } }: Exchange): boolean =>
-  (meaning.code === 'in-cooldown' && request.factors.provider === provider) || meaning.skippedProviders?.includes(provider) === true;
+/**
+ * Finds the cooldowns that this run started, as opposed to those that were already in force.
+ *
+ * @example
+ * Two chats with beta get a provider's error on aisbf-1. The second one started a cooldown, which is assumed to last 300 s.
+ * If nodes had refused beta from the first chat on, the cooldown would not be the run's own.
+ */
+export const ownCooldownsOf = memoizePerObject((view: RunView): readonly OwnCooldown[] => {
+  const failedChats = chatsOf(view).filter((chat) => !isCompleted(chat));
+  const providers = uniq(failedChats.flatMap(reachableProvidersOf));
+  return providers.toSorted().flatMap((provider) => cooldownOf(view, provider) ?? []);
+});
 
-const isFailureAt = (provider: string, chat: Exchange): boolean =>
-  (chat.request.factors.provider === provider &&
-    isProviderError(chat) &&
-    !chat.reading.meaning.isEmpty &&
-    !isCooldownRefusalOf(provider, chat)) ||
-  chat.reading.meaning.countedProviders?.includes(provider) === true;
-
-const mayHideFailureAt = (provider: string, chat: Exchange): boolean =>
-  isCompleted(chat) && chat.request.chat?.kind !== 'direct' && chat.reading.meaning.servedBy !== provider;
-
-/** Returns when a node says that the cooldown ends (docs/internals/aisbf 1.7, 12.A). */
-function statedEndMsIn(provider: string, { request, toMs, reading: { meaning } }: Exchange): number | undefined {
-  const memberLine = meaning.text?.split('\n').find((line) => line.startsWith(`• ${provider}: `));
-  const text = request.factors.provider === provider ? meaning.detail : memberLine;
-  const [, seconds] = /(?:for another|cooldown:) (\d+)s/.exec(text ?? '') ?? [];
-  return seconds === undefined ? undefined : toMs + 1000 * Number(seconds);
-}
-
-const firstOf = (chats: readonly Exchange[]): Exchange | undefined => minBy(chats, ({ toMs }) => toMs);
-
-const isBefore = (first: Exchange, second: Exchange): boolean => first !== second && first.toMs <= second.toMs;
-
-/** Returns the chat that started the provider's cooldown, if one of these did. */
-function startOf(view: RunView, provider: string, chats: readonly Exchange[]): Exchange | undefined {
-  const refusal = firstOf(chats.filter((chat) => isCooldownRefusalOf(provider, chat)));
-  const earlier = chats.filter((chat) => refusal === undefined || chat.fromMs < refusal.toMs);
-  const failures = earlier.filter((chat) => isFailureAt(provider, chat));
-  // The provider of a user has no count, and two failed calls on one node are enough for any other.
-  const repeatsFailure = (chat: Exchange): boolean =>
-    !provider.startsWith('user/') && failures.some((other) => nodeOfChat(other) === nodeOfChat(chat) && isBefore(other, chat));
-  // A provider that completes no chat has not answered, so a route has tried it if it is preferred.
-  const isFailover = (chat: Exchange): boolean =>
-    mayHideFailureAt(provider, chat) &&
-    neverCompletes(view, provider) &&
-    passedOverMembers(view, chat, (member) => member.provider !== provider).some((member) => member.provider === provider);
-  const certain = [...failures, ...earlier.filter(isFailover)].filter(
-    (chat) => repeatsFailure(chat) || statedEndMsIn(provider, chat) !== undefined,
-  );
-  if (certain.length > 0 || refusal === undefined) return firstOf(certain);
-  // Unless the provider worked before, a failover may be the effect of a cooldown that an application started.
-  const worked = firstOf(earlier.filter((chat) => chat.request.factors.provider === provider && isCompleted(chat)));
-  const specChats = earlier.filter((chat) => chat.request.step && mayHideFailureAt(provider, chat) && worked && isBefore(worked, chat));
-  return firstOf(failures) ?? specChats.findLast((chat) => nodeOfChat(chat) === nodeOfChat(refusal)) ?? firstOf(specChats);
-}
-
-function cooldownOf(view: RunView, provider: string): readonly OwnCooldown[] {
+function cooldownOf(view: RunView, provider: string): OwnCooldown | undefined {
   const chats = chatsOf(view).filter((chat) => reachableProvidersOf(chat).includes(provider));
-  const start = startOf(view, provider, chats);
-  if (start === undefined) return [];
+  const start = chatThatStartedCooldown(view, provider, chats);
+  if (start === undefined) return undefined;
   const [statedEndMs] = chats.flatMap((chat) => statedEndMsIn(provider, chat) ?? []);
   const endMs = statedEndMs ?? start.toMs + 1000 * DEFAULT_COOLDOWN_SECONDS;
-  return [{ provider, node: nodeOfChat(start), fromMs: start.fromMs, endMs, isEndStated: statedEndMs !== undefined }];
+  return { provider, node: nodeOfChat(start), fromMs: start.fromMs, endMs, isEndStated: statedEndMs !== undefined };
 }
 
-/** A cooldown is the run's own if nodes refused the provider only after a chat of the run had reached it, or if its failures add up to one. */
-export const ownCooldownsOf = memoizePerObject((view: RunView): readonly OwnCooldown[] => {
-  const chats = chatsOf(view);
-  const providers = uniq(chats.filter((chat) => !isCompleted(chat)).flatMap(reachableProvidersOf));
-  return providers.toSorted().flatMap((provider) => cooldownOf(view, provider));
-});
+function chatThatStartedCooldown(view: RunView, provider: string, chats: readonly Exchange[]): Exchange | undefined {
+  const refusals = chats.filter((chat) => isCooldownRefusalOf(provider, chat));
+  const firstRefusal = firstToEnd(refusals);
+  if (firstRefusal === undefined) return certainStart(view, provider, chats);
+  // A chat that was sent after the first refusal cannot have started the cooldown.
+  const earlierChats = chats.filter((chat) => chat.fromMs < firstRefusal.toMs);
+  return certainStart(view, provider, earlierChats) ?? likelyStart(provider, earlierChats, firstRefusal);
+}
+
+/** Returns the first failed call that is known to start a cooldown: it is the second on its node, or its response announces the cooldown. */
+function certainStart(view: RunView, provider: string, chats: readonly Exchange[]): Exchange | undefined {
+  const failures = chats.filter((chat) => isFailureAt(provider, chat));
+  const failovers = chats.filter((chat) => isCertainFailoverFrom(view, provider, chat));
+  // A node counts no failures against a provider that a user has configured.
+  const areFailuresCounted = !provider.startsWith('user/');
+  const followsFailureOnSameNode = (chat: Exchange): boolean =>
+    failures.some((failure) => nodeOfChat(failure) === nodeOfChat(chat) && endsBefore(failure, chat));
+  const startsCooldown = (chat: Exchange): boolean => {
+    const announcesCooldown = statedEndMsIn(provider, chat) !== undefined;
+    return announcesCooldown || (areFailuresCounted && followsFailureOnSameNode(chat));
+  };
+  return firstToEnd([...failures, ...failovers].filter(startsCooldown));
+}
+
+/** A node has refused the provider, so there is a cooldown. Returns the chat before that refusal that most likely started it, if any did. */
+function likelyStart(provider: string, earlierChats: readonly Exchange[], refusal: Exchange): Exchange | undefined {
+  const firstFailure = firstToEnd(earlierChats.filter((chat) => isFailureAt(provider, chat)));
+  if (firstFailure !== undefined) return firstFailure;
+
+  // No chat shows a failure, but the chat of a user's spec may hide one behind a failover. That counts only if the provider had worked
+  // earlier in the run. Otherwise the failover may be the effect of a cooldown that an application started.
+  const firstSuccess = firstToEnd(earlierChats.filter((chat) => callsDirectly(provider, chat) && isCompleted(chat)));
+  if (firstSuccess === undefined) return undefined;
+  const specChats = earlierChats.filter(({ request }) => request.step !== undefined);
+  const candidates = specChats.filter((chat) => mayBeFailoverFrom(provider, chat) && endsBefore(firstSuccess, chat));
+  const lastOnRefusingNode = candidates.findLast((chat) => nodeOfChat(chat) === nodeOfChat(refusal));
+  return lastOnRefusingNode ?? firstToEnd(candidates);
+}
+
+const firstToEnd = (chats: readonly Exchange[]): Exchange | undefined => minBy(chats, ({ toMs }) => toMs);
+
+const endsBefore = (first: Exchange, second: Exchange): boolean => first !== second && first.toMs <= second.toMs;
+
+const callsDirectly = (provider: string, { request }: Exchange): boolean => request.factors.provider === provider;
+
+/** True if the node did not call the provider, because it was in cooldown. A rotation lists such providers as skipped. */
+export function isCooldownRefusalOf(provider: string, chat: Exchange): boolean {
+  const { code, skippedProviders = [] } = chat.reading.meaning;
+  const isRefusedDirectCall = code === 'in-cooldown' && callsDirectly(provider, chat);
+  return isRefusedDirectCall || skippedProviders.includes(provider);
+}
+
+/** True if the response shows that the node called the provider, and took that call for a failure. */
+function isFailureAt(provider: string, chat: Exchange): boolean {
+  const { countedProviders = [], isEmpty } = chat.reading.meaning;
+  // The error of a rotation lists the providers against which the node has counted failures.
+  if (countedProviders.includes(provider)) return true;
+  if (!callsDirectly(provider, chat) || isCooldownRefusalOf(provider, chat)) return false;
+  // A node takes a completion without text for a success.
+  return isProviderError(chat) && !isEmpty;
+}
+
+/** True if a route with several providers completed the chat, and the response does not say that this provider served it. */
+function mayBeFailoverFrom(provider: string, chat: Exchange): boolean {
+  if (!isCompleted(chat) || chat.request.chat?.kind === 'direct') return false;
+  return chat.reading.meaning.servedBy !== provider;
+}
+
+/** True if the route prefers this provider, which completes no chat. The node must then have tried it first, and failed over. */
+function isCertainFailoverFrom(view: RunView, provider: string, chat: Exchange): boolean {
+  if (!mayBeFailoverFrom(provider, chat) || !neverCompletes(view, provider)) return false;
+  const triedFirst = passedOverMembers(view, chat, (member) => member.provider !== provider);
+  return triedFirst.some((member) => member.provider === provider);
+}
+
+/** Matches the remaining seconds in `for another 299s` and in `Rate limited (cooldown: 299s remaining, failures: 5)`. */
+const REMAINING_SECONDS = /(?:for another|cooldown:) (\d+)s/;
+
+/** Returns when the cooldown ends, if the response says so (docs/internals/aisbf 1.7, 12.A). */
+function statedEndMsIn(provider: string, chat: Exchange): number | undefined {
+  const { text = '', detail } = chat.reading.meaning;
+  // The error of a rotation has one line for each of its providers.
+  const providerLine = text.split('\n').find((line) => line.startsWith(`• ${provider}: `));
+  const statement = callsDirectly(provider, chat) ? detail : providerLine;
+  const seconds = REMAINING_SECONDS.exec(statement ?? '')?.[1];
+  return seconds === undefined ? undefined : chat.toMs + 1000 * Number(seconds);
+}

@@ -7,31 +7,41 @@ import { exchangesWith } from './exchanges.js';
 import { brokenNodes } from './node-states.js';
 import { errorFieldsOf, quotedStatusIn } from './stated-error.js';
 
+export const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
+
+/**
+ * Returns the provider's own HTTP status, which the node quotes in its error. Returns 0 if the response quotes none.
+ *
+ * @example
+ * A node's `500 "Error code: 401 - ..."` gives 401.
+ */
+export const providerStatusOf = ({ reading }: Exchange): number => quotedStatusIn(reading.meaning.detail);
+
 /**
  * True for a chat that is addressed to one provider. A streamed chat can also break between the node and this tool, so it counts only if
  * its error quotes an HTTP status of the provider.
  */
 function isDirectCall(call: ExchangeWithResponse): boolean {
   const { chat } = call.request;
-  return chat?.kind === 'direct' && (chat.stream === undefined || providerStatusOf(call) > 0);
+  if (chat?.kind !== 'direct') return false;
+  return chat.stream === undefined || providerStatusOf(call) > 0;
 }
 
 const callsByProvider = memoizePerObject((view: RunView) => {
-  const workingNodes = view.ctx.cluster.nodes.map(({ id }) => id).filter((node) => !brokenNodes(view).has(node));
-  const exchanges = workingNodes.flatMap((node) => exchangesWith(view, node));
+  const workingNodes = view.ctx.cluster.nodes.filter(({ id }) => !brokenNodes(view).has(id));
+  const exchanges = workingNodes.flatMap(({ id }) => exchangesWith(view, id));
   return groupedBy(exchanges.filter(isDirectCall), (call) => call.request.factors.provider);
 });
 
+/** Returns the chats that were addressed to this provider, and got a response from a node that is not broken itself. */
 export const directCallsToProvider = (view: RunView, provider: string): readonly ExchangeWithResponse[] =>
   callsByProvider(view).get(provider) ?? [];
 
-export const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
-
+/** Returns those of the direct calls in which the node passed on the provider's error. The node's own errors are left out. */
 export const failedCallsTo = (view: RunView, provider: string): readonly ExchangeWithResponse[] =>
   directCallsToProvider(view, provider).filter((call) => call.reading.author === 'provider' && !isCompleted(call));
 
-export const providerStatusOf = ({ reading }: Exchange): number => quotedStatusIn(reading.meaning.detail);
-
+/** Returns the provider's HTTP status if all these failures quote the same one. */
 export function commonStatusOf(failures: readonly Exchange[]): number | undefined {
   const [status, ...others] = unique(failures.map(providerStatusOf));
   return status !== 0 && others.length === 0 ? status : undefined;
@@ -40,12 +50,19 @@ export function commonStatusOf(failures: readonly Exchange[]): number | undefine
 /** Retrying does not help with these errors. */
 const PERMANENT_CAUSES = ['quota', 'model', 'not-found', 'credentials', 'forbidden', 'bad-request', 'too-large', 'content-policy'] as const;
 
+/**
+ * Returns the class of error that all these failures share, if it is one that retrying does not cure.
+ *
+ * @example
+ * Two failures with the code `insufficient_quota` give `quota`. If one of them were a timeout, the result would be undefined.
+ */
 export function commonPermanentCause(failures: readonly Exchange[]): (typeof PERMANENT_CAUSES)[number] | undefined {
-  const [errorClass, ...others] = unique(failures.map((call) => classifyError(errorFieldsOf(call))));
-  return others.length === 0 ? PERMANENT_CAUSES.find((cause) => cause === errorClass) : undefined;
+  const [errorClass, ...others] = unique(failures.map(errorFieldsOf).map(classifyError));
+  if (others.length > 0) return undefined;
+  return PERMANENT_CAUSES.find((cause) => cause === errorClass);
 }
 
-/** True if a user has configured this provider. It is then a row in MySQL, and no entry of the nodes' providers.json. */
+/** True if a declared route calls this provider as one that a user has configured. It is then a row in MySQL, and not in providers.json. */
 export const isUsersProvider = ({ ctx: { cluster, contract } }: RunView, provider: string): boolean =>
   cluster.routes.some(({ model }) => {
     const target = contract.parseModel(model);

@@ -3,27 +3,49 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isBlockedByOtherFailure } from './consequences.js';
 import { isProviderCode } from './controls.js';
 
-/** True if a cache or database test needs a completed chat, and that chat failed or was skipped to avoid a cooldown. */
-function lacksCompletion(testCase: JudgedCase, hasChatFailed: boolean, node: string | undefined): boolean {
-  const wasSkipped = testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
-  if (!hasChatFailed && !wasSkipped) return false;
-  return isOfCheck(testCase, 'shared-cache', 'shared-database') || (node === undefined && isOfCheck(testCase, 'prefix-isolation'));
+/**
+ * Returns the test cases that a failing provider explains. `onlyOnNode` is set if the provider fails on that node only.
+ *
+ * @example
+ * Beta is down. That explains the failed chats with beta, the chats with beta that were then skipped, and a test of the cache whose chat
+ * did not complete. It does not explain a chat with beta whose token was rejected.
+ */
+export function casesExplainedByProvider(view: RunView, provider: string, onlyOnNode?: string): readonly JudgedCase[] {
+  return view.cells.filter((testCase) => {
+    if (onlyOnNode !== undefined && wasServedByOtherNode(testCase, onlyOnNode)) return false;
+    const providers = providersOf(testCase);
+    if (providers.length === 0) return isStoreCaseWithoutChat(testCase, onlyOnNode);
+    return providers.includes(provider) && mayBeProvidersFault(testCase);
+  });
 }
 
-/** `node` is set if the provider fails on this node only. */
-export function casesExplainedByProvider(view: RunView, provider: string, node?: string): readonly JudgedCase[] {
-  return view.cells.filter((testCase) => {
-    const servingNode = servingNodeOf(testCase);
-    const wasServedElsewhere = node !== undefined && servingNode !== undefined && servingNode !== node;
-    if (wasServedElsewhere) return false;
-    const providers = providersOf(testCase);
-    // An inconclusive test case records in `chat` why its chat did not complete. A refused token is not the provider's fault.
-    const chatProblem = dataString(testCase, 'chat');
-    const hasChatFailed = testCase.verdict.status === 'unknown' && chatProblem !== undefined && chatProblem !== 'refused';
-    if (providers.length === 0) return lacksCompletion(testCase, hasChatFailed, node);
-    if (!providers.includes(provider)) return false;
-    const wasCausedByClient = dataString(testCase, 'by') === 'client';
-    if (isFailedCase(testCase)) return isProviderCode(testCase.verdict.code) && !wasCausedByClient;
-    return isBlockedByOtherFailure(testCase) || hasChatFailed;
-  });
+function wasServedByOtherNode(testCase: JudgedCase, node: string): boolean {
+  const servingNode = servingNodeOf(testCase);
+  return servingNode !== undefined && servingNode !== node;
+}
+
+function mayBeProvidersFault(testCase: JudgedCase): boolean {
+  if (!isFailedCase(testCase)) return isBlockedByOtherFailure(testCase) || neededChatFailed(testCase);
+  // `by: 'client'` means that the node limited the rate of this tool's requests.
+  const hitClientRateLimit = dataString(testCase, 'by') === 'client';
+  return isProviderCode(testCase.verdict.code) && !hitClientRateLimit;
+}
+
+/** An inconclusive test case records in `chat` why a chat that it needed did not complete. A refused token is not the provider's fault. */
+function neededChatFailed(testCase: JudgedCase): boolean {
+  if (testCase.verdict.status !== 'unknown') return false;
+  const chatProblem = dataString(testCase, 'chat');
+  return chatProblem !== undefined && chatProblem !== 'refused';
+}
+
+/**
+ * The checks of the cache and the database watch what a completed chat writes there, and their test cases may name no provider.
+ * True if that chat failed, or was skipped so that the node would not pause the provider (a cooldown).
+ */
+function isStoreCaseWithoutChat(testCase: JudgedCase, onlyOnNode: string | undefined): boolean {
+  const chatWasSkipped = testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
+  if (!neededChatFailed(testCase) && !chatWasSkipped) return false;
+  // The test cases of `prefix-isolation` belong to no node, so only a provider that fails everywhere explains them.
+  if (isOfCheck(testCase, 'prefix-isolation')) return onlyOnNode === undefined;
+  return isOfCheck(testCase, 'shared-cache', 'shared-database');
 }

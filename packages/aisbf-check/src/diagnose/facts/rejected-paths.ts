@@ -9,15 +9,25 @@ const MIN_REPEATS = 8;
 const isRejected = ({ reading }: ExchangeWithResponse): boolean => reading.refusal === 'unknown-token';
 
 /**
- * True if the path decides whether a node rejects a user's token as unknown: a request that is rejected once is rejected every time.
- * This rules out a single faulty worker process, because identical requests would then get different responses.
+ * A node rejects users' tokens as unknown in only some requests. Decides whether the path determines which: a request that is rejected
+ * once is rejected every time. That rules out one faulty worker process, because identical requests would then get different responses.
+ *
+ * @example
+ * aisbf-3 rejects all 8 of alice's requests for one path, and accepts all for another: true. If it accepted 1 of the 8: false.
  */
 export function rejectsUsersByPath(view: RunView, node: string): boolean {
-  const identicalRequests = groupedBy(exchangesWith(view, node), ({ request: { method, path, bearer } }) =>
-    bearer.kind === 'identity' && isUser(view, bearer.id) ? JSON.stringify([method, path, bearer.id]) : undefined,
-  );
-  const groupsWithRejection = [...identicalRequests.values()].filter((exchanges) => exchanges.some(isRejected));
-  return (
-    groupsWithRejection.every((exchanges) => exchanges.every(isRejected)) && groupsWithRejection.some(({ length }) => length >= MIN_REPEATS)
-  );
+  const groups = identicalUserRequestsTo(view, node);
+  const groupsWithRejection = groups.filter((exchanges) => exchanges.some(isRejected));
+  const isConsistent = groupsWithRejection.flat().every(isRejected);
+  const wasRepeatedEnough = groupsWithRejection.some((exchanges) => exchanges.length >= MIN_REPEATS);
+  return isConsistent && wasRepeatedEnough;
+}
+
+/** Groups the requests that carried a user's token by method, path and user. */
+function identicalUserRequestsTo(view: RunView, node: string): readonly (readonly ExchangeWithResponse[])[] {
+  const groups = groupedBy(exchangesWith(view, node), ({ request: { method, path, bearer } }) => {
+    if (bearer.kind !== 'identity' || !isUser(view, bearer.id)) return undefined;
+    return JSON.stringify([method, path, bearer.id]);
+  });
+  return [...groups.values()];
 }

@@ -5,56 +5,86 @@ import { memoizePerObject } from '../../model/once.js';
 import { chatsOf, errorKeyOf, isProviderError, modelOfChat, reachableProvidersOf } from './chats.js';
 import { commonPermanentCause, isCompleted } from './provider-calls.js';
 
-const directChats = memoizePerObject((view: RunView) =>
-  groupedBy(chatsOf(view), ({ request }) => (request.chat?.kind === 'direct' ? request.factors.provider : undefined)),
-);
+// A chat over a rotation may be served by any of several providers, and the response often does not say by which. The direct chats of a
+// run, which each call one provider, show how each provider behaves. That narrows down who wrote a response.
 
-/** What the chats that were addressed to a provider show about it. */
-interface Habits {
+/** How one provider behaved in its direct chats. */
+interface ProviderBehaviour {
+  /** The {@link errorKeyOf} of each error that it returned. */
   readonly errors: ReadonlySet<string>;
+  /** No chat completed, and that was not merely because nodes rejected the caller each time. */
   readonly neverCompletes: boolean;
+  /** It completed unstreamed chats, and each of those completions names it. */
   readonly alwaysNamesItself: boolean;
 }
 
-const habitsByProvider = memoizePerObject((view: RunView): ReadonlyMap<string, Habits> => {
-  const habitsIn = (chats: readonly Exchange[]): Habits => {
-    const plain = chats.filter((chat) => isCompleted(chat) && chat.request.chat?.stream !== true);
-    return {
-      errors: new Set(chats.filter(isProviderError).map(errorKeyOf)),
-      neverCompletes: !chats.some(isCompleted) && chats.some(({ reading }) => reading.refusal === undefined),
-      alwaysNamesItself: plain.length > 0 && plain.every(({ reading }) => reading.meaning.servedBy !== undefined),
-    };
-  };
-  return new Map([...directChats(view)].map(([provider, chats]) => [provider, habitsIn(chats)]));
-});
+const isStream = ({ request }: Exchange): boolean => request.chat?.stream === true;
 
-export const neverCompletes = (view: RunView, provider: string): boolean => habitsByProvider(view).get(provider)?.neverCompletes === true;
-
-/**
- * Returns the providers that may have written the response to a chat. A completion may name its provider. If it does not, those are ruled out
- * that always name themselves or never complete. An error is that of the provider which gave it to a direct chat too, or else of those
- * against which the node counts failures.
- */
-export function possibleRespondersOf(view: RunView, chat: Exchange, candidates = reachableProvidersOf(chat)): readonly string[] {
-  const { servedBy, countedProviders = candidates } = chat.reading.meaning;
-  if (servedBy !== undefined) return [servedBy];
-  const fits = (provider: string): boolean => {
-    const habits = habitsByProvider(view).get(provider);
-    if (!isCompleted(chat)) return isProviderError(chat) && habits?.errors.has(errorKeyOf(chat)) === true;
-    // A stream names its provider only after a failover.
-    const wouldBeNamed = habits?.alwaysNamesItself === true && chat.request.chat?.stream !== true;
-    return !wouldBeNamed && habits?.neverCompletes !== true;
+function behaviourIn(directChats: readonly Exchange[]): ProviderBehaviour {
+  const completed = directChats.filter(isCompleted);
+  const unstreamed = completed.filter((chat) => !isStream(chat));
+  const someCallerWasAccepted = directChats.some(({ reading }) => reading.refusal === undefined);
+  return {
+    errors: new Set(directChats.filter(isProviderError).map(errorKeyOf)),
+    neverCompletes: completed.length === 0 && someCallerWasAccepted,
+    alwaysNamesItself: unstreamed.length > 0 && unstreamed.every(({ reading }) => reading.meaning.servedBy !== undefined),
   };
-  const remaining = candidates.filter(fits);
-  return remaining.length > 0 ? remaining : countedProviders;
 }
 
+const behaviourByProvider = memoizePerObject((view: RunView): ReadonlyMap<string, ProviderBehaviour> => {
+  const directChats = chatsOf(view).filter(({ request }) => request.chat?.kind === 'direct');
+  const chatsByProvider = groupedBy(directChats, ({ request }) => request.factors.provider);
+  return new Map([...chatsByProvider].map(([provider, chats]) => [provider, behaviourIn(chats)]));
+});
+
+export const neverCompletes = (view: RunView, provider: string): boolean =>
+  behaviourByProvider(view).get(provider)?.neverCompletes === true;
+
+/**
+ * Returns those of the candidates that may have written the response to a chat. A provider that the response names is returned alone.
+ *
+ * @example
+ * A rotation over alpha and beta returns a completion that names no provider. Every direct chat with alpha failed, so the result is beta.
+ * The same rotation returns "Error code: 401", as the direct chats with alpha did. The result is alpha.
+ */
+export function possibleRespondersOf(view: RunView, chat: Exchange, candidates = reachableProvidersOf(chat)): readonly string[] {
+  const { servedBy, countedProviders } = chat.reading.meaning;
+  if (servedBy !== undefined) return [servedBy];
+  const mayHaveWritten = isCompleted(chat) ? mayHaveWrittenCompletion : mayHaveWrittenError;
+  const fitting = candidates.filter((provider) => mayHaveWritten(behaviourByProvider(view).get(provider), chat));
+  if (fitting.length > 0) return fitting;
+  // The error of a failed rotation lists the providers against which the node has counted failures.
+  return countedProviders ?? candidates;
+}
+
+/** The completion names no provider. That rules out the providers that never complete, and those that would have named themselves. */
+function mayHaveWrittenCompletion(behaviour: ProviderBehaviour | undefined, chat: Exchange): boolean {
+  if (behaviour === undefined) return true;
+  // A stream names its provider only after a failover, so a missing name proves nothing there.
+  const wouldBeNamed = behaviour.alwaysNamesItself && !isStream(chat);
+  return !wouldBeNamed && !behaviour.neverCompletes;
+}
+
+/** The provider must have returned the same error to a direct chat. */
+function mayHaveWrittenError(behaviour: ProviderBehaviour | undefined, chat: Exchange): boolean {
+  if (behaviour === undefined || !isProviderError(chat)) return false;
+  return behaviour.errors.has(errorKeyOf(chat));
+}
+
+/** These classes of error blame a provider's settings: its model name, its path or its key. */
 const SETTING_ERRORS: readonly ReturnType<typeof commonPermanentCause>[] = ['model', 'not-found', 'credentials'];
 
-/** True if these errors name a lasting cause, such as a wrong path, key or model, and an equal chat completed with the same provider. */
+/**
+ * Decides whether a wrong setting, which all these errors name, is ruled out as their cause. A wrong setting would fail every equal
+ * chat, so it is ruled out if one of the `controls` (the chats to compare with) is equal and completed.
+ *
+ * @example
+ * A chat with `beta/model` gets "Error code: 401", but another unstreamed chat with `beta/model` completes. The key of beta is not wrong.
+ */
 export function isRuledOutByControl(view: RunView, errors: readonly Exchange[], controls = chatsOf(view)): boolean {
   if (!SETTING_ERRORS.includes(commonPermanentCause(errors))) return false;
-  const callOf = (chat: Exchange): string => `${modelOfChat(chat)} ${chat.request.chat?.stream} ${possibleRespondersOf(view, chat)}`;
-  const completed = new Set(controls.filter(isCompleted).map(callOf));
-  return errors.some((error) => error.reading.author === 'provider' && completed.has(callOf(error)));
+  // Chats are equal if they have the same model, are both streamed or both not, and the same providers may have responded.
+  const chatKey = (chat: Exchange): string => `${modelOfChat(chat)} ${chat.request.chat?.stream} ${possibleRespondersOf(view, chat)}`;
+  const completedKeys = new Set(controls.filter(isCompleted).map(chatKey));
+  return errors.some((error) => error.reading.author === 'provider' && completedKeys.has(chatKey(error)));
 }

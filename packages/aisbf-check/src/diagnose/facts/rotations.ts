@@ -1,64 +1,92 @@
-import type { Member } from '../../contracts/contract.js';
-import { responseView } from '../../contracts/http-response.js';
-import { dataString, dataStrings, directChats, failedWith, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
+import { httpResponseOf, responseView } from '../../contracts/http-response.js';
+import { dataFieldIs, dataStrings, directChats, failedWith, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Observation } from '../../model/observation.js';
 
-/** A rotation appears once for each node that listed it. */
-function listedRotations(view: RunView): readonly (readonly Member[])[] {
-  const path = view.ctx.contract.endpoints.rotations.path;
-  return [...view.seen.all()].flatMap(({ question, outcome }) => {
-    if (question.kind !== 'http' || question.to.kind !== 'node' || question.path !== path) return [];
-    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http' || outcome.answer.status !== 200) return [];
-    const { json } = responseView(outcome.answer);
-    return json === undefined ? [] : [...view.ctx.contract.rotationsOf(json).values()];
+// A rotation is a route with several providers, which fails over from one to the next. An autoselect chooses among rotations.
+// These functions decide how much a failing provider matters. `broken` always holds the providers that are known to fail.
+
+/** Returns the routes of the cluster file that call the provider directly, so that no other provider can take over. */
+export function routesCallingDirectly({ ctx: { cluster, contract } }: RunView, provider: string): readonly string[] {
+  const routes = cluster.routes.filter(({ model }) => {
+    const target = contract.parseModel(model);
+    const isDirectCall = target?.kind === 'provider' || target?.kind === 'user-provider';
+    return isDirectCall && target.id === provider;
   });
+  return routes.map(({ id }) => id);
 }
 
-/** This is the fallback if no node listed its rotations. */
-const rotationsFromCases = (view: RunView): readonly (readonly string[])[] =>
-  directChats(view)
-    .filter((chat) => dataString(chat, 'kind') === 'rotation' || dataString(chat, 'kind') === 'autoselect')
-    .map((chat) => chat.factors.candidates ?? dataStrings(chat, 'candidates'));
-
-/** Returns the declared routes that call the provider directly, so that no rotation can replace it. */
-export const routesCallingDirectly = ({ ctx: { cluster, contract } }: RunView, provider: string): readonly string[] =>
-  cluster.routes
-    .filter(({ model }) => {
-      const target = contract.parseModel(model);
-      return (target?.kind === 'provider' || target?.kind === 'user-provider') && target.id === provider;
-    })
-    .map(({ id }) => id);
-
-function respondersOf(testCase: JudgedCase): readonly string[] {
-  const responders = dataStrings(testCase, 'responders');
-  return responders.length > 0 ? responders : providersOf(testCase);
+/** Returns the providers that may write the response to a chat. A provider that only makes the choice for an autoselect is not one. */
+function respondersOf(chat: JudgedCase): readonly string[] {
+  const responders = dataStrings(chat, 'responders');
+  return responders.length > 0 ? responders : providersOf(chat);
 }
 
-/** True if every declared route that may reach the provider has another provider that is not broken, and no chat over these routes failed. */
-export const routesSurviveWithout = (view: RunView, provider: string, broken: ReadonlySet<string>): boolean =>
-  routesCallingDirectly(view, provider).length === 0 &&
-  directChats(view)
-    .filter((chat) => providersOf(chat).includes(provider))
-    .every((chat) => !isFailedCase(chat) && respondersOf(chat).some((other) => other !== provider && !broken.has(other)));
+const hasWorkingAlternative = (providers: readonly string[], failing: string, broken: ReadonlySet<string>): boolean =>
+  providers.some((provider) => provider !== failing && !broken.has(provider));
 
-export const routesWithoutProvider = (view: RunView, broken: ReadonlySet<string>): readonly string[] =>
-  unique(
-    directChats(view).flatMap((chat) => {
-      const responders = respondersOf(chat);
-      return responders.length > 0 && responders.every((provider) => broken.has(provider)) ? (chat.cell.route ?? []) : [];
-    }),
-  );
+/**
+ * Decides whether the routes of the cluster file keep working without the provider. Every route that may reach it must have another
+ * provider that is not broken, and no chat over such a route may have failed.
+ *
+ * @example
+ * The only route over alpha is a rotation of alpha and beta, and its chats pass. It survives without alpha, unless beta is broken too.
+ */
+export function routesSurviveWithout(view: RunView, provider: string, broken: ReadonlySet<string>): boolean {
+  if (routesCallingDirectly(view, provider).length > 0) return false;
+  const chats = directChats(view).filter((chat) => providersOf(chat).includes(provider));
+  if (chats.some(isFailedCase)) return false;
+  return chats.every((chat) => hasWorkingAlternative(respondersOf(chat), provider, broken));
+}
 
-/** True if the provider is in at least one rotation, each of its rotations has another working member, and none of these rotations failed. */
+/** Returns the routes that have no working provider left. A route whose providers are unknown is not among them. */
+export function routesWithoutProvider(view: RunView, broken: ReadonlySet<string>): readonly string[] {
+  const hasOnlyBrokenProviders = (chat: JudgedCase): boolean => {
+    const responders = respondersOf(chat);
+    return responders.length > 0 && responders.every((provider) => broken.has(provider));
+  };
+  const chats = directChats(view).filter(hasOnlyBrokenProviders);
+  return unique(chats.flatMap(({ cell }) => cell.route ?? []));
+}
+
+/**
+ * Decides whether failover hides the provider's outage: it is in at least one rotation, each of its rotations has another working
+ * provider, and no chat over them failed for lack of one. Rotations that no route of the cluster file calls count too.
+ *
+ * @example
+ * Alpha is down. Its rotations are `support` (alpha, beta) and `batch` (alpha alone). It is not covered, because of `batch`.
+ */
 export function isCoveredByRotations(view: RunView, provider: string, broken: ReadonlySet<string>): boolean {
-  const listed = listedRotations(view).map((members) => members.map((member) => member.provider));
-  const rotations = (listed.length > 0 ? listed : rotationsFromCases(view)).filter((providers) => providers.includes(provider));
-  const hasWorkingMember = (providers: readonly string[]): boolean => providers.some((other) => other !== provider && !broken.has(other));
-  const hasFailedRotation = directChats(view).some((chat) => {
-    const kind = dataString(chat, 'kind');
-    if (kind !== 'rotation' && kind !== 'autoselect') return false;
-    const candidates = chat.factors.candidates ?? dataStrings(chat, 'candidates');
-    return candidates.includes(provider) && failedWith(chat, 'all-providers-failed', 'upstream-failed', 'internal-error', 'gateway-error');
-  });
-  return rotations.length > 0 && rotations.every(hasWorkingMember) && !hasFailedRotation;
+  const rotations = providersOfEachRotation(view).filter((providers) => providers.includes(provider));
+  if (rotations.length === 0) return false;
+  const chats = chatsWithFailover(view).filter((chat) => candidatesOf(chat).includes(provider));
+  if (chats.some(mayLackWorkingProvider)) return false;
+  return rotations.every((providers) => hasWorkingAlternative(providers, provider, broken));
+}
+
+const chatsWithFailover = (view: RunView): readonly JudgedCase[] =>
+  directChats(view).filter((chat) => dataFieldIs(chat, 'kind', 'rotation', 'autoselect'));
+
+/** Returns the providers among which the route of a chat chooses. */
+const candidatesOf = (chat: JudgedCase): readonly string[] => chat.factors.candidates ?? dataStrings(chat, 'candidates');
+
+const mayLackWorkingProvider = (chat: JudgedCase): boolean =>
+  failedWith(chat, 'all-providers-failed', 'upstream-failed', 'internal-error', 'gateway-error');
+
+/** Takes the rotations from the nodes' responses to `GET /api/rotations`, or else from the chats. A rotation may appear several times. */
+function providersOfEachRotation(view: RunView): readonly (readonly string[])[] {
+  const fromListings = [...view.seen.all()].flatMap((observation) => rotationsListedIn(view, observation));
+  return fromListings.length > 0 ? fromListings : chatsWithFailover(view).map(candidatesOf);
+}
+
+/** Returns the providers of each rotation, if the observation is a node's listing of its rotations. */
+function rotationsListedIn({ ctx: { contract } }: RunView, observation: Observation): readonly (readonly string[])[] {
+  const request = observation.question;
+  if (request.kind !== 'http' || request.to.kind !== 'node') return [];
+  const response = httpResponseOf(observation);
+  if (request.path !== contract.endpoints.rotations.path || response?.status !== 200) return [];
+  const { json } = responseView(response);
+  if (json === undefined) return [];
+  const membersOfEachRotation = [...contract.rotationsOf(json).values()];
+  return membersOfEachRotation.map((members) => members.map(({ provider }) => provider));
 }

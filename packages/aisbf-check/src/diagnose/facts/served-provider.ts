@@ -1,9 +1,17 @@
 import { dataString, isNodesOwnError, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 
+// A chat over a rotation may be served by any of several providers. Some providers name themselves in their completions, which a result
+// records as `servedProvider`. Others never do.
+
 const hasCompleted = (testCase: JudgedCase): boolean => dataString(testCase, 'meaning') === 'completed';
 
-/** Returns the providers that identify themselves in all their completions. Some provider APIs do not. */
+/**
+ * Returns the providers that can be relied on to name themselves: some completion names them, and none that is certainly theirs fails to.
+ *
+ * @example
+ * The completions of alpha all name it. Beta is named once, but a direct chat with beta completes without a name. The result is alpha.
+ */
 export function selfIdentifyingProviders(cases: readonly JudgedCase[]): ReadonlySet<string> {
   const completions = cases.filter(hasCompleted);
   const selfIdentifying = new Set(completions.flatMap((testCase) => dataString(testCase, 'servedProvider') ?? []));
@@ -18,13 +26,17 @@ export function selfIdentifyingProviders(cases: readonly JudgedCase[]): Readonly
 
 /**
  * Returns the providers that may have served a test case. If the completion names its provider, only that provider is returned.
- * If the completion names no provider, the `selfIdentifying` providers are ruled out.
+ * If it names none, the `selfIdentifying` providers are ruled out, unless that would leave none. A node's own error involves no provider.
+ *
+ * @example
+ * A rotation of alpha and beta completes without a name, and alpha always names itself. The result is beta.
  */
 export function possibleServingProviders(testCase: JudgedCase, selfIdentifying: ReadonlySet<string>): readonly string[] {
   if (isNodesOwnError(testCase)) return [];
   const served = dataString(testCase, 'servedProvider');
   if (served !== undefined) return [served];
   const candidates = [...new Set(providersOf(testCase))];
-  const anonymousCandidates = hasCompleted(testCase) ? candidates.filter((provider) => !selfIdentifying.has(provider)) : [];
+  if (!hasCompleted(testCase)) return candidates;
+  const anonymousCandidates = candidates.filter((provider) => !selfIdentifying.has(provider));
   return anonymousCandidates.length > 0 ? anonymousCandidates : candidates;
 }

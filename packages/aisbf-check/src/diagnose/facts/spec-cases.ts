@@ -5,36 +5,51 @@ import { SPECS_CHECK, type Spec } from '../../model/spec.js';
 import { specOf } from '../../specs/spec-of.js';
 import { decisiveChat, isWrittenByNode } from './chats.js';
 
+// A spec is a test that the user wrote in YAML, with one or more steps. It has a test case for each node, or the balancer, on which it
+// begins. All those test cases belong to the check `specs`, and have the spec's name in `cell.part`.
+
 export const specOfCase = ({ ctx }: RunView, { cell }: JudgedCase): Spec | undefined => specOf(ctx.cluster, cell);
 
-/** Without declared specs there are none, even if a user's own check has the id `specs`. */
+/** Returns the test cases of all specs. Without declared specs there are none, even if a user's own check has the id `specs`. */
 export const specCases = (view: RunView): readonly JudgedCase[] =>
   view.ctx.cluster.specs === undefined ? [] : casesOfCheck(view, SPECS_CHECK);
 
 export const casesBySpec = memoizePerObject((view: RunView) => groupedBy(specCases(view), ({ cell }) => cell.part));
 
-/** True for the test of a spec that the rules see as the call of a route. */
+/**
+ * The diagnosis relabels some test cases of specs as the chats of a route, so that the rules about routes and providers apply to them.
+ * True for such a test case. It has another check than `specs`, but keeps its id.
+ */
 export const isCallOfSpec = ({ id, cell }: JudgedCase): boolean => cell.check !== SPECS_CHECK && id.startsWith(`${SPECS_CHECK}/`);
 
-/** Whether a failed test got an error or a late response, as opposed to a well-formed response with the wrong content. */
+/** True if a failed test case got an error or a late response, as opposed to a well-formed response with the wrong content. */
 export const hasError = (testCase: JudgedCase): boolean => !hasCode(testCase, 'unmet-expectation', 'differs');
 
 /** Returns the nodes on which the failed step ran. The list is empty for a store, and for a balancer that does not name the node. */
 export function nodesOfFailedStep(testCase: JudgedCase): readonly string[] {
-  const served = dataString(testCase, 'servedNode');
-  return dataStrings(testCase, 'failedOn').flatMap((target) => (target === 'balancer' ? (served ?? []) : target));
+  const chosenByBalancer = dataString(testCase, 'servedNode');
+  const nodes = dataStrings(testCase, 'failedOn').map((target) => (target === 'balancer' ? chosenByBalancer : target));
+  return nodes.filter((node) => node !== undefined);
 }
 
-/** Whether a failure may be the fault of these nodes: the test began on one of them, or its step failed only there. */
+/**
+ * Decides whether a failure may be the fault of these nodes: the spec began on one of them, or its step failed only on them.
+ *
+ * @example
+ * A spec writes on aisbf-1, and then fails to read the change on aisbf-3. Either node may be at fault, but aisbf-2 is not.
+ */
 export function mayBeCausedByNodes(testCase: JudgedCase, nodes: readonly string[]): boolean {
-  const failing = nodesOfFailedStep(testCase);
-  const origin = testCase.cell.node ?? servingNodeOf(testCase);
-  return (origin !== undefined && nodes.includes(origin)) || (failing.length > 0 && failing.every((node) => nodes.includes(node)));
+  const firstNode = servingNodeOf(testCase);
+  if (firstNode !== undefined && nodes.includes(firstNode)) return true;
+  const failingNodes = nodesOfFailedStep(testCase);
+  return failingNodes.length > 0 && failingNodes.every((node) => nodes.includes(node));
 }
 
+/** True if the test case went through a balancer that did not name the node. */
 export const isOnUnknownNode = (testCase: JudgedCase): boolean =>
   testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === undefined;
 
+/** True if the chat that decided the test case got a response that looks like a provider's, but that the node wrote itself. */
 export function isResponseWrittenByNode(view: RunView, testCase: JudgedCase): boolean {
   const chat = decisiveChat(view, testCase);
   return chat !== undefined && isWrittenByNode(chat);

@@ -6,8 +6,54 @@ import { storeReplyIn } from '../../contracts/store-errors.js';
 import { unique } from '../../judge/result-queries.js';
 import { classifyError, type ErrorFields, type QuotedErrorClass } from '../../model/error-classes.js';
 
+// A node usually reports the error of a provider or a store with status 500, and quotes the original error in its message.
+// These functions read that quotation, so that it can be sorted into a class such as `quota`, `credentials` or `connection-limit`.
+
+export const errorTextOf = ({ reading }: Exchange): string => errorTextIn(reading);
+
 /** Matches a provider's status as a node quotes it: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
 const QUOTED_STATUS = /(?:Error code: |(?:(?:Client|Server) error|Redirect response) '|error \()(\d{3})/;
+
+/** Returns the provider's HTTP status that a node's error message quotes, or 0 if it quotes none. */
+export const quotedStatusIn = (text: string): number => Number(QUOTED_STATUS.exec(text)?.[1] ?? 0);
+
+/**
+ * Extracts from an error message the fields by which errors are classified.
+ *
+ * @example
+ * `Error code: 429 - {'error': {'code': 'insufficient_quota'}}` has `status: 429` and `codes: ['insufficient_quota']`.
+ */
+export function errorFieldsInText(text: string): ErrorFields {
+  const codes = ['code', 'type'].flatMap((name) => quotedField(text, name) ?? []);
+  return { text, status: quotedStatusIn(text), codes, param: quotedField(text, 'param'), ...storeReplyIn(text) };
+}
+
+/** Extracts those fields from a response. */
+export function errorFieldsOf(exchange: Exchange): ErrorFields {
+  const { http, reading } = exchange;
+  // Some providers send their error object with status 200, and the node passes it on unchanged.
+  const errorInSuccess = http?.status === 200 ? providerErrorIn(responseView(http).json) : undefined;
+  const fields = errorInSuccess ?? errorFieldsInText(errorTextOf(exchange));
+  // A gateway (the balancer or a proxy) chooses its status itself, so that status says something about the error.
+  return reading.isFromGateway ? { ...fields, status: reading.status } : fields;
+}
+
+/**
+ * What a response says about the reason of a failure. It is a class of error, or else:
+ * - `unknown`: it gives a reason that has no class
+ * - `vague`: it gives none
+ * - `no-error`: it is a page or a regular rejection of a node, which the finding interprets itself
+ */
+type Reason = QuotedErrorClass | 'unknown' | 'vague' | 'no-error';
+
+function reasonOf(exchange: Exchange): Reason {
+  const fields = errorFieldsOf(exchange);
+  const { isFromGateway } = exchange.reading;
+  if (!isFromGateway && isVague(exchange, fields.text)) return 'vague';
+  const isError = isFromGateway ? isErrorOfGateway(exchange) : isErrorReportedByNode(exchange);
+  if (!isError) return 'no-error';
+  return classifyError(fields) ?? 'unknown';
+}
 
 /** Nodes return these messages for many different causes, so such a message neither supports nor contradicts a class. */
 const VAGUE_MESSAGES = [
@@ -18,58 +64,62 @@ const VAGUE_MESSAGES = [
   /:$/, // The reason after the colon is empty.
 ];
 
-export const errorTextOf = ({ reading }: Exchange): string => errorTextIn(reading);
-
-/** Returns the provider's HTTP status that a node's error message quotes, or 0 if it quotes none. */
-export const quotedStatusIn = (text: string): number => Number(QUOTED_STATUS.exec(text)?.[1] ?? 0);
-
-export function errorFieldsInText(text: string): ErrorFields {
-  const codes = ['code', 'type'].flatMap((name) => quotedField(text, name) ?? []);
-  return { text, status: quotedStatusIn(text), codes, param: quotedField(text, 'param'), ...storeReplyIn(text) };
+function isVague({ reading: { meaning } }: Exchange, message: string): boolean {
+  const onlySaysThatAllProvidersFailed = meaning.code === 'all-providers-failed' && meaning.lastError === undefined;
+  return onlySaysThatAllProvidersFailed || VAGUE_MESSAGES.some((pattern) => pattern.test(message));
 }
 
-export function errorFieldsOf(exchange: Exchange): ErrorFields {
-  const inSuccess = exchange.http?.status === 200 ? providerErrorIn(responseView(exchange.http).json) : undefined;
-  const fields = inSuccess ?? errorFieldsInText(errorTextOf(exchange));
-  return exchange.reading.isFromGateway ? { ...fields, status: exchange.reading.status } : fields;
+function isErrorOfGateway({ http, reading: { status = 0 } }: Exchange): boolean {
+  // A node's response looks like a gateway's once it is cut off.
+  const isCutOff = http?.incomplete === true;
+  return status >= 300 && !isCutOff;
+}
+
+function isErrorReportedByNode({ reading: { status = 0, author, meaning } }: Exchange): boolean {
+  if (status === 500) return true;
+  const passesOnProviderError = author === 'provider' && status >= 400;
+  // A failed rotation and a failed stream can have status 200, and report their error in the body.
+  const hasErrorInBody = meaning.lastError !== undefined || meaning.streamError !== undefined;
+  return passesOnProviderError || hasErrorInBody;
 }
 
 /**
- * What a response says about the reason of a failure.
- * - `unknown`: it gives a reason that has no class
- * - `vague`: it gives none
- * - `no-error`: it is a page or a regular rejection of a node, which the finding interprets itself
+ * Returns the class that more than half of the errors have, together with those errors. Vague errors are not counted.
+ * Returns undefined if no class has a majority.
+ *
+ * @example
+ * Of 5 errors, 3 say "Internal Server Error" and 2 say "Too many connections". The result is `connection-limit`, with those 2 errors.
  */
-type Reason = QuotedErrorClass | 'unknown' | 'vague' | 'no-error';
-
-function reasonOf(exchange: Exchange): Reason {
-  const { isFromGateway, status = 0, author, meaning } = exchange.reading;
-  const fields = errorFieldsOf(exchange);
-  // A node's response looks like a gateway's once it is cut off.
-  if (isFromGateway) return status < 300 || exchange.http?.incomplete === true ? 'no-error' : (classifyError(fields) ?? 'unknown');
-  const isSummary = meaning.code === 'all-providers-failed' && meaning.lastError === undefined;
-  if (isSummary || VAGUE_MESSAGES.some((pattern) => pattern.test(fields.text))) return 'vague';
-  const isError = status === 500 || (author === 'provider' && status >= 400) || (meaning.lastError ?? meaning.streamError) !== undefined;
-  return isError ? (classifyError(fields) ?? 'unknown') : 'no-error';
-}
-
-/** Returns the class that most errors with a reason have, with those errors. Returns undefined if no class has a majority. */
 export function majorityErrorClass<Error extends Exchange>(
   errors: readonly Error[],
 ): { readonly id: QuotedErrorClass | 'unknown'; readonly errors: readonly Error[] } | undefined {
   const reasons = errors.map(reasonOf);
-  const specific = reasons.filter((reason) => reason !== 'vague');
-  const id = unique(specific).find((candidate) => specific.filter((reason) => reason === candidate).length > specific.length / 2);
-  return id === undefined || id === 'no-error' ? undefined : { id, errors: errors.filter((_, index) => reasons[index] === id) };
+  const countedReasons = reasons.filter((reason) => reason !== 'vague');
+  const countOf = (wanted: Reason): number => countedReasons.filter((reason) => reason === wanted).length;
+  const majority = unique(countedReasons).find((reason) => countOf(reason) > countedReasons.length / 2);
+  if (majority === undefined || majority === 'no-error') return undefined;
+  return { id: majority, errors: errors.filter((_, index) => reasons[index] === majority) };
 }
 
 /** True for the response that a node sends after an uncaught exception. The reason is only in the node's log. */
 export const isBareServerError = ({ http }: Exchange): boolean => http?.status === 500 && http.body.trim() === 'Internal Server Error';
 
-/** Returns the first field that a provider's message names, if the request has none of those fields. A node may have added it. */
+/** Matches what looks like a field of a chat request: a name with an underscore, such as `max_tokens`, or `temperature`. */
+const REQUEST_FIELD = /\b[a-z]+(?:_[a-z]+)+\b|\btemperature\b/g;
+
+/**
+ * Returns the first field that a provider's message names, if our request has none of the named fields. A node may have added it.
+ *
+ * @example
+ * The provider says "Unsupported parameter: max_tokens", and the request had only `model` and `messages`. The result is `max_tokens`.
+ */
 export function unsentFieldOf(exchange: Exchange): string | undefined {
+  const { body } = exchange.request;
+  if (body === undefined) return undefined;
   const text = errorTextOf(exchange);
-  const fields = (quotedField(text, 'message') ?? text).match(/\b[a-z]+(?:_[a-z]+)+\b|\btemperature\b/g) ?? [];
-  const sent = JSON.stringify(exchange.request.body ?? null);
-  return exchange.request.body === undefined || fields.some((field) => sent.includes(field)) ? undefined : fields[0];
+  const message = quotedField(text, 'message') ?? text;
+  const namedFields = message.match(REQUEST_FIELD) ?? [];
+  const sentJson = JSON.stringify(body);
+  const someFieldWasSent = namedFields.some((field) => sentJson.includes(field));
+  return someFieldWasSent ? undefined : namedFields[0];
 }

@@ -1,3 +1,4 @@
+import { dropWhile } from 'es-toolkit';
 import {
   casesOfCheck,
   dataString,
@@ -16,42 +17,65 @@ import { memoizePerObject } from '../../model/once.js';
 import { hasNode } from './case-kinds.js';
 import { requestSeriesOfComponent } from './failure-patterns.js';
 
+// This tool also connects to the two stores that the nodes share, MySQL and Redis. If that fails, the result records the store's `message`,
+// and the `setting` of the cluster file that holds the store's URL, such as `redis.url`.
+
 export const storeNameOf = (testCase: JudgedCase): 'Redis' | 'MySQL' =>
   dataString(testCase, 'setting')?.startsWith('redis') === true ? 'Redis' : 'MySQL';
 
-export const isAccessError = (testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean =>
-  hasCode(testCase, 'store-access') && (classes.length === 0 || hasErrorClass(testCase, ...classes));
+/** True if the store rejected the account from the cluster file, or denied it a permission. Any `classes` narrow down the error. */
+export function isAccessError(testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean {
+  if (!hasCode(testCase, 'store-access')) return false;
+  return classes.length === 0 || hasErrorClass(testCase, ...classes);
+}
 
-export const storeErrorMatches = (testCase: JudgedCase, pattern: RegExp): boolean => pattern.test(dataString(testCase, 'message') ?? '');
+const messageOf = (testCase: JudgedCase): string => dataString(testCase, 'message') ?? '';
 
-export const isRedisClusterError = (testCase: JudgedCase): boolean =>
-  knownStoreError(dataString(testCase, 'message') ?? '')?.id === 'redis-cluster';
+export const storeErrorMatches = (testCase: JudgedCase, pattern: RegExp): boolean => pattern.test(messageOf(testCase));
+
+/** True for an error that only Redis in cluster mode returns, such as `MOVED` or `CROSSSLOT`. */
+export const isRedisClusterError = (testCase: JudgedCase): boolean => knownStoreError(messageOf(testCase))?.id === 'redis-cluster';
 
 /** For an error of MySQL, `basis.status` holds the server's error number. */
 export const isAccountLocked = (testCase: JudgedCase): boolean =>
-  classifyError({ store: 'mysql', text: dataString(testCase, 'message') ?? '', errorNumber: testCase.basis?.status }) === 'account-locked';
+  classifyError({ store: 'mysql', text: messageOf(testCase), errorNumber: testCase.basis?.status }) === 'account-locked';
 
 export const isMissingInSchema = (testCase: JudgedCase): boolean => isMissingTableOrColumnError(dataString(testCase, 'message'));
 
 /** True if an SQL statement failed that this run sent to MySQL itself, as opposed to a request to a node. */
-export const isFailedStatement = (testCase: JudgedCase): boolean =>
-  failedWith(testCase, 'query-failed') && isOfCheck(testCase, 'shared-database', 'migration-level') && !hasNode(testCase);
+export function isFailedStatement(testCase: JudgedCase): boolean {
+  const queriesMysqlItself = isOfCheck(testCase, 'shared-database', 'migration-level') && !hasNode(testCase);
+  return queriesMysqlItself && failedWith(testCase, 'query-failed');
+}
 
+/** True if MySQL answered at least one of this run's own statements. */
 export const isMysqlServing = memoizePerObject((view: RunView): boolean =>
   [...view.seen.all()].some(({ question: { kind }, outcome }) => kind === 'sql' && outcome.kind === 'answered'),
 );
 
-/** True if at least 2 different database lookups failed and then passed when repeated. A broken table or row would fail every time. */
+/**
+ * Decides whether MySQL fails intermittently: at least 2 different GET requests, for which a node must query MySQL, failed and then passed
+ * when repeated. A broken table or row would fail every time.
+ *
+ * @example
+ * `GET /api/u/alice/models` gets 500 and then 200 on aisbf-1, and does the same on aisbf-2. These are 2 different requests, so it is true.
+ */
 export const isMysqlIntermittent = memoizePerObject((view: RunView): boolean => {
   const requestsNeedingMysql = requestSeriesOfComponent(view, 'store', 'mysql')?.samples ?? [];
-  const attemptsByLookup = groupedBy(requestsNeedingMysql, ({ exchange }) =>
-    exchange?.request.method === 'GET' ? JSON.stringify([exchange.request.path, exchange.request.factors]) : undefined,
-  );
-  const recovered = [...attemptsByLookup.values()].filter((attempts) =>
-    attempts.some((attempt, index) => !attempt.failed && attempts[index - 1]?.failed),
-  );
-  return recovered.length > 1;
+  const attemptsByRequest = groupedBy(requestsNeedingMysql, ({ exchange }) => {
+    if (exchange?.request.method !== 'GET') return undefined;
+    // The factors include the node and the caller.
+    return JSON.stringify([exchange.request.path, exchange.request.factors]);
+  });
+  const recoveredRequests = [...attemptsByRequest.values()].filter(passesAfterFailing);
+  return recoveredRequests.length >= 2;
 });
 
+function passesAfterFailing(attempts: readonly { readonly failed: boolean }[]): boolean {
+  const fromFirstFailure = dropWhile(attempts, ({ failed }) => !failed);
+  return fromFirstFailure.some(({ failed }) => !failed);
+}
+
+/** True if Redis drops keys or refuses to store them. */
 export const isRedisLosingKeys = (view: RunView): boolean =>
   casesOfCheck(view, 'redis-health').some(failsWith('keys-vanish', 'writes-refused'));

@@ -1,8 +1,11 @@
 import type { Suspect } from '../../model/finding.js';
 
+// A suspect is a component that a finding blames. `factor` is its kind and `level` is its name, as in `{ factor: 'node', level: 'aisbf-3' }`.
+
 export const nodeSuspect = (nodeId: string): Suspect => ({ factor: 'node', level: nodeId });
 export const settingSuspect = (settingName: string): Suspect => ({ factor: 'setting', level: settingName });
 export const providerSuspect = (providerId: string): Suspect => ({ factor: 'provider', level: providerId });
+/** `entry` is the way into the cluster. */
 export const balancerSuspect: Suspect = { factor: 'entry', level: 'balancer' };
 export const mysqlSuspect: Suspect = { factor: 'store', level: 'mysql' };
 /** The account with which the nodes log in to MySQL. */

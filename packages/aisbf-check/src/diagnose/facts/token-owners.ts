@@ -1,22 +1,31 @@
 import { casesOfCheck, dataFlag, dataString, identityOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
-export const rowCase = (view: RunView, id: string): JudgedCase | undefined =>
-  casesOfCheck(view, 'identities').find((testCase) => testCase.cell.part === 'row' && testCase.cell.identity === id);
+// An identity is a caller that the cluster file declares, with a token. A node that rejects a token does not reveal whether it is missing,
+// inactive or another user's. The check `identities` therefore reads the token's row from MySQL, in a test case with the part `row`.
+
+const tokenRowCaseOf = (view: RunView, identity: string): JudgedCase | undefined =>
+  casesOfCheck(view, 'identities').find(({ cell }) => cell.part === 'row' && cell.identity === identity);
 
 /** Returns the username that owns an identity's token, or undefined if the database was not read or has no such token. */
-export function ownerOf(view: RunView, id: string): string | undefined {
-  const testCase = rowCase(view, id);
-  return testCase === undefined ? undefined : dataString(testCase, 'owner');
+export function ownerOf(view: RunView, identity: string): string | undefined {
+  const rowCase = tokenRowCaseOf(view, identity);
+  return rowCase && dataString(rowCase, 'owner');
 }
 
-/** Nodes do not reveal whether a token is missing, inactive or another user's. */
-export function ownerFacts(view: RunView, id: string): readonly string[] {
-  const testCase = rowCase(view, id);
-  if (testCase === undefined) return [];
-  if (dataString(testCase, 'because') === 'no-row') return ['MySQL holds no such token'];
-  const owner = dataString(testCase, 'owner');
+/**
+ * Returns a line of evidence on what is wrong with the identity's token in MySQL. Returns none if the row is in order or was not read.
+ *
+ * @example
+ * The cluster file gives alice the token of bob. The line is "MySQL says that the token of alice belongs to the user bob".
+ */
+export function ownerFacts(view: RunView, identity: string): readonly string[] {
+  const rowCase = tokenRowCaseOf(view, identity);
+  if (rowCase === undefined) return [];
+  if (dataString(rowCase, 'because') === 'no-row') return ['MySQL holds no such token'];
+  const owner = dataString(rowCase, 'owner');
   if (owner === undefined) return [];
-  if (owner !== identityOf(view, id)?.username) return [`MySQL says that the token of ${id} belongs to the user ${owner}`];
-  return dataFlag(testCase, 'active') ? [] : ['MySQL holds this token, but it is revoked or its user is disabled (is_active)'];
+  const declaredUsername = identityOf(view, identity)?.username;
+  if (owner !== declaredUsername) return [`MySQL says that the token of ${identity} belongs to the user ${owner}`];
+  return dataFlag(rowCase, 'active') ? [] : ['MySQL holds this token, but it is revoked or its user is disabled (is_active)'];
 }

@@ -2,6 +2,10 @@ import { dataFieldIs, isOfCheck } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 
-/** The runner skips a spec for this reason only once chats hang. */
-export const specsUnsentAfterHang = (view: RunView): readonly JudgedCase[] =>
-  view.cells.filter((test) => isOfCheck(test, SPECS_CHECK) && dataFieldIs(test, 'because', 'waited-too-long'));
+/**
+ * Returns the test cases of the user's specs (tests written in YAML) that the run skipped because it had already waited too long.
+ * The runner skips a spec for that reason only once chats hang, so a finding about hanging chats explains them.
+ */
+export function specsUnsentAfterHang(view: RunView): readonly JudgedCase[] {
+  return view.cells.filter((testCase) => isOfCheck(testCase, SPECS_CHECK) && dataFieldIs(testCase, 'because', 'waited-too-long'));
+}

@@ -2,19 +2,29 @@ import { casesWithIds } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 
-/** Some rules read the recorded requests directly, so `seen.all()` also omits the unanswered requests of these test cases. */
-export function withoutCases<V extends RunView>(view: V, ids: ReadonlySet<CaseId>): V {
+/**
+ * Returns a view of the run without these test cases, so that the rules of the diagnosis do not take them for evidence.
+ *
+ * Some rules read the recorded requests (`seen`) directly, and would blame a component for a request that got no response. So `seen.all()`
+ * omits the unanswered requests of these test cases too. Their answered requests stay, because a response still shows what its sender did.
+ *
+ * @example
+ * A test case sent 2 requests, of which 1 timed out. Without that test case, `seen.all()` has only the other. `seen.get` still finds both.
+ */
+export function withoutCases<View extends RunView>(view: View, ids: ReadonlySet<CaseId>): View {
   if (ids.size === 0) return view;
-  const { cells, seen, vantages } = view;
+  const { cells: cases, seen, vantages: machineViews } = view;
   const requestKeys = casesWithIds(view, ids).flatMap(({ verdict }) => verdict.evidence);
   const unansweredKeys = new Set(requestKeys.filter((key) => seen.get(key)?.outcome.kind === 'unanswered'));
-  return {
+  const filteredView: View = {
     ...view,
-    cells: cells.filter(({ id }) => !ids.has(id)),
+    cells: cases.filter(({ id }) => !ids.has(id)),
     seen: {
       get: (key: string) => seen.get(key),
-      all: () => [...seen.all()].filter(({ question }) => !unansweredKeys.has(question.key)),
+      all: () => [...seen.all()].filter(({ question: request }) => !unansweredKeys.has(request.key)),
     },
-    ...(vantages === undefined ? {} : { vantages: vantages.map((machineView) => withoutCases(machineView, ids)) }),
   };
+  if (machineViews === undefined) return filteredView;
+  // If several machines probed the cluster, each has a view of its own.
+  return { ...filteredView, vantages: machineViews.map((machineView) => withoutCases(machineView, ids)) };
 }

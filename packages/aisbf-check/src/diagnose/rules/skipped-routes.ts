@@ -7,7 +7,7 @@ import { isSkippedForProvider, mustHaveResult, routesReachingProviders } from '.
 import { makeClaim } from '../claims/make-claim.js';
 import { mayHaveFailedAtProvider } from '../facts/chats.js';
 import { sentExchanges } from '../facts/exchanges.js';
-import { nodesFailingEveryChat } from '../facts/node-states.js';
+import { nodesFailingEveryChat } from '../facts/nodes-failing-chats.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { specCases } from '../facts/spec-cases.js';

@@ -12,8 +12,8 @@ import {
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { hasNode, isDirect, isTokenProbe, isUserCase, userTokenProbes } from '../../facts/case-kinds.js';
 import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../../facts/consequences.js';
+import { requestEndTimesOf } from '../../facts/cut-by-outage.js';
 import { isOnUnreachableNode } from '../../facts/node-of-case.js';
-import { requestEndTimesOf } from '../../facts/partial-failures.js';
 import {
   casesDelayedByStore,
   casesDelayedOrBlockedByStore,

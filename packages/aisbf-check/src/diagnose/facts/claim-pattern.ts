@@ -1,0 +1,118 @@
+import { maxBy } from 'es-toolkit';
+import { casesWithIds, dataString, failedWith, isFailedCase } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { PATTERN_NAMES, type PatternName } from '../../model/pattern-name.js';
+import { describeFailures } from '../../patterns/describe-failures.js';
+import { failuresIn } from '../../patterns/sample.js';
+import type { RequestSeries } from '../../patterns/series.js';
+import type { Claim } from '../rule.js';
+import {
+  blamesSuspectsOf,
+  failedRequestKeysOf,
+  isBasedOnFailureIn,
+  patternOfSeries,
+  requestSeriesOfRun,
+  suspectsOfSeries,
+} from './failure-patterns.js';
+
+interface ClaimPattern {
+  /** Which requests fail, such as `always`, `every-nth` or `by-size`. */
+  readonly pattern?: PatternName;
+  /** A line of evidence that describes the pattern. It is absent if it would add nothing. */
+  readonly fact?: string;
+}
+
+/**
+ * Decides which failure pattern a claim (a proposed finding) shows. A pattern that the checks themselves report comes first. Otherwise it
+ * is read from a series: the requests, in the order of sending, that reached a blamed component or the link between two.
+ *
+ * @example
+ * A claim blames aisbf-3, whose failed test cases are all `too-slow`. The pattern is `slow`.
+ * If they report no pattern, and the series of aisbf-3 shows that every third request fails, the pattern is `every-nth`.
+ */
+export function patternOfClaim(view: RunView, claim: Claim): ClaimPattern {
+  const reported = patternReportedByChecks(view, claim);
+  if (reported !== undefined) return { pattern: reported };
+  const series = mostRelevantSeries(view, claim);
+  return series === undefined ? {} : patternReadFromSeries(view, claim, series);
+}
+
+/** Returns the first pattern that a failed test case reports, provided that at least half of them report some pattern. */
+function patternReportedByChecks(view: RunView, claim: Claim): PatternName | undefined {
+  // `restsOn` holds the test cases that show the cause itself, as opposed to its effects.
+  const failures = casesWithIds(view, claim.restsOn ?? claim.explains).filter(isFailedCase);
+  const patterns = failures.flatMap((failure) => patternReportedBy(failure) ?? []);
+  return patterns.length >= failures.length / 2 ? patterns[0] : undefined;
+}
+
+/** A check also sees timings and contents, so it finds patterns that a series, which knows only whether a request failed, cannot show. */
+function patternReportedBy(testCase: JudgedCase): PatternName | undefined {
+  const checkPattern = dataString(testCase, 'pattern');
+  if (checkPattern === 'size') return 'by-size';
+  // If a node's worker processes differ only in their errors, the series shows that too.
+  if (checkPattern === 'workers' && dataString(testCase, 'differsIn') !== 'errors') return 'by-worker';
+  const reportedName = dataString(testCase, 'delay') ?? dataString(testCase, 'failurePattern');
+  const knownName = PATTERN_NAMES.find((name) => name === reportedName);
+  if (knownName !== undefined) return knownName;
+  return failedWith(testCase, 'too-slow') ? 'slow' : undefined;
+}
+
+/** Chooses among the series that lie at the claim's suspects and hold a failure that the claim explains. */
+function mostRelevantSeries(view: RunView, claim: Claim): RequestSeries | undefined {
+  const explainedCases = casesWithIds(view, claim.explains);
+  const holdsExplainedFailure = (series: RequestSeries): boolean => explainedCases.some((testCase) => isBasedOnFailureIn(testCase, series));
+  const allSeries = requestSeriesOfRun(view);
+
+  const blamesWholeCluster = claim.finding.culprits.every(({ factor }) => factor === 'everything');
+  if (blamesWholeCluster) {
+    const atNodes = allSeries.filter((series) => endsAt(series, 'node'));
+    return withMostFailures(atNodes.filter(holdsExplainedFailure));
+  }
+  const atSuspects = allSeries.filter((series) => blamesSuspectsOf(claim, series));
+  const candidates = atSuspects.filter(holdsExplainedFailure);
+  // The link between 2 suspects is more specific than either of them.
+  const link = candidates.find((series) => suspectsOfSeries(series).length > 1);
+  return link ?? withMostFailures(candidates);
+}
+
+/** True if the series is that of such a component, or of a link that leads to one. */
+const endsAt = ({ site }: RequestSeries, kind: 'node' | 'store'): boolean => site.at(-1)?.kind === kind;
+
+const withMostFailures = (candidates: readonly RequestSeries[]): RequestSeries | undefined =>
+  maxBy(candidates, (series) => failedRequestKeysOf(series).size);
+
+const TIME_INDEPENDENT_PATTERNS: readonly PatternName[] = ['always', 'some', 'by-kind', 'by-size'];
+
+const MIN_FAILURES_TO_DESCRIBE = 3;
+
+function patternReadFromSeries(view: RunView, claim: Claim, series: RequestSeries): ClaimPattern {
+  const detected = patternOfSeries(series);
+  if (detected === undefined) return {};
+  if (failsOnlyForThisTool(series)) return { pattern: 'always' };
+  const { pattern } = detected;
+  // A merged record combines several runs with separate clocks. Patterns over time are not reliable then, so they become the plain `some`.
+  const isMerged = view.record.merged !== undefined;
+  if (isMerged && !TIME_INDEPENDENT_PATTERNS.includes(pattern)) return { pattern: 'some' };
+  const isWorthDescribing = pattern !== 'always' && failuresIn(series.samples).length >= MIN_FAILURES_TO_DESCRIBE;
+  if (!isWorthDescribing || wouldNameInnocentStore(claim, series)) return { pattern };
+  return { pattern, fact: describeFailures(series, detected) };
+}
+
+/**
+ * The series of a store mixes this tool's own queries with the HTTP requests for which a node must query the store. True if all of the
+ * former failed and none of the latter. The two kinds alternate, which would otherwise look like outages of the store.
+ */
+function failsOnlyForThisTool({ site: [component], samples }: RequestSeries): boolean {
+  if (component.kind !== 'store') return false;
+  return samples.every(({ failed, exchange: httpExchange }) => {
+    const isOwnQuery = httpExchange === undefined;
+    return isOwnQuery ? failed : !failed;
+  });
+}
+
+/** A node's own errors look like failures on its link to a store. A description of that link would name a store that the claim is not about. */
+function wouldNameInnocentStore({ finding: { layer } }: Claim, series: RequestSeries): boolean {
+  const isClaimAboutStore = layer === 'database' || layer === 'cache';
+  const isLinkToStore = endsAt(series, 'store') && series.site[0].kind !== 'store';
+  return isLinkToStore && !isClaimAboutStore;
+}

@@ -1,0 +1,60 @@
+import { directChats, isConclusive, isPassedCase, isUser, providersOf, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { classifyError } from '../../model/error-classes.js';
+import { memoizePerObject } from '../../model/once.js';
+import { decisiveExchange } from './exchanges.js';
+import { errorTextOf, quotedStatusIn } from './stated-error.js';
+
+/**
+ * Finds the identities (the callers, each with its own token) whose chats fail whichever provider they use, while another identity's
+ * chats pass. The fault then lies with the identity, so its chats are no evidence against a provider.
+ *
+ * @example
+ * Every chat of `ops` fails, with alpha and with beta, and the chats of `admin` with both providers pass. The result is `ops`.
+ */
+export const alwaysFailingIdentities = memoizePerObject((view: RunView): ReadonlySet<string> => {
+  const chats = directChats(view).filter((chat) => isConclusive(chat) && chat.cell.identity !== undefined);
+  const passing = identitiesOf(chats.filter(isPassedCase));
+  const failing = identitiesOf(chats).filter((identity) => !passing.includes(identity));
+  // Without a passing identity, nothing shows that the identity makes a difference.
+  if (passing.length === 0) return new Set();
+  if (areExplainedByBrokenProviders(view, chatsSentBy(failing, chats), chats)) return new Set();
+
+  const failingAlone = failing.filter((identity) => reachSeveralProviders(chatsSentBy([identity], chats)));
+  // A node looks up every user in the database, so all users can fail together. It is then enough that they called several providers
+  // between them.
+  const failingUsers = failing.filter((identity) => isUser(view, identity));
+  const someUserPasses = passing.some((identity) => isUser(view, identity));
+  const allUsersFail = failingUsers.length > 1 && !someUserPasses;
+  const usersFailAsGroup = allUsersFail && reachSeveralProviders(chatsSentBy(failingUsers, chats));
+  return new Set(usersFailAsGroup ? [...failingUsers, ...failingAlone] : failingAlone);
+});
+
+const identitiesOf = (chats: readonly JudgedCase[]): readonly string[] => unique(chats.flatMap(({ cell }) => cell.identity ?? []));
+
+const chatsSentBy = (identities: readonly string[], chats: readonly JudgedCase[]): readonly JudgedCase[] =>
+  chats.filter(({ cell }) => identities.includes(cell.identity ?? ''));
+
+const reachSeveralProviders = (chats: readonly JudgedCase[]): boolean => new Set(chats.flatMap(providersOf)).size > 1;
+
+/** True if each of the failed chats got a provider's error, and used only providers that passed no chat of any identity. */
+function areExplainedByBrokenProviders(view: RunView, failedChats: readonly JudgedCase[], allChats: readonly JudgedCase[]): boolean {
+  const workingProviders = new Set(allChats.filter(isPassedCase).flatMap(providersOf));
+  return failedChats.every((chat) => {
+    const hasWorkingProvider = providersOf(chat).some((provider) => workingProviders.has(provider));
+    return quotesProviderError(view, chat) && !hasWorkingProvider;
+  });
+}
+
+/** A node returns this message if it cannot connect to the provider. */
+const CONNECTION_ERROR = 'Connection error.';
+
+/** True if the node's error repeats an HTTP status of the provider, or says why the call to the provider failed. */
+function quotesProviderError(view: RunView, chat: JudgedCase): boolean {
+  const exchange = decisiveExchange(view, chat);
+  if (exchange?.reading.author !== 'provider') return false;
+  const message = errorTextOf(exchange);
+  const quotesStatus = quotedStatusIn(message) > 0;
+  const namesCause = classifyError({ text: message }) !== undefined || message === CONNECTION_ERROR;
+  return quotesStatus || namesCause;
+}
