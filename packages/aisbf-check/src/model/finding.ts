@@ -40,11 +40,14 @@ export type FactorName =
  */
 export type AttributionKind = 'attributed' | 'aliased' | 'ambiguous' | 'everything' | 'unattributed';
 
-/** A component that may have caused the failures, such as `{ factor: 'node', level: 'aisbf-2' }`. */
+/**
+ * A component that may have caused the failures, such as `{ factor: 'node', level: 'aisbf-2' }`. The field names come from the design of
+ * experiments, in which a factor is something that varies between trials, and a level is one of its values.
+ */
 export interface Suspect {
   /** The kind of component. */
   readonly factor: FactorName;
-  /** The name of the node, route, provider or other component. */
+  /** The name of the node, route, provider or other component. It has nothing to do with severity. */
   readonly level: string;
 }
 

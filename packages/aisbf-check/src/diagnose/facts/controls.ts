@@ -20,7 +20,8 @@ import { alwaysFailingIdentities } from './failing-identities.js';
 
 /**
  * A control is a chat that goes through one node to one provider, with no other provider to fall back on. Like the control in an
- * experiment, it isolates one variable: it shows whether that provider works on that node.
+ * experiment, it isolates one variable: it shows whether that provider works on that node. In a wider sense, the diagnosis calls any
+ * request a control that it compares a failure with, such as the same request on another node.
  *
  * @example
  * { node: 'aisbf-1', provider: 'beta', outcome: 'ok' }

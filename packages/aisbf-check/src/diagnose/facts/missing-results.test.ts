@@ -12,7 +12,9 @@ import { diagnoseFully } from '../diagnose.js';
 import { settle } from '../policy/settle.js';
 
 const now = new Date('2026-05-05T12:00:00Z');
-const [down, other] = ['guwebalo', 'lokiguha'];
+// The stored record gives its nodes random names.
+const DOWN_NODE = 'guwebalo';
+const HEALTHY_NODE = 'lokiguha';
 const balancer: Destination = { kind: 'balancer' };
 const node = (id: string): Destination => ({ kind: 'node', id });
 
@@ -24,7 +26,7 @@ function restingOn(given: Given, to: Destination, outcome: Outcome): Missing {
   return { ...given, evidence: [request.key], seen: { ...observed(request), outcome } };
 }
 
-const lost = (given: Given, to: Destination, status: number, servedBy?: string): Missing =>
+const withResponse = (given: Given, to: Destination, status: number, servedBy?: string): Missing =>
   restingOn(
     given,
     to,
@@ -37,12 +39,12 @@ const lost = (given: Given, to: Destination, status: number, servedBy?: string):
 
 const withheld = (given: Given, because: WithheldBecause): Missing => restingOn(given, balancer, { kind: 'withheld', because, detail: '' });
 
-const twice = inconclusive({ check: 'duplicate-chats' }, 'inconclusive', { because: 'no-completion' });
+const duplicateChats = inconclusive({ check: 'duplicate-chats' }, 'inconclusive', { because: 'no-completion' });
 const models = (id: string) => inconclusive({ check: 'node-models', node: id }, 'inconclusive', { because: 'no-node-answered' });
 
 /** The exit code where one node is down, which is waived, and these test cases have no result. */
-function codeWith(...missing: readonly Missing[]): number {
-  const waivers = [{ finding: 'node-unreachable', culprits: [down], reason: 'r', expires: '2026-06-01' }];
+function exitCodeWith(...missing: readonly Missing[]): number {
+  const waivers = [{ finding: 'node-unreachable', culprits: [DOWN_NODE], reason: 'r', expires: '2026-06-01' }];
   const whole = withCluster(diagnosed(stored('node-down@aisbf-2')).view, { waivers });
   const view = withResults(
     { ...whole, seen: seenOf([...whole.seen.all(), ...missing.flatMap(({ seen }) => seen ?? [])]) },
@@ -62,33 +64,33 @@ const failedRoute =
   )?.cell.route ?? '';
 
 describe('beside a waived finding, a test case without a result', () => {
-  it('alone: passes', () => expect(codeWith()).toBe(0));
+  it('alone: passes', () => expect(exitCodeWith()).toBe(0));
 
   it.each<[string, Missing]>([
-    ['was lost at the suspect', lost(models(down), node(down), 502)],
-    ['was lost through the balancer, which may have chosen the suspect', lost(twice, balancer, 502)],
-    ['was lost through the balancer, which chose the suspect', lost(twice, balancer, 502, down)],
+    ['was lost at the suspect', withResponse(models(DOWN_NODE), node(DOWN_NODE), 502)],
+    ['was lost through the balancer, which may have chosen the suspect', withResponse(duplicateChats, balancer, 502)],
+    ['was lost through the balancer, which chose the suspect', withResponse(duplicateChats, balancer, 502, DOWN_NODE)],
     [
       'was held back because a chat through the balancer had failed',
-      skipped({ check: 'route-matrix', node: other, route: failedRoute }, 'withheld', { because: 'would-trip-cooldown' }),
+      skipped({ check: 'route-matrix', node: HEALTHY_NODE, route: failedRoute }, 'withheld', { because: 'would-trip-cooldown' }),
     ],
     [
       'had nobody left to compare with',
-      inconclusive({ check: 'same-version', node: other }, 'inconclusive', { because: 'nobody-to-compare-with' }),
+      inconclusive({ check: 'same-version', node: HEALTHY_NODE }, 'inconclusive', { because: 'nobody-to-compare-with' }),
     ],
     [
       'was taken back, for this machine was busy',
-      lost(inconclusive({ check: 'node-models', node: down }, 'observer-failed', { because: 'busy' }), node(down), 502),
+      withResponse(inconclusive({ check: 'node-models', node: DOWN_NODE }, 'observer-failed', { because: 'busy' }), node(DOWN_NODE), 502),
     ],
-  ])('%s: passes', (_, missing) => expect(codeWith(missing)).toBe(0));
+  ])('%s: passes', (_, missing) => expect(exitCodeWith(missing)).toBe(0));
 
   it.each<[string, Missing]>([
-    ['was lost at another node', lost(models(other), node(other), 502)],
-    ['was lost through the balancer, which chose another node', lost(twice, balancer, 502, other)],
-    ['got its response, and tells nothing', lost(models(other), node(other), 200)],
-    ['was left out for the budget', withheld(twice, 'budget')],
-    ['was left out when the run was interrupted', withheld(twice, 'interrupted')],
-    ['has a check that cannot judge', inconclusive({ check: 'same-version', node: other }, 'inconclusive')],
-    ['was lost by this machine', inconclusive({ check: 'node-models', node: other }, 'observer-failed')],
-  ])('%s: is inconclusive', (_, missing) => expect(codeWith(missing)).toBe(2));
+    ['was lost at another node', withResponse(models(HEALTHY_NODE), node(HEALTHY_NODE), 502)],
+    ['was lost through the balancer, which chose another node', withResponse(duplicateChats, balancer, 502, HEALTHY_NODE)],
+    ['got its response, and tells nothing', withResponse(models(HEALTHY_NODE), node(HEALTHY_NODE), 200)],
+    ['was left out for the budget', withheld(duplicateChats, 'budget')],
+    ['was left out when the run was interrupted', withheld(duplicateChats, 'interrupted')],
+    ['has a check that cannot judge', inconclusive({ check: 'same-version', node: HEALTHY_NODE }, 'inconclusive')],
+    ['was lost by this machine', inconclusive({ check: 'node-models', node: HEALTHY_NODE }, 'observer-failed')],
+  ])('%s: is inconclusive', (_, missing) => expect(exitCodeWith(missing)).toBe(2));
 });

@@ -45,7 +45,7 @@ function neededChatFailed(testCase: JudgedCase): boolean {
 function isStoreCaseWithoutChat(testCase: JudgedCase, onlyOnNode: string | undefined): boolean {
   const chatWasSkipped = testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
   if (!neededChatFailed(testCase) && !chatWasSkipped) return false;
-  // The test cases of `prefix-isolation` belong to no node, so only a provider that fails everywhere explains them.
+  // The test cases of `prefix-isolation` belong to no node, so only a provider that fails on every node explains them.
   if (isOfCheck(testCase, 'prefix-isolation')) return onlyOnNode === undefined;
   return isOfCheck(testCase, 'shared-cache', 'shared-database');
 }
