@@ -16,8 +16,8 @@ import { DENIAL_ADVICE } from '../phrases/denial-advice.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import { failuresOf, suspectsOf } from '../resolve/claim-helpers.js';
 import type { Claim } from '../rule.js';
-import { possibleServingProviders } from '../specs/equal-requests.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
+import { possibleServingProviders } from '../specs/wrong-replies.js';
 
 const HANGS_UP =
   'accepts connections and closes them. Look for a port forward with nothing behind it, a firewall, or a listener that expects TLS or PROXY protocol.';

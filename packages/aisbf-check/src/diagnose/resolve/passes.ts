@@ -6,7 +6,7 @@ import { claimsForExceededLimits } from '../rules/exceeded-limits.js';
 import { claimsForFlakyTests } from '../rules/flaky-tests.js';
 import { claimsForSkippedRoutes } from '../rules/skipped-routes.js';
 import { attachSpecsToClaims } from '../specs/attach-to-claims.js';
-import { claimsForSpecs } from '../specs/spec-claims.js';
+import { claimsForSpecs } from '../specs/unexplained-failures.js';
 import { chooseCauses } from './choose.js';
 import { explainedBy, type PassFunction } from './claim-helpers.js';
 import { replaceWithCommonCause } from './common-cause.js';

@@ -1,159 +1,95 @@
 import { isSubset } from 'es-toolkit';
-import { failedOnlyByTiming } from '../../judge/observer/timing-failures.js';
-import {
-  casesWithIds,
-  dataNumber,
-  dataString,
-  dataStrings,
-  hasCode,
-  isChat,
-  isFailedCase,
-  isOfCheck,
-  isPassedCase,
-  providersOf,
-  unique,
-} from '../../judge/result-queries.js';
+import { casesWithIds, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { isSkippedForProvider } from '../claims/declared-routes.js';
-import { isProviderCode } from '../facts/controls.js';
-import { involvesSuspects } from '../facts/factors.js';
-import { casesBySpec, hasError, isOnUnknownNode, mayBeCausedByNodes, nodesOfFailedStep, specOfCase } from '../facts/spec-cases.js';
+import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
 import type { Claim } from '../rule.js';
-import { claimsForFailedTests } from './spec-claims.js';
+import { involvesClaimSuspects, suspectNames } from './claim-suspects.js';
+import { type KnownFault, testsExplainedBy } from './explained-tests.js';
+import { claimsForFailedTests } from './unexplained-failures.js';
 
-/** A wrong clock or certificate does not change any response. Failures of these checks therefore cannot explain a wrong response. */
-export const mayChangeResponses = (failures: readonly JudgedCase[]): boolean =>
-  failures.some((failure) => !isOfCheck(failure, 'clock-skew', 'tls'));
+// A claim is a finding that a built-in rule proposes, with the ids of the test cases that it `explains`. Specs are the user's own tests.
+// If they fail because of a fault that already has a claim, they are added to that claim, so that one fault gives one finding.
 
-/** A claim of the built-in rules, with the failures that it rests on. */
-interface Cause {
-  readonly claim: Claim;
-  readonly failures: readonly JudgedCase[];
+type ExplainedTests = (fault: KnownFault) => readonly JudgedCase[];
+
+/** True if no built-in check has failed for this fault, and the rule found it only in the chats of specs. */
+const isShownOnlyBySpecs = (view: RunView, { failures }: KnownFault): boolean =>
+  failures.length > 0 && failures.every((failure) => specOfCase(view, failure) !== undefined);
+
+/**
+ * Drops each fault that only specs show, if a faulty node explains all of its failures.
+ *
+ * @example A built-in check shows that aisbf-3 uses the wrong database. A claim that rests only on failed specs on aisbf-3 is dropped.
+ */
+function withoutEffectsOfFaultyNodes(view: RunView, faults: readonly KnownFault[], explainedTests: ExplainedTests): readonly KnownFault[] {
+  const blamesNode = ({ claim }: KnownFault): boolean => suspectNames(claim, 'node').length > 0;
+  const nodeFaults = faults.filter((fault) => blamesNode(fault) && !isShownOnlyBySpecs(view, fault));
+  return faults.filter((fault) => {
+    if (!isShownOnlyBySpecs(view, fault)) return true;
+    const isEffectOfNode = nodeFaults.some((nodeFault) => isSubset(explainedTests(nodeFault), fault.failures));
+    return !isEffectOfNode;
+  });
 }
 
-const suspectsOfKind = ({ finding }: Claim, kind: string): readonly string[] =>
-  finding.culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
-
-function calledProviders(testCase: JudgedCase): readonly string[] {
-  const served = dataString(testCase, 'servedProvider');
-  return served === undefined ? providersOf(testCase) : [served];
+/** Adds failed tests as effects of a claim. `restsOn` keeps apart the test cases that show the fault itself. */
+function withEffects(claim: Claim, effects: readonly JudgedCase[]): Claim {
+  if (effects.length === 0) return claim;
+  return { ...claim, explains: [...claim.explains, ...effects.map(({ id }) => id)], restsOn: claim.restsOn ?? claim.explains };
 }
 
-function callsRoute(view: RunView, testCase: JudgedCase, routes: readonly string[]): boolean {
-  const { cluster, contract } = view.ctx;
-  const normalizeModel = (model: string): string => JSON.stringify(contract.parseModel(model) ?? model);
-  const models = cluster.routes.filter(({ id }) => routes.includes(id)).map(({ model }) => normalizeModel(model));
-  return (
-    specOfCase(view, testCase)?.steps.some(({ action }) => action.kind === 'chat' && models.includes(normalizeModel(action.model))) === true
-  );
+/**
+ * Without this claim, the tests would be reported as `Spec "a" fails`, and the user may have waived that finding or stored it in a
+ * baseline. Listing it under `replaced` keeps both valid.
+ */
+function withReplacedSpecClaims(view: RunView, claim: Claim, tests: ReadonlySet<JudgedCase>): Claim {
+  return { ...claim, replaced: claimsForFailedTests(view, (test) => tests.has(test)) };
 }
 
-/** True if the test involves the claim's suspects. A test through the balancer may involve any node, if the serving node is unknown. */
-export function involvesClaimSuspects(view: RunView, testCase: JudgedCase, claim: Claim): boolean {
-  const nodes = suspectsOfKind(claim, 'node');
-  const providers = suspectsOfKind(claim, 'provider');
-  const routes = suspectsOfKind(claim, 'route');
-  const otherSuspects = claim.finding.culprits.filter(({ factor }) => ['identity', 'entry', 'vantage'].includes(factor));
-  return (
-    (nodes.length === 0 || mayBeCausedByNodes(testCase, nodes) || isOnUnknownNode(testCase)) &&
-    (providers.length === 0 || calledProviders(testCase).some((provider) => providers.includes(provider))) &&
-    (routes.length === 0 || callsRoute(view, testCase, routes)) &&
-    involvesSuspects(testCase, otherSuspects)
-  );
+/** Returns the tests that the run did not send, because their provider had already failed. */
+const skippedTests = memoizePerObject((view: RunView) => [...casesBySpec(view).values()].flat().filter(isSkippedForProvider));
+
+/** True if the skipped test would certainly have failed the run: its spec is no mere warning, and all of its providers have failed. */
+function wouldHaveFailedRun(view: RunView, test: JudgedCase, failedProviders: readonly string[]): boolean {
+  const hasNoWorkingProvider = providersOf(test).every((provider) => failedProviders.includes(provider));
+  return hasNoWorkingProvider && specOfCase(view, test)?.severity === 'error';
 }
 
-const sameFailure = (first: JudgedCase, second: JudgedCase): boolean =>
-  isFailedCase(second) && first.verdict.code === second.verdict.code && dataNumber(first, 'line') === dataNumber(second, 'line');
-
-function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boolean {
-  if (!hasError(testCase)) return false;
-  if (failedOnlyByTiming(testCase)) return failures.some(failedOnlyByTiming);
-  if (suspectsOfKind(claim, 'provider').length > 0) return isProviderCode(testCase.verdict.code) || hasCode(testCase, 'in-cooldown');
-  // A balancer responds with an error of its own where its node gives no response.
-  if (testCase.basis?.author === 'balancer' && failures.some((failure) => hasCode(failure, 'no-answer'))) return true;
-  const providers = providersOf(testCase);
-  // A failed chat is comparable only if it shares a provider or the result code with the test.
-  const isComparable = (failure: JudgedCase): boolean =>
-    !isChat(failure) ||
-    providers.some((provider) => providersOf(failure).includes(provider)) ||
-    testCase.verdict.code === failure.verdict.code;
-  return failures.some(
-    (failure) => failure.basis !== undefined && failure.basis.status === testCase.basis?.status && isComparable(failure),
-  );
-}
-
-/** Whether a step that ran on several nodes failed only on the suspects. */
-function stepPassesElsewhere(testCase: JudgedCase, claim: Claim): boolean {
-  const suspects = suspectsOfKind(claim, 'node');
-  const failsOnlyThere = nodesOfFailedStep(testCase).every((node) => suspects.includes(node));
-  return failsOnlyThere && dataStrings(testCase, 'passedOn').some((node) => !suspects.includes(node));
-}
-
-/** Returns the tests of a spec that a cause explains: they involve its suspects, and the spec does not fail in the same way without them. */
-function explainedBy(view: RunView, cause: Cause, tests: readonly JudgedCase[]): readonly JudgedCase[] {
-  const withSuspects = new Set(tests.filter((testCase) => involvesClaimSuspects(view, testCase, cause.claim)));
-  const withoutSuspects = tests.filter((testCase) => !withSuspects.has(testCase));
-  const passesWithoutSuspects =
-    mayChangeResponses(cause.failures) &&
-    (withoutSuspects.some(isPassedCase) || tests.some((testCase) => stepPassesElsewhere(testCase, cause.claim)));
-  const explained = [...withSuspects].filter(
-    (testCase) =>
-      isFailedCase(testCase) &&
-      !withoutSuspects.some((other) => sameFailure(testCase, other)) &&
-      (passesWithoutSuspects || showsSameError(testCase, cause)),
-  );
-  // A claim about nodes needs at least one explained failure whose node is known.
-  const isAboutNodes = suspectsOfKind(cause.claim, 'node').length > 0;
-  const explainedOnKnownNodes = explained.filter((testCase) => !isOnUnknownNode(testCase));
-  return isAboutNodes && explainedOnKnownNodes.length === 0 ? [] : explained;
-}
-
-/** True if the spec has the severity `error`, and all of its providers have failed. */
-const isCertainError = (view: RunView, testCase: JudgedCase, failedProviders: readonly string[]): boolean =>
-  specOfCase(view, testCase)?.severity === 'error' && providersOf(testCase).every((provider) => failedProviders.includes(provider));
-
-const skippedSpecs = memoizePerObject((view: RunView) => [...casesBySpec(view).values()].flat().filter(isSkippedForProvider));
-
-/** Adds the specs that were skipped because of the claim's providers. A warning becomes an error if such a spec cannot succeed. */
-function withSkippedSpecs(view: RunView, claim: Claim): Claim {
-  const providers = suspectsOfKind(claim, 'provider');
-  const skipped = providers.length === 0 ? [] : skippedSpecs(view).filter((testCase) => involvesClaimSuspects(view, testCase, claim));
-  const isError = claim.finding.severity === 'warning' && skipped.some((testCase) => isCertainError(view, testCase, providers));
+/** Adds the tests that were skipped because of the claim's providers. A warning becomes an error if one of them could not have passed. */
+function withSkippedTests(view: RunView, claim: Claim): Claim {
+  const providers = suspectNames(claim, 'provider');
+  const skipped = providers.length === 0 ? [] : skippedTests(view).filter((test) => involvesClaimSuspects(view, test, claim));
+  const becomesError = claim.finding.severity === 'warning' && skipped.some((test) => wouldHaveFailedRun(view, test, providers));
   return {
     ...claim,
-    finding: isError ? { ...claim.finding, severity: 'error' } : claim.finding,
+    finding: becomesError ? { ...claim.finding, severity: 'error' } : claim.finding,
     explains: unique([...claim.explains, ...skipped.map(({ id }) => id)]),
   };
 }
 
-const restsOnSpecs = (view: RunView, { failures }: Cause): boolean =>
-  failures.length > 0 && failures.every((failure) => specOfCase(view, failure) !== undefined);
-
-/** Adds to each claim the spec tests that it explains. A claim that is only a warning gets no failed tests, because it fails no run. */
+/**
+ * Adds to each claim the failed and skipped tests of specs that it explains. A failed test goes to the first claim that explains it.
+ *
+ * @example A claim says that aisbf-3 uses the wrong database. The spec "alice can list her providers" fails only there, and is added to it.
+ */
 export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (casesBySpec(view).size === 0) return claims;
-  const failingSpecs = [...casesBySpec(view).values()].filter((tests) => tests.some(isFailedCase));
-  const testsOf = memoizePerObject((cause: Cause) =>
-    cause.claim.finding.severity === 'warning' ? [] : failingSpecs.flatMap((tests) => explainedBy(view, cause, tests)),
-  );
-  const proposed = claims.map((claim) => ({ claim, failures: casesWithIds(view, claim.explains).filter(isFailedCase) }));
-  // The specs that fail on a node with a known fault go under that fault.
-  const sickNodes = proposed.filter((cause) => suspectsOfKind(cause.claim, 'node').length > 0 && !restsOnSpecs(view, cause));
-  const causes = proposed.filter(
-    (cause) => !restsOnSpecs(view, cause) || !sickNodes.some((sick) => isSubset(testsOf(sick), cause.failures)),
-  );
-  const alreadyExplained = new Set(causes.flatMap(({ failures }) => failures));
-  return causes.map((cause) => {
-    const { claim, failures } = cause;
-    const added = testsOf(cause).filter((testCase) => !alreadyExplained.has(testCase));
-    for (const testCase of added) alreadyExplained.add(testCase);
-    const allFailures = new Set([...failures, ...added]);
-    return withSkippedSpecs(view, {
-      ...claim,
-      ...(added.length > 0 && { explains: [...claim.explains, ...added.map(({ id }) => id)], restsOn: claim.restsOn ?? claim.explains }),
-      // A cause that only specs show takes the place of their own claims, which waivers and baselines may name.
-      ...(restsOnSpecs(view, cause) && { replaced: claimsForFailedTests(view, (test) => allFailures.has(test)) }),
-    });
+  const testsOfFailingSpecs = [...casesBySpec(view).values()].filter((tests) => tests.some(isFailedCase));
+  const explainedTests = memoizePerObject((fault: KnownFault) => {
+    // A warning does not fail the run, so it must not absorb a failed test.
+    if (fault.claim.finding.severity === 'warning') return [];
+    return testsOfFailingSpecs.flatMap((tests) => testsExplainedBy(view, fault, tests));
+  });
+  const allFaults = claims.map((claim) => ({ claim, failures: casesWithIds(view, claim.explains).filter(isFailedCase) }));
+  const faults = withoutEffectsOfFaultyNodes(view, allFaults, explainedTests);
+
+  const alreadyExplained = new Set(faults.flatMap(({ failures }) => failures));
+  return faults.map((fault) => {
+    const effects = explainedTests(fault).filter((test) => !alreadyExplained.has(test));
+    for (const test of effects) alreadyExplained.add(test);
+    let claim = withEffects(fault.claim, effects);
+    if (isShownOnlyBySpecs(view, fault)) claim = withReplacedSpecClaims(view, claim, new Set([...fault.failures, ...effects]));
+    return withSkippedTests(view, claim);
   });
 }

@@ -11,80 +11,117 @@ import { memoizePerObject } from '../../model/once.js';
 import { decisiveExchange } from '../facts/exchanges.js';
 import { specCases } from '../facts/spec-cases.js';
 
-/** Some servers give every completion the same short id. */
-const GENERATED_ID = /[0-9a-z]{8}/i;
-const ID_PREFIX = /^\w*cmpl-/;
-/** A node ends its own ids with the time in seconds, so two completions of one second share theirs. */
-const ID_FROM_CLOCK = /-\d{10}$/;
-const CLOCK_MARGIN_MS = 2000;
-
-const completionsById = memoizePerObject((view: RunView) =>
-  groupedBy(
-    httpExchanges(view.seen.all())
-      .filter(hasResponse)
-      .filter(({ request, reading }) => request.chat !== undefined && reading.meaning.code === 'completed')
-      .toSorted((a, b) => a.toMs - b.toMs),
-    ({ reading }) => reading.meaning.completionId,
-  ),
-);
-
-const failedRequestKeys = memoizePerObject(
-  (view: RunView) =>
-    new Set(
-      specCases(view)
-        .filter(isFailedCase)
-        .map(({ verdict }) => verdict.evidence[0]),
-    ),
-);
-
-const answerOf = ({ http, reading: { meaning } }: ExchangeWithResponse): unknown => [meaning.text, completionDetails(http).toolCalls];
-
-/** Routes over one model share their cache entries, which is intended. */
-const questionOf = ({ request: { body } }: ExchangeWithResponse): unknown => (isPlainObject(body) ? omit(body, ['model']) : body);
-
-const isFromOtherProvider = ({ request: { chat }, reading: { meaning } }: ExchangeWithResponse): boolean =>
-  chat?.kind === 'direct' && meaning.servedBy !== undefined && chat.providers?.includes(meaning.servedBy) === false;
+// AISBF does not mark a cache hit, but it returns the stored completion unchanged. So a cache gives itself away in two ways: the
+// completion's `created` time is from before the run, or its id and reply are those of the response to a different request.
 
 export interface CachedResponse {
+  /** The id of the completion. */
   readonly id: string;
-  /** The two requests differ only in what the release leaves out of its cache key. */
-  readonly isKnownLimit: boolean;
-  /** Set if the answer was written before the run. */
+  /** True if the cache mixed up two requests that differ only in their images or files. AISBF leaves those out of its cache key. */
+  readonly differsOnlyInAttachments: boolean;
+  /** Set if the completion was written before the run. */
   readonly ageMs?: number;
 }
 
-const isUnique = ({ question }: Observation): boolean =>
-  question.kind === 'http' &&
-  question.chat !== undefined &&
-  (question.step === undefined || MARKER_IN_JSON.test(JSON.stringify(question.body)));
-
-const uniqueChats = memoizePerObject((view: RunView) => [...view.seen.all()].filter(isUnique));
-
-/** An answer of another environment is not outdated, and has a finding of its own. */
-function ageIfFromBeforeRun(view: RunView, { request, fromMs }: ExchangeWithResponse): number | undefined {
-  const answer = view.seen.get(request.key);
-  if (answer === undefined || isUnique(answer) || request.chat?.stream || view.cells.some(failsWith('writes-into-ours'))) return undefined;
-  const ageMs = storedAnswerAgeMs(answer, uniqueChats(view));
-  return ageMs !== undefined && ageMs > fromMs ? ageMs : undefined;
+/**
+ * Decides whether a test got the wrong content because its response came from a cache.
+ *
+ * @example A spec asks for the capital of France, and then for that of Spain. Both replies are "Paris" with the id `chatcmpl-4f9a07c2d1`,
+ * so the second is cached. With two different ids, the model would simply be wrong.
+ */
+export function cachedResponseOf(view: RunView, failure: JudgedCase): CachedResponse | undefined {
+  // `garbage` is a response in an unexpected format, such as a stored plain completion for a chat that asked for a stream.
+  if (!hasCode(failure, 'unmet-expectation', 'garbage')) return undefined;
+  const chat = decisiveExchange(view, failure);
+  if (chat === undefined) return undefined;
+  const id = chat.request.chat === undefined ? undefined : chat.reading.meaning.completionId;
+  const ageMs = ageIfFromBeforeRun(view, chat);
+  if (ageMs !== undefined) return { id: id ?? '', differsOnlyInAttachments: false, ageMs };
+  return id === undefined ? undefined : copyOfOtherResponse(view, chat, id);
 }
 
-/** Tells whether a test failed because it got the id and the answer of the response to another request, or an answer from before the run. */
-export function cachedResponseOf(view: RunView, failure: JudgedCase): CachedResponse | undefined {
-  const copy = hasCode(failure, 'unmet-expectation', 'garbage') ? decisiveExchange(view, failure) : undefined;
-  const id = copy?.request.chat && copy.reading.meaning.completionId;
-  const ageMs = copy && ageIfFromBeforeRun(view, copy);
-  if (ageMs !== undefined) return { id: id ?? '', isKnownLimit: false, ageMs };
-  if (copy === undefined || id === undefined || !GENERATED_ID.test(id.replace(ID_PREFIX, ''))) return undefined;
+/** True for a chat with a random marker in its text, which no cache can have seen. Only the step of a spec may go without one. */
+function bypassesCaches({ question: request }: Observation): boolean {
+  if (request.kind !== 'http' || request.chat === undefined) return false;
+  return request.step === undefined || MARKER_IN_JSON.test(JSON.stringify(request.body));
+}
+
+const uncachedChats = memoizePerObject((view: RunView) => [...view.seen.all()].filter(bypassesCaches));
+
+/** Returns the age of a plain (not streamed) completion, if it is older than the run. */
+function ageIfFromBeforeRun(view: RunView, chat: ExchangeWithResponse): number | undefined {
+  const observation = view.seen.get(chat.request.key);
+  if (observation === undefined || chat.request.chat?.stream) return undefined;
+  if (bypassesCaches(observation)) return undefined;
+  // If another environment writes into this cluster's cache, that explains an old completion, and it has a finding of its own.
+  if (view.cells.some(failsWith('writes-into-ours'))) return undefined;
+  // The uncached chats show how far the provider's clock is behind, which would otherwise look like age.
+  const ageMs = storedAnswerAgeMs(observation, uncachedChats(view));
+  const timeSinceRunBeganMs = chat.fromMs;
+  return ageMs !== undefined && ageMs > timeSinceRunBeganMs ? ageMs : undefined;
+}
+
+const completionsById = memoizePerObject((view: RunView) => {
+  const responses = httpExchanges(view.seen.all()).filter(hasResponse);
+  const completions = responses.filter(({ request, reading }) => request.chat !== undefined && reading.meaning.code === 'completed');
+  const inOrderOfArrival = completions.toSorted((a, b) => a.toMs - b.toMs);
+  return groupedBy(inOrderOfArrival, ({ reading }) => reading.meaning.completionId);
+});
+
+/** Returns the keys of the requests that made a spec fail. */
+const failedRequestKeys = memoizePerObject((view: RunView) => {
+  const failures = specCases(view).filter(isFailedCase);
+  return new Set(failures.map(({ verdict }) => verdict.evidence[0]));
+});
+
+const replyOf = ({ http, reading }: ExchangeWithResponse): unknown => [reading.meaning.text, completionDetails(http).toolCalls];
+
+/** Routes over one model are meant to share their cache entries, so two requests that differ only in `model` count as equal. */
+const bodyWithoutModel = ({ request: { body } }: ExchangeWithResponse): unknown => (isPlainObject(body) ? omit(body, ['model']) : body);
+
+/** True if a cache may have stored the response of `other`, and wrongly returned it for `copy`. */
+function mayBeOriginal(view: RunView, other: ExchangeWithResponse, copy: ExchangeWithResponse): boolean {
+  const wasSentInTime = other.fromMs < copy.toMs;
+  if (!wasSentInTime || isEqual(bodyWithoutModel(other), bodyWithoutModel(copy))) return false;
+  // A reply that already failed its own test was wrong before any cache stored it.
+  return !failedRequestKeys(view).has(other.request.key);
+}
+
+/** True if a chat was addressed to one provider, but its response names another. */
+function isFromWrongProvider({ request: { chat }, reading: { meaning } }: ExchangeWithResponse): boolean {
+  if (chat?.kind !== 'direct' || meaning.servedBy === undefined) return false;
+  return chat.providers?.includes(meaning.servedBy) === false;
+}
+
+/** Matches the usual beginning of an id, such as `chatcmpl-`. */
+const ID_PREFIX = /^\w*cmpl-/;
+/** An id needs 8 letters or digits in a row to identify a completion. Some servers give every completion the same id, such as `chatcmpl-0`. */
+const DISTINCTIVE_PART = /[0-9a-z]{8}/i;
+/** Matches an id that a node made from the time in seconds, such as `ollama-m-1798396175`. Two completions of one second share such an id. */
+const ENDS_WITH_TIMESTAMP = /-\d{10}$/;
+/** Two completions that are this far apart cannot have got the same timestamp. */
+const TIMESTAMP_MARGIN_MS = 2000;
+
+/** Decides whether the response of `copy` is a copy of the response to a different request. */
+function copyOfOtherResponse(view: RunView, copy: ExchangeWithResponse, id: string): CachedResponse | undefined {
+  if (!DISTINCTIVE_PART.test(id.replace(ID_PREFIX, ''))) return undefined;
   const withSameId = completionsById(view).get(id) ?? [];
-  const withSameAnswer = withSameId.filter((other) => isEqual(answerOf(other), answerOf(copy)));
-  // An answer that was wrong at first is not the fault of the cache.
-  const originals = withSameAnswer.filter(
-    (other) => other.fromMs < copy.toMs && !isEqual(questionOf(other), questionOf(copy)) && !failedRequestKeys(view).has(other.request.key),
+  const withSameReply = withSameId.filter((other) => isEqual(replyOf(other), replyOf(copy)));
+  const originals = withSameReply.filter((other) => mayBeOriginal(view, other, copy));
+  if (originals.length === 0) return undefined;
+  const differsOnlyInAttachments = originals.some(({ request }) =>
+    differOnlyInAttachments(view.ctx.contract, request.body, copy.request.body),
   );
-  const isKnownLimit = originals.some((other) => differOnlyInAttachments(view.ctx.contract, other.request.body, copy.request.body));
-  const crossedProviders = withSameAnswer.some(isFromOtherProvider) && originals.some((other) => !isFromOtherProvider(other));
-  const isProven = ID_FROM_CLOCK.test(id)
-    ? isKnownLimit || crossedProviders || originals.some(({ toMs }) => toMs + CLOCK_MARGIN_MS < copy.fromMs)
-    : originals.length > 0 && withSameAnswer.length === withSameId.length;
-  return isProven ? { id, isKnownLimit } : undefined;
+  const cached = { id, differsOnlyInAttachments };
+
+  if (!ENDS_WITH_TIMESTAMP.test(id)) {
+    // If the same id also came with another reply, the server reuses its ids, and they prove nothing.
+    return withSameReply.length === withSameId.length ? cached : undefined;
+  }
+  // The same timestamp may be a coincidence, so one more sign of a cache is needed.
+  if (differsOnlyInAttachments) return cached;
+  const hasRightlyServedOriginal = originals.some((original) => !isFromWrongProvider(original));
+  const crossedProviders = hasRightlyServedOriginal && withSameReply.some(isFromWrongProvider);
+  const cameMuchLater = originals.some((original) => original.toMs + TIMESTAMP_MARGIN_MS < copy.fromMs);
+  return crossedProviders || cameMuchLater ? cached : undefined;
 }

@@ -1,58 +1,106 @@
-import { dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
+import { intersection, uniqBy } from 'es-toolkit';
+import { dataNumber, dataString, dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { casesBySpec, isResponseWrittenByNode, specOfCase } from '../facts/spec-cases.js';
 import { ageText } from '../phrases/cache-text.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import { cachedResponseOf } from './cached-responses.js';
-import { answersTo, areOfOneEach, hasWrongReply, possibleServingProviders } from './equal-requests.js';
+import { type PossibleProviders, repliesToSameRequest } from './compare-providers.js';
+import { areFromSameTemplate } from './equal-requests.js';
 import { rateOfRepeats } from './repeat-counts.js';
+import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
 
-/** Returns `alpha, beta`. A choice such as `beta or gamma` is named only if no response of either is known. */
-function providerList(choices: readonly (readonly string[])[]): string {
-  const known = unique(choices.filter(({ length }) => length === 1).flat());
-  const open = choices.filter((providers) => !providers.some((provider) => known.includes(provider)));
-  return [...known, ...unique(open.map((providers) => providers.join(' or ')))].join(', ');
+// A fact is a line of evidence that a report prints under a finding. This file writes the facts about the failed tests of specs.
+// In such a test, `cell.part` is the name of the spec.
+
+const MAX_EXPECTATION_FACTS = 4;
+
+const locationOf = (test: JudgedCase): string => `${dataString(test, 'file')}:${dataNumber(test, 'line')}`;
+
+/** Returns why a test failed, after the file and line if its spec has a file. */
+export const failureFact = (test: JudgedCase): string =>
+  dataString(test, 'file') === '' ? test.verdict.reason : `${locationOf(test)}: ${test.verdict.reason}`;
+
+/** Lists the expectations that failed. If a line of a spec fails in the same way on 3 nodes, only the first response is quoted. */
+export function expectationFacts(failures: readonly JudgedCase[]): readonly string[] {
+  const examples = uniqBy(failures, (test) => `${test.cell.part} ${locationOf(test)} ${test.verdict.code}`);
+  const facts = unique(examples.map(failureFact));
+  if (facts.length <= MAX_EXPECTATION_FACTS) return facts;
+  return [...facts.slice(0, MAX_EXPECTATION_FACTS), `${facts.length} expectations fail in total`];
 }
 
-function passingSiblings(view: RunView, failure: JudgedCase): readonly string[] {
-  const spec = specOfCase(view, failure);
+/**
+ * Names the providers of several replies. An uncertain reply is left out if a provider that is already named may have written it.
+ *
+ * @example `[['alpha'], ['alpha', 'beta'], ['beta', 'gamma']]` gives "alpha, beta or gamma".
+ */
+function providerList(replies: readonly PossibleProviders[]): string {
+  const certain = unique(replies.filter((providers) => providers.length === 1).flat());
+  const uncertain = replies.filter((providers) => intersection(providers, certain).length === 0);
+  const alternatives = unique(uncertain.map((providers) => providers.join(' or ')));
+  return [...certain, ...alternatives].join(', ');
+}
+
+/** Returns the quoted names of the specs that passed everywhere, and were expanded from the same `each` template as the failed one. */
+function passingSiblings(view: RunView, failure: JudgedCase | undefined): readonly string[] {
+  const failedSpec = failure && specOfCase(view, failure);
+  if (failedSpec === undefined) return [];
   return [...casesBySpec(view).values()].flatMap((tests) => {
-    const other = tests[0] && specOfCase(view, tests[0]);
-    return spec && other && areOfOneEach(spec, other) && tests.every(isPassedCase) ? `"${other.name}"` : [];
+    const spec = tests[0] && specOfCase(view, tests[0]);
+    if (spec === undefined || !areFromSameTemplate(failedSpec, spec)) return [];
+    return tests.every(isPassedCase) ? `"${spec.name}"` : [];
   });
 }
 
-/** Says who gave the wrong answers, and which controls passed. */
-export function answerFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
-  const wrong = failures.filter((failure) => hasWrongReply(view, failure) && !isResponseWrittenByNode(view, failure));
-  const passes = unique(wrong.map((failure) => answersTo(view, failure))).flatMap((answers) => answers.passes);
-  const control = passes.length === 0 ? '' : `; the same request passes with ${providerList(passes)}`;
-  const siblings = passes.length === 0 && failures[0] !== undefined ? passingSiblings(view, failures[0]) : [];
-  const failingMembers = unique(wrong.flatMap((failure) => dataStrings(failure, 'failingMembers')));
-  return [
-    ...(wrong.length === 0
-      ? []
-      : [`answered by ${providerList(wrong.map((failure) => possibleServingProviders(view, failure)))}${control}`]),
-    ...(failingMembers.length === 0 ? [] : [`sent to each member by itself, it fails with ${failingMembers.join(', ')}`]),
-    ...(siblings.length === 0 ? [] : [`passed in the same each: ${joinNamesShort(siblings)}`]),
-  ];
+/**
+ * Says which providers gave the wrong replies, and with which the same request passes. If it passes with none, the facts name similar
+ * specs that passed.
+ *
+ * @example "answered by beta; the same request passes with alpha"
+ */
+export function providerFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
+  const wrongReplies = failures.filter((failure) => hasWrongReply(view, failure) && !isResponseWrittenByNode(view, failure));
+  const wrongFrom = wrongReplies.map((failure) => possibleServingProviders(view, failure));
+  const comparisons = unique(wrongReplies.map((failure) => repliesToSameRequest(view, failure)));
+  const rightFrom = comparisons.flatMap((replies) => replies.rightFrom);
+  const failingMembers = unique(wrongReplies.flatMap((failure) => dataStrings(failure, 'failingMembers')));
+  const siblings = rightFrom.length === 0 ? passingSiblings(view, failures[0]) : [];
+
+  const facts: string[] = [];
+  const passesWith = rightFrom.length === 0 ? '' : `; the same request passes with ${providerList(rightFrom)}`;
+  if (wrongFrom.length > 0) facts.push(`answered by ${providerList(wrongFrom)}${passesWith}`);
+  if (failingMembers.length > 0) facts.push(`sent to each member by itself, it fails with ${failingMembers.join(', ')}`);
+  if (siblings.length > 0) facts.push(`passed in the same each: ${joinNamesShort(siblings)}`);
+  return facts;
 }
 
+/** Says what shows that the responses came from a cache, and whether the nodes return them too or only the balancer. */
 export function cacheFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
-  const { id, ageMs } = (failures[0] && cachedResponseOf(view, failures[0])) ?? {};
-  const nodes = unique(failures.flatMap((failure) => dataStrings(failure, 'failedOn'))).filter((target) => target !== 'balancer');
+  const [example] = failures;
+  const cached = example && cachedResponseOf(view, example);
+  const { id, ageMs } = cached ?? {};
+  const targets = unique(failures.flatMap((failure) => dataStrings(failure, 'failedOn')));
+  const nodes = targets.filter((target) => target !== 'balancer');
   const where = nodes.length === 0 ? 'seen only through the balancer' : `also without the balancer, on ${joinNamesShort(nodes)}`;
   if (ageMs !== undefined) return [`the answer is ${ageText(ageMs)} old, so it came from a cache and not from the provider, ${where}`];
   return [`the response repeats the id (${id}) and the answer of another request's response, ${where}`];
 }
 
+const wasRepeated = ({ repeats }: JudgedCase): boolean => repeats !== undefined;
+
+/**
+ * Counts the failed repeats on each target, for the first spec that the run repeated.
+ *
+ * @example "failed repeats: 0 of 3 on aisbf-1, 3 of 3 on aisbf-2, 0 of 3 on aisbf-3"
+ */
 export function repeatFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
-  const name = failures.find(({ repeats }) => repeats !== undefined)?.cell.part ?? '';
-  const repeated = (casesBySpec(view).get(name) ?? []).filter(({ repeats }) => repeats !== undefined);
+  const specName = failures.find(wasRepeated)?.cell.part ?? '';
+  const repeated = (casesBySpec(view).get(specName) ?? []).filter(wasRepeated);
   const hasOneIdentity = unique(repeated.map(({ cell }) => cell.identity)).length === 1;
   const counts = repeated.map((test) => {
     const { failed, of } = rateOfRepeats([test]);
-    return `${failed} of ${of} on ${test.cell.node ?? 'the balancer'}${hasOneIdentity ? '' : ` as ${test.cell.identity}`}`;
+    const asIdentity = hasOneIdentity ? '' : ` as ${test.cell.identity}`;
+    return `${failed} of ${of} on ${test.cell.node ?? 'the balancer'}${asIdentity}`;
   });
   return counts.length === 0 ? [] : [`failed repeats: ${counts.join(', ')}`];
 }

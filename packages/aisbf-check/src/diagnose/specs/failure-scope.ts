@@ -1,28 +1,23 @@
 import { intersection, partition } from 'es-toolkit';
-import {
-  dataNumber,
-  dataString,
-  dataStrings,
-  failedWith,
-  groupedBy,
-  isPassedCase,
-  providersOf,
-  servingNodeOf,
-  unique,
-} from '../../judge/result-queries.js';
+import { dataNumber, dataString, failedWith, groupedBy, isPassedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import { isOnUnknownNode, nodesOfFailedStep } from '../facts/spec-cases.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../facts/suspects.js';
-import { attemptsOf, failsSometimes, isConfirmed, mayVary } from './repeat-counts.js';
+import { nodesThatSeparate } from './failing-nodes.js';
+import { attemptsOf, failsSometimes, isConfirmedByRepeats, mayVary } from './repeat-counts.js';
 
-/** A scope names the components that the failed tests of a spec share and its passed tests lack. */
+/**
+ * A spec is a test that the user writes. It runs once for each identity (token) on each node, and through the balancer.
+ * The scope of its failures names the components that the failed tests share and the passed tests lack.
+ */
 export interface FailureScope {
   /**
-   * Most kinds name what the failures depend on. These two also blame nodes:
+   * Most kinds name what the failures depend on. These three also blame nodes:
    * - `differently`: the spec fails everywhere, but only these nodes reject the request
    * - `may-vary`: the spec fails only on these nodes, but that may be chance
+   * - `no-response`: the connections to these nodes fail
    */
   readonly kind:
     | 'node'
@@ -46,87 +41,102 @@ export interface ScopedFailures {
   readonly scope: FailureScope | undefined;
 }
 
+export const isCacheScope = ({ kind }: FailureScope): boolean => kind === 'cache' || kind === 'balancer-cache';
+
+/** True if a failed test passed when the run repeated it, and the repeats show no significant difference from the passed tests. */
+const looksRandom = (failures: readonly JudgedCase[], tests: readonly JudgedCase[]): boolean =>
+  failures.some(failsSometimes) && !isConfirmedByRepeats(failures, tests);
+
+/** Returns the providers that served the failed attempts, if only other providers served the passed ones. Every response must name one. */
+function providersThatSeparate(tests: readonly JudgedCase[]): readonly string[] {
+  const attempts = attemptsOf(tests);
+  const providerOf = (attempt: JudgedCase): string | undefined => dataString(attempt, 'servedProvider');
+  if (attempts.some((attempt) => providerOf(attempt) === undefined)) return [];
+  const [passes, failures] = partition(attempts, isPassedCase);
+  const failing = unique(failures.flatMap((attempt) => providerOf(attempt) ?? []));
+  const passing = passes.flatMap((attempt) => providerOf(attempt) ?? []);
+  return passing.length > 0 && intersection(failing, passing).length === 0 ? failing : [];
+}
+
+const isThroughBalancer = ({ cell }: JudgedCase): boolean => cell.entry === 'balancer';
+const isStraightToNode = ({ cell }: JudgedCase): boolean => cell.entry === 'direct';
+
 /**
- * Each failed step involves a pair of nodes: the node where its test began, and the node where the step ran.
- * Returns the node that is in every pair, if exactly one is. For example, the pairs (a, b) and (c, b) point to b.
+ * Compares the failed and the passed tests of one identity, and blames what separates them: providers, nodes, or else the balancer.
+ *
+ * @example A spec fails on aisbf-2, where beta replied, and passes on aisbf-1, where alpha did. The suspect is beta, with aisbf-2 as rival.
  */
-function nodeInEveryPair(failures: readonly JudgedCase[]): string | undefined {
-  const pairs = failures.flatMap((testCase) => nodesOfFailedStep(testCase).map((node) => unique([servingNodeOf(testCase) ?? node, node])));
-  const common = pairs.reduce((nodes, pair) => intersection(nodes, pair), pairs[0] ?? []);
-  return common.length === 1 ? common[0] : undefined;
-}
-
-/** Returns the nodes with which the failures correlate, if the failed step passed on another node. */
-function separatingNodes(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly string[] {
-  const commonNode = nodeInEveryPair(failures);
-  const suspectedNodes = commonNode === undefined ? unique(failures.flatMap(nodesOfFailedStep)) : [commonNode];
-  const passingNodes = [
-    ...passes.flatMap(({ cell }) => cell.node ?? []),
-    ...failures.flatMap((testCase) => dataStrings(testCase, 'passedOn')),
-  ];
-  const passesElsewhere = passingNodes.some((node) => node !== 'balancer' && !suspectedNodes.includes(node));
-  const failsAwayFromStart = failures.some((testCase) => nodesOfFailedStep(testCase).some((node) => node !== servingNodeOf(testCase)));
-  // A test may begin on the faulty node and still pass, if the fault shows only in steps that cross to another node.
-  const isCrossNodeFault = failsAwayFromStart && commonNode !== undefined;
-  if (isCrossNodeFault) return passesElsewhere || passes.length > 0 ? suspectedNodes : [];
-  const passesOnSuspects = passingNodes.some((node) => suspectedNodes.includes(node));
-  return passesElsewhere && !passesOnSuspects ? suspectedNodes : [];
-}
-
-/** Returns the providers that served the failed tests, if only other providers served the passed tests. */
-function separatingProviders(tests: readonly JudgedCase[]): readonly string[] {
-  const [passes, failures] = partition(attemptsOf(tests), isPassedCase);
-  const providerOf = (testCase: JudgedCase): string | undefined => dataString(testCase, 'servedProvider');
-  if (passes.length === 0 || [...failures, ...passes].some((testCase) => providerOf(testCase) === undefined)) return [];
-  const providers = unique(failures.flatMap((testCase) => providerOf(testCase) ?? []));
-  return passes.some((testCase) => providers.includes(providerOf(testCase) ?? '')) ? [] : providers;
-}
-
-const isShownToBeChance = (failures: readonly JudgedCase[], tests: readonly JudgedCase[]): boolean =>
-  failures.some(failsSometimes) && !isConfirmed(failures, tests);
-
-/** Compares the failed and the passed tests of one identity. */
-function scopeAmongTargets(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): FailureScope | undefined {
-  const failuresOnKnownNodes = failures.filter((testCase) => !isOnUnknownNode(testCase));
-  const isChance = isShownToBeChance(failures, passes);
-  const nodes = isChance ? [] : separatingNodes(failuresOnKnownNodes, passes).map(nodeSuspect);
-  const providers = separatingProviders([...failures, ...passes]).map(providerSuspect);
+function scopeByComparison(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): FailureScope | undefined {
+  const isRandom = looksRandom(failures, passes);
+  const failuresOnKnownNodes = failures.filter((failure) => !isOnUnknownNode(failure));
+  const nodes = isRandom ? [] : nodesThatSeparate(failuresOnKnownNodes, passes).map(nodeSuspect);
+  // A rotation chooses a provider for each chat, so even failures that look random can depend on the provider.
+  const providers = providersThatSeparate([...failures, ...passes]).map(providerSuspect);
   if (providers.length > 0) return { kind: 'provider', suspects: providers, rivals: nodes.length > 0 ? [nodes] : [] };
-  if (nodes.length > 0) return { kind: failures.every(mayVary) && !isConfirmed(failures, passes) ? 'may-vary' : 'node', suspects: nodes };
-  const isOnlyThroughBalancer =
-    failures.every(({ cell }) => cell.entry === 'balancer') && passes.some(({ cell }) => cell.entry === 'direct');
-  return isOnlyThroughBalancer && !isChance ? { kind: 'balancer', suspects: [balancerSuspect] } : undefined;
+  if (isRandom) return undefined;
+  if (nodes.length > 0) {
+    // One wrong or late reply of a model does not prove that its node is at fault.
+    const isUnproven = failures.every(mayVary) && !isConfirmedByRepeats(failures, passes);
+    return { kind: isUnproven ? 'may-vary' : 'node', suspects: nodes };
+  }
+  const failsOnlyThroughBalancer = failures.every(isThroughBalancer) && passes.some(isStraightToNode);
+  return failsOnlyThroughBalancer ? { kind: 'balancer', suspects: [balancerSuspect] } : undefined;
 }
 
+/** With these codes, a node says that providers failed, or that it does not call them for a while because they failed before. */
 const PROVIDER_ERRORS = ['upstream-failed', 'all-providers-failed', 'in-cooldown'] as const;
 
-/** Returns the scope that the errors themselves show: all come from providers, or all are failed connections to nodes. */
-function scopeOfErrors(failures: readonly JudgedCase[]): FailureScope | undefined {
-  const isProviderError = (testCase: JudgedCase): boolean =>
-    failedWith(testCase, ...PROVIDER_ERRORS) || dataString(testCase, 'by') === 'upstream';
+/** Blames the providers if every failure is an error that a node reports about them, or passes on from them (`by: upstream`). */
+function scopeOfProviderErrors(failures: readonly JudgedCase[]): FailureScope | undefined {
+  const isProviderError = (test: JudgedCase): boolean => failedWith(test, ...PROVIDER_ERRORS) || dataString(test, 'by') === 'upstream';
   const providers = unique(failures.flatMap(providersOf));
-  if (providers.length > 0 && failures.every(isProviderError)) return { kind: 'provider-error', suspects: providers.map(providerSuspect) };
-  // A time-out while waiting for a response is no failed connection. The endpoint may just be slower than the spec allows.
-  const failedToConnect = (testCase: JudgedCase): boolean => {
-    const errorClass = dataString(testCase, 'class') ?? '';
-    return failedWith(testCase, 'no-answer') && (errorClass === 'connect-timeout' || !isTimeout(errorClass));
-  };
-  const nodes = unique(failures.filter(failedToConnect).flatMap(nodesOfFailedStep));
-  const allDirectTestsFailedToConnect = failures.every((testCase) => failedToConnect(testCase) || testCase.cell.entry === 'balancer');
-  return nodes.length > 0 && allDirectTestsFailedToConnect ? { kind: 'no-response', suspects: nodes.map(nodeSuspect) } : undefined;
+  if (providers.length === 0 || !failures.every(isProviderError)) return undefined;
+  return { kind: 'provider-error', suspects: providers.map(providerSuspect) };
 }
 
-/** Whether the request succeeded, and only its content or its time missed an expectation. */
-const missedOnlyExpectation = (testCase: JudgedCase): boolean =>
-  dataNumber(testCase, 'status') < 300 && failedWith(testCase, 'unmet-expectation', 'differs', 'too-slow');
+/** A time-out while waiting for a response is no failed connection. The endpoint may just be slower than the spec allows. */
+function hasConnectionError(test: JudgedCase): boolean {
+  const errorClass = dataString(test, 'class') ?? '';
+  const timedOutAfterConnecting = isTimeout(errorClass) && errorClass !== 'connect-timeout';
+  return failedWith(test, 'no-answer') && !timedOutAfterConnecting;
+}
 
-/** Splits the failures in two, if some nodes reject the request and all others only miss an expectation. The rejecting nodes get a scope. */
+/** Blames the nodes if every failure is a failed connection. A test through the balancer gets the balancer's error, so it need not be one. */
+function scopeOfConnectionErrors(failures: readonly JudgedCase[]): FailureScope | undefined {
+  const nodes = unique(failures.filter(hasConnectionError).flatMap(nodesOfFailedStep));
+  const hasNoOtherErrors = failures.every((failure) => hasConnectionError(failure) || isThroughBalancer(failure));
+  return nodes.length > 0 && hasNoOtherErrors ? { kind: 'no-response', suspects: nodes.map(nodeSuspect) } : undefined;
+}
+
+const NO_IDENTITY = '';
+const identityOf = ({ cell }: JudgedCase): string => cell.identity ?? NO_IDENTITY;
+
+/** Blames an identity if the spec passes, but only for other identities. */
+function scopeOfIdentity(identity: string, failures: readonly JudgedCase[], tests: readonly JudgedCase[]): FailureScope | undefined {
+  if (identity === NO_IDENTITY) return undefined;
+  const passingIdentities = tests.filter(isPassedCase).map(identityOf);
+  const passesOnlyForOthers = passingIdentities.length > 0 && !passingIdentities.includes(identity);
+  if (!passesOnlyForOthers || looksRandom(failures, tests)) return undefined;
+  return { kind: 'identity', suspects: [{ factor: 'identity', level: identity }] };
+}
+
+/** True if the request succeeded, and only its content or its time missed an expectation. */
+const missedOnlyExpectation = (test: JudgedCase): boolean =>
+  dataNumber(test, 'status') < 300 && failedWith(test, 'unmet-expectation', 'differs', 'too-slow');
+
+/**
+ * Finds a bad node that a wrong spec would hide. It splits the failures in two, if some nodes reject the request and the others only miss
+ * an expectation. Returns undefined if they do not split like that.
+ *
+ * @example A spec gets 200 with unexpected content on aisbf-1 and aisbf-2, and 403 on aisbf-3. Only the 403 gets a scope, which is aisbf-3.
+ */
 function splitOffRejectingNodes(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly ScopedFailures[] | undefined {
   const [accepted, rejected] = partition(failures, missedOnlyExpectation);
-  // A provider may fail, or go into cooldown, between the calls of two nodes.
-  if (accepted.length === 0 || rejected.every((failure) => failedWith(failure, ...PROVIDER_ERRORS))) return undefined;
-  const rejectedScope = scopeAmongTargets(rejected, [...passes, ...accepted]);
-  const acceptedScope = scopeAmongTargets(accepted, passes);
+  // A provider may begin to fail between the calls of two nodes, so its errors show no difference between the nodes.
+  const hasOnlyProviderErrors = rejected.every((failure) => failedWith(failure, ...PROVIDER_ERRORS));
+  if (accepted.length === 0 || hasOnlyProviderErrors) return undefined;
+  const rejectedScope = scopeByComparison(rejected, [...passes, ...accepted]);
+  const acceptedScope = scopeByComparison(accepted, passes);
   if (rejectedScope?.kind !== 'node' || acceptedScope !== undefined) return undefined;
   return [
     { failures: rejected, scope: { ...rejectedScope, kind: 'differently' } },
@@ -134,22 +144,24 @@ function splitOffRejectingNodes(failures: readonly JudgedCase[], passes: readonl
   ];
 }
 
-/** Groups the failures of a spec by the component with which they correlate. `tests` has all tests of the spec. */
+/**
+ * Groups the failures of a spec by the component that they depend on. Each identity is judged separately, because its rights and routes
+ * may differ from those of the others. The first scope that fits wins.
+ *
+ * @param tests all tests of the spec
+ * @example A spec fails for admin only on aisbf-2, and for alice on every node. The two scopes are the node aisbf-2 and the identity alice.
+ */
 export function scopesOf(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly ScopedFailures[] {
-  const NO_IDENTITY = '';
-  const identityOf = ({ cell }: JudgedCase): string => cell.identity ?? NO_IDENTITY;
-  const passes = groupedBy(tests.filter(isPassedCase), identityOf);
-  return [...groupedBy(failures, identityOf)].flatMap(([identity, identityFailures]) => {
-    const split = splitOffRejectingNodes(identityFailures, passes.get(identity) ?? []);
+  const passesByIdentity = groupedBy(tests.filter(isPassedCase), identityOf);
+  return [...groupedBy(failures, identityOf)].flatMap(([identity, ownFailures]) => {
+    const ownPasses = passesByIdentity.get(identity) ?? [];
+    const split = splitOffRejectingNodes(ownFailures, ownPasses);
     if (split !== undefined) return split;
-    const onlyOtherIdentitiesPass =
-      identity !== NO_IDENTITY && !passes.has(identity) && passes.size > 0 && !isShownToBeChance(identityFailures, tests);
-    const byIdentity: FailureScope | undefined = onlyOtherIdentitiesPass
-      ? { kind: 'identity', suspects: [{ factor: 'identity', level: identity }] }
-      : undefined;
-    return {
-      failures: identityFailures,
-      scope: scopeAmongTargets(identityFailures, passes.get(identity) ?? []) ?? scopeOfErrors(identityFailures) ?? byIdentity,
-    };
+    const scope =
+      scopeByComparison(ownFailures, ownPasses) ??
+      scopeOfProviderErrors(ownFailures) ??
+      scopeOfConnectionErrors(ownFailures) ??
+      scopeOfIdentity(identity, ownFailures, tests);
+    return { failures: ownFailures, scope };
   });
 }

@@ -1,32 +1,62 @@
 import { dataString, failedWith, isPassedCase } from '../../judge/result-queries.js';
-import type { JudgedCase } from '../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { TestResult } from '../../model/test-result.js';
 import { fisherExactPValue, type Rate } from '../../patterns/statistics.js';
 import { timedOut } from '../facts/node-states.js';
 
-/** 3 failed repeats against 6 passed controls meet this limit, and so do 4 against 4. */
-const MAX_CHANCE = 0.025;
+// A model may give one wrong reply on any node. To tell a bad node from bad luck, a run repeats the failed tests of a spec, and some of
+// its passed tests as controls. The attempts of a test are its first result and its repeats. It counts as failed if any attempt failed.
 
-/** A model may answer differently each time, and one request may be late by chance. Neither shows a fault of the infrastructure. */
+/** True for a failure that a healthy cluster can have too: the model completed the chat but replied differently, or one request was late. */
 export const mayVary = (test: JudgedCase): boolean => dataString(test, 'meaning') === 'completed' || failedWith(test, 'too-slow');
 
+/** True for a failure that one attempt does not prove: one that may vary, or a time-out. */
 export const mayBeChance = (test: JudgedCase): boolean => mayVary(test) || timedOut(test);
 
-const repeatsOf = ({ repeats = [] }: JudgedCase) => repeats.filter(({ status }) => status !== 'not-evaluated');
+function evaluatedRepeatsOf({ repeats = [] }: JudgedCase): readonly TestResult[] {
+  return repeats.filter(({ status }) => status !== 'not-evaluated');
+}
 
 /** Returns the tests, and each repeat as a test of its own. */
-export const attemptsOf = (tests: readonly JudgedCase[]): readonly JudgedCase[] =>
-  tests.flatMap((test) => [test, ...repeatsOf(test).map((verdict) => ({ ...test, verdict }))]);
+export function attemptsOf(tests: readonly JudgedCase[]): readonly JudgedCase[] {
+  return tests.flatMap((test) => {
+    const repeats = evaluatedRepeatsOf(test).map((result) => ({ ...test, verdict: result }));
+    return [test, ...repeats];
+  });
+}
 
+/** Counts the repeats of these tests, and how many of them failed. The first attempts are not counted. */
 export function rateOfRepeats(tests: readonly JudgedCase[]): Rate {
-  const repeats = tests.flatMap(repeatsOf);
+  const repeats = tests.flatMap(evaluatedRepeatsOf);
   return { failed: repeats.filter(({ status }) => status === 'fail').length, of: repeats.length };
 }
 
+/** Counts the rounds of one kind in which the run has repeated a test: as it is (`unchanged`), or sent to each member of its rotation. */
+export function countRounds({ record }: RunView, test: JudgedCase, kind: 'unchanged' | 'on-members'): number {
+  const roundsOfTest = (record.repeated ?? []).filter(({ cells }) => cells.includes(test.id));
+  const unchangedCount = roundsOfTest.filter(({ unchanged }) => unchanged).length;
+  return kind === 'unchanged' ? unchangedCount : roundsOfTest.length - unchangedCount;
+}
+
+/** True if the test passed in some of its attempts. */
 export const failsSometimes = ({ attempts }: JudgedCase): boolean => attempts !== undefined && attempts.failed < attempts.of;
 
-/** True for a control that failed when it was repeated. */
-export const passedAtFirst = (test: JudgedCase): boolean => test.attempts?.failed === rateOfRepeats([test]).failed && !isPassedCase(test);
+/** True for a control that passed at first, and failed when it was repeated: all of its failed attempts are repeats. */
+export const failedOnlyInRepeats = (test: JudgedCase): boolean =>
+  !isPassedCase(test) && test.attempts?.failed === rateOfRepeats([test]).failed;
 
-/** True if the repeats separate these failures from the passed tests. The first results chose the suspect, so they do not count. */
-export const isConfirmed = (failures: readonly JudgedCase[], tests: readonly JudgedCase[]): boolean =>
-  !failures.some(passedAtFirst) && fisherExactPValue(rateOfRepeats(failures), rateOfRepeats(tests.filter(isPassedCase))) <= MAX_CHANCE;
+const SIGNIFICANCE_LEVEL = 0.025;
+
+/**
+ * Decides by Fisher's exact test whether the failed tests fail more often in their repeats than the passed tests do. The first attempts
+ * chose which tests are on which side, so counting them would bias the result.
+ *
+ * @example 3 of 3 repeats fail on aisbf-2, and none of 6 on the other nodes: p = 1/84, which confirms it. Against only 3 passed repeats,
+ * p = 1/20, which does not.
+ */
+export function isConfirmedByRepeats(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): boolean {
+  // If a control has failed too, the failure does not depend on what sets the two sides apart.
+  if (failures.some(failedOnlyInRepeats)) return false;
+  const controls = tests.filter(isPassedCase);
+  return fisherExactPValue(rateOfRepeats(failures), rateOfRepeats(controls)) <= SIGNIFICANCE_LEVEL;
+}

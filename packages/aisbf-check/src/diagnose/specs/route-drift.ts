@@ -2,25 +2,36 @@ import { isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { nodesOfFailedStep, specOfCase } from '../facts/spec-cases.js';
 
-/** A test through the balancer lists the members of all nodes, so it cannot show which node differs. */
-const isDirect = ({ cell }: JudgedCase): boolean => cell.entry === 'direct';
+const goesStraightToNode = ({ cell }: JudgedCase): boolean => cell.entry === 'direct';
 
-const membersOf = ({ factors }: JudgedCase): string | undefined => factors.candidates?.toSorted().join() ?? factors.provider;
+/** Returns the providers (members) that the test's route has on its node, as a comparable text such as "alpha,beta". */
+const membersKeyOf = ({ factors }: JudgedCase): string | undefined => factors.candidates?.toSorted().join() ?? factors.provider;
 
+/** A test lists the providers of all its steps together, so they are the members of a route only if the spec calls just one. */
 function callsOneRoute(view: RunView, test: JudgedCase): boolean {
   const steps = specOfCase(view, test)?.steps ?? [];
-  return unique(steps.flatMap(({ action }) => (action.kind === 'chat' ? action.model : []))).length === 1;
+  const models = steps.flatMap(({ action }) => (action.kind === 'chat' ? action.model : []));
+  return unique(models).length === 1;
 }
 
-/** Returns the nodes on which a spec fails, if its route has other members there than on each node where it passes. */
+/** True if the same identity passes on some node, and the route is known to have other members on every such node. */
+function hasOtherMembersThanPasses(failure: JudgedCase, passes: readonly JudgedCase[]): boolean {
+  const failingMembers = membersKeyOf(failure);
+  const comparablePasses = passes.filter(({ cell }) => cell.identity === failure.cell.identity);
+  if (failingMembers === undefined || comparablePasses.length === 0) return false;
+  return comparablePasses.map(membersKeyOf).every((members) => members !== undefined && members !== failingMembers);
+}
+
+/**
+ * Returns the nodes on which a spec fails, if their configuration of its route has drifted from that of the nodes where it passes.
+ *
+ * @param tests all tests of the spec
+ * @example A rotation has alpha on aisbf-1 and aisbf-2, but beta on aisbf-3. A spec that fails only on aisbf-3 gives `['aisbf-3']`.
+ */
 export function nodesWithOtherMembers(view: RunView, failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly string[] {
-  const passes = tests.filter(isDirect).filter(isPassedCase);
-  const hasOtherMembers = (failure: JudgedCase): boolean => {
-    const members = membersOf(failure);
-    const passing = passes.filter(({ cell }) => cell.identity === failure.cell.identity).map(membersOf);
-    return members !== undefined && passing.length > 0 && passing.every((other) => other !== undefined && other !== members);
-  };
-  const direct = failures.filter(isDirect);
-  const followsMembers = direct.every((failure) => callsOneRoute(view, failure) && hasOtherMembers(failure));
-  return followsMembers ? unique(direct.flatMap(nodesOfFailedStep)) : [];
+  // A test through the balancer lists the members of all nodes, so it cannot show which node differs.
+  const directFailures = failures.filter(goesStraightToNode);
+  const directPasses = tests.filter(goesStraightToNode).filter(isPassedCase);
+  const hasDrifted = directFailures.every((failure) => callsOneRoute(view, failure) && hasOtherMembersThanPasses(failure, directPasses));
+  return hasDrifted ? unique(directFailures.flatMap(nodesOfFailedStep)) : [];
 }

@@ -4,51 +4,73 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { casesBySpec } from '../facts/spec-cases.js';
 import { balancerSuspect, nodeSuspect, providerSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { cachedResponseOf } from './cached-responses.js';
-import { providersAtFault } from './equal-requests.js';
+import { providersAtFault } from './compare-providers.js';
 import { type FailureScope, type ScopedFailures, scopesOf } from './failure-scope.js';
 import { nodesWithOtherMembers } from './route-drift.js';
 
-/** A spec may fail on the nodes for a reason of its own, so any spec that got the same copy serves as the control. */
-function passesOnNodes(view: RunView, failures: readonly JudgedCase[]): boolean {
-  const ids = new Set(failures.map((failure) => cachedResponseOf(view, failure)?.id));
-  return [...casesBySpec(view).values()].some(
-    (tests) =>
-      tests.some((test) => isPassedCase(test) && test.cell.entry === 'direct') &&
-      tests.some((test) => ids.has(cachedResponseOf(view, test)?.id)),
-  );
+// The scope of a spec's failures is the component that they depend on, such as one node. `scopesOf` finds it from the tests of that spec
+// alone. This file adds what the rest of the run shows: cached responses, and the replies that other specs got to the same request.
+
+/**
+ * True if a spec that got one of these cached responses passes when it is sent straight to a node. Any such spec will do, because the spec
+ * of these failures may fail on the nodes for an unrelated reason.
+ */
+function passesWithoutBalancer(view: RunView, failures: readonly JudgedCase[]): boolean {
+  const cachedIds = new Set(failures.map((failure) => cachedResponseOf(view, failure)?.id));
+  const gotSameResponse = (test: JudgedCase): boolean => cachedIds.has(cachedResponseOf(view, test)?.id);
+  const passedOnNode = (test: JudgedCase): boolean => isPassedCase(test) && test.cell.entry === 'direct';
+  return [...casesBySpec(view).values()].some((tests) => tests.some(passedOnNode) && tests.some(gotSameResponse));
 }
 
-function cacheScope(view: RunView, failures: readonly JudgedCase[], tests: readonly JudgedCase[]): FailureScope {
-  const isOnlyThroughBalancer =
-    failures.flatMap((failure) => dataStrings(failure, 'failedOn')).every((target) => target === 'balancer') &&
-    passesOnNodes(view, failures);
-  if (isOnlyThroughBalancer) return { kind: 'balancer-cache', suspects: [balancerSuspect] };
-  const nodes = scopesOf(failures, tests)[0]?.scope?.suspects.filter(({ factor }) => factor === 'node') ?? [];
+/** Decides whose cache returned the responses: that of the balancer, that of some nodes, or else one that the whole cluster shares. */
+function scopeOfCachedResponses(view: RunView, failures: readonly JudgedCase[], tests: readonly JudgedCase[]): FailureScope {
+  const failingTargets = failures.flatMap((failure) => dataStrings(failure, 'failedOn'));
+  const failsOnlyThroughBalancer = failingTargets.every((target) => target === 'balancer');
+  if (failsOnlyThroughBalancer && passesWithoutBalancer(view, failures)) return { kind: 'balancer-cache', suspects: [balancerSuspect] };
+  const [firstGroup] = scopesOf(failures, tests);
+  const suspects = firstGroup?.scope?.suspects ?? [];
+  const nodes = suspects.filter(({ factor }) => factor === 'node');
   return { kind: 'cache', suspects: nodes.length > 0 ? nodes : [wholeClusterSuspect] };
 }
 
-/** A route chooses a member for each chat, so the wrong answers of one member may seem to follow a node or the balancer. */
-const mayFollowProvider = (scope: FailureScope | undefined): boolean =>
-  scope === undefined || scope.kind === 'may-vary' || scope.kind === 'balancer';
+/**
+ * A rotation chooses a provider for each chat, so one bad provider may hit a single node (`may-vary`) or the balancer by chance.
+ * These scopes therefore give way to evidence against a provider.
+ */
+function isWeakScope(scope: FailureScope | undefined): boolean {
+  if (scope === undefined) return true;
+  return scope.kind === 'may-vary' || scope.kind === 'balancer';
+}
 
-function byMembers(view: RunView, { failures, scope }: ScopedFailures, tests: readonly JudgedCase[]): readonly ScopedFailures[] {
-  const drifted = nodesWithOtherMembers(view, failures, tests);
-  if (drifted.length > 0) return [{ failures, scope: { kind: 'node', suspects: drifted.map(nodeSuspect) } }];
-  if (!mayFollowProvider(scope)) return [{ failures, scope }];
-  return [...groupedBy(failures, (failure) => providersAtFault(view, failure).join()).values()].map((group) => {
-    const providers = group[0] === undefined ? [] : providersAtFault(view, group[0]);
-    return { failures: group, scope: providers.length === 0 ? scope : { kind: 'provider', suspects: providers.map(providerSuspect) } };
+/** Regroups the failures by the providers that are shown to reply wrongly. Failures without such a provider keep their scope. */
+function regroupByProvider(view: RunView, { failures, scope }: ScopedFailures): readonly ScopedFailures[] {
+  const groups = groupedBy(failures, (failure) => providersAtFault(view, failure).join());
+  return [...groups.values()].map((group) => {
+    const [example] = group;
+    const providers = example === undefined ? [] : providersAtFault(view, example);
+    if (providers.length === 0) return { failures: group, scope };
+    return { failures: group, scope: { kind: 'provider', suspects: providers.map(providerSuspect) } };
   });
 }
 
+function refineScope(view: RunView, scoped: ScopedFailures, tests: readonly JudgedCase[]): readonly ScopedFailures[] {
+  const { failures, scope } = scoped;
+  // If the route has other providers on the failing nodes than elsewhere, the configuration of those nodes is at fault, and no provider.
+  const driftedNodes = nodesWithOtherMembers(view, failures, tests);
+  if (driftedNodes.length > 0) return [{ failures, scope: { kind: 'node', suspects: driftedNodes.map(nodeSuspect) } }];
+  return isWeakScope(scope) ? regroupByProvider(view, scoped) : [scoped];
+}
+
 /**
- * Groups the failures of one spec by what they follow: a cache, what its own tests show, or a provider that other specs single out.
+ * Groups the failures of one spec by the component that they depend on, using all results of the run.
+ *
  * @param tests all tests of the spec
+ * @example A spec for `beta/m` fails on every node, so its own tests point to nothing. Another spec sends the same request to `alpha/m`
+ * and passes. The scope is then the provider beta.
  */
 export function scopesAcrossSpecs(view: RunView, failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly ScopedFailures[] {
   const [cached, fresh] = partition(failures, (failure) => cachedResponseOf(view, failure) !== undefined);
-  return [
-    ...(cached.length === 0 ? [] : [{ failures: cached, scope: cacheScope(view, cached, tests) }]),
-    ...scopesOf(fresh, tests).flatMap((scoped) => byMembers(view, scoped, tests)),
-  ];
+  const freshGroups = scopesOf(fresh, tests).flatMap((scoped) => refineScope(view, scoped, tests));
+  if (cached.length === 0) return freshGroups;
+  return [{ failures: cached, scope: scopeOfCachedResponses(view, cached, tests) }, ...freshGroups];
 }

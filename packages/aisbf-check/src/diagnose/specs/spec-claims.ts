@@ -1,162 +1,155 @@
-import { uniqBy } from 'es-toolkit';
-import { dataNumber, dataString, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
+import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import type { CaseId } from '../../model/case-id.js';
-import { suspectsName } from '../../model/fingerprint.js';
 import { makeClaim } from '../claims/make-claim.js';
-import { itemFailuresWithoutControl, itemsAsSpecs } from '../facts/consistency-items.js';
 import { decisiveExchange } from '../facts/exchanges.js';
-import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
+import { specOfCase } from '../facts/spec-cases.js';
 import { suspectsLocationPhrase } from '../phrases/counts-sentence.js';
-import { repeatRequestCommand } from '../phrases/failed-request.js';
-import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 import { cachedResponseOf } from './cached-responses.js';
-import { hasWrongReply, possibleServingProviders } from './equal-requests.js';
-import { answerFacts, cacheFacts, repeatFacts } from './failure-facts.js';
-import type { FailureScope, ScopedFailures } from './failure-scope.js';
+import type { Clue } from './clue.js';
+import { cacheFacts, expectationFacts, providerFacts, repeatFacts } from './failure-facts.js';
+import { type FailureScope, isCacheScope } from './failure-scope.js';
+import { nextCommand } from './next-command.js';
 import { failsSometimes } from './repeat-counts.js';
 import { cluesOf } from './response-clues.js';
-import { scopesAcrossSpecs } from './scope-across-specs.js';
+import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
+
+// A claim is a proposed finding. This file builds the two kinds of claim about specs, the tests that users write in YAML:
+// - with a scope, which is the component that the failures depend on: `Spec "a" fails on aisbf-2`
+// - without a scope, so that the spec itself is the suspect: `Spec "a" fails`
+// A claim gets its title and advice from a list of variants, in which a later variant overrides an earlier one.
 
 const RULE = 'specs';
-const MAX_FACTS = 4;
-/** A longer curl command, as for a long prompt, would fill the screen. */
-export const MAX_COMMAND_LENGTH = 800;
-/** A title shortens the name of a spec only beyond this length. */
-const MAX_NAME_LENGTH = 80;
 
-function answerVariantOf(view: RunView, failures: readonly JudgedCase[], kind: FailureScope['kind']) {
-  const isEmptyAnswer = (failure: JudgedCase): boolean => decisiveExchange(view, failure)?.reading.meaning.isEmpty === true;
-  if (kind === 'cache' && failures.every((failure) => cachedResponseOf(view, failure)?.isKnownLimit)) return 'cache-key';
-  if (kind === 'cache' && failures.every((failure) => cachedResponseOf(view, failure)?.ageMs !== undefined)) return 'old-answer';
-  if (kind === 'provider-error' && failures.every(isEmptyAnswer)) return 'empty-answer';
-  return kind === 'node' && failures.every((failure) => hasWrongReply(view, failure)) ? 'completions' : undefined;
-}
+export const isSpecClaim = ({ rule }: Claim): boolean => rule === RULE;
+
+const specNameOf = ({ cell }: JudgedCase): string | undefined => cell.part;
+
+const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => unique(failures.flatMap((test) => specNameOf(test) ?? []));
+
+/** A title cuts the name of a spec to this many characters. */
+const MAX_NAME_LENGTH = 80;
 
 function shortened(name: string): string {
   const characters = [...name];
   return characters.length <= MAX_NAME_LENGTH ? name : `${characters.slice(0, MAX_NAME_LENGTH - 1).join('')}…`;
 }
 
-export const isSpecClaim = ({ rule }: Claim): boolean => rule === RULE;
+/** A clue is a hint in the responses, such as a reply that was cut off. The strongest is first, and its variant must come last to win. */
+const variantsOfClues = (clues: readonly Clue[]) => clues.map(({ variant }) => variant).toReversed();
 
-const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => unique(failures.flatMap(({ cell }) => cell.part ?? []));
+/** Returns the values that the clues supply for placeholders in the title and the advice. */
+const valuesOfClues = (clues: readonly Clue[]) => Object.fromEntries(clues.flatMap(({ values = {} }) => Object.entries(values)));
 
-const locationOf = (testCase: JudgedCase): string => `${dataString(testCase, 'file')}:${dataNumber(testCase, 'line')}`;
-
-export const failureFact = (testCase: JudgedCase): string =>
-  dataString(testCase, 'file') === '' ? testCase.verdict.reason : `${locationOf(testCase)}: ${testCase.verdict.reason}`;
-
-/** Each failed line of a spec file gets one fact, with the first response as its example. */
-function factsOf(failures: readonly JudgedCase[]): readonly string[] {
-  const examples = uniqBy(failures, (testCase) => `${testCase.cell.part} ${locationOf(testCase)} ${testCase.verdict.code}`);
-  const facts = unique(examples.map(failureFact));
-  return facts.length <= MAX_FACTS ? facts : [...facts.slice(0, MAX_FACTS), `${facts.length} expectations fail in total`];
+/** Returns the value of the placeholder `answerers`: the providers that may have served these tests. */
+function servingProvidersText(view: RunView, failures: readonly JudgedCase[]): string {
+  const providers = failures.flatMap((failure) => possibleServingProviders(view, failure));
+  return joinAllNames(unique(providers));
 }
 
-function nextCommand(view: RunView, failures: readonly JudgedCase[]): string {
-  const testCase = failures.find(({ cell }) => cell.entry === 'direct') ?? failures[0];
-  const decisiveKey = testCase?.verdict.evidence[0];
-  const request = decisiveKey === undefined ? undefined : view.seen.get(decisiveKey)?.question;
-  const steps = testCase === undefined ? [] : (specOfCase(view, testCase)?.steps ?? []);
-  // A request cannot be repeated by itself if it needs an earlier step, a cleanup or the cookies of a session (`jar`).
-  const isRepeatable = request?.kind === 'http' && steps.length === 1 && request.effect !== 'mutates' && request.jar === undefined;
-  const ranOnOneMachine = view.vantages === undefined;
-  const command = isRepeatable && ranOnOneMachine ? repeatRequestCommand(view, request) : undefined;
-  return command !== undefined && command.length <= MAX_COMMAND_LENGTH
-    ? command
-    : rerunDiagnoseCommand(view, { spec: testCase?.cell.part ?? '' });
+/** Returns what both kinds of claim have: the lines of evidence (`facts`), the command to run next, and the tests that they explain. */
+function commonParts(view: RunView, failures: readonly JudgedCase[], clues: readonly Clue[], sourceFacts: readonly string[]) {
+  const clueFacts = clues.flatMap(({ facts }) => facts);
+  return {
+    facts: [...clueFacts, ...repeatFacts(view, failures), ...sourceFacts, ...expectationFacts(failures)],
+    next: nextCommand(view, failures),
+    explains: failures,
+    // The finding is only a warning if the user gave all its specs `severity: warning`.
+    isHarmless: failures.every((test) => specOfCase(view, test)?.severity === 'warning'),
+  };
 }
 
-const isCache = (scope: FailureScope | undefined): boolean => scope?.kind === 'cache' || scope?.kind === 'balancer-cache';
-
-function factsOfScope(view: RunView, failures: readonly JudgedCase[], scope: FailureScope | undefined): readonly string[] {
-  if (isCache(scope)) return cacheFacts(view, failures);
-  return scope === undefined || scope.kind === 'provider' ? answerFacts(view, failures) : [];
-}
-
-/** A variant of the finding `spec-fails`, with the values of its texts. */
+/** A variant of the finding `spec-fails` that the caller chooses, with the values for its placeholders. */
 interface Wording {
   readonly variant: string;
   readonly values: Readonly<Record<string, string>>;
 }
 
-function claimFor(view: RunView, failures: readonly JudgedCase[], scope: FailureScope | undefined, wording?: Wording): Claim {
-  const [name = '', ...otherNames] = specNamesOf(failures);
-  const clues = isCache(scope) ? [] : cluesOf(view, failures, scope === undefined || scope.kind === 'provider');
-  // A later variant overrides an earlier one, so the strongest clue comes last.
-  const clueVariants = clues.map(({ variant }) => variant).toReversed();
-  const clueValues = Object.fromEntries(clues.flatMap(({ values = {} }) => Object.entries(values)));
-  const answerers = joinAllNames(unique(failures.flatMap((failure) => possibleServingProviders(view, failure))));
-  const commonFields = {
-    facts: [
-      ...clues.flatMap(({ facts }) => facts),
-      ...repeatFacts(view, failures),
-      ...factsOfScope(view, failures, scope),
-      ...factsOf(failures),
-    ],
-    next: nextCommand(view, failures),
-    explains: failures,
-    isHarmless: failures.every((testCase) => specOfCase(view, testCase)?.severity === 'warning'),
-  };
-  if (scope === undefined) {
-    const variants = [wording?.variant ?? (failures.some(failsSometimes) ? 'varies' : undefined), ...clueVariants];
-    const finding = {
+function claimAgainstSpec(view: RunView, failures: readonly JudgedCase[], wording: Wording | undefined): Claim {
+  const [name = ''] = specNamesOf(failures);
+  const clues = cluesOf(view, failures, { withDroppedParts: true });
+  const defaultVariant = failures.some(failsSometimes) ? 'varies' : undefined;
+  return makeClaim(RULE, {
+    ...commonParts(view, failures, clues, providerFacts(view, failures)),
+    finding: {
       id: 'spec-fails',
-      variants,
-      values: { name: shortened(name), answerers, ...wording?.values, ...clueValues },
-    } as const;
-    return makeClaim(RULE, { ...commonFields, finding, suspects: [{ factor: 'spec', level: name }] });
-  }
-  const titleStart = otherNames.length === 0 ? `Spec "${shortened(name)}" fails` : `${otherNames.length + 1} specs fail`;
-  const { kind, suspects, rivals = [] } = scope;
-  const where = suspects.every(({ factor }) => factor === 'node' || factor === 'entry') ? ` ${suspectsLocationPhrase(suspects)}` : '';
-  const finding = {
-    id: 'spec-fails-on-component',
-    variants: [kind, answerVariantOf(view, failures, kind), ...clueVariants],
-    values: {
-      ...clueValues,
-      specsFail: titleStart,
-      specsFailWhere: titleStart + where,
-      answerers,
-      anySuspect: suspects.map(({ level }) => `"${level}"`).join(' or '),
+      variants: [wording?.variant ?? defaultVariant, ...variantsOfClues(clues)],
+      values: { name: shortened(name), answerers: servingProvidersText(view, failures), ...wording?.values, ...valuesOfClues(clues) },
     },
-  } as const;
-  const claim = makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
-  // Without its repeats, the finding would have named the spec.
-  const restsOnRepeats = kind === 'node' && failures.some(({ repeats }) => repeats !== undefined);
-  return restsOnRepeats ? { ...claim, replaced: claimsWithoutScope(view, failures) } : claim;
-}
-
-/** Returns one claim for each spec, which blames no component. */
-export const claimsWithoutScope = (view: RunView, failures: readonly JudgedCase[], wording?: Wording): readonly Claim[] =>
-  [...groupedBy(failures, ({ cell }) => cell.part).values()].map((ofSpec) => claimFor(view, ofSpec, undefined, wording));
-
-const groupKeyOf = ({ failures, scope }: ScopedFailures): string =>
-  scope === undefined ? `spec ${failures[0]?.cell.part}` : `${isCache(scope)} ${suspectsName(scope.suspects)}`;
-
-/** There is one claim for each component with which failures correlate, and one for each spec whose failures correlate with none. */
-export function claimsForFailedTests(view: RunView, isOpen: (testCase: JudgedCase) => boolean): readonly Claim[] {
-  const scoped = [...casesBySpec(view).values()].flatMap((tests) => {
-    const failures = tests.filter((testCase) => isFailedCase(testCase) && isOpen(testCase));
-    return failures.length === 0 ? [] : scopesAcrossSpecs(view, failures, tests);
-  });
-  return [...groupedBy(scoped, groupKeyOf).values()].flatMap((group) => {
-    const scopes = group.flatMap(({ scope }) => scope ?? []);
-    // The scope `may-vary` rests only on a model's output or on timing, so any other scope is preferred.
-    const scope = scopes.find(({ kind }) => kind !== 'may-vary') ?? scopes[0];
-    const failures = group.flatMap((scoped) => scoped.failures);
-    const claim = claimFor(view, failures, scope);
-    // A provider is not charged with a response that the node composed. Waivers and baselines may still name it.
-    const isOfNodes =
-      scope?.suspects.some(({ factor }) => factor === 'provider') && cluesOf(view, failures, true).some(({ isOfNode }) => isOfNode);
-    return isOfNodes ? claimsWithoutScope(view, failures).map((unscoped) => ({ ...unscoped, replaced: [claim] })) : claim;
+    suspects: [{ factor: 'spec', level: name }],
   });
 }
 
-export const claimsForSpecs = (view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] => [
-  ...claimsForFailedTests(view, ({ id }) => !explained.has(id)),
-  ...claimsForFailedTests(itemsAsSpecs(view), ({ id }) => !explained.has(id) && itemFailuresWithoutControl(view).has(id)),
-];
+/**
+ * Returns one claim for each spec among the failures. It names the spec, and blames no component.
+ *
+ * @example `Spec "a" fails`, `Spec "a" fails intermittently`, or with a clue `Spec "a" fails with a cut-off reply`
+ */
+export function claimsWithoutScope(view: RunView, failures: readonly JudgedCase[], wording?: Wording): readonly Claim[] {
+  const failuresBySpec = groupedBy(failures, specNameOf);
+  return [...failuresBySpec.values()].map((ofSpec) => claimAgainstSpec(view, ofSpec, wording));
+}
+
+/** Returns a variant with more specific advice than the scope's own, if all failures fit it. */
+function specificVariantOf(view: RunView, failures: readonly JudgedCase[], { kind }: FailureScope) {
+  if (kind === 'cache') {
+    const responses = failures.map((failure) => cachedResponseOf(view, failure));
+    if (responses.every((cached) => cached?.differsOnlyInAttachments)) return 'cache-key';
+    if (responses.every((cached) => cached?.ageMs !== undefined)) return 'old-answer';
+  }
+  const hasEmptyReply = (failure: JudgedCase): boolean => decisiveExchange(view, failure)?.reading.meaning.isEmpty === true;
+  if (kind === 'provider-error' && failures.every(hasEmptyReply)) return 'empty-answer';
+  // If a node completes the chats but gets wrong replies, the advice points to its route and providers, and not to its database.
+  if (kind === 'node' && failures.every((failure) => hasWrongReply(view, failure))) return 'completions';
+  return undefined;
+}
+
+/** Returns the phrases from which each variant builds its title, such as "2 specs fail" and "2 specs fail on aisbf-2". */
+function titlePhrases(failures: readonly JudgedCase[], { suspects }: FailureScope) {
+  const [name = '', ...otherNames] = specNamesOf(failures);
+  const specsFail = otherNames.length === 0 ? `Spec "${shortened(name)}" fails` : `${otherNames.length + 1} specs fail`;
+  // Only a node or the balancer (`entry`) is a place where a spec can fail.
+  const arePlaces = suspects.every(({ factor }) => factor === 'node' || factor === 'entry');
+  return { specsFail, specsFailWhere: arePlaces ? `${specsFail} ${suspectsLocationPhrase(suspects)}` : specsFail };
+}
+
+/** Returns the clues for a scope, and the facts about where the responses came from. */
+function evidenceOfScope(view: RunView, failures: readonly JudgedCase[], scope: FailureScope) {
+  // A cached response was written for another request, so it holds no clue about this one.
+  if (isCacheScope(scope)) return { clues: [], sourceFacts: cacheFacts(view, failures) };
+  // Whether AISBF drops a part of a request, such as its tools, can depend on the provider, but not on a node or an identity.
+  if (scope.kind !== 'provider') return { clues: cluesOf(view, failures), sourceFacts: [] };
+  return { clues: cluesOf(view, failures, { withDroppedParts: true }), sourceFacts: providerFacts(view, failures) };
+}
+
+/**
+ * Returns one claim that blames the scope's component for all these failures.
+ *
+ * @example `Spec "a" fails on aisbf-2`, `2 specs fail with provider beta`, `Spec "a" fails with the balancer's cache`
+ */
+export function claimWithScope(view: RunView, failures: readonly JudgedCase[], scope: FailureScope): Claim {
+  const { kind, suspects, rivals = [] } = scope;
+  const { clues, sourceFacts } = evidenceOfScope(view, failures, scope);
+  const claim = makeClaim(RULE, {
+    ...commonParts(view, failures, clues, sourceFacts),
+    finding: {
+      id: 'spec-fails-on-component',
+      variants: [kind, specificVariantOf(view, failures, scope), ...variantsOfClues(clues)],
+      values: {
+        ...valuesOfClues(clues),
+        ...titlePhrases(failures, scope),
+        answerers: servingProvidersText(view, failures),
+        anySuspect: suspects.map(({ level: name }) => `"${name}"`).join(' or '),
+      },
+    },
+    suspects,
+    rivals,
+    // Rivals are other components that fit the failures equally well. `aliased` says that the run cannot tell them from the suspects.
+    attribution: rivals.length > 0 ? 'aliased' : 'attributed',
+  });
+  // A run that does not repeat the failed tests cannot single out the node, and reports only `Spec "a" fails`. The user may have waived
+  // that finding. Listing it under `replaced` keeps the waiver valid in a run that does repeat them.
+  const wasRepeated = failures.some(({ repeats }) => repeats !== undefined);
+  return kind === 'node' && wasRepeated ? { ...claim, replaced: claimsWithoutScope(view, failures) } : claim;
+}

@@ -12,90 +12,138 @@ import { casesBySpec } from '../facts/spec-cases.js';
 import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
 import type { Claim } from '../rule.js';
 
-const storedWarnings = z
-  .array(
-    z.object({ line: z.number(), column: z.number(), message: z.string(), cause: z.enum(['call-ids', 'unknown-token']).exactOptional() }),
-  )
-  .catch([]);
+// A spec is a test that the user writes in YAML, and it can pass without testing what its author meant. For example,
+// `json: { error: { not: x } }` holds for any response without a field `error`. Such a line gets a warning, either when the file is
+// loaded or when a test sees the response. This file turns those warnings into findings with the id `spec-unclear`.
 
+/** Two warnings are about the response, and have a cause: its tool calls lack unique ids, or the node did not recognize the token. */
+const causeSchema = z.enum(['call-ids', 'unknown-token']);
+const warningSchema = z.object({ line: z.number(), column: z.number(), message: z.string(), cause: causeSchema.exactOptional() });
+const storedWarnings = z.array(warningSchema).catch([]);
+
+/** Returns the warnings that a test stored in its result. */
 export const warningsIn = ({ data }: JudgedCase['verdict']): readonly SpecWarning[] =>
   'warnings' in data ? storedWarnings.parse(data['warnings']) : [];
 
-/** Returns the warnings of the loader, and one warning for each position that a response called into question. */
-export function warningsOfSpec({ warnings = [] }: Pick<Spec, 'name' | 'warnings'>, cases: readonly JudgedCase[]): readonly SpecWarning[] {
-  const ofResponses = cases.flatMap(({ verdict }) => warningsIn(verdict));
-  return [...warnings, ...uniqBy(ofResponses, ({ line, column }) => `${line}:${column}`)].toSorted((a, b) => a.line - b.line);
+/** Returns the warnings from loading a spec and from running it, by line. A warning that its tests give on 3 nodes is listed once. */
+export function warningsOfSpec(spec: Pick<Spec, 'name' | 'warnings'>, tests: readonly JudgedCase[]): readonly SpecWarning[] {
+  const fromLoading = spec.warnings ?? [];
+  const fromTests = tests.flatMap(({ verdict }) => warningsIn(verdict));
+  const onePerPosition = uniqBy(fromTests, ({ line, column }) => `${line}:${column}`);
+  return [...fromLoading, ...onePerPosition].toSorted((a, b) => a.line - b.line);
 }
 
+function gotUnknownCallerError(view: RunView, test: JudgedCase): boolean {
+  const observations = test.verdict.evidence.flatMap((key) => view.seen.get(key) ?? []);
+  return observations.some(({ question, outcome }) => isUnidentified(interpretResponse(question, outcome).refusal));
+}
+
+/** True if one bad token or one bad node could affect both tests. */
+function sharesTokenOrNode({ cell: test }: JudgedCase, { cell: other }: JudgedCase): boolean {
+  if (other.identity === test.identity) return true;
+  // A test without a node went through the balancer, so any node may have served it.
+  return test.node === undefined || other.node === test.node;
+}
+
+/**
+ * Decides whether a test's warning of an unknown token is redundant, because the same problem made another test fail and is reported there.
+ *
+ * @example A spec expects 403 for alice and passes, but only because aisbf-3 says "Invalid authentication token". If another test of
+ * alice, or another test on aisbf-3, fails with that error, the warning is redundant.
+ */
+function isTokenWarningRedundant(view: RunView, test: JudgedCase): boolean {
+  const warnsOfToken = warningsIn(test.verdict).some(({ cause }) => cause === 'unknown-token');
+  if (!warnsOfToken) return false;
+  const relatedFailures = view.cells.filter((other) => isFailedCase(other) && sharesTokenOrNode(test, other));
+  return relatedFailures.some((failure) => gotUnknownCallerError(view, failure));
+}
+
+interface PlacedWarning extends SpecWarning {
+  readonly specName: string;
+  /** The file and line, such as `app.yaml:2`. For a spec without a file, it is the spec's name. */
+  readonly place: string;
+}
+
+/** A spec that is skipped, or that this run did not select, has no warnings to report. */
+function warningsToReport(view: RunView, spec: Spec): readonly PlacedWarning[] {
+  const tests = casesBySpec(view).get(spec.name);
+  if (tests === undefined || spec.skip !== undefined) return [];
+  const testsToReport = tests.filter((test) => !isTokenWarningRedundant(view, test));
+  return warningsOfSpec(spec, testsToReport).map((warning) => ({
+    ...warning,
+    specName: spec.name,
+    place: spec.file === '' ? spec.name : `${spec.file}:${warning.line}`,
+  }));
+}
+
+/** One line of a spec file with its warnings. It belongs to several specs if it is under `defaults`, or in a template with `each`. */
 interface UnclearLine {
   readonly place: string;
   readonly specs: readonly string[];
   readonly messages: readonly string[];
-  readonly isAboutCallIds: boolean;
-}
-
-/** True if the refusal that this test warns of also failed a test of its node or identity, whose finding then names the cause. */
-function isRefusalReported(view: RunView, { cell, verdict }: JudgedCase): boolean {
-  if (!warningsIn(verdict).some(({ cause }) => cause === 'unknown-token')) return false;
-  return view.cells.some(
-    (other) =>
-      isFailedCase(other) &&
-      (other.cell.identity === cell.identity || cell.node === undefined || other.cell.node === cell.node) &&
-      other.verdict.evidence
-        .flatMap((key) => view.seen.get(key) ?? [])
-        .some(({ question, outcome }) => isUnidentified(interpretResponse(question, outcome).refusal)),
-  );
+  readonly isAboutToolCallIds: boolean;
 }
 
 function unclearLines(view: RunView): readonly UnclearLine[] {
-  const warnings = (view.ctx.cluster.specs ?? []).flatMap((spec) => {
-    const cases = casesBySpec(view).get(spec.name);
-    if (cases === undefined || spec.skip !== undefined) return [];
-    const unreported = cases.filter((testCase) => !isRefusalReported(view, testCase));
-    return warningsOfSpec(spec, unreported).map(({ line, message, cause }) => ({
-      cause,
-      name: spec.name,
-      place: spec.file === '' ? spec.name : `${spec.file}:${line}`,
-      message,
-    }));
-  });
-  return [...groupedBy(warnings, ({ place }) => place)].map(([place, group]) => ({
+  const specs = view.ctx.cluster.specs ?? [];
+  const warnings = specs.flatMap((spec) => warningsToReport(view, spec));
+  const warningsByPlace = groupedBy(warnings, ({ place }) => place);
+  return [...warningsByPlace].map(([place, ofLine]) => ({
     place,
-    specs: uniq(group.map(({ name }) => name)),
-    messages: uniq(group.map(({ message }) => message)),
-    isAboutCallIds: group.every(({ cause }) => cause === 'call-ids'),
+    specs: uniq(ofLine.map(({ specName }) => specName)),
+    messages: uniq(ofLine.map(({ message }) => message)),
+    isAboutToolCallIds: ofLine.every(({ cause }) => cause === 'call-ids'),
   }));
 }
 
+const factsOfLine = ({ place, messages }: UnclearLine): readonly string[] => messages.map((message) => `${place}: ${message}`);
+
+/** Builds the finding for lines that belong to the same specs. Its suspects (`culprits`) are those specs, and it counts no failed test. */
 function findingOf(view: RunView, lines: readonly UnclearLine[]): Finding {
   const { place = '', specs = [] } = lines[0] ?? {};
-  const culprits = specs.map((level): Suspect => ({ factor: 'spec', level }));
-  const facts = lines.flatMap((line) => line.messages.map((message) => `${line.place}: ${message}`));
-  const variant = lines.every(({ isAboutCallIds }) => isAboutCallIds) ? 'call-ids' : undefined;
+  const suspects = specs.map((name): Suspect => ({ factor: 'spec', level: name }));
+  const variant = lines.every(({ isAboutToolCallIds }) => isAboutToolCallIds) ? 'call-ids' : undefined;
+  const firstTests = specs.flatMap((name) => casesBySpec(view).get(name)?.[0] ?? []);
   return {
-    ...describeFinding({ id: 'spec-unclear', variants: [variant], values: { place } }, culprits),
-    culprits,
+    ...describeFinding({ id: 'spec-unclear', variants: [variant], values: { place } }, suspects),
+    culprits: suspects,
     specs,
-    evidence: { inside: { failed: 0, of: 0 }, outside: { failed: 0, of: 0 }, facts },
+    evidence: { inside: { failed: 0, of: 0 }, outside: { failed: 0, of: 0 }, facts: lines.flatMap(factsOfLine) },
     next: rerunDiagnoseCommand(view, { spec: specs[0] ?? '' }),
-    checks: uniq(specs.flatMap((name) => casesBySpec(view).get(name)?.[0]?.cell.check ?? [])),
+    checks: uniq(firstTests.map(({ cell }) => cell.check)),
     attribution: 'attributed',
     rivals: [],
     waived: null,
   };
 }
 
-/** Specs that share a line, through `defaults` or `each`, share one finding. */
-const findingsIn = (view: RunView): readonly Finding[] =>
-  [...groupedBy(unclearLines(view), ({ specs }) => JSON.stringify(specs)).values()].map((lines) => findingOf(view, lines));
+function findingsIn(view: RunView): readonly Finding[] {
+  const linesBySpecs = groupedBy(unclearLines(view), ({ specs }) => JSON.stringify(specs));
+  return [...linesBySpecs.values()].map((lines) => findingOf(view, lines));
+}
 
-export const findingsOfUnclearSpecs = (view: RunView): readonly Finding[] => [
-  ...findingsIn(view),
-  ...findingsIn(itemsAsSpecs(view)).map((finding) => ({ ...finding, checks: [CONSISTENCY_CHECK] })),
-];
+/**
+ * Returns one finding for each set of specs that share unclear lines. The `consistency` entries of the cluster file are shorthand for
+ * specs, so they get such findings too.
+ *
+ * @example Line 2 of app.yaml is an unclear default of the specs a and b. One finding names `app.yaml:2`, and both specs as suspects.
+ */
+export function findingsOfUnclearSpecs(view: RunView): readonly Finding[] {
+  const ofConsistencyEntries = findingsIn(itemsAsSpecs(view)).map((finding) => ({ ...finding, checks: [CONSISTENCY_CHECK] }));
+  return [...findingsIn(view), ...ofConsistencyEntries];
+}
 
-/** True if these specs fail for the dropped field that they were warned of. Any other warning is shown again once they are mended. */
-export function isCoveredByDroppedFieldClaims({ culprits }: Finding, claims: readonly Claim[]): boolean {
-  const failing = claims.filter(({ wording }) => wording?.variants.includes('dropped-field')).flatMap(({ finding }) => finding.culprits);
-  return culprits.every(({ level }) => failing.some((spec) => spec.level === level));
+/**
+ * Decides whether a `spec-unclear` finding can be left out, because each of its specs is already reported as failing for a request field
+ * that AISBF drops. Such a field always gets a warning, which would only repeat the failure. The finding is left out as a whole, so any
+ * other warning in it stays hidden until those specs pass.
+ *
+ * @param claims the proposed findings for failed tests
+ * @example A spec sends `response_format`, which no node passes on, and fails because the reply is no JSON. Only the failure is reported.
+ */
+export function isCoveredByDroppedFieldClaims(unclear: Finding, claims: readonly Claim[]): boolean {
+  const droppedFieldClaims = claims.filter(({ wording }) => wording?.variants.includes('dropped-field'));
+  const suspects = droppedFieldClaims.flatMap(({ finding }) => finding.culprits);
+  const failingSpecs = suspects.map(({ level: name }) => name);
+  return unclear.culprits.every(({ level: name }) => failingSpecs.includes(name));
 }

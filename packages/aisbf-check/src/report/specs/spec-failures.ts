@@ -1,5 +1,5 @@
 import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
-import { MAX_COMMAND_LENGTH } from '../../diagnose/specs/spec-claims.js';
+import { MAX_COMMAND_LENGTH } from '../../diagnose/specs/next-command.js';
 import { toJson } from '../../engine/json.js';
 import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';

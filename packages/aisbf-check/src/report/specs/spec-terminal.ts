@@ -1,4 +1,4 @@
-import { failureFact } from '../../diagnose/specs/spec-claims.js';
+import { failureFact } from '../../diagnose/specs/failure-facts.js';
 import { groupedBy } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';

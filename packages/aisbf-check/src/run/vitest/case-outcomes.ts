@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { once, upperFirst } from 'es-toolkit';
 import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
 import type { Settlement, SettleOptions } from '../../diagnose/policy/settle.js';
-import { failureFact } from '../../diagnose/specs/spec-claims.js';
+import { failureFact } from '../../diagnose/specs/failure-facts.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';

@@ -24,9 +24,9 @@ import { isBareServerError } from '../../facts/stated-error.js';
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
-import { mayChangeResponses } from '../../specs/attach-to-claims.js';
-import { failedAssertionOf } from '../../specs/equal-requests.js';
+import { mayChangeResponses } from '../../specs/explained-tests.js';
 import { isSpecClaim } from '../../specs/spec-claims.js';
+import { failedAssertionOf } from '../../specs/wrong-replies.js';
 import { absorbing, failuresOf, type PassFunction, replacing, suspectsOf, withFacts } from '../claim-helpers.js';
 import { attachUnsentSpecs } from './unsent-specs.js';
 

@@ -6,7 +6,7 @@ import { timedOut } from '../../facts/node-states.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { specsUnsentAfterHang } from '../../facts/unsent-specs.js';
 import type { Claim } from '../../rule.js';
-import { involvesClaimSuspects } from '../../specs/attach-to-claims.js';
+import { involvesClaimSuspects } from '../../specs/claim-suspects.js';
 import { type PassFunction, suspectsOf, withFacts } from '../claim-helpers.js';
 
 const mayHangChats = (view: RunView, { finding, explains }: Claim): boolean =>

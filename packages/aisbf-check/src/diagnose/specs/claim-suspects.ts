@@ -1,0 +1,54 @@
+import { dataString, providersOf } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { FactorName } from '../../model/finding.js';
+import { involvesSuspects } from '../facts/factors.js';
+import { isOnUnknownNode, mayBeCausedByNodes, specOfCase } from '../facts/spec-cases.js';
+import type { Claim } from '../rule.js';
+
+/** Returns the names of the suspects of one kind, such as `['aisbf-2']` for `node`. A claim is a proposed finding. */
+export function suspectNames({ finding }: Claim, kind: FactorName): readonly string[] {
+  const suspects = finding.culprits.filter(({ factor }) => factor === kind);
+  return suspects.map(({ level: name }) => name);
+}
+
+/** If the balancer does not say which node served a test, it may have been any. */
+function mayInvolveNodes(test: JudgedCase, nodes: readonly string[]): boolean {
+  return mayBeCausedByNodes(test, nodes) || isOnUnknownNode(test);
+}
+
+/** If the response does not say which provider served a test, it may have been any provider of the route. */
+function mayInvolveProviders(test: JudgedCase, providers: readonly string[]): boolean {
+  const served = dataString(test, 'servedProvider');
+  const called = served === undefined ? providersOf(test) : [served];
+  return called.some((provider) => providers.includes(provider));
+}
+
+/** A spec names a model and no route id, so the models are compared. They are parsed first, as `rotation:r` equals `rotation/r`. */
+function callsRoutes(view: RunView, test: JudgedCase, routeIds: readonly string[]): boolean {
+  const { cluster, contract } = view.ctx;
+  const normalize = (model: string): string => JSON.stringify(contract.parseModel(model) ?? model);
+  const routes = cluster.routes.filter(({ id }) => routeIds.includes(id));
+  const models = routes.map(({ model }) => normalize(model));
+  const steps = specOfCase(view, test)?.steps ?? [];
+  return steps.some(({ action }) => action.kind === 'chat' && models.includes(normalize(action.model)));
+}
+
+/** A test states these itself: its token, whether it went through the balancer (`entry`), and the machine that sent it (`vantage`). */
+const STATED_FACTORS: readonly FactorName[] = ['identity', 'entry', 'vantage'];
+
+/**
+ * Decides whether the test of a spec may have used what a claim blames. For each kind of suspect that the claim has, the test must involve
+ * one. A suspect such as MySQL or Redis rules out no test.
+ *
+ * @example A claim blames the provider beta on aisbf-2. A chat to `beta/m` on aisbf-2 involves that. The same chat on aisbf-1 does not.
+ */
+export function involvesClaimSuspects(view: RunView, test: JudgedCase, claim: Claim): boolean {
+  const nodes = suspectNames(claim, 'node');
+  if (nodes.length > 0 && !mayInvolveNodes(test, nodes)) return false;
+  const providers = suspectNames(claim, 'provider');
+  if (providers.length > 0 && !mayInvolveProviders(test, providers)) return false;
+  const routes = suspectNames(claim, 'route');
+  if (routes.length > 0 && !callsRoutes(view, test, routes)) return false;
+  const statedSuspects = claim.finding.culprits.filter(({ factor }) => STATED_FACTORS.includes(factor));
+  return involvesSuspects(test, statedSuspects);
+}

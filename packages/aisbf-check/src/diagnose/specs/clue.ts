@@ -1,0 +1,43 @@
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Expected } from '../../model/spec.js';
+import type { ClueVariant } from '../findings/clue-advice.js';
+
+/**
+ * Something that a failed chat shows about itself. A clue tells the user where to look first, and proves no cause.
+ *
+ * @example A reply that misses its expected text ended with `finish_reason: "length"`, so it may have been cut off.
+ */
+export interface Clue {
+  /** Selects the title and the advice of the finding. */
+  readonly variant: ClueVariant;
+  /** The lines of evidence. They hold no text of a prompt or a reply. */
+  readonly facts: readonly string[];
+  /** Set if the node wrote the response itself, although it looks like that of a provider. */
+  readonly isOfNode?: true;
+  /** The values for the placeholders in the title and the advice. */
+  readonly values?: Readonly<Record<string, string>>;
+}
+
+/** A key under `expect` in a spec, such as `content` or `toolCall`. */
+export type ExpectationKind = Expected['kind'];
+
+/** A failed test of a spec, with the chat that made it fail. */
+export interface FailedChat {
+  readonly view: RunView;
+  readonly test: JudgedCase;
+  readonly chat: ExchangeWithResponse;
+  /** If the run also sent this request to each model of its rotation separately: the errors that it got, by `PROVIDER/MODEL`. */
+  readonly memberErrors: ReadonlyMap<string, unknown>;
+  /** The expectation that the completion missed. It is undefined if the chat got an error and no completion. */
+  readonly missed: ExpectationKind | undefined;
+}
+
+/** These expectations can fail because of the text of a reply. */
+export const TEXT_EXPECTATIONS: readonly ExpectationKind[] = ['content', 'contentSchema', 'contentJson', 'json', 'body', 'schema'];
+
+/** These expectations can fail because of the tool calls of a reply. */
+export const TOOL_EXPECTATIONS: readonly ExpectationKind[] = ['toolCall', 'noToolCall', 'noOtherToolCall', 'finishReason', 'json'];
+
+export const missedOneOf = ({ missed }: FailedChat, kinds: readonly ExpectationKind[]): boolean =>
+  missed !== undefined && kinds.includes(missed);

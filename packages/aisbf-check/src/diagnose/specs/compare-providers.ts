@@ -1,0 +1,64 @@
+import { intersection, isEqual } from 'es-toolkit';
+import { dataNumber, dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { memoizePerObject } from '../../model/once.js';
+import { comparableTests } from './equal-requests.js';
+import { attemptsOf } from './repeat-counts.js';
+import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
+
+/** The providers of which one wrote a reply. There are several if the chat went to a rotation, and the response names no provider. */
+export type PossibleProviders = readonly string[];
+
+/** Says which providers replied rightly, and which wrongly, to one request. */
+interface Replies {
+  /** Each right reply has one item. */
+  readonly rightFrom: readonly PossibleProviders[];
+  /** The providers that certainly gave a wrong reply. */
+  readonly wrongFrom: readonly string[];
+}
+
+function collectReplies(view: RunView, failure: JudgedCase): Replies {
+  const tests = attemptsOf(comparableTests(view, failure));
+  const providersOfReply = (test: JudgedCase): PossibleProviders => possibleServingProviders(view, test);
+  const rightReplies = tests.filter(isPassedCase).map(providersOfReply);
+  const wrongReplies = tests.filter((test) => hasWrongReply(view, test)).map(providersOfReply);
+  // After a wrong reply from a rotation, the run may have sent the chat to each provider (member) of that rotation separately.
+  const passingMembers = tests.flatMap((test) => dataStrings(test, 'passingMembers'));
+  const failingMembers = tests.flatMap((test) => dataStrings(test, 'failingMembers'));
+  const rightFrom = [...rightReplies, ...passingMembers.map((member) => [member])];
+  const certainlyWrong = wrongReplies.filter((providers) => providers.length === 1).flat();
+  return {
+    rightFrom: rightFrom.filter((providers) => providers.length > 0),
+    wrongFrom: unique([...certainlyWrong, ...failingMembers]),
+  };
+}
+
+const repliesCache = memoizePerObject((_: RunView) => new Map<string, Replies>());
+
+/** Returns what providers replied to the request of a failed test, in all tests that send this request and expect the same. */
+export function repliesToSameRequest(view: RunView, failure: JudgedCase): Replies {
+  // The result depends only on the spec and on the position of the missed expectation, so the failures on all nodes share it.
+  const specName = failure.cell.part;
+  const key = `${dataNumber(failure, 'line')}:${dataNumber(failure, 'column')} ${specName}`;
+  const replies = repliesCache(view).get(key) ?? collectReplies(view, failure);
+  repliesCache(view).set(key, replies);
+  return replies;
+}
+
+/**
+ * Decides which providers to blame for a wrong reply. A provider is blamed if it may have written this reply, certainly wrote a wrong one,
+ * and is not known to have written a right one. Some other provider must have replied rightly, or else the spec itself may be wrong.
+ *
+ * @example "which bird?" passes with `alpha/m`, and fails with `beta/m` and with a rotation over both. Both failures give `['beta']`.
+ */
+export function providersAtFault(view: RunView, failure: JudgedCase): readonly string[] {
+  if (!hasWrongReply(view, failure)) return [];
+  const { rightFrom, wrongFrom } = repliesToSameRequest(view, failure);
+  const certainlyRepliedRightly = (provider: string): boolean => {
+    return rightFrom.some((providers) => isEqual(providers, [provider]));
+  };
+  const candidates = possibleServingProviders(view, failure);
+  const suspects = candidates.filter((provider) => wrongFrom.includes(provider) && !certainlyRepliedRightly(provider));
+  const passesWithoutSuspects = rightFrom.some((providers) => intersection(providers, suspects).length === 0);
+  return passesWithoutSuspects ? suspects : [];
+}

@@ -1,0 +1,89 @@
+import { intersection, partition } from 'es-toolkit';
+import { failedOnlyByTiming } from '../../judge/observer/timing-failures.js';
+import {
+  dataNumber,
+  dataStrings,
+  failsWithSameCode,
+  hasCode,
+  isChat,
+  isFailedCase,
+  isOfCheck,
+  isPassedCase,
+  providersOf,
+} from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { isProviderCode } from '../facts/controls.js';
+import { hasError, isOnUnknownNode, nodesOfFailedStep } from '../facts/spec-cases.js';
+import type { Claim } from '../rule.js';
+import { involvesClaimSuspects, suspectNames } from './claim-suspects.js';
+
+/** A fault that a built-in rule has found, such as a node on the wrong database. */
+export interface KnownFault {
+  /** The proposed finding, which names the suspects. */
+  readonly claim: Claim;
+  /** The failed test cases that the claim explains so far. */
+  readonly failures: readonly JudgedCase[];
+}
+
+/**
+ * Decides which failed tests of one spec (a test that the user wrote) are effects of a known fault. Such a test involves the fault's
+ * suspects, and the spec does not fail in the same way without them. Besides, the spec must pass without the suspects, or the test must
+ * show the fault's own error.
+ *
+ * @param tests all tests of the spec
+ * @example aisbf-3 is known to use the wrong database. That explains a spec that fails there and passes on aisbf-1. It does not explain
+ * a spec that gets the same 404 on both.
+ */
+export function testsExplainedBy(view: RunView, fault: KnownFault, tests: readonly JudgedCase[]): readonly JudgedCase[] {
+  const [withSuspects, withoutSuspects] = partition(tests, (test) => involvesClaimSuspects(view, test, fault.claim));
+  const suspectNodes = suspectNames(fault.claim, 'node');
+  const passesWithoutSuspects = withoutSuspects.some(isPassedCase) || tests.some((test) => stepFailsOnlyOn(test, suspectNodes));
+  const comparisonPointsToFault = passesWithoutSuspects && mayChangeResponses(fault.failures);
+
+  const explained = withSuspects.filter(isFailedCase).filter((failure) => {
+    const alsoFailsWithoutSuspects = withoutSuspects.some((other) => failsInSameWay(other, failure));
+    if (alsoFailsWithoutSuspects) return false;
+    return comparisonPointsToFault || showsErrorOfFault(failure, fault);
+  });
+  // A failure through the balancer may have come from any node, so such failures alone are not put down to a suspect node.
+  const isOnlyGuess = suspectNodes.length > 0 && explained.every(isOnUnknownNode);
+  return isOnlyGuess ? [] : explained;
+}
+
+/** False if the failures show only a wrong clock or certificate. Neither changes a response, so neither can explain a wrong one. */
+export const mayChangeResponses = (failures: readonly JudgedCase[]): boolean =>
+  failures.some((failure) => !isOfCheck(failure, 'clock-skew', 'tls'));
+
+/** True if both tests fail at the same line of the spec, and with the same result code. */
+const failsInSameWay = (test: JudgedCase, failure: JudgedCase): boolean =>
+  failsWithSameCode(test, failure) && dataNumber(test, 'line') === dataNumber(failure, 'line');
+
+/** One step of a test can run on several nodes. This is true if such a step failed only on these nodes, and passed elsewhere. */
+function stepFailsOnlyOn(test: JudgedCase, nodes: readonly string[]): boolean {
+  const failsOnlyThere = nodesOfFailedStep(test).every((node) => nodes.includes(node));
+  const passesElsewhere = dataStrings(test, 'passedOn').some((target) => !nodes.includes(target));
+  return failsOnlyThere && passesElsewhere;
+}
+
+/** Decides whether a failed test got the kind of error that the fault is known to cause. A response with the wrong content is no error. */
+function showsErrorOfFault(test: JudgedCase, { claim, failures }: KnownFault): boolean {
+  if (!hasError(test)) return false;
+  // A test that was only late fits only a fault that makes other requests late too.
+  if (failedOnlyByTiming(test)) return failures.some(failedOnlyByTiming);
+  // A failing provider shows as its error, or as the node's refusal to call it for a while (a cooldown).
+  const blamesProvider = suspectNames(claim, 'provider').length > 0;
+  if (blamesProvider) return isProviderCode(test.verdict.code) || hasCode(test, 'in-cooldown');
+  // Where a node gives no response, the balancer responds with an error of its own, such as 502.
+  const gotErrorOfBalancer = test.basis?.author === 'balancer';
+  if (gotErrorOfBalancer && failures.some((failure) => hasCode(failure, 'no-answer'))) return true;
+  return failures.some((failure) => hasSameError(test, failure));
+}
+
+/** Compares the HTTP status of the responses that decided the two tests (`basis`). */
+function hasSameError(test: JudgedCase, knownFailure: JudgedCase): boolean {
+  if (knownFailure.basis === undefined || knownFailure.basis.status !== test.basis?.status) return false;
+  if (!isChat(knownFailure)) return true;
+  // Chats get the same status for many reasons, so they must also share a provider or the result code.
+  const sharesProvider = intersection(providersOf(test), providersOf(knownFailure)).length > 0;
+  return sharesProvider || test.verdict.code === knownFailure.verdict.code;
+}

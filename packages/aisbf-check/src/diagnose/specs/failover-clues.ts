@@ -1,0 +1,86 @@
+import type { Member } from '../../contracts/contract.js';
+import { optionalPartsOf } from '../../contracts/release-limits.js';
+import { dataString, isPassedCase } from '../../judge/result-queries.js';
+import { memberName, passedOverMembers } from '../facts/chat-members.js';
+import { chatsOf, modelOfChat } from '../facts/chats.js';
+import { nodeListings } from '../facts/node-listings.js';
+import { isCompleted } from '../facts/provider-calls.js';
+import { casesBySpec } from '../facts/spec-cases.js';
+import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
+import { type Clue, type FailedChat, missedOneOf, TEXT_EXPECTATIONS } from './clue.js';
+import { droppedForOllamaClue } from './dropped-clues.js';
+import { attemptsOf } from './repeat-counts.js';
+import { possibleServingProviders } from './wrong-replies.js';
+
+// A rotation is a route over several models, its members. A node tries the member with the highest weight first, and silently falls back
+// to the next if that one fails. So a wrong reply may come from a fallback (a "spare" in reports), while the real problem is the member
+// that did not reply. Each function here returns a clue to that: a hint for the finding about a failed chat.
+
+/** Says what the run knows about why a preferred member did not reply. */
+function describeSkippedMember({ view, chat, memberErrors }: FailedChat, member: Member): string {
+  const name = memberName(member);
+  const error = memberErrors.get(name);
+  if (typeof error === 'string') return `sent to ${name} itself, the request got ${error}`;
+  const completesOtherChats = chatsOf(view).some((other) => isCompleted(other) && modelOfChat(other) === name);
+  if (!completesOtherChats) return `the response does not say why ${name} did not answer`;
+  const toolsOrImages = joinAllNames(optionalPartsOf(chat.request.body));
+  const withToolsOrImages = toolsOrImages === '' ? '' : ` with ${toolsOrImages}`;
+  return `${name} answered other chats of this run, but not this request${withToolsOrImages}`;
+}
+
+/**
+ * Recognizes a wrong reply that certainly came from a fallback.
+ *
+ * @example A rotation has `alpha/large` with weight 10 and `beta/small` with weight 1, and the wrong reply is from `small`. That gives
+ * `spare`. It gives `spare-after-error` if the run also sent the request to `alpha/large` itself, and got an error.
+ */
+export function replyFromFallbackClue(failed: FailedChat): Clue | undefined {
+  const { view, test, chat, missed, memberErrors } = failed;
+  // These two expectations ask whether the node accepts the request, whichever member replies.
+  if (missed === undefined || missedOneOf(failed, ['refused', 'status'])) return undefined;
+  const rejectsThisRequest = (member: Member): boolean => memberErrors.has(memberName(member));
+  const mayHaveReplied = (member: Member): boolean =>
+    possibleServingProviders(view, test).includes(member.provider) && !rejectsThisRequest(member);
+  // These are the other members: those with a higher weight than every member that may have replied.
+  const preferredMembers = passedOverMembers(view, chat, mayHaveReplied);
+  const [firstPreferred] = preferredMembers;
+  if (firstPreferred === undefined) return undefined;
+  return {
+    variant: preferredMembers.every(rejectsThisRequest) ? 'spare-after-error' : 'spare',
+    facts: preferredMembers.map((member) => describeSkippedMember(failed, member)),
+    values: { preferred: joinNamesShort(preferredMembers.map(memberName)), provider: firstPreferred.provider },
+  };
+}
+
+/** True if the spec has passed in this run, but never with a reply that names this provider. */
+function passesOnlyWithOtherProviders({ view, test }: FailedChat, provider: string): boolean {
+  const specName = test.cell.part ?? '';
+  const passes = attemptsOf(casesBySpec(view).get(specName) ?? []).filter(isPassedCase);
+  return passes.length > 0 && passes.every((pass) => dataString(pass, 'servedProvider') !== provider);
+}
+
+/**
+ * Recognizes a wrong reply that may have come from a fallback, in a run that does not know the members and their weights. Nodes list
+ * those only for a global token, which the user may not have configured.
+ *
+ * @example No node lists its rotations. A spec passes where alpha replies, and fails where beta replies, so beta may be a fallback.
+ */
+export function possibleFallbackClue(failed: FailedChat): Clue | undefined {
+  const { view, chat, missed } = failed;
+  const { servedBy } = chat.reading.meaning;
+  if (missed === undefined || servedBy === undefined) return undefined;
+  const callsOneProvider = chat.request.chat?.kind === 'direct';
+  const areMembersKnown = nodeListings(view).some(({ rotations }) => rotations.size > 0);
+  if (callsOneProvider || areMembersKnown) return undefined;
+  // Either sign suggests that the route was not meant to use this provider for such a request.
+  const cannotGetToolsOrImages = droppedForOllamaClue(failed) !== undefined;
+  const seemsWrongProvider = cannotGetToolsOrImages || passesOnlyWithOtherProviders(failed, servedBy);
+  return seemsWrongProvider ? { variant: 'unlisted-member', facts: [] } : undefined;
+}
+
+/** Recognizes a text that the node changed. With `notify_on_failover`, it puts a notice before the reply of a fallback. */
+export function failoverNoticeClue(failed: FailedChat): Clue | undefined {
+  const hasNotice = failed.chat.reading.meaning.failedOver === true;
+  if (!hasNotice || !missedOneOf(failed, TEXT_EXPECTATIONS)) return undefined;
+  return { variant: 'failover-notice', facts: ['the node reports a failover, and put its notice before the reply (notify_on_failover)'] };
+}

@@ -1,0 +1,68 @@
+import type { ChatMeaning } from '../../contracts/contract.js';
+import { isOwnRejection } from '../../contracts/error-texts.js';
+import { plural } from '../../judge/result-queries.js';
+import { classifyError } from '../../model/error-classes.js';
+import { misspeltModelOf } from '../facts/logged-model.js';
+import { isCompleted } from '../facts/provider-calls.js';
+import { errorFieldsOf } from '../facts/stated-error.js';
+import type { Clue, FailedChat } from './clue.js';
+
+// AISBF reports several of its own errors as if a provider had failed. Each function here recognizes one response that the node wrote
+// itself, and returns a clue: a hint for the finding about a failed chat. `isOfNode` keeps that finding from blaming a provider.
+
+/** Recognizes a chat that the user copied from an application's log, and whose model the node would accept under another spelling. */
+export function misspeltModelClue({ view, test }: FailedChat): Clue | undefined {
+  const spellings = misspeltModelOf(view, test);
+  if (spellings === undefined) return undefined;
+  return { variant: 'spelling', isOfNode: true, facts: [`the logged request names the model ${spellings.sent}`], values: spellings };
+}
+
+/** The errors with these codes say that a provider failed or is unavailable. */
+const PROVIDER_ERROR_CODES: readonly ChatMeaning['code'][] = ['all-providers-failed', 'upstream-failed', 'in-cooldown'];
+
+function notCalledClue({ code, skippedProviders = [] }: ChatMeaning): Clue {
+  // A rotation names each provider that it skips because that provider failed earlier. If it names none, no provider had a part in this.
+  const isOfNode = code === 'all-providers-failed' && skippedProviders.length === 0;
+  return {
+    variant: 'not-called',
+    ...(isOfNode && { isOfNode }),
+    facts: ['the node wrote this error itself, and reports no call to a provider'],
+  };
+}
+
+/**
+ * Recognizes an error that seems to come from a provider, although the node called none or rejected the chat itself.
+ *
+ * @example "All providers in rotation 'r' failed", without a provider that was tried, gives `not-called`.
+ * A 500 with "400: Prompt blocked by local security policy" gives `own-error`.
+ */
+export function rejectionByNodeClue({ chat }: FailedChat): Clue | undefined {
+  const { meaning } = chat.reading;
+  if (PROVIDER_ERROR_CODES.includes(meaning.code) && !meaning.reachedProvider) return notCalledClue(meaning);
+  if (isOwnRejection(meaning)) return { variant: 'own-error', isOfNode: true, facts: ['the node wrote this error itself'] };
+  return undefined;
+}
+
+/**
+ * Recognizes a Python exception in the node. If the error quotes an HTTP status of a provider, the exception may be the provider's.
+ *
+ * @example "'int' object is not callable"
+ */
+export function exceptionInNodeClue({ chat }: FailedChat): Clue | undefined {
+  if (isCompleted(chat)) return undefined;
+  const error = errorFieldsOf(chat);
+  const quotesProviderStatus = Boolean(error.status);
+  if (quotesProviderStatus || classifyError(error) !== 'software') return undefined;
+  return { variant: 'exception', isOfNode: true, facts: ['the error is a Python exception, and quotes no response of a provider'] };
+}
+
+/** Recognizes a completion that the node put together. A node sends a request above `max_request_tokens` in parts, and joins the replies. */
+export function splitRequestClue({ chat }: FailedChat): Clue | undefined {
+  const { joinedParts } = chat.reading.meaning;
+  if (joinedParts === undefined) return undefined;
+  return {
+    variant: 'split',
+    isOfNode: true,
+    facts: [`the node split the request into ${plural(joinedParts, 'part')}, and composed the response (aisbf_chunked)`],
+  };
+}

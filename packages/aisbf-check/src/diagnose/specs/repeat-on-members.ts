@@ -1,0 +1,61 @@
+import { providersOf } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Repetition } from '../../record/events.js';
+import { maxCostOnMembers, onlyChatOf } from '../../specs/run-on-members.js';
+import { specOfCase } from '../facts/spec-cases.js';
+import { providersAtFault } from './compare-providers.js';
+import { countRounds, failsSometimes } from './repeat-counts.js';
+import { risksFailedProvider } from './repeat-safety.js';
+import { hasWrongReply } from './wrong-replies.js';
+
+// A rotation is a route over several models, its members, and its response does not always say which of them replied. To find the source
+// of a wrong reply, the run can send the same chat to each member separately. This file decides whether to send such a round.
+
+const MAX_ROUNDS = 4;
+
+/** Returns a test that went straight to a node, and got a wrong reply from a route with several providers. */
+function testToSend(view: RunView, failures: readonly JudgedCase[]): JudgedCase | undefined {
+  const onNodes = failures.filter(({ cell }) => cell.entry === 'direct');
+  return onNodes.find((test) => providersOf(test).length > 1 && hasWrongReply(view, test));
+}
+
+/**
+ * The first round looks for a provider to blame, unless one is known. Later rounds only test that suspect: if the replies vary, it may have
+ * been wrong by chance. One right reply clears it, and so ends the rounds.
+ */
+function needsAnotherRound(view: RunView, test: JudgedCase, repliesVary: boolean): boolean {
+  const roundsSoFar = countRounds(view, test, 'on-members');
+  const hasSuspect = providersAtFault(view, test).length > 0;
+  if (roundsSoFar === 0) return !hasSuspect;
+  if (roundsSoFar >= MAX_ROUNDS) return false;
+  return hasSuspect && repliesVary;
+}
+
+/**
+ * Plans the next round for the failures of one spec, which must consist of a single chat. Returns undefined if no round is needed or allowed.
+ *
+ * @param isRequested whether the user asked for the comparison. Otherwise it is made only for a spec that fails intermittently.
+ * @example A rotation over alpha, beta and gamma replies wrongly. One round shows that only beta does.
+ */
+export function roundOnMembers(
+  view: RunView,
+  failures: readonly JudgedCase[],
+  maxRequests: number,
+  isRequested: boolean,
+): Repetition | undefined {
+  const test = testToSend(view, failures);
+  if (test === undefined) return undefined;
+  const spec = specOfCase(view, test);
+  const chat = spec && onlyChatOf(spec);
+  if (chat === undefined || risksFailedProvider(view, test)) return undefined;
+
+  const repliesVary = failures.some(failsSometimes);
+  // If a member rejects a stream, AISBF stops calling it for a while. So a stream is sent only on request.
+  const isStream = chat.action.fields['stream'] === true;
+  const isSentByDefault = repliesVary && !isStream;
+  if (!isRequested && !isSentByDefault) return undefined;
+
+  const fitsBudget = maxCostOnMembers(view).requests <= maxRequests;
+  // The runner sends a repetition to the members, unless it is marked as `unchanged`.
+  return fitsBudget && needsAnotherRound(view, test, repliesVary) ? { cells: [test.id] } : undefined;
+}

@@ -1,0 +1,42 @@
+import { dataStrings, providersOf } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Spec, SpecStep } from '../../model/spec.js';
+import { expectedRejectionOf } from '../../specs/judge-rejection.js';
+import { changesCluster } from '../../specs/permissions.js';
+import { decisiveChat } from '../facts/chats.js';
+import { specCases } from '../facts/spec-cases.js';
+
+// A run may repeat a failed spec (a test that the user wrote) to find its cause. This file decides when that could harm the cluster.
+// The main risk is a cooldown: after a few failed calls, AISBF stops calling a provider for minutes, also for real users.
+
+const expectsRejection = (step: SpecStep): boolean => expectedRejectionOf(step) !== undefined;
+
+const submitsForm = ({ action }: SpecStep): boolean => action.kind === 'request' && action.body?.kind === 'form';
+
+/**
+ * Decides whether a spec may be sent several times more. It must change nothing, and expect no rejection, because many rejected requests
+ * may get this client banned. It must submit no form either, because that may be a login, and failed logins lock an account.
+ *
+ * @example A chat is safe. A spec with `DELETE /thing`, `expect: { status: 403 }` or `form: { name: a }` is not.
+ */
+export function isSafeToRepeat(spec: Spec): boolean {
+  if (changesCluster(spec)) return false;
+  return !spec.steps.some((step) => expectsRejection(step) || submitsForm(step));
+}
+
+/** True if the test may call a provider that has already failed for some spec, and the user has not accepted that risk (`allow: [harm]`). */
+export function risksFailedProvider(view: RunView, test: JudgedCase): boolean {
+  if (view.ctx.cluster.allow.includes('harm')) return false;
+  const failedProviders = specCases(view).flatMap((other) => dataStrings(other, 'failedProviders'));
+  return providersOf(test).some((provider) => failedProviders.includes(provider));
+}
+
+/**
+ * Decides whether one more failure of this test could start a cooldown. A single failed stream, or a single failed chat to a rotation, is
+ * enough for that. A plain chat to one provider is not, and the runner itself stops those after one failure on a node.
+ */
+export function mayStartCooldown(view: RunView, test: JudgedCase): boolean {
+  const chat = decisiveChat(view, test)?.request.chat;
+  const isPlainChatToOneProvider = chat?.kind === 'direct' && chat.stream !== true;
+  return !isPlainChatToOneProvider && risksFailedProvider(view, test);
+}

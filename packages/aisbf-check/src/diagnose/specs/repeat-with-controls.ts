@@ -1,0 +1,68 @@
+import { sortBy, sumBy } from 'es-toolkit';
+import { dataNumber, isPassedCase } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Repetition } from '../../record/events.js';
+import { maxOwnRequests } from '../../specs/cost.js';
+import { isDirect } from '../facts/case-kinds.js';
+import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
+import { countRounds, failedOnlyInRepeats, rateOfRepeats } from './repeat-counts.js';
+import { isSafeToRepeat, mayStartCooldown } from './repeat-safety.js';
+
+// One wrong reply on one node may be chance. To find out, the run repeats the failed tests of that spec in rounds, together with controls:
+// tests of the same spec that passed, for example on another node. This file plans the next round.
+
+const MAX_ROUNDS = 5;
+/** A round has at most this many failed tests, and as many controls. */
+const TESTS_PER_SIDE = 2;
+/** A slow test is repeated only as often as fits into this time. */
+const MAX_WAIT_MS = 60_000;
+
+/** The balancer chooses another node each time, so its tests would blur a comparison of nodes. They are used only if there are no others. */
+function preferDirect(tests: readonly JudgedCase[]): readonly JudgedCase[] {
+  return tests.some(isDirect) ? tests.filter(isDirect) : tests;
+}
+
+/** Returns the passed tests that are most like a failed test. Another identity counts as a greater difference than another node. */
+function controlsFor(failure: JudgedCase, testsOfSpec: readonly JudgedCase[]): readonly JudgedCase[] {
+  const hasOtherIdentity = ({ cell }: JudgedCase): number => Number(cell.identity !== failure.cell.identity);
+  const hasOtherNode = ({ cell }: JudgedCase): number => Number(cell.node !== failure.cell.node);
+  const passes = preferDirect(testsOfSpec.filter(isPassedCase));
+  return sortBy(passes, [hasOtherIdentity, hasOtherNode]).slice(0, TESTS_PER_SIDE);
+}
+
+/** True if these tests have already passed in more than half of all the repeats that they can get. */
+function mostlyPassWhenRepeated(tests: readonly JudgedCase[]): boolean {
+  const { failed, of: total } = rateOfRepeats(tests);
+  const maxRepeats = tests.length * MAX_ROUNDS;
+  return total - failed > maxRepeats / 2;
+}
+
+/**
+ * Plans the next round for the failures of one spec. Returns undefined if another round is unsafe, pointless or over a limit.
+ *
+ * @example A spec gets a wrong reply on aisbf-2, and passes on aisbf-1 and aisbf-3. The round repeats all three tests.
+ */
+export function roundWithControls(view: RunView, failures: readonly JudgedCase[], maxRequests: number): Repetition | undefined {
+  const chosenFailures = preferDirect(failures).slice(0, TESTS_PER_SIDE);
+  const [failure] = chosenFailures;
+  if (failure === undefined) return undefined;
+  const spec = specOfCase(view, failure);
+  if (spec === undefined || !isSafeToRepeat(spec)) return undefined;
+
+  // The failure is chance, and needs no more rounds, if a former control has failed too or if the failed tests now mostly pass.
+  if (failures.some(failedOnlyInRepeats) || mostlyPassWhenRepeated(chosenFailures)) return undefined;
+
+  // There is nothing to compare with if the spec passes nowhere, or if the controls of earlier rounds got no results.
+  const controls = controlsFor(failure, casesBySpec(view).get(spec.name) ?? []);
+  const roundsSoFar = countRounds(view, failure, 'unchanged');
+  if (controls.length === 0 || rateOfRepeats(controls).of < roundsSoFar) return undefined;
+
+  const totalWaitMs = (roundsSoFar + 1) * dataNumber(failure, 'latencyMs');
+  if (roundsSoFar >= MAX_ROUNDS || totalWaitMs > MAX_WAIT_MS) return undefined;
+  const tests = [...chosenFailures, ...controls];
+  const requestCount = sumBy(tests, ({ cell }) => maxOwnRequests(view.ctx, spec, cell));
+  if (requestCount > maxRequests) return undefined;
+  if (tests.some((test) => mayStartCooldown(view, test))) return undefined;
+  // `unchanged` tells the runner to send each test exactly as before.
+  return { cells: tests.map(({ id }) => id), unchanged: true };
+}

@@ -1,0 +1,66 @@
+import { sumBy } from 'es-toolkit';
+import { z } from 'zod';
+import { completionDetails, reportedUsage } from '../../contracts/completion-details.js';
+import { contentSchema } from '../../contracts/schemas.js';
+import { FINISH_REASONS_AT_LIMIT, textOf } from '../../contracts/useful-completion.js';
+import { plural } from '../../judge/result-queries.js';
+import { type Clue, type FailedChat, missedOneOf, TEXT_EXPECTATIONS, TOOL_EXPECTATIONS } from './clue.js';
+
+// A reply can be wrong because it, or its prompt, was cut short. Each function here returns a clue: a hint for the finding about a
+// failed chat, with the `variant` that selects the advice.
+
+const requestSchema = z.looseObject({
+  max_tokens: z.number().nullish(),
+  messages: z.array(z.looseObject({ content: contentSchema })).catch([]),
+});
+
+/** Truncation can explain wrong text or wrong tool calls, but not, for example, a wrong header or a high latency. */
+const hasWrongContent = (failed: FailedChat): boolean => missedOneOf(failed, [...TEXT_EXPECTATIONS, ...TOOL_EXPECTATIONS]);
+
+/**
+ * Recognizes a reply that a content filter or a token limit ended early.
+ *
+ * @example A spec expects "heron" and gets "her". With `finish_reason: "length"` and no `max_tokens` in the request, that gives `cut-off`.
+ * With 20 tokens in the reply and `max_tokens: 20`, it gives `cut-off-with-limit`, even if the reason is "stop".
+ */
+export function earlyEndClue(failed: FailedChat): Clue | undefined {
+  if (!hasWrongContent(failed)) return undefined;
+  const { http, request } = failed.chat;
+  const reason = completionDetails(http).finishReason?.toLowerCase() ?? '';
+  if (reason === 'content_filter') return { variant: 'filtered', facts: ['the reply ended with finish_reason "content_filter"'] };
+
+  const tokens = reportedUsage(http).completionTokens;
+  const limit = requestSchema.safeParse(request.body).data?.max_tokens ?? undefined;
+  // For some types of provider, a node reports `stop` for every reply. So a reply that used exactly its limit counts as cut off too.
+  const usedWholeLimit = limit !== undefined && tokens === limit;
+  const wasCutOff = FINISH_REASONS_AT_LIMIT.includes(reason) || usedWholeLimit;
+  if (!wasCutOff) return undefined;
+
+  const afterTokens = tokens === undefined ? '' : ` after ${plural(tokens, 'token')}`;
+  const end = `the reply ended with finish_reason "${reason}"${afterTokens}`;
+  if (limit === undefined) return { variant: 'cut-off', facts: [`${end}, and the request had no max_tokens`] };
+  return { variant: 'cut-off-with-limit', facts: [`${end}, and the request had max_tokens ${limit}`] };
+}
+
+/** Some providers only estimate their usage, so a smaller difference means nothing. */
+const MIN_MISSING_WORDS = 30;
+const WORD = /\S+/g;
+
+/**
+ * Recognizes a prompt that reached the provider shorter than it was sent. A word is at least one token, so a provider that got the whole
+ * prompt counts at least as many tokens as the prompt has words.
+ *
+ * @example The request has 100 words, and the response says `prompt_tokens: 9`.
+ */
+export function shortPromptClue(failed: FailedChat): Clue | undefined {
+  const { http, request, reading } = failed.chat;
+  const tokens = reportedUsage(http).promptTokens;
+  if (tokens === undefined || !hasWrongContent(failed)) return undefined;
+  // If the node split the request into several calls, it also wrote the usage, and that has a clue of its own.
+  const wasSplitByNode = reading.meaning.joinedParts !== undefined;
+  if (wasSplitByNode) return undefined;
+  const messages = requestSchema.safeParse(request.body).data?.messages ?? [];
+  const words = sumBy(messages, ({ content }) => textOf(content).match(WORD)?.length ?? 0);
+  if (words - tokens < MIN_MISSING_WORDS) return undefined;
+  return { variant: 'short-prompt', facts: [`the request had ${words} words, but the response counts ${plural(tokens, 'prompt token')}`] };
+}

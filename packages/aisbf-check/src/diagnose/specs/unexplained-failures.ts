@@ -1,0 +1,68 @@
+import { groupedBy, isFailedCase } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { CaseId } from '../../model/case-id.js';
+import { suspectsName } from '../../model/fingerprint.js';
+import { itemFailuresWithoutControl, itemsAsSpecs } from '../facts/consistency-items.js';
+import { casesBySpec } from '../facts/spec-cases.js';
+import type { Claim } from '../rule.js';
+import { type FailureScope, isCacheScope, type ScopedFailures } from './failure-scope.js';
+import { cluesOf } from './response-clues.js';
+import { scopesAcrossSpecs } from './scope-across-specs.js';
+import { claimsWithoutScope, claimWithScope } from './spec-claims.js';
+
+// Every failed test of a spec must end up in a finding. This file groups those that no built-in rule explains, and makes a claim (a
+// proposed finding) for each group. It groups by scope: the component that the failures depend on, such as one node or one provider.
+
+/**
+ * Failures with the same suspects form one group, whatever their spec. A cached response on a node is another problem than other failures
+ * on that node, so those two stay apart. Failures without a scope are grouped by the name of their spec (`cell.part`).
+ */
+function groupKeyOf({ failures, scope }: ScopedFailures): string {
+  if (scope === undefined) return `spec ${failures[0]?.cell.part}`;
+  return `${isCacheScope(scope) ? 'cache' : 'component'} ${suspectsName(scope.suspects)}`;
+}
+
+/** Chooses among scopes with the same suspects. `may-vary` says that the failures may be chance, so any other scope is better evidence. */
+function strongestScope(group: readonly ScopedFailures[]): FailureScope | undefined {
+  const scopes = group.flatMap(({ scope }) => scope ?? []);
+  return scopes.find(({ kind }) => kind !== 'may-vary') ?? scopes[0];
+}
+
+/** True if the scope blames a provider for responses that the node wrote itself, such as "400: Prompt blocked by local security policy". */
+function blamesProviderWrongly(view: RunView, failures: readonly JudgedCase[], scope: FailureScope): boolean {
+  const blamesProvider = scope.suspects.some(({ factor }) => factor === 'provider');
+  return blamesProvider && cluesOf(view, failures).some(({ isOfNode }) => isOfNode);
+}
+
+function claimsForGroup(view: RunView, group: readonly ScopedFailures[]): readonly Claim[] {
+  const failures = group.flatMap((scoped) => scoped.failures);
+  const scope = strongestScope(group);
+  if (scope === undefined) return claimsWithoutScope(view, failures);
+  const claim = claimWithScope(view, failures, scope);
+  if (!blamesProviderWrongly(view, failures, scope)) return [claim];
+  // Only the specs are named. The claim against the provider stays under `replaced`, so that a user's waiver of it still applies.
+  return claimsWithoutScope(view, failures).map((againstSpec) => ({ ...againstSpec, replaced: [claim] }));
+}
+
+/**
+ * Returns one claim for each component that failures depend on, and one for each spec whose failures depend on none.
+ *
+ * @example The specs a and b fail only on aisbf-2, and c fails everywhere. The claims are `2 specs fail on aisbf-2` and `Spec "c" fails`.
+ */
+export function claimsForFailedTests(view: RunView, needsClaim: (test: JudgedCase) => boolean): readonly Claim[] {
+  const scopedFailures = [...casesBySpec(view).values()].flatMap((tests) => {
+    const failures = tests.filter(isFailedCase).filter(needsClaim);
+    return failures.length === 0 ? [] : scopesAcrossSpecs(view, failures, tests);
+  });
+  const groups = groupedBy(scopedFailures, groupKeyOf);
+  return [...groups.values()].flatMap((group) => claimsForGroup(view, group));
+}
+
+/** Returns the claims for all failed specs whose tests are not yet `explained`. */
+export function claimsForSpecs(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
+  const isUnexplained = ({ id }: JudgedCase): boolean => !explained.has(id);
+  // An item under `consistency` in the cluster file is shorthand for a spec. The built-in rules handle one that fails on only some nodes.
+  // One that passes on no node may itself be wrong, so it is reported like a spec.
+  const isUnexplainedItem = (test: JudgedCase): boolean => isUnexplained(test) && itemFailuresWithoutControl(view).has(test.id);
+  return [...claimsForFailedTests(view, isUnexplained), ...claimsForFailedTests(itemsAsSpecs(view), isUnexplainedItem)];
+}

@@ -1,0 +1,49 @@
+import { dataNumber, dataString, dataStrings, failedWith, providersOf } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Assertion, Expected, Spec } from '../../model/spec.js';
+import { ROUTE_EXPECTATIONS } from '../../specs/run-on-members.js';
+import { decisiveChat } from '../facts/chats.js';
+import { possibleRespondersOf } from '../facts/responding-providers.js';
+import { specOfCase } from '../facts/spec-cases.js';
+
+export const assertionsOf = ({ steps }: Spec): readonly Assertion[] => steps.flatMap(({ expect }) => expect);
+
+/** Returns the entry of `expect` that a test missed. The test's result holds the position of that entry in the spec file. */
+export function failedAssertionOf(view: RunView, test: JudgedCase): Assertion | undefined {
+  const spec = specOfCase(view, test);
+  const line = dataNumber(test, 'line');
+  const column = dataNumber(test, 'column');
+  return spec && assertionsOf(spec).find(({ at }) => at.line === line && at.column === column);
+}
+
+/** These expectations test what the node did with a chat: which provider it chose, and whether it accepted the request. */
+const EXPECTATIONS_OF_NODE: readonly Expected['kind'][] = [...ROUTE_EXPECTATIONS, 'status', 'refused'];
+
+/**
+ * Decides whether a test failed because of a provider's reply: the chat succeeded, but the reply was wrong or late.
+ *
+ * @example A spec expects `content: heron`, and beta replies "no idea": true. It expects `servedBy: [alpha]`, and beta replies: false.
+ */
+export function hasWrongReply(view: RunView, test: JudgedCase): boolean {
+  const missedExpectation = failedWith(test, 'unmet-expectation', 'too-slow');
+  const gotErrorStatus = dataNumber(test, 'status') >= 300;
+  if (!missedExpectation || gotErrorStatus) return false;
+  const missed = failedAssertionOf(view, test);
+  if (missed !== undefined && EXPECTATIONS_OF_NODE.includes(missed.kind)) return false;
+  return possibleServingProviders(view, test).length > 0;
+}
+
+/**
+ * Returns the provider that served a test's chat. A response does not always name it, and then the result has all that may have.
+ *
+ * @example A chat to `beta/m` gives `['beta']`. A chat to a rotation over alpha and beta gives both, if nothing rules one of them out.
+ */
+export function possibleServingProviders(view: RunView, test: JudgedCase): readonly string[] {
+  const knownProvider = dataString(test, 'servedProvider') ?? test.factors.provider;
+  if (knownProvider !== undefined) return [knownProvider];
+  // `responders` lists the providers of the route that can write a reply. The selection model of an autoselect, for example, cannot.
+  const responders = dataStrings(test, 'responders');
+  const candidates = responders.length > 0 ? responders : providersOf(test);
+  const chat = decisiveChat(view, test);
+  return chat === undefined ? candidates : possibleRespondersOf(view, chat, candidates);
+}
