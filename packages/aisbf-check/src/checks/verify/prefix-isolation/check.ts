@@ -6,10 +6,9 @@ import { isEffectAllowed } from '../../../engine/nodes.js';
 import { needMissing, spendsNotAllowed } from '../../../engine/results.js';
 import type { Effect } from '../../../model/effect.js';
 import type { TestCase } from '../../../model/test-case.js';
-import type { TestResult } from '../../../model/test-result.js';
 import { hasPrefixes, judgeDeclaredPrefixes } from './declared.js';
 import { redisWithDefaultPrefix } from './default-prefix.js';
-import type { PrefixIsolationKind } from './kind.js';
+import type { PrefixIsolationKind, PrefixResult } from './kind.js';
 import { judgeNeighbour } from './neighbour.js';
 import { MAX_STATE_REQUESTS } from './neighbour-state.js';
 import { strayReaderCost } from './stray-reader.js';
@@ -33,13 +32,14 @@ const listTestCases = (ctx: CheckContext): readonly TestCase[] => [
   ...probedNeighbours(ctx).map(({ name }) => ({ check: CHECK, part: name })),
 ];
 
-function* judgeNeighbourIfPossible(ctx: CheckContext, neighbour: Neighbour | undefined): Judging<TestResult<PrefixIsolationKind>> {
+function* judgeNeighbourIfPossible(ctx: CheckContext, neighbour: Neighbour | undefined): Judging<PrefixResult> {
   const { redis } = ctx.cluster;
   if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('where a neighbour writes is proven by a completion');
   if (neighbour === undefined || redis === undefined) return needMissing('redis', 'no Redis is declared');
   return yield* judgeNeighbour(ctx, redis, neighbour);
 }
 
+/** Whether the neighbour's own test case passes, which shows that its chat left nothing under our prefixes. */
 function* isMeasuredApart(ctx: CheckContext, name: string): Judging<boolean> {
   const neighbour = probedNeighbours(ctx).find((candidate) => candidate.name === name);
   if (ctx.legacyStores || neighbour === undefined) return false;
@@ -60,12 +60,12 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (ctx.cluster.redis === undefined ? missingSettingReason('redis') : undefined),
-  // Chatting through a neighbour needs the permission to spend tokens. The other test cases need no permission.
   untested({ cluster: { neighbours } }) {
     if (neighbours.length === 0) return 'no other environment is declared; if one uses this Redis, add it under neighbours, with a probe';
     const unprobed = neighbours.find(({ probe }) => probe === undefined);
     return unprobed && `only a chat shows where ${unprobed.name} writes; add a probe to its entry under neighbours`;
   },
+  // Chatting through a neighbour needs the permission to spend tokens. The other test cases need no permission.
   needs: (ctx): readonly (readonly Effect[])[] => (probedNeighbours(ctx).length > 0 ? [['spends']] : [[]]),
   cells: listTestCases,
   worstCase(testCase, ctx) {
@@ -87,7 +87,7 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
     if (testCase.part === 'strays') return yield* judgeStrayKeys(ctx);
     const neighbour = neighbourOf(ctx, testCase);
     const outcome = yield* attempt(judgeNeighbourIfPossible(ctx, neighbour));
-    const result: TestResult<PrefixIsolationKind> = outcome.kind === 'value' ? outcome.value : outcome.verdict;
+    const result: PrefixResult = outcome.kind === 'value' ? outcome.value : outcome.verdict;
     return neighbour === undefined ? result : { ...result, factors: { environment: neighbour.name } };
   },
 });

@@ -6,6 +6,7 @@ import { RESPONSE_KEY_START } from '../shared-cache/cached-chat.js';
 import type { PrefixIsolationKind } from './kind.js';
 import { PROVIDER_DISABLED_KEY_PREFIX, readOptionally } from './reads.js';
 
+/** Matches the key of a cached response under any prefix, such as `x:endpoint:URL|model:chat-model|msgs:HASH`. */
 const RESPONSE_KEY_PATTERN = String.raw`endpoint:.*\|model:`;
 
 type Sharers = Pick<PrefixIsolationKind['data'], 'possibleSharers' | 'undeclaredSharers'>;
@@ -54,14 +55,18 @@ function* scanUndeclaredResponsePrefixes({ cluster: { neighbours } }: CheckConte
 }
 
 /** True if a response prefix probably belongs to the environment: it starts with the environment's cache prefix, or the reverse. */
-const resembles = ({ cachePrefix }: Environment, responsePrefix: string): boolean =>
-  cachePrefix !== undefined && (cachePrefix.startsWith(responsePrefix) || responsePrefix.startsWith(cachePrefix));
+function resembles({ cachePrefix }: Environment, responsePrefix: string): boolean {
+  if (cachePrefix === undefined) return false;
+  return cachePrefix.startsWith(responsePrefix) || responsePrefix.startsWith(cachePrefix);
+}
 
 /**
  * Finds other environments in this Redis that may also cache responses under the default prefix. An environment is such a "sharer" if
  * neither the cluster file nor the key names show a response prefix of its own.
  *
  * @param fallbackPrefixes the prefixes from the scan of all keys, which are used if the exact cache prefixes cannot be read
+ * @example We use the default `aisbf:response:`. The neighbour `staging` declares only its cache prefix `aisbf:staging:`, and Redis has no
+ * response under any other prefix than ours. So `staging` is a possible sharer. With responses under `aisbf:staging:`, it is not.
  */
 export function* findPossibleSharers(ctx: CheckContext, fallbackPrefixes: readonly string[]): Judging<Partial<Sharers>> {
   const redis = redisWithDefaultPrefix(ctx);
@@ -73,13 +78,15 @@ export function* findPossibleSharers(ctx: CheckContext, fallbackPrefixes: readon
   ];
   if (candidates.length === 0) return {};
   const responsePrefixes = yield* scanUndeclaredResponsePrefixes(ctx, redis);
-  const sharers = candidates.filter((environment) => !responsePrefixes.some((prefix) => resembles(environment, prefix)));
-  const unassignedPrefixes = responsePrefixes.filter((prefix) => !candidates.some((environment) => resembles(environment, prefix)));
+  const hasOwnPrefix = (environment: Environment): boolean => responsePrefixes.some((prefix) => resembles(environment, prefix));
+  const hasOwner = (prefix: string): boolean => candidates.some((environment) => resembles(environment, prefix));
+  const sharers = candidates.filter((environment) => !hasOwnPrefix(environment));
+  const unassignedPrefixes = responsePrefixes.filter((prefix) => !hasOwner(prefix));
   // A response prefix need not resemble the cache prefix. So each suspected sharer may own one of the unassigned prefixes, if there are enough.
   if (sharers.length <= unassignedPrefixes.length) return {};
   const undeclaredSharers = sharers.filter(({ name }) => name === undefined);
   return {
-    possibleSharers: sharers.map(({ name }) => name).filter((name) => name !== undefined),
-    undeclaredSharers: undeclaredSharers.map(({ cachePrefix }) => cachePrefix).filter((prefix) => prefix !== undefined),
+    possibleSharers: sharers.flatMap(({ name }) => name ?? []),
+    undeclaredSharers: undeclaredSharers.flatMap(({ cachePrefix }) => cachePrefix ?? []),
   };
 }

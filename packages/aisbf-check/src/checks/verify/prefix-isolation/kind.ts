@@ -1,6 +1,8 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
+import type { TestResult } from '../../../model/test-result.js';
 import type { StateLocation } from './neighbour-state.js';
 
+/** The codes and the data that a result of the check `prefix-isolation` may have. A neighbour is another environment on the same Redis. */
 export interface PrefixIsolationKind {
   readonly code: 'prefixes-overlap' | 'stray-keys' | 'writes-into-ours' | 'state-in-ours' | 'no-provider-state' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
@@ -32,3 +34,5 @@ export interface PrefixIsolationKind {
     readonly undeclaredSharers: readonly string[];
   };
 }
+
+export type PrefixResult = TestResult<PrefixIsolationKind>;
