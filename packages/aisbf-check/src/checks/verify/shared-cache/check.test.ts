@@ -10,6 +10,10 @@ import type { ProbeRequest } from '../../../model/probe-request.js';
 import { sharedCache } from './check.js';
 
 const WRITE = 'aisbf-3/-/-/-/write';
+// A record of a fault has random node names.
+const [FAULTY, HEALTHY, OTHER_HEALTHY] = ['lodibadi', 'lokilozo', 'wenajece'];
+const [HEALTHY_AISBF_1, FAULTY_AISBF_2, HEALTHY_AISBF_3] = ['lokiguha', 'guwebalo', 'xilokimu'];
+const WITHOUT_REDIS = 'lodiceha';
 const ABSENT = -2;
 const redis = (response: Omit<RedisResponse, 'kind'>): Outcome => ({ kind: 'answered', answer: { kind: 'redis', ...response } });
 const command =
@@ -44,15 +48,15 @@ goesRed(sharedCache, [
   {
     fault: 'other prefix',
     record: 'node-other-prefix@aisbf-3',
-    cell: 'lodibadi/-/-/-/write',
+    cell: `${FAULTY}/-/-/-/write`,
     code: 'key-elsewhere',
     data: { foundUnder: 'aisbf:blue:response:', expectedPrefix: 'aisbf:prod:response:', isDefault: false },
-    stillGreen: ['lokilozo/-/-/-/write', 'lokilozo/-/-/-/read'],
+    stillGreen: [`${HEALTHY}/-/-/-/write`, `${HEALTHY}/-/-/-/read`],
   },
   {
     fault: 'default prefix',
     record: 'default-response-prefix',
-    cell: 'lodibadi/-/-/-/write',
+    cell: `${FAULTY}/-/-/-/write`,
     code: 'key-elsewhere',
     data: { isDefault: true },
   },
@@ -68,14 +72,14 @@ goesRed(sharedCache, [
       instead(command('ttl'), ({ question }) => redis({ ttl: question.key.includes(' aisbf:response:') ? 600 : ABSENT })),
     ],
   },
-  { fault: 'a node caches in memory', record: 'node-memory-cache@aisbf-2', cell: 'guwebalo/-/-/-/write', code: 'key-nowhere' },
+  { fault: 'a node caches in memory', record: 'node-memory-cache@aisbf-2', cell: `${FAULTY_AISBF_2}/-/-/-/write`, code: 'key-nowhere' },
   {
     fault: 'a node caches in memory',
     record: 'node-memory-cache@aisbf-2',
-    cell: 'guwebalo/-/-/-/read',
+    cell: `${FAULTY_AISBF_2}/-/-/-/read`,
     code: 'not-served-from-cache',
-    data: { writer: 'xilokimu' },
-    stillGreen: ['lokiguha/-/-/-/read'],
+    data: { writer: HEALTHY_AISBF_3 },
+    stillGreen: [`${HEALTHY_AISBF_1}/-/-/-/read`],
   },
   {
     fault: 'no other node wrote an entry',
@@ -88,20 +92,20 @@ goesRed(sharedCache, [
   {
     fault: 'the TTL is too long',
     record: 'ttl-too-long',
-    cell: 'lodibadi/-/-/-/write',
+    cell: `${FAULTY}/-/-/-/write`,
     code: 'ttl-too-long',
     data: { ttl: 604_800, max: 900 },
   },
   {
     fault: 'the TTL is too short',
     record: 'node-short-ttl@aisbf-3',
-    cell: 'lodibadi/-/-/-/write',
+    cell: `${FAULTY}/-/-/-/write`,
     code: 'ttl-too-short',
     data: { ttl: 95, usual: 600 },
-    stillGreen: ['lokilozo/-/-/-/write', 'wenajece/-/-/-/write'],
+    stillGreen: [`${HEALTHY}/-/-/-/write`, `${OTHER_HEALTHY}/-/-/-/write`],
   },
   { fault: 'the entry never expires', cell: WRITE, code: 'ttl-missing', edits: [lives('aisbf-3', -1)] },
-  { fault: 'redis down', record: 'redis-down', cell: 'lodiceha/-/-/-/write', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'redis down', record: 'redis-down', cell: `${WITHOUT_REDIS}/-/-/-/write`, status: 'unknown', code: 'store-unreachable' },
   {
     fault: 'every chat fails',
     cell: WRITE,
@@ -124,7 +128,7 @@ goesRed(sharedCache, [
     cluster: oneRoute,
     edits: [instead(http({ node: 'aisbf-3', chat: true }), unanswered('reset')), lives('aisbf-3', ABSENT)],
   },
-  { fault: 'a node is down', record: 'node-down@aisbf-2', cell: 'guwebalo/-/-/-/write', code: 'no-answer' },
+  { fault: 'a node is down', record: 'node-down@aisbf-2', cell: `${FAULTY_AISBF_2}/-/-/-/write`, code: 'no-answer' },
   {
     fault: 'spends is not allowed',
     cell: WRITE,
@@ -136,12 +140,12 @@ goesRed(sharedCache, [
 ]);
 
 test('does not report a short TTL if the response arrived long after the entry was written', () => {
-  const isLook: Where = ({ kind, factors }) => kind === 'bracket' && factors.node === 'aisbf-3';
+  const isCacheProbe: Where = ({ kind, factors }) => kind === 'bracket' && factors.node === 'aisbf-3';
   const judge = (...edits: readonly Edit[]) => resultsOf(lives('aisbf-3', 300), ...edits).get(`shared-cache/${WRITE}`);
   expect(judge()).toMatchObject({ status: 'fail', code: 'ttl-too-short' });
-  expect(judge(taking(isLook, 200_000))).toMatchObject({ status: 'pass' });
+  expect(judge(taking(isCacheProbe, 200_000))).toMatchObject({ status: 'pass' });
   // Another check sent the chat long before, and it was not sent again.
-  expect(judge((one) => (isLook(one.question, one) ? { atMs: one.atMs + 200_000 } : undefined))).toMatchObject({ status: 'pass' });
+  expect(judge((one) => (isCacheProbe(one.question, one) ? { atMs: one.atMs + 200_000 } : undefined))).toMatchObject({ status: 'pass' });
 });
 
 test('does not fail a reader that misses an entry in its last second', () => {

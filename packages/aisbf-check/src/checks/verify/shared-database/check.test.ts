@@ -10,8 +10,15 @@ import type { Cluster } from '../../../cluster-file/cluster.js';
 import type { Outcome } from '../../../model/observation.js';
 import { sharedDatabase } from './check.js';
 
-const N = 'aisbf-3/-/-/-/-';
+const THIRD = 'aisbf-3/-/-/-/-';
 const FIRST = 'aisbf-1/-/-/-/-';
+// A record of a fault has random node names.
+const NODE_ON_COPY = 'xilokimu/-/-/-/-';
+const NODE_BESIDE_COPY = 'lokiguha/-/-/-/-';
+const NODE_ON_SQLITE = 'guwebalo/-/-/-/-';
+const NODE_FALLEN_BACK = 'lokiguha/-/-/-/-';
+const NODE_WITHOUT_AUTH = 'xilokimu/-/-/-/-';
+const NODE_WITHOUT_MYSQL = 'lodibadi/-/-/-/-';
 const SCHEMA = '-/-/-/-/schema';
 const VISIBLE = '-/-/-/-/visible';
 const readOnly = { allow: [] } satisfies Partial<Cluster>;
@@ -36,7 +43,7 @@ goesRed(sharedDatabase, [
     cell: VISIBLE,
     code: 'schema-visible-twice',
     data: { schemas: ['aisbf_prod', 'aisbf_staging'] },
-    stillGreen: [N, SCHEMA],
+    stillGreen: [THIRD, SCHEMA],
     edits: [instead(SCHEMAS, returning([{ s: 'aisbf_staging' }, { s: 'aisbf_prod' }]))],
   },
   {
@@ -50,31 +57,31 @@ goesRed(sharedDatabase, [
   {
     fault: 'a node uses a copy of the database',
     record: 'node-on-other-database-server@aisbf-3',
-    cell: 'xilokimu/-/-/-/-',
+    cell: NODE_ON_COPY,
     code: 'row-not-seen',
     data: { rung: 'mutates', knowsDeclaredToken: true },
-    stillGreen: ['lokiguha/-/-/-/-', SCHEMA],
+    stillGreen: [NODE_BESIDE_COPY, SCHEMA],
   },
   {
     fault: 'a node uses SQLite',
     record: 'node-on-sqlite@aisbf-2',
-    cell: 'guwebalo/-/-/-/-',
+    cell: NODE_ON_SQLITE,
     code: 'row-not-seen',
     data: { knowsDeclaredToken: false },
   },
-  { fault: 'all nodes use SQLite', record: 'all-nodes-fell-back', cell: 'lokiguha/-/-/-/-', code: 'row-not-seen' },
+  { fault: 'all nodes use SQLite', record: 'all-nodes-fell-back', cell: NODE_FALLEN_BACK, code: 'row-not-seen' },
   {
     fault: 'a node uses SQLite, in a read-only run',
     record: 'node-on-sqlite@aisbf-2',
-    cell: 'guwebalo/-/-/-/-',
+    cell: NODE_ON_SQLITE,
     code: 'token-unknown',
     data: { rung: 'read' },
     cluster: readOnly,
   },
-  { fault: 'a healthy node, in a read-only run', cell: N, status: 'not-evaluated', code: 'need-missing', cluster: readOnly },
+  { fault: 'a healthy node, in a read-only run', cell: THIRD, status: 'not-evaluated', code: 'need-missing', cluster: readOnly },
   {
     fault: 'a node uses a copy of the database, with spends allowed',
-    cell: N,
+    cell: THIRD,
     code: 'usage-not-written',
     data: { rung: 'spends' },
     cluster: spendsOnly,
@@ -83,7 +90,7 @@ goesRed(sharedDatabase, [
   },
   {
     fault: 'other clients use the token',
-    cell: N,
+    cell: THIRD,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'others-used-the-token' },
@@ -93,12 +100,12 @@ goesRed(sharedDatabase, [
   {
     fault: 'auth off',
     record: 'node-auth-off@aisbf-3',
-    cell: 'xilokimu/-/-/-/-',
+    cell: NODE_WITHOUT_AUTH,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'authentication-off' },
   },
-  ...['lodibadi/-/-/-/-', SCHEMA, VISIBLE].map(
+  ...[NODE_WITHOUT_MYSQL, SCHEMA, VISIBLE].map(
     (cell): Red => ({ fault: 'MySQL down', record: 'mysql-down', cell, status: 'unknown', code: 'store-unreachable' }),
   ),
   {
@@ -174,7 +181,7 @@ test.each([
     answer: { kind: 'convergence', changes: names.map((name) => ({ name, made: returning([], 1), watched })), problems: [] },
   });
   const { sent, results } = run({ cluster, edits: [notYet, later] });
-  expect(results.get(`shared-database/${N}`)).toMatchObject({ status: 'pass', data: { rung: 'mutates', shownMs: 810 } });
+  expect(results.get(`shared-database/${THIRD}`)).toMatchObject({ status: 'pass', data: { rung: 'mutates', shownMs: 810 } });
   const series = sent.filter((request) => request.kind === 'convergence');
   expect(series.map(({ changes }) => changes.map(({ name }) => name))).toEqual([names]);
 });
