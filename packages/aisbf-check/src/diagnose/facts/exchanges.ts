@@ -26,7 +26,7 @@ const exchangesByTarget = memoizePerObject((view: RunView) => {
 /** Returns the attributable responses from a target (a node id or `balancer`), in the order of their requests. */
 export const exchangesWith = (view: RunView, target: string): readonly ExchangeWithResponse[] => exchangesByTarget(view).get(target) ?? [];
 
-/** Returns the exchange that decided a test case, which is the first that its result cites. Returns undefined if that has no attributable response. */
+/** Returns the exchange that decided a test case (the first that its result cites), if it has an attributable response. */
 export function decisiveExchange(view: RunView, { verdict: { evidence } }: JudgedCase): ExchangeWithResponse | undefined {
   const [decidingKey = ''] = evidence;
   const observation = view.seen.get(decidingKey);

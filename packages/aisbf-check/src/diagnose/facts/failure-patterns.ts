@@ -62,6 +62,8 @@ export function suspectsOfSeries({ site: [first, farEnd] }: RequestSeries): read
 
 /** True if the claim (a proposed finding) blames every suspect of the series. */
 export function blamesSuspectsOf({ finding: { culprits: blamed } }: Claim, series: RequestSeries): boolean {
-  const isBlamed = (suspect: Suspect): boolean => blamed.some(({ factor, level }) => factor === suspect.factor && level === suspect.level);
-  return suspectsOfSeries(series).every(isBlamed);
+  return suspectsOfSeries(series).every((suspect) => includesSuspect(blamed, suspect));
 }
+
+const includesSuspect = (suspects: readonly Suspect[], wanted: Suspect): boolean =>
+  suspects.some(({ factor, level }) => factor === wanted.factor && level === wanted.level);

@@ -25,5 +25,6 @@ export function misspeltModelOf(view: RunView, testCase: JudgedCase): Readonly<R
 
 function loggedModelsOf(view: RunView, testCase: JudgedCase): readonly string[] {
   const steps = specOfCase(view, testCase)?.steps ?? [];
-  return steps.flatMap(({ action }) => (action.kind === 'chat' && action.isModelLogged ? [action.model] : []));
+  const chats = steps.flatMap(({ action }) => (action.kind === 'chat' ? [action] : []));
+  return chats.filter((chat) => chat.isModelLogged).map(({ model }) => model);
 }

@@ -1,5 +1,4 @@
 import type { CheckId } from '../../judge/check-ids.js';
-import { unresponsiveTargets } from '../../judge/observer/unresponsive-targets.js';
 import {
   casesOfCheck,
   casesWithIds,
@@ -8,8 +7,6 @@ import {
   didNotPass,
   failedWith,
   hasCode,
-  healthCases,
-  isChat,
   isOfCheck,
   isPassedCase,
   isUser,
@@ -17,13 +14,12 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { caseId } from '../../model/case-id.js';
-import { memoizePerObject } from '../../model/once.js';
 import { balancerReadsExplainedBy, cacheReadsDependingOn, casesWithoutPeerNodes, isBlockedByOtherFailure } from './consequences.js';
 import { neededStores } from './needed-stores.js';
 import { timedOut } from './node-states.js';
 
-// All nodes share two stores, MySQL and Redis. These functions select the test cases that go wrong when a store fails or hangs, so that
-// one finding about the store can explain them all.
+// All nodes share two stores, MySQL and Redis. These functions select the test cases that go wrong when a store fails, so that one
+// finding about the store can explain them all. A test case is "blocked" if another failure kept it from a result.
 
 export const isSlowOrTimedOut = (testCase: JudgedCase): boolean => timedOut(testCase) || failedWith(testCase, 'too-slow');
 
@@ -38,7 +34,7 @@ export const failsOrHangs = (testCase: JudgedCase): boolean =>
   isServerError(testCase) || failedWith(testCase, 'no-answer', 'gateway-error', 'too-slow');
 
 /** True if the test case ran on one of these nodes, or names no node, as when it goes through the balancer. */
-const isOnNodesOrOnNone = (nodes: ReadonlySet<string | undefined>, { cell: { node } }: JudgedCase): boolean =>
+export const isOnNodesOrOnNone = (nodes: ReadonlySet<string | undefined>, { cell: { node } }: JudgedCase): boolean =>
   node === undefined || nodes.has(node);
 
 const DATABASE_CHECKS: readonly CheckId[] = [
@@ -127,54 +123,4 @@ export function unresponsiveStoreOf(testCase: JudgedCase): string | undefined {
   if (setting !== undefined) return setting.split('.')[0];
   const testsRedis = isOfCheck(testCase, ...REDIS_CHECKS) || testCase.cell.part === 'redis';
   return testsRedis ? 'redis' : 'mysql';
-}
-
-function healthyNodes(view: RunView): ReadonlySet<string | undefined> {
-  const passedHealthCases = healthCases(view).filter(isPassedCase);
-  return new Set(passedHealthCases.map(({ cell }) => cell.node));
-}
-
-/**
- * Returns the nodes whose delays a hanging store can explain. If no node is healthy, the store may have silenced them all.
- * Otherwise a node that never responded has a problem of its own, and is left out.
- */
-const nodesStoreMayAffect = memoizePerObject((view: RunView): ReadonlySet<string | undefined> => {
-  if (healthyNodes(view).size === 0) return new Set(probedNodesOf(view));
-  const unresponsive = unresponsiveTargets(view.seen);
-  return new Set(probedNodesOf(view).filter((node) => !unresponsive.has(`node ${node}`)));
-});
-
-function casesStoreMayAffect(view: RunView): readonly JudgedCase[] {
-  const { cells: cases, slowSpecs = [] } = view;
-  return [...cases, ...slowSpecs].filter((testCase) => isOnNodesOrOnNone(nodesStoreMayAffect(view), testCase));
-}
-
-/**
- * Returns the test cases that were slow or got no response because nodes wait for a store that hangs.
- *
- * @example
- * Chats time out on all 3 nodes, and `/health` times out on aisbf-2. All these test cases are returned.
- * If aisbf-3 had no delay, only the chats on aisbf-1 and through the balancer would be.
- */
-export function casesDelayedByStore(view: RunView): readonly JudgedCase[] {
-  // A gateway or the balancer reports an error when it gives up waiting for a node.
-  const delayed = casesStoreMayAffect(view).filter(
-    (testCase) => isSlowOrTimedOut(testCase) || failedWith(testCase, 'gateway-error', 'balancer-failed'),
-  );
-  const delayedNodes = new Set(delayed.map(({ cell }) => cell.node));
-  const isEveryNodeDelayed = [...nodesStoreMayAffect(view)].every((node) => delayedNodes.has(node));
-  // A node that waits for a store may not even serve `/health`, so every kind of request counts.
-  if (isEveryNodeDelayed) return delayed;
-  // Some node is not delayed, so a node that fails `/health` may have a problem of its own.
-  const healthy = healthyNodes(view);
-  return delayed.filter((testCase) => isChat(testCase) && isOnNodesOrOnNone(healthy, testCase));
-}
-
-/** Returns the delayed test cases. If a chat is among them, it adds those that got no result because another failure or a hanging chat blocked them. */
-export function casesDelayedOrBlockedByStore(view: RunView): readonly JudgedCase[] {
-  const delayed = casesDelayedByStore(view);
-  if (!delayed.some(isChat)) return delayed;
-  const neededChatGotNoResponse = (testCase: JudgedCase): boolean => dataString(testCase, 'chat') === 'no-answer';
-  const blocked = casesStoreMayAffect(view).filter((testCase) => isBlockedByOtherFailure(testCase) || neededChatGotNoResponse(testCase));
-  return [...delayed, ...blocked];
 }

@@ -12,12 +12,8 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { providerControlsOf } from '../../facts/controls.js';
 import { timedOut } from '../../facts/node-states.js';
-import {
-  cacheCasesBlockedByRedis,
-  casesDelayedByStore,
-  casesDelayedOrBlockedByStore,
-  unresponsiveStoreOf,
-} from '../../facts/store-effects.js';
+import { casesDelayedByStore, casesDelayedOrBlockedByStore } from '../../facts/store-delays.js';
+import { cacheCasesBlockedByRedis, unresponsiveStoreOf } from '../../facts/store-effects.js';
 import { isAccessError, isRedisClusterError, storeErrorMatches } from '../../facts/store-errors.js';
 import { factIf, factIfDefined, highestInSeconds, highestWithUnit, joinDistinct } from '../../phrases/fact-text.js';
 import { storeErrors, storeMessages } from '../../phrases/store-text.js';

@@ -14,9 +14,8 @@ import { hasNode, isDirect, isTokenProbe, isUserCase, userTokenProbes } from '..
 import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { requestEndTimesOf } from '../../facts/cut-by-outage.js';
 import { isOnUnreachableNode } from '../../facts/node-of-case.js';
+import { casesDelayedByStore, casesDelayedOrBlockedByStore } from '../../facts/store-delays.js';
 import {
-  casesDelayedByStore,
-  casesDelayedOrBlockedByStore,
   failedDatabaseLookups,
   failsOrHangs,
   isErrorOfEveryNode,

@@ -1,0 +1,57 @@
+import { unresponsiveTargets } from '../../judge/observer/unresponsive-targets.js';
+import { dataString, failedWith, healthCases, isChat, isPassedCase, probedNodesOf } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { memoizePerObject } from '../../model/once.js';
+import { isBlockedByOtherFailure } from './consequences.js';
+import { isOnNodesOrOnNone, isSlowOrTimedOut } from './store-effects.js';
+
+/**
+ * Returns the test cases that were slow or got no response because nodes wait for a shared store (MySQL or Redis) that hangs.
+ *
+ * @example
+ * All 3 nodes serve some requests, but their chats time out, and so does `/health` on aisbf-2. All these timeouts are returned.
+ * If aisbf-3 had no delay, only those of the chats on aisbf-1 would be.
+ */
+export function casesDelayedByStore(view: RunView): readonly JudgedCase[] {
+  // A gateway or the balancer reports an error when it gives up waiting for a node.
+  const delayed = casesStoreMayAffect(view).filter(
+    (testCase) => isSlowOrTimedOut(testCase) || failedWith(testCase, 'gateway-error', 'balancer-failed'),
+  );
+  const delayedNodes = new Set(delayed.map(({ cell }) => cell.node));
+  const isEveryNodeDelayed = [...nodesStoreMayAffect(view)].every((node) => delayedNodes.has(node));
+  // A node that waits for a store may not even serve `/health`, so every kind of request counts.
+  if (isEveryNodeDelayed) return delayed;
+  // Some node is not delayed, so a node that fails `/health` may have a problem of its own.
+  const healthy = healthyNodes(view);
+  return delayed.filter((testCase) => isChat(testCase) && isOnNodesOrOnNone(healthy, testCase));
+}
+
+/** Returns the delayed test cases. If a chat is among them, it adds those that another failure or a hanging chat kept from a result. */
+export function casesDelayedOrBlockedByStore(view: RunView): readonly JudgedCase[] {
+  const delayed = casesDelayedByStore(view);
+  if (!delayed.some(isChat)) return delayed;
+  const neededChatGotNoResponse = (testCase: JudgedCase): boolean => dataString(testCase, 'chat') === 'no-answer';
+  const blocked = casesStoreMayAffect(view).filter((testCase) => isBlockedByOtherFailure(testCase) || neededChatGotNoResponse(testCase));
+  return [...delayed, ...blocked];
+}
+
+/** Returns the nodes that pass `/health`. */
+function healthyNodes(view: RunView): ReadonlySet<string | undefined> {
+  const passedHealthCases = healthCases(view).filter(isPassedCase);
+  return new Set(passedHealthCases.map(({ cell }) => cell.node));
+}
+
+/**
+ * Returns the nodes whose delays a hanging store can explain. If no node is healthy, the store may have silenced them all.
+ * Otherwise a node that never responded has a problem of its own, and is left out.
+ */
+const nodesStoreMayAffect = memoizePerObject((view: RunView): ReadonlySet<string | undefined> => {
+  if (healthyNodes(view).size === 0) return new Set(probedNodesOf(view));
+  const unresponsive = unresponsiveTargets(view.seen);
+  return new Set(probedNodesOf(view).filter((node) => !unresponsive.has(`node ${node}`)));
+});
+
+function casesStoreMayAffect(view: RunView): readonly JudgedCase[] {
+  const { cells: cases, slowSpecs = [] } = view;
+  return [...cases, ...slowSpecs].filter((testCase) => isOnNodesOrOnNone(nodesStoreMayAffect(view), testCase));
+}
