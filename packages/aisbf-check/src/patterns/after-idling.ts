@@ -1,3 +1,4 @@
+import { minBy } from 'es-toolkit';
 import { failuresIn, type PatternDetector, type Sample } from './sample.js';
 import { findFailureThreshold } from './split.js';
 
@@ -10,21 +11,27 @@ const MIN_FAILURE_SHARE = 0.5;
 /** A lag says how many positions back the previous request on the same connection is. It is unknown, so several lags are tried. */
 const COMMON_LAGS = [1, 2, 3];
 
-/** Returns the idle time before each request: the time since the end of the request `lag` positions earlier. */
-export const idleTimes = (samples: readonly Sample[], lag = 1): readonly number[] =>
-  samples.map(({ fromMs }, index) => Math.max(0, fromMs - (samples[index - lag]?.toMs ?? fromMs)));
+/** Returns the idle time before each request: the time since the end of the request `lag` positions earlier, or 0 if there is none. */
+export function idleTimes(samples: readonly Sample[], lag = 1): readonly number[] {
+  return samples.map(({ fromMs }, index) => {
+    const previous = samples[index - lag];
+    return previous === undefined ? 0 : Math.max(0, fromMs - previous.toMs);
+  });
+}
 
 /**
- * Detects requests that fail after an idle time, which points to closed keep-alive connections.
- * A balancer uses its upstream nodes in turn, with one connection each. So the number of upstreams is tried as a lag too.
+ * Detects requests that fail after an idle time, which points to a keep-alive connection that one side has closed.
+ *
+ * @example Requests that follow each other within 30 ms succeed, and all 4 that follow a pause of 2 s fail.
  */
 export const detectFailuresAfterIdling: PatternDetector = (samples) => {
   if (failuresIn(samples).length < MIN_FAILURES_AFTER_IDLING) return undefined;
+  // A balancer uses its upstream nodes in turn, with one connection each. So the number of upstreams is tried as a lag too.
   const upstreamCount = new Set(samples.map(({ upstream }) => upstream)).size;
   const lags = [...COMMON_LAGS, upstreamCount];
   const thresholds = lags.flatMap((lag) => findFailureThreshold(samples, idleTimes(samples, lag)) ?? []);
-  const [best] = thresholds
-    .filter(({ limit, failureRate }) => limit >= MIN_IDLE_MS && failureRate >= MIN_FAILURE_SHARE)
-    .toSorted((a, b) => a.logPValue - b.logPValue);
-  return best && { ...best, pattern: 'after-idling', detail: `after an idle time of at least ${Math.round(best.limit)} ms` };
+  const plausible = thresholds.filter(({ limit, failureRate }) => limit >= MIN_IDLE_MS && failureRate >= MIN_FAILURE_SHARE);
+  const best = minBy(plausible, ({ logPValue }) => logPValue);
+  if (best === undefined) return undefined;
+  return { ...best, pattern: 'after-idling', detail: `after an idle time of at least ${Math.round(best.limit)} ms` };
 };

@@ -1,16 +1,23 @@
 import { minBy } from 'es-toolkit';
-import { type Fit, failuresIn, type PatternDetector } from './sample.js';
+import { type Fit, failuresIn, type PatternDetector, type Sample } from './sample.js';
 import { NEARLY_ALL, scoreFailureSplit } from './split.js';
 
-/** Detects failures that are limited to one kind of request, such as writes. If only a part of that kind fails, the pattern is `some`. */
+/** If only a part of the requests of that kind fails, the pattern is `some`, but its description still names the kind. */
+function fitOfKind(samples: readonly Sample[], kind: string, testedKindCount: number): Fit | undefined {
+  const split = scoreFailureSplit(samples, (sample) => sample.kinds.includes(kind), testedKindCount);
+  if (split === undefined) return undefined;
+  const { failureRate, logPValue } = split;
+  if (failureRate >= NEARLY_ALL) return { pattern: 'by-kind', detail: `specifically the ${kind}`, logPValue };
+  return { pattern: 'some', detail: `specifically ${Math.round(100 * failureRate)} % of the ${kind}`, logPValue };
+}
+
+/**
+ * Detects failures that are limited to one kind of request. If several kinds fit, the one that is least likely to fit by chance wins.
+ *
+ * @example All writes to MySQL fail, and all reads succeed: "specifically the writes".
+ */
 export const detectFailuresByKind: PatternDetector = (samples) => {
-  const kinds = [...new Set(failuresIn(samples).flatMap((sample) => sample.kinds))];
-  const fits = kinds.flatMap((kind): readonly Fit[] => {
-    const split = scoreFailureSplit(samples, (sample) => sample.kinds.includes(kind), kinds.length);
-    if (split === undefined) return [];
-    const { failureRate, logPValue } = split;
-    if (failureRate >= NEARLY_ALL) return [{ pattern: 'by-kind', detail: `specifically the ${kind}`, logPValue }];
-    return [{ pattern: 'some', detail: `specifically ${Math.round(100 * failureRate)} % of the ${kind}`, logPValue }];
-  });
+  const failingKinds = new Set(failuresIn(samples).flatMap((sample) => sample.kinds));
+  const fits = [...failingKinds].flatMap((kind) => fitOfKind(samples, kind, failingKinds.size) ?? []);
   return minBy(fits, ({ logPValue }) => logPValue);
 };

@@ -8,25 +8,28 @@ function countLeading(sorted: readonly number[], meets: (value: number) => boole
   let low = 0;
   let high = sorted.length;
   while (low < high) {
-    const middle = (low + high) >> 1;
+    const middle = Math.floor((low + high) / 2);
     if (meets(sorted[middle] ?? 0)) low = middle + 1;
     else high = middle;
   }
   return low;
 }
 
+const ascending = (values: readonly number[]): readonly number[] => values.toSorted((a, b) => a - b);
+
 /** Returns, for each request, how many other requests overlapped it in time. */
 function overlapCounts(spans: readonly TimeSpan[]): readonly number[] {
-  const starts = spans.map(({ fromMs }) => fromMs).toSorted((a, b) => a - b);
-  const ends = spans.map(({ toMs }) => toMs).toSorted((a, b) => a - b);
+  const starts = ascending(spans.map(({ fromMs }) => fromMs));
+  const ends = ascending(spans.map(({ toMs }) => toMs));
   return spans.map(({ fromMs, toMs }) => {
     const startedByItsEnd = countLeading(starts, (startMs) => startMs <= toMs);
     const endedBeforeItsStart = countLeading(ends, (endMs) => endMs < fromMs);
+    // The requests that had started by its end, and had not ended before its start, overlap it. One of them is the request itself.
     return startedByItsEnd - endedBeforeItsStart - 1;
   });
 }
 
-/** Returns, for each request, how many successful requests were in flight when it was sent. */
+/** Returns, for each request, how many successful requests were in flight when it was sent. A rejected request occupies no worker. */
 function inFlightCounts(samples: readonly Sample[]): readonly number[] {
   let endsMs: number[] = [];
   return samples.map(({ fromMs, toMs, failed }) => {
@@ -40,10 +43,17 @@ function inFlightCounts(samples: readonly Sample[]): readonly number[] {
 /** Fewer failures may be chance, or the effect of a restart. */
 const MIN_FAILURES = 3;
 
+/**
+ * Detects requests that fail while many others are under way, as at a limit on connections or workers.
+ *
+ * @example In each burst of 8 requests, 4 succeed and the other 4 fail. Single requests always succeed. The limit is 4.
+ */
 export const detectFailuresByLoad: PatternDetector = (samples) => {
   if (failuresIn(samples).length < MIN_FAILURES) return undefined;
-  // Two measures of load are tried. The count in flight is exact only if requests arrive in the order in which they were sent.
-  const thresholds = [inFlightCounts(samples), overlapCounts(samples)].flatMap((loads) => findFailureThreshold(samples, loads) ?? []);
+  // The count in flight is exact only if requests arrive in the order in which they were sent, so the count of overlaps is tried too.
+  const measuresOfLoad = [inFlightCounts(samples), overlapCounts(samples)];
+  const thresholds = measuresOfLoad.flatMap((loads) => findFailureThreshold(samples, loads) ?? []);
   const best = minBy(thresholds, ({ logPValue }) => logPValue);
-  return best && { ...best, pattern: 'by-load', detail: `while ${best.limit} or more others were in flight` };
+  if (best === undefined) return undefined;
+  return { ...best, pattern: 'by-load', detail: `while ${best.limit} or more others were in flight` };
 };

@@ -3,6 +3,9 @@ import { failuresIn, type PatternDetector, type Sample } from './sample.js';
 import { findFailureThreshold } from './split.js';
 import { logChoose } from './statistics.js';
 
+// nginx, Envoy and HAProxy limit rates with a token bucket or the like: each request takes a token, tokens come back at a fixed rate, and
+// a request that finds none is rejected. The size of the bucket is the burst that it allows.
+
 /** The pattern needs at least this many rejected requests, and as many accepted ones. */
 const MIN_OF_EACH_OUTCOME = 4;
 /** How many wrong predictions are tolerated, as a share of the rarer outcome. Clocks, queues and other clients blur a real limit. */
@@ -11,6 +14,8 @@ const MAX_MISS_SHARE = 0.35;
 const RATES = Array.from({ length: 185 }, (_, step) => 0.05 * 1.05 ** step);
 /** The burst sizes to try, as shares of the requests that were accepted before the first rejection. */
 const BURST_SHARES = [1, 0.9, 0.8, 0.65, 0.5, 0.3];
+/** This is the logarithm of the p-value 1, which means that nothing speaks for the pattern. */
+const NO_EVIDENCE = 0;
 
 /** Simulates a token bucket of this size and rate, and counts the requests whose outcome it predicts wrongly. */
 function countMisses(samples: readonly Sample[], burst: number, perSecond: number): number {
@@ -18,51 +23,73 @@ function countMisses(samples: readonly Sample[], burst: number, perSecond: numbe
   let previousMs = samples[0]?.fromMs ?? 0;
   let misses = 0;
   for (const { fromMs, failed } of samples) {
-    tokens = Math.min(burst, tokens + ((fromMs - previousMs) / 1000) * perSecond);
+    const elapsedSeconds = (fromMs - previousMs) / 1000;
+    tokens = Math.min(burst, tokens + elapsedSeconds * perSecond);
     previousMs = fromMs;
     const predictsRejection = tokens < 1;
     if (predictsRejection !== failed) misses += 1;
-    // The bucket follows the real outcome, and not the prediction. A rejection proves that less than 1 token is left.
-    if (failed) tokens %= 1;
-    // A success takes a token. If the bucket was empty, the prediction was wrong, and the debt is limited to 1 token.
-    else tokens = Math.max(-1, tokens - 1);
+    // The bucket follows the real outcome and not the prediction, so that one miss does not cause many more.
+    if (failed) {
+      // A rejection proves that no whole token was left, so only the fraction is kept.
+      tokens %= 1;
+    } else {
+      // A success takes a token. If the simulated bucket had none, it may owe at most one.
+      tokens = Math.max(-1, tokens - 1);
+    }
   }
   return misses;
 }
 
-/** The logarithm of probability 1. As a `logPValue`, it means that there is no evidence for the pattern. */
-const NO_EVIDENCE = 0;
+/** Counts the rejected or the accepted requests, whichever are fewer. */
+function countRarerOutcome(samples: readonly Sample[]): number {
+  const failures = failuresIn(samples).length;
+  return Math.min(failures, samples.length - failures);
+}
+
+/** Tries many buckets, and estimates the probability that the best one would predict random failures equally well. */
+function logPValueOfBestBucket(samples: readonly Sample[], acceptedAtFirst: number): number {
+  let misses = Number.POSITIVE_INFINITY;
+  for (const share of BURST_SHARES) {
+    const burst = Math.ceil(share * acceptedAtFirst);
+    for (const rate of RATES) misses = Math.min(misses, countMisses(samples, burst, rate));
+  }
+  if (misses > MAX_MISS_SHARE * countRarerOutcome(samples)) return NO_EVIDENCE;
+  // Among n requests, (n choose misses) sequences of outcomes differ from a prediction in that many places, and each rate makes its own
+  // prediction. The p-value is their number, divided by all the ways to place the failures.
+  const logWaysAsGood = logChoose(samples.length, misses) + Math.log(RATES.length);
+  return logWaysAsGood - logChoose(samples.length, failuresIn(samples).length);
+}
 
 const WINDOW_MS = 2000;
 
 /** Returns, for each request, how many requests were sent in the window before it. */
 function recentRequestCounts(samples: readonly Sample[]): readonly number[] {
-  let oldest = 0;
+  let oldestInWindow = 0;
   return samples.map(({ fromMs }, index) => {
-    while ((samples[oldest]?.fromMs ?? fromMs) < fromMs - WINDOW_MS) oldest += 1;
-    return index - oldest;
+    const windowStartMs = fromMs - WINDOW_MS;
+    while ((samples[oldestInWindow]?.fromMs ?? fromMs) < windowStartMs) oldestInWindow += 1;
+    return index - oldestInWindow;
   });
 }
 
-/** Tests whether a token bucket, as in nginx, Envoy and HAProxy, predicts which requests fail. */
+/** Tests whether the failures follow many recent requests. One outage during a burst would fit that too, so they must come in several streaks. */
+function logPValueOfBusyWindow(samples: readonly Sample[]): number {
+  if (countFailureStreaks(samples) < MIN_OF_EACH_OUTCOME) return NO_EVIDENCE;
+  return findFailureThreshold(samples, recentRequestCounts(samples))?.logPValue ?? NO_EVIDENCE;
+}
+
+/**
+ * Detects a rate limit that does not say 429, from the times at which requests were accepted and rejected.
+ *
+ * @example In a burst of 24 requests, the first 5 succeed. From then on, about 5 succeed in each second and the others fail.
+ */
 export const detectFailuresByRate: PatternDetector = (samples) => {
-  const failures = failuresIn(samples).length;
-  const rarerOutcomeCount = Math.min(failures, samples.length - failures);
-  const firstFailureIndex = samples.findIndex(({ failed }) => failed);
-  if (rarerOutcomeCount < MIN_OF_EACH_OUTCOME) return undefined;
-  const succeedsAtFirst = firstFailureIndex > 0;
-  const recovers = samples.slice(firstFailureIndex).some(({ failed }) => !failed);
-  if (!succeedsAtFirst || !recovers) return undefined;
-  const burstSizes = BURST_SHARES.map((share) => Math.ceil(share * firstFailureIndex));
-  const misses = Math.min(...burstSizes.flatMap((burst) => RATES.map((rate) => countMisses(samples, burst, rate))));
-  // The probability is a ratio: the arrangements of failures that a bucket would predict equally well, over all arrangements.
-  const logEquallyGoodFits = logChoose(samples.length, misses) + Math.log(RATES.length);
-  const bucketFits = misses <= MAX_MISS_SHARE * rarerOutcomeCount;
-  const bucketLogChance = bucketFits ? logEquallyGoodFits - logChoose(samples.length, failures) : NO_EVIDENCE;
-  // The simulation fails if concurrent requests race for a token. So a second test asks whether failures follow many recent requests.
-  const failsRepeatedly = countFailureStreaks(samples) >= MIN_OF_EACH_OUTCOME;
-  const windowThreshold = failsRepeatedly ? findFailureThreshold(samples, recentRequestCounts(samples)) : undefined;
-  const windowLogChance = windowThreshold?.logPValue ?? NO_EVIDENCE;
-  const detail = `consistent with a rate limit that set in after ${firstFailureIndex} requests`;
-  return { pattern: 'by-rate', detail, logPValue: Math.min(bucketLogChance, windowLogChance) };
+  if (countRarerOutcome(samples) < MIN_OF_EACH_OUTCOME) return undefined;
+  // A rate limit accepts the first requests, and accepts more after a while.
+  const acceptedAtFirst = samples.findIndex(({ failed }) => failed);
+  const recovers = samples.slice(acceptedAtFirst).some(({ failed }) => !failed);
+  if (acceptedAtFirst === 0 || !recovers) return undefined;
+  // The simulation misses a limit if concurrent requests race for a token, so the cruder test of the window gets a chance too.
+  const logPValue = Math.min(logPValueOfBestBucket(samples, acceptedAtFirst), logPValueOfBusyWindow(samples));
+  return { pattern: 'by-rate', detail: `consistent with a rate limit that set in after ${acceptedAtFirst} requests`, logPValue };
 };

@@ -3,6 +3,7 @@ import type { DetectedPattern, Sample } from './sample.js';
 import { detectConstantSlowness } from './slowness.js';
 import { spanLengthMs, type TimeSpan } from './time-spans.js';
 
+/** Describes in which way the responses of one component are late. */
 export interface Delay extends DetectedPattern {
   /** The responses that show the delay. */
   readonly late: readonly Sample[];
@@ -28,18 +29,24 @@ function detectSlowness(
   };
 }
 
+/** Detects that the component is mostly fast, but clearly more often late than the others. */
 function detectPauses(samples: readonly Sample[], controlSpans: readonly TimeSpan[]): Delay | undefined {
   const { late, pauseCount, longestMs, controlPauseCount, standsOut } = pausesOf(samples, controlSpans);
-  const detail = `late ${pauseCount} times in ${samples.length} responses, by up to ${longestMs} ms; elsewhere ${controlPauseCount} times`;
-  // Pauses need fast responses between them. Otherwise the component may simply be slow.
+  if (!standsOut) return undefined;
+  // Pauses need fast responses between them, at least one for each. Otherwise the component may simply be slow.
   const shortestLateMs = Math.min(...late.map(spanLengthMs));
-  const fastResponses = samples.filter((sample) => spanLengthMs(sample) < shortestLateMs / 2).length;
-  return standsOut && fastResponses >= pauseCount ? { pattern: 'pauses', late, ms: longestMs, detail } : undefined;
+  const fastResponses = samples.filter((sample) => spanLengthMs(sample) < shortestLateMs / 2);
+  if (fastResponses.length < pauseCount) return undefined;
+  const detail = `late ${pauseCount} times in ${samples.length} responses, by up to ${longestMs} ms; elsewhere ${controlPauseCount} times`;
+  return { pattern: 'pauses', late, ms: longestMs, detail };
 }
 
 /**
- * Finds out whether a component is always slow, slow to connect, or pauses at times. Returns undefined if it does not stand out.
+ * Decides whether a component is always slow, slow to connect, or pauses at times. Returns undefined if it does not stand out.
+ *
  * @param controlSpans the time spans of the same requests to other components at the same time
+ * @example Other nodes respond in 10 ms. A node that takes 600 ms for all 20 requests is `slow`. If it does so only on new connections,
+ * it is `slow-to-connect`, and if for every fifth request, it has `pauses`.
  */
 export function delayPatternOf(samples: readonly Sample[], controlSpans: readonly TimeSpan[]): Delay | undefined {
   const onNewConnections = samples.filter(({ isNewConnection }) => isNewConnection);

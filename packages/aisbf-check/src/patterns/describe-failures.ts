@@ -1,7 +1,11 @@
 import type { DetectedPattern } from './sample.js';
 import type { RequestSeries, Site } from './series.js';
 
-/** Describes where requests went, such as "to aisbf-2 through the balancer". */
+/**
+ * Describes where requests went. A site is one component, or the link from a caller to the component that it calls.
+ *
+ * @example The link from the balancer to aisbf-2 is "to aisbf-2 through the balancer". That from aisbf-2 to MySQL is "to aisbf-2 that need mysql".
+ */
 function describeSite([caller, callee]: Site): string {
   if (callee === undefined) return caller.kind === 'balancer' ? 'to the balancer' : `to ${caller.id}`;
   return caller.kind === 'balancer' ? `to ${callee.id} through the balancer` : `to ${caller.id} that need ${callee.id}`;

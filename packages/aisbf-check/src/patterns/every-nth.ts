@@ -6,16 +6,16 @@ import { binomialCoefficient } from './statistics.js';
 export interface Period {
   readonly every: number;
   readonly first: number;
-  /** An upper bound for the probability that as many random failures would form any such period. */
+  /** The p-value: an upper bound for the probability that as many random failures would form any such period. */
   readonly chance: number;
 }
 
-/** A period is reported only if chance would produce it with at most this probability. */
-const MAX_CHANCE = 0.001;
-/** Fewer repetitions are no pattern, whatever their chance. */
+/** The significance level: a period is reported only if chance would produce it with at most this probability. */
+const MAX_P_VALUE = 0.001;
+/** Fewer repetitions are no pattern, whatever their p-value. */
 const MIN_FAILURES = 3;
 
-/** Counts the indexes `firstIndex`, `firstIndex + every` and so on below `total`. */
+/** Counts the indexes `firstIndex`, `firstIndex + every` and so on below `total`. For a total of 10, every 4th from 1 gives 3: 1, 5 and 9. */
 const countPositions = (total: number, every: number, firstIndex: number): number => Math.ceil((total - firstIndex) / every);
 
 /** Counts the possible periods that would make exactly `size` of `total` requests fail. */
@@ -28,28 +28,43 @@ function countPeriodsOfSize(total: number, size: number): number {
 }
 
 /**
- * Returns the period of the failures, if they have one that is unlikely to be chance. With f random failures among n requests, every set of
- * f positions is equally likely, so the probability of a period is (number of periods of size f) / (n choose f).
+ * Decides whether exactly every n-th request failed, from the beginning to the end, and whether that is unlikely to be chance.
+ * This is an exact permutation test. With f random failures among n requests, every set of f positions is equally likely, so the p-value is
+ * (number of periods with f positions) / (n choose f).
+ *
+ * @param failed for each request in order, whether it failed
+ * @example Of 24 requests, the 1st, 5th, 9th and so on up to the 21st fail: `{ every: 4, first: 1 }`. If the 9th succeeds, there is no period.
  */
 export function periodOf(failed: readonly boolean[]): Period | undefined {
-  const positions = failed.flatMap((isFailure, index) => (isFailure ? [index] : []));
-  const [first, second] = positions;
-  if (first === undefined || second === undefined || positions.length < MIN_FAILURES) return undefined;
+  const indexes = failed.flatMap((isFailure, index) => (isFailure ? [index] : []));
+  if (indexes.length < MIN_FAILURES) return undefined;
+  const [first = 0, second = 0] = indexes;
   const every = second - first;
-  const isRegular = first < every && every > 1 && positions.every((position, nth) => position === first + nth * every);
-  const continuesToTheEnd = isRegular && countPositions(failed.length, every, first) === positions.length;
-  if (!continuesToTheEnd) return undefined;
-  const chance = countPeriodsOfSize(failed.length, positions.length) / binomialCoefficient(failed.length, positions.length);
-  return chance <= MAX_CHANCE ? { every, first: first + 1, chance } : undefined;
+  // Failures in a row are an outage, and no period.
+  if (every === 1) return undefined;
+  const isEvenlySpaced = indexes.every((index, nth) => index === first + nth * every);
+  const beginsInFirstPeriod = first < every;
+  const continuesToTheEnd = countPositions(failed.length, every, first) === indexes.length;
+  const coversWholeSequence = beginsInFirstPeriod && continuesToTheEnd;
+  if (!isEvenlySpaced || !coversWholeSequence) return undefined;
+  const chance = countPeriodsOfSize(failed.length, indexes.length) / binomialCoefficient(failed.length, indexes.length);
+  return chance <= MAX_P_VALUE ? { every, first: first + 1, chance } : undefined;
+}
+
+/** Times are rounded to milliseconds, so an overlap of this length is ignored. */
+const ROUNDING_MS = 1;
+
+function isStillRunningAtStartOf(earlier: Sample | undefined, later: Sample | undefined): boolean {
+  if (earlier === undefined || later === undefined) return false;
+  return earlier.toMs > later.fromMs + ROUNDING_MS;
 }
 
 /** Returns the sequences of requests that were sent one after the other. Overlapping requests are dropped, because their order of arrival is unknown. */
 function sequencesIn(samples: readonly Sample[]): readonly (readonly Sample[])[] {
   const sequences: Sample[][] = [[]];
   for (const [index, sample] of samples.entries()) {
-    // Times are rounded to milliseconds, so an overlap of 1 ms is ignored.
-    const overlapsPrevious = (samples[index - 1]?.toMs ?? 0) > sample.fromMs + 1;
-    const overlapsNext = sample.toMs > (samples[index + 1]?.fromMs ?? sample.toMs) + 1;
+    const overlapsPrevious = isStillRunningAtStartOf(samples[index - 1], sample);
+    const overlapsNext = isStillRunningAtStartOf(sample, samples[index + 1]);
     if (overlapsPrevious || overlapsNext) sequences.push([]);
     else sequences.at(-1)?.push(sample);
   }
@@ -59,12 +74,13 @@ function sequencesIn(samples: readonly Sample[]): readonly (readonly Sample[])[]
 /** If every n-th request fails, the overall failure rate should be 1/n. It may deviate from 1/n by this fraction. */
 const MAX_RATE_DEVIATION = 0.2;
 
-/** Detects that every n-th request fails. A rate limit can imitate that within one sequence, so the overall failure rate must match too. */
+/** Detects that every n-th request fails, as it does behind a round-robin balancer with one bad target. */
 export const detectEveryNthFailing: PatternDetector = (samples) => {
   const longestSequence = maxBy(sequencesIn(samples), ({ length }) => length) ?? [];
   const period = periodOf(longestSequence.map(({ failed }) => failed));
   if (period === undefined) return undefined;
-  const relativeRate = (period.every * failuresIn(samples).length) / samples.length;
-  if (Math.abs(relativeRate - 1) > MAX_RATE_DEVIATION) return undefined;
+  // A rate limit can imitate a period within one sequence, so the failure rate of all requests must match too.
+  const actualToExpectedRate = (period.every * failuresIn(samples).length) / samples.length;
+  if (Math.abs(actualToExpectedRate - 1) > MAX_RATE_DEVIATION) return undefined;
   return { pattern: 'every-nth', detail: `exactly one in every ${period.every}`, logPValue: Math.log(period.chance) };
 };

@@ -24,53 +24,71 @@ const DETECTORS: readonly PatternDetector[] = [
   detectEveryNthFailing,
 ];
 
-/** The errors of Envoy, HAProxy and Traefik when they consider no node healthy. */
-export const NO_UPSTREAM = /no healthy upstream|No server is available|no available server/i;
-
 /** These errors reveal the pattern directly, so no statistics are needed. */
 const STATED_PATTERNS: readonly { readonly error: RegExp; readonly detected: DetectedPattern }[] = [
   { error: /^HTTP 429/, detected: { pattern: 'by-rate', detail: 'rejected with HTTP 429' } },
   { error: /^HTTP 413/, detected: { pattern: 'by-size', detail: 'rejected as too large' } },
 ];
 
-/** These errors mean that the component was down. Only the `TIME_PATTERNS` can explain that. A match with size or load is a coincidence. */
-const DOWN_ERRORS = [NO_UPSTREAM, /no response \(refused\)|ECONNREFUSED|LOADING|shutdown in progress/];
-const TIME_PATTERNS: readonly PatternName[] = ['stopped', 'outages', 'every-nth'];
+/** Matches the errors of Envoy, HAProxy and Traefik when they consider no node healthy. */
+export const NO_UPSTREAM = /no healthy upstream|No server is available|no available server/i;
+/** Matches a refused connection, a Redis that is still starting, and a MySQL that is stopping. */
+const NOT_RUNNING = /no response \(refused\)|ECONNREFUSED|LOADING|shutdown in progress/;
 
-/** A run sends its kinds of request in a fixed order. These patterns would only mirror that order, unless an equal request passed. */
-const ORDER_PATTERNS: readonly PatternName[] = ['stopped', 'outages', 'after-idling'];
+/** A component that is down fails whatever it is sent. So only these patterns can describe it, and a fit with size or load is a coincidence. */
+const PATTERNS_OF_DOWN_COMPONENT: readonly PatternName[] = ['stopped', 'outages', 'every-nth'];
 
-function formOf({ exchange, kinds }: Sample): string {
+/** These patterns say that the component worked at some times and failed at others. */
+const PATTERNS_OF_CHANGE_OVER_TIME: readonly PatternName[] = ['stopped', 'outages', 'after-idling'];
+
+function mostErrorsMatch(failures: readonly Sample[], error: RegExp): boolean {
+  const matching = failures.filter(({ errorText = '' }) => error.test(errorText));
+  return matching.length > failures.length / 2;
+}
+
+/** Two requests are of the same kind if they are in the same groups, such as `POST requests`, and are the same type of chat, if any. */
+function kindKeyOf({ exchange, kinds }: Sample): string {
   const chat = exchange?.request.chat;
   return `${kinds.join()} ${chat?.kind} ${chat?.stream}`;
 }
 
+function sameKindBothFailsAndPasses(samples: readonly Sample[]): boolean {
+  const failedKinds = new Set(failuresIn(samples).map(kindKeyOf));
+  return samples.some((sample) => !sample.failed && failedKinds.has(kindKeyOf(sample)));
+}
+
+/** Returns the significant pattern with the lowest p-value, which is the one that is least likely to be chance. */
+function mostConvincingPattern(samples: readonly Sample[], isPossible: (pattern: PatternName) => boolean): DetectedPattern | undefined {
+  const fits = DETECTORS.flatMap((detect) => detect(samples) ?? []);
+  const candidates = fits.filter(({ pattern, logPValue }) => isPossible(pattern) && logPValue <= Math.log(SIGNIFICANCE_LEVEL));
+  return minBy(candidates, ({ logPValue }) => logPValue);
+}
+
 /**
- * Finds the pattern in a component's failed requests. If the errors do not reveal it, the statistically most convincing pattern wins.
- * Returns undefined if no request failed.
+ * Decides which pattern describes the failed requests of one component. Returns undefined if no request failed.
+ *
  * @param samples the requests in the order in which they were sent
+ * @example Of 120 requests, all after the 71st fail: `stopped`. Every fourth fails: `every-nth`. Most errors are HTTP 429: `by-rate`.
  */
 export function failurePatternOf(samples: readonly Sample[]): DetectedPattern | undefined {
   const failures = failuresIn(samples);
   if (failures.length === 0) return undefined;
   if (failures.length === samples.length) return { pattern: 'always', detail: 'without exception' };
-  const mostErrorsMatch = (error: RegExp): boolean =>
-    failures.filter(({ errorText = '' }) => error.test(errorText)).length > failures.length / 2;
-  const stated = STATED_PATTERNS.find(({ error }) => mostErrorsMatch(error));
+  const stated = STATED_PATTERNS.find(({ error }) => mostErrorsMatch(failures, error));
   if (stated !== undefined) return stated.detected;
 
-  const isDown = DOWN_ERRORS.some(mostErrorsMatch);
-  const failedForms = new Set(failures.map(formOf));
-  const mayHaveChanged = isDown || samples.some((sample) => !sample.failed && failedForms.has(formOf(sample)));
-  const matches = DETECTORS.flatMap((detect) => detect(samples) ?? []).filter(
-    ({ pattern }) => mayHaveChanged || !ORDER_PATTERNS.includes(pattern),
-  );
-  const significant = matches.filter(({ logPValue }) => logPValue <= Math.log(SIGNIFICANCE_LEVEL));
-  const plausible = isDown ? significant.filter(({ pattern }) => TIME_PATTERNS.includes(pattern)) : significant;
-  const best = minBy(plausible, ({ logPValue }) => logPValue);
+  const wasDown = mostErrorsMatch(failures, NO_UPSTREAM) || mostErrorsMatch(failures, NOT_RUNNING);
+  // A run sends its kinds of request in a fixed order. If all chats fail and chats come last, the component only seems to have stopped.
+  // So a change over time needs other evidence: errors which say that it was down, or one kind of request that both failed and passed.
+  const changedOverTime = wasDown || sameKindBothFailsAndPasses(samples);
+  const isPossible = (pattern: PatternName): boolean => {
+    if (wasDown) return PATTERNS_OF_DOWN_COMPONENT.includes(pattern);
+    return changedOverTime || !PATTERNS_OF_CHANGE_OVER_TIME.includes(pattern);
+  };
+  const best = mostConvincingPattern(samples, isPossible);
   if (best !== undefined) return best;
-  if (!mayHaveChanged) return { pattern: 'some', detail: 'and no request of the same kind passed' };
+  if (!changedOverTime) return { pattern: 'some', detail: 'and no request of the same kind passed' };
 
-  // A component that never recovered has stopped, however few requests failed. Otherwise it fails intermittently (`some`).
+  // A component that never recovered has stopped, even if too few requests failed to be significant. Otherwise it fails intermittently.
   return detectPermanentStop(samples) ?? { pattern: 'some', detail: 'with no pattern in time, size, load or kind of request' };
 }

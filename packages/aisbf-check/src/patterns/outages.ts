@@ -1,13 +1,16 @@
+import { windowed } from 'es-toolkit';
 import { failuresIn, type PatternDetector, type Sample } from './sample.js';
 import { logChoose } from './statistics.js';
 
-/** A streak is a sequence of failed requests without a success between them. */
+// The examples show requests in the order of sending, with `x` for a failure and `.` for a success.
+
+/** A streak is a sequence of failed requests without a success between them. `..xx.x` has 2 streaks. */
 export const countFailureStreaks = (samples: readonly Sample[]): number =>
   samples.filter(({ failed }, index) => failed && samples[index - 1]?.failed !== true).length;
 
 /**
- * Requests that are in flight during a crash may succeed or fail in any order. So a success ends an outage only if that request was sent
- * after the first failure had ended.
+ * Counts how often a component went down. That may be less often than it has streaks, because requests that are in flight during a crash
+ * succeed or fail in any order. So a success ends an outage only if that request was sent after the first failure had ended.
  */
 export function countOutages(samples: readonly Sample[]): number {
   let outageCount = 0;
@@ -24,56 +27,80 @@ export function countOutages(samples: readonly Sample[]): number {
   return outageCount;
 }
 
-/** Returns the logarithm of the probability that random failures would form this few streaks or fewer. */
-function logChanceOfStreaks(samples: readonly Sample[]): number {
+/** The successes leave this many gaps in which a streak can lie: one before each, and one after the last. */
+const countGaps = (samples: readonly Sample[]): number => samples.length - failuresIn(samples).length + 1;
+
+/**
+ * This is a one-sided runs test. It returns the logarithm of the probability that random failures would form this few streaks or fewer.
+ *
+ * @example For `..xxx.....`, one streak fits into any of 8 gaps, and there are 120 ways to place 3 failures among 10 requests: p = 8/120.
+ */
+function logPValueOfStreaks(samples: readonly Sample[]): number {
   const failures = failuresIn(samples).length;
   const streaks = countFailureStreaks(samples);
-  const logWaysToCutStreaks = logChoose(failures - 1, streaks - 1);
-  const logWaysToPlaceStreaks = logChoose(samples.length - failures + 1, streaks);
-  // Multiplying by the number of streaks gives an upper bound that includes the arrangements with fewer streaks.
-  const logArrangements = logWaysToCutStreaks + logWaysToPlaceStreaks + Math.log(streaks);
-  return logArrangements - logChoose(samples.length, failures);
+  // An order with s streaks is made by cutting the row of failures in s - 1 places, and choosing a gap for each of the s pieces.
+  const logWaysToCut = logChoose(failures - 1, streaks - 1);
+  const logWaysToPlace = logChoose(countGaps(samples), streaks);
+  // Each smaller number of streaks is counted as if it had as many orders. That multiplies by s, and errs on the safe side.
+  const logWaysAtLeastAsGood = logWaysToCut + logWaysToPlace + Math.log(streaks);
+  return logWaysAtLeastAsGood - logChoose(samples.length, failures);
 }
 
 /** If a component is down, several requests in a row fail. */
 const MIN_STREAK_LENGTH = 2;
 
-/** Detects periods in which every request fails. A component that drops requests at random would produce many short streaks instead. */
+/**
+ * Detects periods in which every request fails. A component that drops requests at random would produce many short streaks instead.
+ *
+ * @example `.....xxxxx.....` fits, and `..x..x.x...x..x` does not.
+ */
 export const detectOutages: PatternDetector = (samples) => {
   const failures = failuresIn(samples).length;
   const streaks = countFailureStreaks(samples);
-  const streaksIfRandom = (failures * (samples.length - failures + 1)) / samples.length;
+  // A random failure begins a streak if it comes first or follows a success, which has the probability gaps / requests.
+  const streaksIfRandom = (failures * countGaps(samples)) / samples.length;
   const areStreaksShort = failures < MIN_STREAK_LENGTH * streaks;
   const looksRandom = streaks > streaksIfRandom / 2;
   if (areStreaksShort || looksRandom) return undefined;
   const outageCount = countOutages(samples);
   const countText = outageCount === 1 ? 'one outage' : `${outageCount} outages`;
   const detail = streaks === 1 ? 'all in a row' : `in ${countText}`;
-  return { pattern: 'outages', detail, logPValue: logChanceOfStreaks(samples) };
+  return { pattern: 'outages', detail, logPValue: logPValueOfStreaks(samples) };
 };
 
-/** Detects a component that failed at some moment and never recovered: after the first failure had ended, every new request failed too. */
+/**
+ * Detects a component that failed at some moment and never recovered: after the first failure had ended, every new request failed too.
+ *
+ * @example `...xxx` fits. `..x.xx` does not, because it recovered once, and `.....x` is too little evidence.
+ */
 export const detectPermanentStop: PatternDetector = (samples) => {
   const failures = failuresIn(samples);
   const firstFailureEndMs = Math.min(...failures.map(({ toMs }) => toMs));
   const laterSamples = samples.filter(({ fromMs }) => fromMs >= firstFailureEndMs);
+  // If no request followed, one or two failures may be a moment's trouble at the very end of the run.
   const hasTooLittleEvidence = laterSamples.length === 0 && failures.length <= MIN_STREAK_LENGTH;
   const hasRecovered = laterSamples.some(({ failed }) => !failed);
   if (hasTooLittleEvidence || hasRecovered) return undefined;
-  // If earlier failures were followed by a success, a single failure at the end does not show a lasting outage.
-  if (failures.length > 1 && samples.at(-2)?.failed === false) return undefined;
-  const sinceMs = samples.findLast(({ failed }) => !failed)?.toMs ?? 0;
-  const detail = `including every one sent after the first ${(sinceMs / 1000).toFixed(1)} s of the run`;
-  // A random streak could lie in any gap between the successes. This streak lies in the last gap, so the probability is divided by `gaps`.
-  const gaps = samples.length - failures.length + 1;
-  return { pattern: 'stopped', detail, logPValue: logChanceOfStreaks(samples) - Math.log(gaps) };
+  // Concurrent requests can put a success between the failures. If one comes just before the last request, the outage may not have lasted.
+  const nextToLastSucceeded = samples.at(-2)?.failed === false;
+  if (failures.length > 1 && nextToLastSucceeded) return undefined;
+  const lastSuccessEndMs = samples.findLast(({ failed }) => !failed)?.toMs ?? 0;
+  const detail = `including every one sent after the first ${(lastSuccessEndMs / 1000).toFixed(1)} s of the run`;
+  // A random streak could lie in any gap. This streak lies in the last, so the p-value is divided by the number of gaps.
+  return { pattern: 'stopped', detail, logPValue: logPValueOfStreaks(samples) - Math.log(countGaps(samples)) };
 };
 
 /** Requests that are in flight when a process exits fail within this time of each other. */
 const SAME_MOMENT_MS = 500;
 
-/** Whether components began to fail at different times. A shared dependency would have stopped them all at once. */
+/**
+ * Decides whether components began to fail one after the other. A shared dependency would have stopped them all at once.
+ *
+ * @example Beginnings at 1,000, 3,000 and 5,000 ms are staggered. Those at 1,000, 1,020 and 5,000 ms are not.
+ */
 export function areStaggered(beginsMs: readonly number[]): boolean {
+  if (beginsMs.length < 2) return false;
   const sorted = beginsMs.toSorted((a, b) => a - b);
-  return sorted.length > 1 && sorted.every((ms, index) => index === 0 || ms - (sorted[index - 1] ?? ms) >= SAME_MOMENT_MS);
+  const intervalsMs = windowed(sorted, 2).map(([earlier = 0, later = 0]) => later - earlier);
+  return intervalsMs.every((ms) => ms >= SAME_MOMENT_MS);
 }

@@ -28,40 +28,56 @@ const SLACK_MS = 50;
 const isWithin = (inner: TimeSpan, outer: TimeSpan): boolean =>
   inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
 
-/**
- * Returns the late responses during which another component responded in at most half the time.
- * The fast response shows that the delay was not caused by the machine that runs this tool, or by its network.
- */
-export const lateWhileOthersFast = <T extends TimeSpan>(
-  spans: readonly T[],
-  peerSpans: readonly TimeSpan[],
-  lateMs: number,
-): readonly T[] =>
-  spans.filter((span) => {
-    const isFastMeanwhile = (peerSpan: TimeSpan): boolean => isWithin(peerSpan, span) && 2 * spanLengthMs(peerSpan) <= spanLengthMs(span);
-    return spanLengthMs(span) >= lateMs && peerSpans.some(isFastMeanwhile);
-  });
-
-/** Late responses without a timely one between them show one long queue, and count as one pause. */
-function countPauses(late: readonly TimeSpan[], spans: readonly TimeSpan[], lateMs: number): number {
-  const timely = spans.filter((span) => spanLengthMs(span) < lateMs);
-  const timelyBefore = ({ fromMs }: TimeSpan): number => timely.filter((span) => span.fromMs <= fromMs + SLACK_MS).length;
-  return Math.min(countSeparateIncidents(late), new Set(late.map(timelyBefore)).size);
+/** True if a peer responded while this request was waiting, and took at most half as long. */
+function hasFastPeerMeanwhile(span: TimeSpan, peerSpans: readonly TimeSpan[]): boolean {
+  return peerSpans.some((peerSpan) => isWithin(peerSpan, span) && 2 * spanLengthMs(peerSpan) <= spanLengthMs(span));
 }
 
+/**
+ * Returns the responses that took at least `lateMs` while another component responded quickly.
+ * The fast response shows that the delay was not caused by the machine that runs this tool, or by its network.
+ */
+export function lateWhileOthersFast<T extends TimeSpan>(spans: readonly T[], peerSpans: readonly TimeSpan[], lateMs: number): readonly T[] {
+  return spans.filter((span) => spanLengthMs(span) >= lateMs && hasFastPeerMeanwhile(span, peerSpans));
+}
+
+/** Counts the pauses behind the late responses. Two of them show one pause if they overlap, or if no timely response lies between them. */
+function countOwnPauses(late: readonly TimeSpan[], spans: readonly TimeSpan[], lateMs: number): number {
+  const timely = spans.filter((span) => spanLengthMs(span) < lateMs);
+  const countTimelyBefore = (lateSpan: TimeSpan): number => {
+    return timely.filter(({ fromMs }) => fromMs <= lateSpan.fromMs + SLACK_MS).length;
+  };
+  // Late responses with no timely one between them have the same number of timely ones before them. So each distinct number is a streak.
+  const lateStreakCount = new Set(late.map(countTimelyBefore)).size;
+  return Math.min(countSeparateIncidents(late), lateStreakCount);
+}
+
+/** Counts the pauses that the peers had without this component. */
+function countPeerPauses(spans: readonly TimeSpan[], peerSpans: readonly TimeSpan[], lateMs: number): number {
+  const ownLate = spans.filter((span) => spanLengthMs(span) >= lateMs);
+  // A pause of the machine that runs this tool ends for all components at once, and is no pause of a peer.
+  const endsWithOwnDelay = (peerSpan: TimeSpan): boolean => {
+    return ownLate.some(({ toMs }) => Math.abs(toMs - peerSpan.toMs) <= SLACK_MS);
+  };
+  const peersLate = lateWhileOthersFast(peerSpans, spans, lateMs);
+  return countSeparateIncidents(peersLate.filter((peerSpan) => !endsWithOwnDelay(peerSpan)));
+}
+
+/**
+ * Counts the pauses of a component, and decides whether it has clearly more than its peers.
+ *
+ * @param spans the time from each request to the component until its response
+ * @example A node takes 600 ms on 4 separate occasions, while the others take 10 ms. It stands out. If they paused once, it would need 7.
+ */
 export function pausesOf<T extends TimeSpan>(spans: readonly T[], peerSpans: readonly TimeSpan[], { lateMs = PAUSE_MS } = {}): Pauses<T> {
   const late = lateWhileOthersFast(spans, peerSpans, lateMs);
-  const ownPauses = countPauses(late, spans, lateMs);
-  // A pause of this machine ends for all components at once.
-  const isShared = ({ toMs }: TimeSpan): boolean =>
-    spans.some((span) => spanLengthMs(span) >= lateMs && Math.abs(span.toMs - toMs) <= SLACK_MS);
-  const peerPauses = countSeparateIncidents(lateWhileOthersFast(peerSpans, spans, lateMs).filter((span) => !isShared(span)));
-  const longestMs = Math.round(Math.max(0, ...late.map(spanLengthMs)));
+  const pauseCount = countOwnPauses(late, spans, lateMs);
+  const controlPauseCount = countPeerPauses(spans, peerSpans, lateMs);
   return {
     late,
-    pauseCount: ownPauses,
-    longestMs,
-    controlPauseCount: peerPauses,
-    standsOut: ownPauses >= MIN_PAUSES + PAUSES_PER_PEER_PAUSE * peerPauses,
+    pauseCount,
+    longestMs: Math.round(Math.max(0, ...late.map(spanLengthMs))),
+    controlPauseCount,
+    standsOut: pauseCount >= MIN_PAUSES + PAUSES_PER_PEER_PAUSE * controlPauseCount,
   };
 }

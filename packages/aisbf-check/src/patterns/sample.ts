@@ -7,6 +7,7 @@ import type { TimeSpan } from './time-spans.js';
 
 /** One request to a component, reduced to what the detectors of failure patterns need. */
 export interface Sample extends TimeSpan {
+  /** The key under which the run record stores the request. */
   readonly key: string;
   readonly failed: boolean;
   /** The groups that the request belongs to, as plural nouns such as `POST requests` or `writes`. */
@@ -22,6 +23,7 @@ export interface Sample extends TimeSpan {
   readonly exchange?: Exchange;
 }
 
+/** Says which requests to a component fail or are late, such as every third one, or those above some size. */
 export interface DetectedPattern {
   readonly pattern: PatternName;
   /** Describes the pattern. For failures, it continues the sentence "some requests to aisbf-2 failed, ". */
@@ -32,7 +34,7 @@ export interface DetectedPattern {
 
 /** A detected pattern, with a measure of how well the failures fit it. */
 export interface Fit extends DetectedPattern {
-  /** The logarithm of the probability that random failures would fit the pattern equally well. Lower is more convincing. */
+  /** The logarithm of the p-value: the probability that random failures would fit the pattern equally well. Lower is more convincing. */
   readonly logPValue: number;
 }
 
@@ -41,16 +43,19 @@ export type PatternDetector = (samples: readonly Sample[]) => Fit | undefined;
 
 export const failuresIn = (samples: readonly Sample[]): readonly Sample[] => samples.filter(({ failed }) => failed);
 
+/** For `POST /api/v1/chat/completions`, the kinds are "POST requests" and "requests under /api/v1". */
 const kindsOf = ({ method, path }: HttpRequest): readonly string[] => [
   method === 'POST' ? 'POST requests' : 'requests without a body',
   `requests under ${pathRoot(path)}`,
 ];
 
+/** `lost` is the reason why a request got no response, and `reading.words` is the error message of a response. */
 function describeFailure({ lost, reading }: Exchange): string {
   if (lost !== undefined) return `no response (${failureText(lost)})`;
   return `HTTP ${reading.status} "${reading.words}"`;
 }
 
+/** Makes a sample of an HTTP request and its response. The caller decides whether it `failed`, because that depends on the component in question. */
 export function sampleOf(exchange: Exchange, failed: boolean): Sample {
   const { request, http, fromMs, toMs } = exchange;
   return {

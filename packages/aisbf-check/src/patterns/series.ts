@@ -1,3 +1,4 @@
+import { compact } from 'es-toolkit';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { type Exchange, httpExchanges } from '../contracts/exchange.js';
 import { wasStillStreaming } from '../model/lost-connection.js';
@@ -24,78 +25,118 @@ interface SiteSample {
 const BALANCER: Component = { kind: 'balancer', id: 'balancer' };
 const MYSQL: Component = { kind: 'store', id: 'mysql' };
 
-/** Whether an exchange reveals nothing about the cluster: this machine (`observer`) or its outgoing proxy failed, or the response was too large. */
-export const isUninformative = ({ lost }: Exchange): boolean => lost === 'observer' || lost === 'proxy' || lost === 'too-large';
+/** True if an exchange reveals nothing about the cluster. `lost` says why it has no response. */
+export function isUninformative({ lost }: Exchange): boolean {
+  // The fault lies with the machine that runs this tool (`observer`), with its outgoing proxy, or with its limit on the size of a response.
+  const failedOnOurSide = lost === 'observer' || lost === 'proxy';
+  return failedOnOurSide || lost === 'too-large';
+}
 
-/** Whether a node must query MySQL for the request's token. Global tokens are in its configuration file. */
+/** True if a node must query MySQL for the request's token. It does so for every token but the global ones in its configuration file. */
 export function needsTokenLookup({ bearer }: HttpRequest, { identities }: Cluster): boolean {
   if (bearer.kind === 'identity') return identities.some(({ id, kind }) => id === bearer.id && kind === 'user');
+  // These two are a token that the run has created for itself, and one that is wrong on purpose.
   return bearer.kind === 'ephemeral' || bearer.kind === 'wrong';
 }
 
-/** Whether the request got no response, a gateway error or a rate limit. Any other rejection may be intended. */
-function failsBeforeHandling({ request, lost, reading }: Exchange): boolean {
-  const { status = 0, author } = reading;
-  // A 429 is no rate limit of the cluster if a provider sent it, a rotation has no member left, or the request tests the limit on purpose.
-  if (status === 429)
-    return author !== 'provider' && reading.meaning.code !== 'all-providers-failed' && request.bearer.kind !== 'rate-limit';
-  const isGatewayError = (status >= 500 || status === 413) && reading.isFromGateway;
-  return lost !== undefined || isGatewayError;
+/** Decides whether a 429 is a rate limit that the cluster put on an ordinary request. */
+function isRateLimitOfCluster({ request, reading }: Exchange): boolean {
+  // A node passes on the 429 of a provider, and responds with 429 itself when all providers of a rotation have failed.
+  const comesFromProviders = reading.author === 'provider' || reading.meaning.code === 'all-providers-failed';
+  const testsLimitOnPurpose = request.bearer.kind === 'rate-limit';
+  return !comesFromProviders && !testsLimitOnPurpose;
+}
+
+/** True if no node handled the request: it got no response, a rate limit or the error of a proxy. Any other rejection may be intended. */
+function failsBeforeHandling(exchange: Exchange): boolean {
+  const { status = 0, isFromGateway } = exchange.reading;
+  if (status === 429) return isRateLimitOfCluster(exchange);
+  if (exchange.lost !== undefined) return true;
+  const isServerErrorOrTooLarge = status >= 500 || status === 413;
+  return isServerErrorOrTooLarge && isFromGateway;
 }
 
 const isInternalError = ({ reading }: Exchange): boolean => reading.status === 500 && ['node', 'store'].includes(reading.author);
 
+/** True if no byte of a response arrived in time. A chat that hangs is put down to its provider, and any other request to MySQL. */
+const hangs = ({ lost }: Exchange): boolean => lost === 'headers-timeout';
+
+/** A component that a node called in order to handle a request. */
 interface Dependency {
   readonly component: Component;
   readonly failed: boolean;
+  /** The groups that the call belongs to, as in a sample. */
+  readonly kinds: readonly string[];
 }
 
-function dependenciesUsed(exchange: Exchange, cluster: Cluster): readonly Dependency[] {
+/** Returns the node's look-up of the token in MySQL, if the request needed one and got that far. */
+function tokenLookupOf(exchange: Exchange, cluster: Cluster): Dependency | undefined {
+  if (!needsTokenLookup(exchange.request, cluster)) return undefined;
+  const isChat = exchange.request.chat !== undefined;
+  const mayHaveReachedMysql = hangs(exchange) ? !isChat : !failsBeforeHandling(exchange);
+  if (!mayHaveReachedMysql) return undefined;
+  return { component: MYSQL, failed: hangs(exchange) || isInternalError(exchange), kinds: ['reads'] };
+}
+
+/** Returns the node's call of a provider, if the request is a chat that names its provider (`direct`) and got that far. */
+function providerCallOf(exchange: Exchange): Dependency | undefined {
   const { request, reading, lost } = exchange;
   const [providerId] = request.chat?.kind === 'direct' ? (request.chat.providers ?? []) : [];
-  const hangs = lost === 'headers-timeout';
-  const isStreamStalled = lost === 'body-timeout' && request.chat?.stream === true;
-  const dependencies: Dependency[] = [];
-  // A chat that hangs is attributed to its provider. Any other request that hangs is attributed to MySQL.
-  const mayHaveReachedMysql = hangs ? request.chat === undefined : !failsBeforeHandling(exchange);
-  if (needsTokenLookup(request, cluster) && mayHaveReachedMysql) {
-    dependencies.push({ component: MYSQL, failed: hangs || isInternalError(exchange) });
-  }
-  const hasReachedProvider = hangs || isStreamStalled || reading.author === 'provider';
-  if (providerId !== undefined && hasReachedProvider) {
-    dependencies.push({ component: { kind: 'provider', id: providerId }, failed: reading.meaning.code !== 'completed' });
-  }
-  return dependencies;
+  if (providerId === undefined) return undefined;
+  const isStream = request.chat?.stream === true;
+  const isStalledStream = isStream && lost === 'body-timeout';
+  const waitsForProvider = hangs(exchange) || isStalledStream;
+  if (!waitsForProvider && reading.author !== 'provider') return undefined;
+  const failed = reading.meaning.code !== 'completed';
+  return { component: { kind: 'provider', id: providerId }, failed, kinds: isStream ? ['streams'] : [] };
 }
 
+/** A call counts both for the dependency and for the node's link to it, because either may be at fault. */
+function samplesOfDependency(exchange: Exchange, node: Component, { component, failed, kinds }: Dependency): readonly SiteSample[] {
+  const { key, fromMs, toMs, errorText = '' } = sampleOf(exchange, failed || failsBeforeHandling(exchange));
+  const sample = { key, fromMs, toMs, failed, errorText, exchange, kinds };
+  return [
+    { site: [component], sample },
+    { site: [node, component], sample },
+  ];
+}
+
+/** True if the request can be put down to sites of this cluster. A `neighbour` is another cluster. */
+function isAttributable(exchange: Exchange): boolean {
+  if (exchange.request.to.kind === 'neighbour' || isUninformative(exchange)) return false;
+  // An error on a dashboard page does not reveal which component produced it.
+  const { status = 0, author } = exchange.reading;
+  const isErrorOfUnknownAuthor = status >= 500 && author === 'unknown';
+  return !isErrorOfUnknownAuthor;
+}
+
+/** Returns a sample for each site that an HTTP request passed through, and decides at which of them it failed. */
 function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSample[] {
-  const { request, path, reading } = exchange;
-  // An error on a dashboard page does not reveal which component produced it, so it cannot be attributed to a site.
-  const isErrorOfUnknownAuthor = (reading.status ?? 0) >= 500 && reading.author === 'unknown';
-  const goesToOtherCluster = request.to.kind === 'neighbour';
-  if (goesToOtherCluster || isUninformative(exchange) || isErrorOfUnknownAuthor) return [];
+  if (!isAttributable(exchange)) return [];
+  const { request, path } = exchange;
   const clientSample = sampleOf(exchange, failsBeforeHandling(exchange));
   const node = path.find(({ kind }) => kind === 'node');
+  // The balancer did not say which node it chose, so nothing is known about the sites behind it.
   if (node === undefined) return [{ site: [BALANCER], sample: clientSample }];
-  const chatKinds = request.chat?.stream === true ? ['streams'] : [];
-  const dependencySamples = dependenciesUsed(exchange, cluster).flatMap(({ component, failed }): readonly SiteSample[] => {
-    const { key, fromMs, toMs, errorText = '' } = failed ? sampleOf(exchange, failed) : clientSample;
-    const sample = { key, fromMs, toMs, failed, errorText, exchange, kinds: component === MYSQL ? ['reads'] : chatKinds };
-    return [
-      { site: [component], sample },
-      { site: [node, component], sample },
-    ];
-  });
+
+  const balancerSites: readonly Site[] = request.to.kind === 'node' ? [] : [[BALANCER], [BALANCER, node]];
+  const balancerSamples = balancerSites.map((site) => ({ site, sample: clientSample }));
   // An internal error counts against the node only if MySQL cannot have caused it.
   const isNodeError = isInternalError(exchange) && !needsTokenLookup(request, cluster);
   const nodeSample = isNodeError ? sampleOf(exchange, isNodeError) : clientSample;
-  const balancerSites: readonly Site[] = request.to.kind === 'node' ? [] : [[BALANCER], [BALANCER, node]];
-  const balancerSamples = balancerSites.map((site) => ({ site, sample: clientSample }));
+  const dependencies = compact([tokenLookupOf(exchange, cluster), providerCallOf(exchange)]);
+  const dependencySamples = dependencies.flatMap((dependency) => samplesOfDependency(exchange, node, dependency));
   return [...balancerSamples, { site: [node], sample: nodeSample }, ...dependencySamples];
 }
 
-/** A request appears in the series of every site that it passed through. A stream that the run cut short failed at none. */
+/**
+ * Sorts the requests of a run into one series for each site. A request appears in the series of every site that it passed through.
+ *
+ * @example A request with alice's token goes through the balancer to aisbf-2, and gets a 500 from that node. It counts as a success at the
+ * balancer, on its link to aisbf-2 and at aisbf-2. It counts as a failure at MySQL and on the link from aisbf-2 to MySQL.
+ */
 export function groupRequestsBySite(observations: readonly Observation[], cluster: Cluster): readonly RequestSeries[] {
+  // If the run cut a stream short while it was still delivering, that stream neither failed nor succeeded.
   const ended = observations.filter(({ outcome }) => !wasStillStreaming(outcome));
   const siteSamples = [
     ...httpExchanges(ended).flatMap((exchange) => samplesBySite(exchange, cluster)),

@@ -23,6 +23,7 @@ const MIN_SLOWDOWN_FACTOR = 5;
  * The one definition of "slow": a duration reaches its threshold, and is several times that of comparable components.
  *
  * @param othersMs how long comparable components took; with the default of 0 only the threshold counts
+ * @example A `response` of 300 ms is slow if the others take 20 ms, but not if they take 100 ms. One of 150 ms is never slow.
  */
 export const isSlow = (ms: number, threshold: SlowThreshold, othersMs = 0, factor = MIN_SLOWDOWN_FACTOR): boolean =>
   ms >= SLOW_THRESHOLDS_MS[threshold] && ms >= factor * othersMs;

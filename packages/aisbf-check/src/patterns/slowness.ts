@@ -4,7 +4,10 @@ import { overlapsOrJustPrecedes, spanLengthMs, type TimeSpan } from './time-span
 /** A component is called slow only after this many slow responses. Fewer may all come from one pause. */
 export const MIN_SLOW_RESPONSES = 6;
 
-/** On a busy node, about every second request in a row waits for the chat of an application. This many waits in a row are no chance. */
+/**
+ * On a node that is busy with the chats of applications, about every second request has to wait. Such a node is called slow only after this
+ * many slow responses in a row, which chance gives once in a million tries (0.5 to the power of 20).
+ */
 export const MIN_WAITS_IF_BUSY = 20;
 
 /** The evidence that a component is slow for every request. */
@@ -31,18 +34,25 @@ const quickestFirst = <T extends TimeSpan>(spans: readonly T[]): readonly T[] =>
 /**
  * Detects a component whose every response is slow, while other components respond many times faster.
  * Only responses from about the same time are compared, because the load on the machine that runs this tool may vary.
+ *
+ * @example The quickest of a node's 6 responses takes 900 ms, while another node responds in 5 ms. If the other was that quick only 30 s
+ * later, and took 800 ms at the time, the node is not slow.
  */
 export function detectConstantSlowness<T extends TimeSpan>(
   responses: readonly T[],
   otherResponses: readonly TimeSpan[],
   { minResponses = MIN_SLOW_RESPONSES, threshold = 'response' }: SlownessLimits = {},
 ): Slowness<T> | undefined {
+  if (responses.length < minResponses) return undefined;
   const quickest = quickestFirst(responses).slice(0, minResponses);
   const ms = Math.round(Math.min(...quickest.map(spanLengthMs)));
-  if (responses.length < minResponses || !isSlow(ms, threshold)) return undefined;
-  const overlapsAResponse = (other: TimeSpan): boolean => responses.some((response) => overlapsOrJustPrecedes(response, other));
-  const baseline = quickestFirst(otherResponses).find(overlapsAResponse);
-  // Without a baseline the component is compared with itself, and so is not slow.
-  const othersMs = baseline === undefined ? ms : Math.round(spanLengthMs(baseline));
+  if (!isSlow(ms, threshold)) return undefined;
+  const isFromSameTime = (other: TimeSpan): boolean => {
+    return responses.some((response) => overlapsOrJustPrecedes(response, other));
+  };
+  const quickestOther = quickestFirst(otherResponses).find(isFromSameTime);
+  // Without another component to compare with, the delay may be that of this machine.
+  if (quickestOther === undefined) return undefined;
+  const othersMs = Math.round(spanLengthMs(quickestOther));
   return isSlow(ms, threshold, othersMs) ? { quickest, of: responses.length, ms, othersMs } : undefined;
 }

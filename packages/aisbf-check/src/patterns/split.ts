@@ -7,7 +7,10 @@ const MAX_UNEXPLAINED_SHARE = 0.1;
 /** At most this share of the requests without the property may fail. */
 const MAX_FAILURE_RATE_WITHOUT_PROPERTY = 0.25;
 
-/** Describes how well a property separates the failed requests from the successful ones. */
+/** Callers regard a property as the whole explanation if at least this share of the requests with it fail. */
+export const NEARLY_ALL = 0.9;
+
+/** Describes how well a property of requests, such as "is a write", separates the failed from the successful ones. */
 export interface Split {
   /** The failure rate of the requests that have the property. */
   readonly failureRate: number;
@@ -16,49 +19,59 @@ export interface Split {
 }
 
 /**
- * Measures how well a property of requests (`isAtRisk`) separates failures from successes. Returns undefined if too many requests without
- * the property fail.
+ * Decides whether the failures are limited to the requests with a property. Returns undefined if too many other requests fail.
+ * The p-value is an estimate from above for that of Fisher's exact test, with a Bonferroni correction.
+ *
  * @param propertyCount how many properties the caller tests. The more properties are tested, the more likely one fits by chance.
+ * @example All 3 writes among 10 requests fail, and nothing else does. Only 1 of the 120 ways to place 3 failures fits so well: p = 1/120.
  */
 export function scoreFailureSplit(
   samples: readonly Sample[],
-  isAtRisk: (sample: Sample, index: number) => boolean,
+  hasProperty: (sample: Sample, index: number) => boolean,
   propertyCount: number,
 ): Split | undefined {
-  const atRisk = samples.filter(isAtRisk);
-  const notAtRiskCount = samples.length - atRisk.length;
+  const withProperty = samples.filter(hasProperty);
+  const countWithout = samples.length - withProperty.length;
   const failures = failuresIn(samples).length;
-  const explained = failuresIn(atRisk).length;
+  const explained = failuresIn(withProperty).length;
   const unexplained = failures - explained;
-  const maxUnexplained = Math.min(MAX_UNEXPLAINED_SHARE * failures, MAX_FAILURE_RATE_WITHOUT_PROPERTY * notAtRiskCount);
-  if (explained === 0 || notAtRiskCount === 0 || unexplained > maxUnexplained) return undefined;
-  // Counts the arrangements of failures that fit at least this well, for any of the tested properties.
-  const logEquallyGoodSplits =
-    logChoose(atRisk.length, explained) + logChoose(notAtRiskCount, unexplained) + Math.log(propertyCount * (1 + unexplained));
-  return { failureRate: explained / atRisk.length, logPValue: logEquallyGoodSplits - logChoose(samples.length, failures) };
+  if (explained === 0 || countWithout === 0) return undefined;
+  const maxUnexplained = Math.min(MAX_UNEXPLAINED_SHARE * failures, MAX_FAILURE_RATE_WITHOUT_PROPERTY * countWithout);
+  if (unexplained > maxUnexplained) return undefined;
+
+  // These are the ways to place the failures as they were seen: `explained` among the requests with the property, and the rest outside.
+  const logWaysAsSeen = logChoose(withProperty.length, explained) + logChoose(countWithout, unexplained);
+  // Any smaller number of unexplained failures, down to 0, fits even better. Each of those is counted as if it had as many ways.
+  const outcomesAtLeastAsGood = 1 + unexplained;
+  const logWaysAtLeastAsGood = logWaysAsSeen + Math.log(propertyCount * outcomesAtLeastAsGood);
+  const logAllWays = logChoose(samples.length, failures);
+  return { failureRate: explained / withProperty.length, logPValue: logWaysAtLeastAsGood - logAllWays };
 }
 
-/** The correction for multiple comparisons assumes that this many thresholds were tested. */
-const CANDIDATE_THRESHOLDS = 10;
+/** The Bonferroni correction treats the search for a threshold as a test of this many properties. */
+const ASSUMED_THRESHOLD_COUNT = 10;
+
+/** A split by the property "its value is at least `limit`". */
+interface Threshold extends Split {
+  readonly limit: number;
+}
 
 /**
- * Finds the threshold (`limit`) from which requests fail, such as a size or a concurrency.
+ * Finds the value from which requests fail, such as a size or a concurrency.
+ *
  * @param values one value for each request
+ * @example The requests have the sizes 1 to 10, and those with 8, 9 and 10 fail. The limit is 8, and the failure rate is 1.
  */
-export function findFailureThreshold(
-  samples: readonly Sample[],
-  values: readonly number[],
-): (Split & { readonly limit: number }) | undefined {
-  const valuesOfFailures = values.filter((_, index) => samples[index]?.failed).toSorted((a, b) => a - b);
-  // A few failures may stay unexplained, so each of the lowest failing values could be the threshold.
-  const candidateLimits = new Set(valuesOfFailures.slice(0, 1 + MAX_UNEXPLAINED_SHARE * valuesOfFailures.length));
-  const splits: (Split & { readonly limit: number })[] = [];
-  for (const limit of candidateLimits) {
-    const split = scoreFailureSplit(samples, (_, index) => (values[index] ?? 0) >= limit, CANDIDATE_THRESHOLDS);
-    if (split !== undefined) splits.push({ ...split, limit });
+export function findFailureThreshold(samples: readonly Sample[], values: readonly number[]): Threshold | undefined {
+  const valuesOfFailures = values.filter((_, index) => samples[index]?.failed);
+  const lowestFirst = valuesOfFailures.toSorted((a, b) => a - b);
+  // A few failures may stay unexplained below the threshold, so each of the lowest failing values could be it.
+  const candidateCount = Math.floor(1 + MAX_UNEXPLAINED_SHARE * lowestFirst.length);
+  const thresholds: Threshold[] = [];
+  for (const limit of new Set(lowestFirst.slice(0, candidateCount))) {
+    const reachesLimit = (_: Sample, index: number): boolean => (values[index] ?? 0) >= limit;
+    const split = scoreFailureSplit(samples, reachesLimit, ASSUMED_THRESHOLD_COUNT);
+    if (split !== undefined) thresholds.push({ ...split, limit });
   }
-  return minBy(splits, ({ logPValue }) => logPValue);
+  return minBy(thresholds, ({ logPValue }) => logPValue);
 }
-
-/** A property alone explains the failures if at least this share of the requests with it fail. */
-export const NEARLY_ALL = 0.9;

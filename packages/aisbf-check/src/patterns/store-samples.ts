@@ -1,83 +1,99 @@
 import type { ErrorClass, Observation, Outcome, StoreWatch } from '../model/observation.js';
-import type { ProbeRequest, ReadRequest } from '../model/probe-request.js';
+import type { ReadRequest } from '../model/probe-request.js';
 import type { Sample } from './sample.js';
+import { isRefusedOnPurpose, type ProbeStep, stepsOf } from './store-steps.js';
 
-export type StoreSample = Sample & { readonly store: 'mysql' | 'redis' };
+// A sample says when one request ran and whether it failed, which is what the search for a pattern of failures needs. This file makes
+// samples of the commands that this tool sends to the stores, MySQL and Redis. They come from two sources:
+// - the probes of checks, each of which is recorded as an observation
+// - the Redis watch, which sends small commands in the background of the whole run, and reports them all in one response
+
+type StoreSample = Sample & { readonly store: 'mysql' | 'redis' };
+
+/**
+ * Returns a sample for each command that shows whether MySQL or Redis was working.
+ *
+ * @example A `SELECT 1` whose connection was refused gives a failed sample for `mysql`, with the kind `reads`. If MySQL rejected our
+ * password instead, it gives none.
+ */
+export function storeSamples(observations: readonly Observation[]): readonly StoreSample[] {
+  const ofProbes = observations.flatMap(samplesOfProbe);
+  // Each report of the watch covers everything since its start, so the last report includes the earlier ones.
+  const lastWatchReport = observations.findLast((observation) => watchIn(observation) !== undefined);
+  return lastWatchReport === undefined ? ofProbes : [...ofProbes, ...samplesOfWatch(lastWatchReport)];
+}
 
 /** These errors are caused by the account in the cluster file or by this machine (`observer`), and not by the store. */
 const CLIENT_SIDE_ERRORS: readonly ErrorClass[] = ['store-rejected', 'store-denied', 'store-tls', 'store-unknown-database', 'observer'];
 
-/** Commands that touch no data count as neither. */
-function kindsOf(request: ReadRequest): readonly string[] {
-  if (request.kind === 'redis') return request.op.name === 'time' || request.op.name === 'watch' ? [] : ['reads'];
-  if (/^\s*SHOW/.test(request.sql)) return [];
-  return /^\s*SELECT/.test(request.sql) ? ['reads'] : ['writes'];
+/** Decides whether a command says something about the health of its store. It was not sent (`withheld`), failed (`unanswered`) or succeeded. */
+function showsHealthOfStore(command: ReadRequest, outcome: Outcome): boolean {
+  if (outcome.kind === 'withheld') return false;
+  if (outcome.kind === 'unanswered') return !CLIENT_SIDE_ERRORS.includes(outcome.class) && !isRefusedOnPurpose(command, outcome);
+  // A request that only starts the watch or fetches its report is no success of Redis. The watch's own commands are counted instead.
+  const onlyControlsWatch = command.kind === 'redis' && command.op.name.startsWith('watch');
+  return !onlyControlsWatch;
 }
 
-/** Whether the request only starts the watch or fetches its results. The polls of the watch become samples in `watchSamples`. */
-const isAboutWatch = (request: ReadRequest, { kind }: Outcome): boolean =>
-  request.kind === 'redis' && request.op.name.startsWith('watch') && kind === 'answered';
+const SHOW_STATEMENT = /^\s*SHOW/;
+const SELECT_STATEMENT = /^\s*SELECT/;
 
-const MYSQL_WRITE_IN_READ_ONLY_SESSION = 1792;
-
-/** Whether MySQL rejected a write that was sent as a read. The read-only session is meant to do that. */
-export const isRefusedOnPurpose = (request: ReadRequest, outcome: Outcome): boolean =>
-  request.effect === 'read' && outcome.kind === 'unanswered' && outcome.errorNumber === MYSQL_WRITE_IN_READ_ONLY_SESSION;
-
-interface Step {
-  readonly request: ProbeRequest | undefined;
-  readonly outcome: Outcome;
-  /** True if the step ran at the very end of its probe. */
-  readonly isLast?: true;
-}
-
-export function stepsOf({ question, outcome }: Observation): readonly Step[] {
-  const response = outcome.kind === 'answered' ? outcome.answer : undefined;
-  if (question.kind === 'convergence') {
-    const outcomes = response?.kind === 'convergence' ? response.changes.map((change) => change.made) : [outcome];
-    return outcomes.map((changeOutcome, index) => ({ request: question.changes[index]?.make, outcome: changeOutcome }));
+/** Says whether a command reads or writes data. A command that only asks about the server, such as `SHOW` or `TIME`, does neither. */
+function kindsOf(command: ReadRequest): readonly string[] {
+  if (command.kind === 'redis') {
+    const touchesNoData = command.op.name === 'time' || command.op.name === 'watch';
+    return touchesNoData ? [] : ['reads'];
   }
-  if (question.kind !== 'bracket') return [{ request: question, outcome }];
-  const finalResults = response?.kind === 'bracket' ? response.after : [];
-  const finalReads = finalResults.map(
-    (result, index): Step => ({ request: question.after[index]?.read, outcome: result.outcome, isLast: true }),
-  );
-  return [{ request: question.setup[0], outcome }, ...finalReads];
+  if (SHOW_STATEMENT.test(command.sql)) return [];
+  return SELECT_STATEMENT.test(command.sql) ? ['reads'] : ['writes'];
 }
 
-function samplesOf(observation: Observation): readonly StoreSample[] {
-  const { question, atMs, durationMs } = observation;
-  const toMs = atMs + durationMs;
-  const samples: StoreSample[] = [];
-  for (const { request, outcome, isLast } of stepsOf(observation)) {
-    if (request?.kind !== 'sql' && request?.kind !== 'redis') continue;
-    const wasSkipped = outcome.kind === 'withheld';
-    if (wasSkipped || isAboutWatch(request, outcome) || isRefusedOnPurpose(request, outcome)) continue;
-    const failed = outcome.kind === 'unanswered';
-    if (failed && CLIENT_SIDE_ERRORS.includes(outcome.class)) continue;
-    const failure = failed ? { errorText: `"${outcome.message}"` } : {};
-    const store = request.kind === 'sql' ? 'mysql' : 'redis';
-    samples.push({ store, key: question.key, fromMs: isLast ? toMs : atMs, toMs, failed, kinds: kindsOf(request), ...failure });
-  }
-  return samples;
+function sampleOfStep(observation: Observation, { request, outcome, isAtEnd }: ProbeStep): StoreSample | undefined {
+  const goesToStore = request?.kind === 'sql' || request?.kind === 'redis';
+  if (!goesToStore || !showsHealthOfStore(request, outcome)) return undefined;
+  // Only the probe as a whole was timed. A step is given that whole time, unless it is known to have run at the end.
+  const endMs = observation.atMs + observation.durationMs;
+  const failed = outcome.kind === 'unanswered';
+  return {
+    store: request.kind === 'sql' ? 'mysql' : 'redis',
+    key: observation.question.key,
+    fromMs: isAtEnd ? endMs : observation.atMs,
+    toMs: endMs,
+    failed,
+    kinds: kindsOf(request),
+    ...(failed ? { errorText: `"${outcome.message}"` } : {}),
+  };
 }
 
-export const watchIn = ({ outcome }: Observation): StoreWatch | undefined =>
-  outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
+/** A probe may consist of several requests, its steps, such as an insert and a later read. */
+function samplesOfProbe(observation: Observation): readonly StoreSample[] {
+  return stepsOf(observation).flatMap((step) => sampleOfStep(observation, step) ?? []);
+}
 
-function watchSamples(observation: Observation | undefined): readonly StoreSample[] {
-  const watch = observation && watchIn(observation);
-  if (observation === undefined || watch === undefined) return [];
-  const beganMs = observation.atMs + observation.durationMs - watch.forMs;
-  const connectionErrors = watch.lost.words;
-  const writeErrors = watch.writes.words;
-  const errorText = `"${connectionErrors[0] ?? writeErrors[0] ?? 'no reply'}"`;
-  const { looks = [] } = watch;
-  return looks.map(([sentMs, tookMs, kind, failed]) => {
-    const fromMs = beganMs + sentMs;
+/** Returns the report of the Redis watch, if this observation fetched it. */
+export function watchIn({ outcome }: Observation): StoreWatch | undefined {
+  return outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
+}
+
+/** The watch does not keep an error for each command. So all its failures get the first error of a connection, or else that of a write. */
+function errorTextOfWatch(watch: StoreWatch): string {
+  const [connectionError] = watch.lost.words;
+  const [writeError] = watch.writes.words;
+  return `"${connectionError ?? writeError ?? 'no reply'}"`;
+}
+
+function samplesOfWatch(report: Observation): readonly StoreSample[] {
+  const watch = watchIn(report);
+  if (watch === undefined) return [];
+  // The watch counts time from its own start, and samples from the start of the run. It had run for `forMs` when its report arrived.
+  const watchStartMs = report.atMs + report.durationMs - watch.forMs;
+  const errorText = errorTextOfWatch(watch);
+  const commands = watch.looks ?? [];
+  return commands.map(([sentMs, tookMs, kind, failed]) => {
+    const fromMs = watchStartMs + sentMs;
     return {
       store: 'redis',
-      key: observation.question.key,
+      key: report.question.key,
       fromMs,
       toMs: fromMs + tookMs,
       failed,
@@ -86,8 +102,3 @@ function watchSamples(observation: Observation | undefined): readonly StoreSampl
     };
   });
 }
-
-export const storeSamples = (observations: readonly Observation[]): readonly StoreSample[] => [
-  ...observations.flatMap(samplesOf),
-  ...watchSamples(observations.findLast(watchIn)),
-];

@@ -6,7 +6,9 @@ export interface TimeSpan {
 
 /**
  * Counts the separate incidents among the time spans of slow requests. Requests that overlap share one cause, so the result is the size of
- * the largest set of spans that do not overlap.
+ * the largest set of spans that do not overlap. Always taking the span that ends first finds that set (interval scheduling).
+ *
+ * @example The spans 0–600, 100–650 and 2,000–2,600 ms are 2 incidents.
  */
 export function countSeparateIncidents(spans: readonly TimeSpan[]): number {
   let count = 0;
@@ -26,5 +28,6 @@ export const overlaps = (a: TimeSpan, b: TimeSpan): boolean => a.fromMs < b.toMs
 /** Requests that are sent concurrently start within this time of each other. */
 const SAME_MOMENT_MS = 250;
 
+/** True if `other` overlaps `span`, or ended just before `span` began. Both then ran under the same load. */
 export const overlapsOrJustPrecedes = (span: TimeSpan, other: TimeSpan): boolean =>
   other.fromMs <= span.toMs && other.toMs >= span.fromMs - SAME_MOMENT_MS;

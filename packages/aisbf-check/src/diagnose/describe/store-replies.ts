@@ -3,7 +3,8 @@ import { unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { ErrorFields } from '../../model/error-classes.js';
 import type { Observation } from '../../model/observation.js';
-import { isRefusedOnPurpose, stepsOf, watchIn } from '../../patterns/store-samples.js';
+import { watchIn } from '../../patterns/store-samples.js';
+import { isRefusedOnPurpose, stepsOf } from '../../patterns/store-steps.js';
 
 /** A reply of Redis begins with a prefix in capitals, and a message of our driver does not. */
 const REDIS_PREFIX = /^[A-Z]{3,}\b/;
