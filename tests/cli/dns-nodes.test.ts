@@ -175,7 +175,7 @@ describe.runIf(HAS_MANY_ADDRESSES)('nodes from a DNS name', () => {
     await using node = await startTinyNode();
     await service.write('aisbf-check.yaml', clusterFile([node.url]));
     const { stdout, stderr, exitCode } = await service.run('gate', '--wait', '5m', ...CHECKS);
-    expect(stderr).toContain('must stay so for 5 s');
+    expect(stderr).toContain('must stay ready for 5 s');
     expect(stdout.replace(/\s+/g, ' ')).toMatch(/PASS .* No rollout was seen: no node changed during the wait/);
     expect(exitCode).toBe(0);
   });

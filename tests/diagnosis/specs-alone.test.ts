@@ -54,7 +54,7 @@ function readmeFile(keys: object = {}): string {
 
 await lab.upstreams.script([{ when: { contains: 'order 4711' }, toolCall: { name: 'get_order' } }]);
 
-const NO_PREVENTION = 'cannot prevent a cooldown behind autoselect/coding-default: add a global token';
+const NO_PREVENTION = 'cannot prevent a cooldown of the providers behind autoselect/coding-default: add a global token';
 
 describe("README's file on a healthy cluster", () => {
   const { neighbours } = parse(lab.clusterFile);
@@ -83,7 +83,7 @@ describe("README's file on a healthy cluster", () => {
   test('passes with a budget for the spec alone, and says what that left out', async () => {
     const { document } = await gate(readmeFile({ ...prefixes, budget: { completions: 3 } }));
     expect(document).toMatchObject({ exitCode: 0, tests: { declared: { passed: 3 } } });
-    expect(headlineOf(document)?.text).toContain('Nothing tested that the nodes use Redis, because the budget is too small');
+    expect(headlineOf(document)?.text).toContain('This run did not verify that the nodes use Redis, because the budget is too small');
   });
 
   test('is inconclusive with that budget if the cache is required', async () => {
@@ -95,7 +95,9 @@ describe("README's file on a healthy cluster", () => {
     const { document } = await gate(readmeFile({ ...prefixes, require: undefined }), { allow: [] });
     expect(document.exitCode).toBe(0);
     expect(headlineOf(document)).toEqual({ word: 'WARN', text: expect.stringMatching(/^None of your declared tests passed\./) });
-    expect(headlineOf(document)?.text).toContain('Nothing tested that the nodes use Redis, because that takes a chat; add --allow spends.');
+    expect(headlineOf(document)?.text).toContain(
+      'This run did not verify that the nodes use Redis, because that requires a chat; add --allow spends.',
+    );
   });
 });
 

@@ -82,7 +82,7 @@ test('the cache returns an old answer: red with redis, a remark without it, and 
   expect(await project.record()).toMatchObject({ exitCode: 1, stdout: expect.stringMatching(/^ERROR +The cache returns an old response/) });
   const { exitCode, stdout } = await withoutRedis.record();
   expect(exitCode).toBe(0);
-  expect(stdout.replace(/\s+/g, ' ')).toContain('bypassed the response cache, which may hold an old response: add redis:');
+  expect(stdout.replace(/\s+/g, ' ')).toContain('bypassed the response cache, which may hold an old response: add "redis"');
 
   await lab.redis.command('FLUSHALL');
   expect(await project.record()).toMatchObject({ exitCode: 0, stdout: expect.not.stringContaining('bypassed') });

@@ -193,7 +193,7 @@ describe('a slow model', () => {
     for (const node of nodes) node.behave({ kind: 'slow', ms: 12_000 }, 'alpha');
     const { exitCode, titles, remarks } = await diagnose(nodes, { routes: [route('alpha/chat-model')] });
     expect({ exitCode, titles }).toEqual({ exitCode: 0, titles: [] });
-    expect(remarks).toContainEqual(expect.stringMatching(/^chats over alpha take \d+ s or more, and a node serves no other request/));
+    expect(remarks).toContainEqual(expect.stringMatching(/^chats with alpha take at least \d+ s, and block all other requests/));
   });
 
   test('still fails at its timeoutMs if a chat with a longer limit is queued behind it', async () => {

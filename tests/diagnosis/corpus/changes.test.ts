@@ -42,8 +42,8 @@ const [OLDER, DOWN] = ['node-other-version@aisbf-3', 'node-down@aisbf-2'];
 test.each([
   [OLDER, PLAIN, 'xilokimu runs 0.99.84 (was 0.99.87)'],
   ['balancer-misses-node@aisbf-3', PLAIN, 'the balancer no longer sends requests to xilokimu'],
-  ['balancer-limits-request-size', PLAIN, 'the balancer no longer accepts requests of the declared size'],
-  ['migration-behind', PLAIN, 'MySQL no longer has column provider_manual_disabled.user_id'],
+  ['balancer-limits-request-size', PLAIN, 'the balancer now rejects requests of the declared size'],
+  ['migration-behind', PLAIN, 'MySQL has lost column provider_manual_disabled.user_id'],
   ['redis-read-only', PLAIN, 'Redis has role slave (was master)'],
   ['token-scope-mcp@alice', PLAIN, 'identity lofodilo has scope mcp (was both)'],
   ['node-other-weights@aisbf-1', GREEN, 'lokilozo gives alpha/chat-model weight 5 (was 10) in rotation support-private-rotation'],
@@ -67,7 +67,7 @@ test('a node that is slow on new connections only is named', () => {
 
 test('ignores counters, order, times and anything that a run could not observe', () => {
   expect(lines(stored(PLAIN), stored('node-buffers-streams@aisbf-2'))).toEqual([]);
-  expect(lines(stored(PLAIN), stored(DOWN))).toEqual(['guwebalo no longer responds']);
+  expect(lines(stored(PLAIN), stored(DOWN))).toEqual(['guwebalo stopped responding']);
 });
 
 test('reports a restart between two runs, but not two workers within one run', () => {
@@ -81,7 +81,7 @@ test('reports a restart between two runs, but not two workers within one run', (
 test('a new certificate is named', () => {
   const name = 'node-certificate-expires-soon@aisbf-3';
   expect(lines(stored(name), stateIn(textOf(name).replaceAll('"validTo":"2026-12-29', '"validTo":"2027-03-29')))).toEqual([
-    'xilokimu has another certificate, valid until 2027-03-29 (was 2026-12-29)',
+    'xilokimu has a different certificate, valid until 2027-03-29 (was 2026-12-29)',
   ]);
 });
 
@@ -107,7 +107,7 @@ test('changes and findings compare with the last passing run, skipping failed ru
   await place.write('reports/other.ndjson', 'no record');
   await place.write('reports/now.ndjson', textOf('node-lacks-rotation@aisbf-3'));
   expect((await place.run('changes')).stdout).toMatch(
-    /^1 change in example\n\nbetween .* UTC\n {2}lodibadi no longer has rotation .*\n\nbefore .*green\.ndjson\nafter .*now\.ndjson/,
+    /^1 change in example\n\nbetween .* UTC\n {2}lodibadi has lost rotation .*\n\nbefore .*green\.ndjson\nafter .*now\.ndjson/,
   );
-  expect((await place.run('judge', 'reports/now.ndjson')).stdout).toMatch(/^ {2}changed +between .* UTC: lodibadi no longer has/m);
+  expect((await place.run('judge', 'reports/now.ndjson')).stdout).toMatch(/^ {2}changed +between .* UTC: lodibadi has lost/m);
 });

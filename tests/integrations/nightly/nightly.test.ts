@@ -60,7 +60,7 @@ describe('consecutive nightly runs', () => {
     expect(counts()).toEqual([1, 1, 1, 1, 1]);
     expect(receivers.issues).toMatchObject([{ title: expect.stringContaining('n3'), state: 'open' }]);
     expect(JSON.parse(sentTo('/slack')[0] ?? '')).toEqual({
-      text: expect.stringMatching(/^New in tiny: n3 fails .*\nerror, since /),
+      text: expect.stringMatching(/^New in tiny: n3 fails .*\nSeverity: error\. Seen in \d+ runs? since /),
       mrkdwn: false,
     });
     expect(receivers.mails[0]).toMatch(/^Subject: New in tiny: .*n3/m);

@@ -34,15 +34,16 @@ test('a failing spec that is skipped or deleted is no longer tested, and is reso
   expect(await night(capital('expect: { status: 200 }'))).toEqual([0, expect.stringMatching(/^Resolved .*"capital"/)]);
 });
 
-const couldNotTest = (why: string): unknown => expect.stringMatching(new RegExp(`^New in tiny: Could not test.*${why}`, 's'));
+const couldNotTest = (why: string, title = 'Could not run the specs and checks'): unknown =>
+  expect.stringMatching(new RegExp(`^New in tiny: ${title}.*${why}`, 's'));
 
 test('a job that cannot test says so once, and again when it can', async () => {
   const { night } = await aNightlyJob();
   const withChat = `${PASSING}- { name: chat, as: ops, chat: { model: p/m, prompt: hi } }`;
   expect(await night(PASSING.replace('request', 'reqest'))).toEqual([78, couldNotTest('a.yaml:1:')]);
   expect(await night(withChat, 'require: [specs]')).toEqual([2]);
-  expect(await night(PASSING)).toEqual([0, expect.stringMatching(/^Resolved in tiny: The specs and checks run again\n.* 2 runs/)]);
-  expect(await night(withChat, 'require: [specs]')).toEqual([2, couldNotTest('--allow spends')]);
+  expect(await night(PASSING)).toEqual([0, expect.stringMatching(/^Resolved in tiny: The specs and checks are running again\n.* 2 runs/)]);
+  expect(await night(withChat, 'require: [specs]')).toEqual([2, couldNotTest('--allow spends', 'Some specs did not run')]);
 });
 
 test.each([

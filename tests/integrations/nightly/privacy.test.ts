@@ -105,6 +105,6 @@ ${notify(url)}`,
   const alerts = sent
     .filter(({ path, body }) => path === '/slack' && body.includes('app.yaml:1)'))
     .map(({ body }) => JSON.parse(body).text);
-  expect(alerts).toEqual([/^New in shop /, /^Still there in shop /, /^Reopened in shops /].map((title) => expect.stringMatching(title)));
+  expect(alerts).toEqual([/^New in shop /, /^Still open in shop /, /^Reopened in shops /].map((title) => expect.stringMatching(title)));
   for (const alert of alerts) expect(alert).toMatch(/\(app.yaml:1\): expected the content to contain "Regards".*diagnose --spec logged/s);
 });

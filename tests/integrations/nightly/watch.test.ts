@@ -28,13 +28,13 @@ test('watch shows the state, prints each change, and writes a record on exit', a
   await terminal.until('✗');
   await terminal.until('next run');
   expect(changes()).toMatch(/^\d\d:\d\d:\d\d {2}NEW +.*n2/m);
-  await expect.poll(changes).toMatch(/ {2}CHANGED +n2 no longer responds$/m);
+  await expect.poll(changes).toMatch(/ {2}CHANGED +n2 stopped responding$/m);
   terminal.press(CTRL_C);
   expect(await terminal.ended).toBe(1);
   const [, last = ''] = /record of the last run: (\S+)/.exec(terminal.shown()) ?? [];
   const kept = readdirSync(join(workspace.folder, 'reports'));
   expect(kept).toContain(last.replace('reports/', ''));
-  expect(await workspace.run('changes')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('\n  n2 no longer responds\n') });
+  expect(await workspace.run('changes')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('\n  n2 stopped responding\n') });
 });
 
 test('watch keeps 3 of 7 records: the last healthy run, the run with the change and the last run', async () => {

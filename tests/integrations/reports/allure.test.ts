@@ -93,7 +93,7 @@ describe('Allure results of a stored run on a faulty cluster', () => {
     const result = resultOf('shared-database/n3/-/-/-/-');
     expect(result).toMatchObject({
       status: 'failed',
-      statusDetails: { message: expect.stringContaining('n3 does not know the canary row') },
+      statusDetails: { message: expect.stringContaining('n3 does not see the test row') },
     });
     expect(result.statusDetails.trace).toContain('curl -sS -i');
     const [finding] = attached(folder, result, 'finding: ');
@@ -155,7 +155,7 @@ describe('Allure results of gate', () => {
     expect(counts.fail).toBeGreaterThan(0);
     expect(results.get('route-matrix/n1/ops/r/direct/-')).toMatchObject({
       status: 'skipped',
-      statusDetails: { message: expect.stringContaining('testing a route takes a completion') },
+      statusDetails: { message: expect.stringContaining('testing a route requires a completion') },
     });
     expect(ran.stderr).toContain('Allure results in allure');
     const everything = everythingIn(workspace.folder) + ran.stdout + ran.stderr;

@@ -189,7 +189,7 @@ describe('many findings in one run', () => {
     expect([...lines.slice(0, 4), lines.at(-1)]).toEqual([
       'New in shop: 19 findings; resolved: 2',
       'New in shop: n4 is down',
-      'critical, since 2026-12-01 02:00 UTC, in 1 run',
+      'Severity: critical. Seen in 1 run since 2026-12-01 02:00 UTC.',
       'New: 0 n3 is down',
       'The report and the history have 5 more findings.',
     ]);

@@ -64,7 +64,7 @@ test.each<AisbfCheckOptions>([{}, { checks: 'all' }])('with %j, a run fails if p
 
 test('specs that skip or -t leave out are counted', async () => {
   expect((await run(`${FAILING}, skip: later`)).notices).toContain('1 spec skipped. To run it, remove the key skip.');
-  expect((await run(FAILING, '', {}, /other/)).notices).toContain('1 spec skipped: -t selects none.');
+  expect((await run(FAILING, '', {}, /other/)).notices).toContain('1 spec skipped: -t matches no spec.');
 });
 
 test('a failure that is also in the baseline is skipped', async () => {

@@ -126,7 +126,7 @@ describe('the test of a check', () => {
       undefined,
     ]);
     expect(testOf('auth-matrix')?.message).toContain('the option quick');
-    expect(notices.join('\n')).toMatch(/^Checks: \d+ passed, 0 failed.*Not tested: .*cache \(add redis/ms);
+    expect(notices.join('\n')).toMatch(/^Checks: \d+ passed, 0 failed.*Not tested: .*cache \(add "redis"/ms);
     expect(red).toEqual([]);
   });
 });
@@ -134,12 +134,20 @@ describe('the test of a check', () => {
 test.each<[Filter, string[], RegExp]>([
   [{ files: [CLUSTER] }, ['passed', 'passed'], /^Checks: 2 passed[^"]*$/],
   [{ deselectedTags: [['smoke']] }, ['passed', 'passed'], /^Checks: 2 passed[^"]*$/],
-  [{ namePattern: /check identities/ }, ['passed', 'skipped'], /'all'\)\.\nThe filter excludes "route chat" and 1 check\./],
-  [{ files: ['a.yaml', 'b.yaml'] }, ['skipped', 'skipped'], /^The filter excludes "route chat" and 2 checks\..*run .*aisbf-check.yaml'$/],
+  [
+    { namePattern: /check identities/ },
+    ['passed', 'skipped'],
+    /'all'\)\.\nThe filter excludes "route chat" and 1 check in the cluster file\./,
+  ],
+  [
+    { files: ['a.yaml', 'b.yaml'] },
+    ['skipped', 'skipped'],
+    /^The filter excludes "route chat" and 2 checks in the cluster file\. To run them: .*run .*aisbf-check.yaml'$/,
+  ],
   [{ deselectedTags: [[]] }, ['skipped', 'skipped'], /^The filter excludes "route chat" and 2 checks/],
   [{ files: [CLUSTER], lines: [8] }, ['skipped', 'skipped'], /The filter excludes 2 checks/],
-  [{ deselectedTags: [[], ['smoke']] }, ['skipped', 'skipped'], /^3 specs skipped: --tags-filter selects none/],
-  [{ files: ['a.yaml'], otherShard: [CLUSTER, 'b.yaml'] }, ['skipped', 'skipped'], /^Another shard has "route chat" and 2 checks\.$/],
+  [{ deselectedTags: [[], ['smoke']] }, ['skipped', 'skipped'], /^3 specs skipped: --tags-filter matches no spec/],
+  [{ files: ['a.yaml'], otherShard: [CLUSTER, 'b.yaml'] }, ['skipped', 'skipped'], /^Another shard runs "route chat" and 2 checks\.$/],
   [{ files: ['a.yaml'], otherShard: ['b.yaml'] }, ['skipped', 'skipped'], /^The filter excludes "route chat" and 2 checks/],
   [{ files: [] }, ['skipped', 'skipped'], /^$/],
 ])('with the filter %o, the checks are %j', async (filter, states, notice) => {

@@ -48,7 +48,7 @@ test('a prompt that arrived shorter is a fact, and its causes are only likely', 
 });
 
 test.each([
-  ['Spec "a" fails after a failover from "alpha"', 1, {}, 'alpha/large answered other chats of this run, but not this request'],
+  ['Spec "a" fails after a failover from "alpha"', 1, {}, 'alpha/large answered other chats in this run, but not this request'],
   ['Spec "a" fails after an error with "alpha"', 1, { disambiguate: true }, 'Error code: 400 - No birds.'],
   ['Spec "a" fails', 10, {}, 'answered by'],
 ])('an answer of the second member gives: %s', async (title, weightOfBeta, options, fact) => {
@@ -64,7 +64,7 @@ test.each([
 const TOOLS = ', tools: [{ type: function, function: { name: find } }]';
 const UNAVAILABLE = 'Provider temporarily unavailable';
 const IN_COOLDOWN = "Provider 'alpha' is in failure cooldown for another 299s";
-const READ_LOG = /^Read in the log of n\d why alpha did not serve/;
+const READ_LOG = /^Check the log of n\d to see why alpha did not serve/;
 
 test.each([
   ['Provider alpha did not serve a request with tools', UNAVAILABLE, TOOLS, 1, READ_LOG],

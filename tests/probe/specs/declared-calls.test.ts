@@ -162,7 +162,7 @@ test('a cooldown that the run starts is reported once, with its end, and accuses
   expect(document.exitCode).toBe(1);
   const refusal = view.record.observations.find(({ question }) => question.step !== undefined && question.factors.node !== 'n2');
   const [remark, ...others] = (document.remarks ?? []).filter((text) => text.includes('cooldown'));
-  const [, time] = /^chats of this run through n2 put alpha and beta into cooldown on all nodes until (\S+) UTC$/.exec(remark ?? '') ?? [];
+  const [, time] = /^this run's chats through n2 put alpha and beta into cooldown on all nodes until (\S+) UTC$/.exec(remark ?? '') ?? [];
   const endMs = Date.parse(view.record.started.at) + (refusal?.atMs ?? 0) + 120_000;
   expect([-1000, 0, 1000].map((ms) => new Date(endMs + ms).toISOString().slice(11, 19))).toContain(time);
   expect(others).toEqual([]);
@@ -189,7 +189,7 @@ test('once every node has left a chat hanging, no more are sent, and the specs g
   // A node gets its second chat if the others have not timed out yet.
   expect(received.filter(({ method }) => method === 'POST').length).toBeLessThanOrEqual(5);
   expect(run).toMatchObject({ exitCode: 1, findings: [{ id: 'every-chat-fails' }] });
-  expect(document.findings[0]?.evidence.facts).toContain('chats hang, so 60 tests went unsent');
+  expect(document.findings[0]?.evidence.facts).toContain('chats hang, so 60 tests could not be sent');
 });
 
 test('the control chats of a slow route wait as long as its spec does', async () => {

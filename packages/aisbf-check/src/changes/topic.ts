@@ -32,7 +32,10 @@ export interface ClusterState {
 }
 
 export interface Difference {
-  /** A sentence without its subject, which is the component: `runs 0.99.92 (was 0.99.87)`. */
+  /**
+   * A sentence without its subject, which is the component: `runs 0.99.92 (was 0.99.87)`. The subject may be `every node`, so a sentence
+   * about a node has no negation: `stopped responding`, not `no longer responds`.
+   */
   readonly says: string;
   /** An optional end of the sentence. Differences with the same `says` share one line that lists their items: `rejects the token of alice, bob`. */
   readonly item?: string;
@@ -93,7 +96,7 @@ export function differingEntries(was: Values, now: Values): readonly ChangedEntr
 }
 
 /**
- * Builds the `compare` function for values from {@link namesAsValues}. Its sentences read `no longer has rotation quick`.
+ * Builds the `compare` function for values from {@link namesAsValues}. Its sentences read `has lost rotation quick`.
  * @param noun returns the word for a member of the set (`rotation`), given the name of the sighting
  * @param affectedBy returns the components that an added or removed member affects
  */
@@ -101,7 +104,7 @@ export const compareSets =
   (noun: (name: string) => string, affectedBy: (key: string, name: string) => readonly Suspect[] = () => []): Topic['compare'] =>
   (was, now, name) =>
     differingEntries(was, now).map((entry) => ({
-      says: `${entry.now === undefined ? 'no longer' : 'now'} has ${noun(name)}`,
+      says: `${entry.now === undefined ? 'has lost' : 'now has'} ${noun(name)}`,
       item: entry.key,
       touches: affectedBy(entry.key, name),
     }));

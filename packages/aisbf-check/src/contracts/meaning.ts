@@ -38,7 +38,7 @@ const meaning = (code: ChatMeaning['code'], reachedProvider: boolean, detail: st
 const meaningOfValidCompletion = (isUsefulCompletion: boolean, fields: Partial<ChatMeaning>): ChatMeaning =>
   isUsefulCompletion
     ? meaning('completed', PROVIDER_CALLED, 'completed', fields)
-    : meaning('upstream-garbled', PROVIDER_CALLED, 'the completion has no text, no tool call and no reason for that', {
+    : meaning('upstream-garbled', PROVIDER_CALLED, 'the completion has no text and no tool call, and does not say why', {
         ...fields,
         isEmpty: true,
       });

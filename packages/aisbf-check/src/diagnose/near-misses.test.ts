@@ -140,10 +140,10 @@ describe('a node that does not respond to this machine', () => {
       .join('\n');
 
   it('is reported as reachable by the balancer if it responds through it', () => {
-    expect(factsIn('q24-node-wants-proxy-protocol')).toContain('the balancer reaches aisbf-2');
+    expect(factsIn('q24-node-wants-proxy-protocol')).toContain('the balancer can reach aisbf-2');
   });
 
   it('is not reported as reachable if the balancer gets no response either', () => {
-    expect(factsIn('node-down@aisbf-2')).not.toContain('the balancer reaches');
+    expect(factsIn('node-down@aisbf-2')).not.toContain('the balancer can reach');
   });
 });

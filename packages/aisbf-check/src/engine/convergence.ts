@@ -17,5 +17,5 @@ export function whyChangesAreForbidden(ctx: CheckContext): string | undefined {
   const { environment } = ctx.cluster;
   const isProduction = ctx.legacyWrites ? environment.toLowerCase() === 'production' : isProductionName(environment);
   if (!isProduction || settingsOf(ctx).inProduction) return undefined;
-  return `changes are tried in labs and staging only, and this environment is called ${environment} (convergence.inProduction: true lifts that)`;
+  return `changes are only tested in labs and staging, and this environment is ${environment} (set convergence.inProduction: true to allow them)`;
 }

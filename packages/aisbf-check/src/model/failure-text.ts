@@ -16,7 +16,7 @@ const TEXTS: ReadonlyMap<string, string> = new Map([
   ['store-refused', 'no connection'],
   ['store-timeout', 'timeout'],
   ['upstream-failed', 'call to the provider failed'],
-  ['upstream-garbled', 'malformed response of the provider'],
+  ['upstream-garbled', 'malformed response from the provider'],
   ['upstream-rate-limited', 'rate limit of the provider'],
 ]);
 

@@ -32,7 +32,7 @@ export function declaredContract(cluster: Cluster): ContractChoice | undefined {
   if (contract === 'auto' || (contract === 'aisbf-0.99' && release === undefined)) return undefined;
   return {
     contract: contractFor(contract, release),
-    why: `the cluster file says ${contract}${release === undefined ? '' : `, release ${release}`}`,
+    why: `using contract ${contract}${release === undefined ? '' : `, release ${release}`}, as set in the cluster file`,
   };
 }
 
@@ -99,7 +99,7 @@ export function detectContract(cluster: Cluster, responses: Responses): Contract
   const release = decision.contract === cluster.contract ? decision.release : undefined;
   return {
     contract: contractFor(cluster.contract, release, variantOf(decision)),
-    why: `the cluster file says ${cluster.contract}; ${decision.why}`,
+    why: `using contract ${cluster.contract}, as set in the cluster file; ${decision.why}`,
   };
 }
 

@@ -4,10 +4,10 @@ import { specOf } from '../specs/spec-of.js';
 import { plural } from './words.js';
 
 function remedyOf({ ctx, cells }: RunView, specName: string): string | undefined {
-  if (ctx.cluster.redis === undefined) return 'add redis: to the cluster file, or cache: allow to the spec';
+  if (ctx.cluster.redis === undefined) return 'add "redis" to the cluster file, or "cache: allow" to the spec';
   const { check, part } = cachedAnswerCaseOf(specName);
   const lookup = cells.find(({ cell }) => cell.check === check && cell.part === part)?.verdict;
-  if (lookup === undefined) return 'add cache: allow to the spec, or run the check shared-cache';
+  if (lookup === undefined) return 'add "cache: allow" to the spec, or run the check shared-cache';
   return lookup.data['because'] === 'may-fill-cache' ? lookup.reason : undefined;
 }
 

@@ -19,7 +19,7 @@ function remarkOnOwnCooldowns(view: RunView): readonly string[] {
   const end = new Date(Date.parse(view.record.started.at) + Math.max(...cooldowns.map(({ endMs }) => endMs)));
   const assumption = cooldowns.every(({ isEndStated }) => isEndStated) ? '' : `, if default_error_cooldown is ${DEFAULT_COOLDOWN_SECONDS}`;
   return [
-    `chats of this run through ${nodes} put ${providers} into cooldown on all nodes until ${end.toISOString().slice(11, 19)} UTC${assumption}`,
+    `this run's chats through ${nodes} put ${providers} into cooldown on all nodes until ${end.toISOString().slice(11, 19)} UTC${assumption}`,
   ];
 }
 
@@ -56,7 +56,7 @@ export function remarkOnUnknownMembers({ ctx, record }: RunView): readonly strin
   if (route === undefined) return [];
   const names = others.length === 0 ? route : `${route} and ${plural(others.length, 'other route')}`;
   const why = globalIdentities(ctx.cluster).length === 0 ? 'add a global token' : 'a node did not list the members';
-  return [`cannot prevent a cooldown behind ${names}: ${why}`];
+  return [`cannot prevent a cooldown of the providers behind ${names}: ${why}`];
 }
 
 export const remarksOnCooldowns = (view: RunView): readonly string[] => [

@@ -56,7 +56,8 @@ function databaseCoverage(ctx: CheckContext): readonly NotCovered[] {
 
 function cacheCoverage(cluster: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
   const { redis, allow } = cluster;
-  if (isResponseCacheInMysql(cluster)) return [untestable('response cache', 'it is in MySQL, where it is not read', 'shared-cache')];
+  if (isResponseCacheInMysql(cluster))
+    return [untestable('response cache', 'it is in MySQL, and aisbf-check does not read it there', 'shared-cache')];
   if (redis === undefined) return [needsSetting('cache', 'redis')];
   return allow.includes('spends') ? missingSettingOf('cache', cases) : [needsPermission(cluster, 'cache', 'spends')];
 }
@@ -176,7 +177,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
       ...missingSettingOf('provider settings', settingsCases),
       ...onlyIf(
         hasReason('settings-unread'),
-        untestable('provider settings', 'not every node gives them to the global token at /mcp', 'same-inventory'),
+        untestable('provider settings', 'at least one node does not return them at /mcp for the global token', 'same-inventory'),
       ),
       ...missingSettingOf('large requests', casesOfCheck('request-size')),
       ...untestedForms(view),
@@ -186,7 +187,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
       ),
       ...onlyIf(hasReason('no-process-mark'), needsPermission(cluster, 'nodes as separate processes', 'mutates')),
       ...onlyIf(hasReason('no-login-count'), untestable('nodes as separate processes', 'no login count to compare', 'separate-processes')),
-      ...onlyIf(hasSeveralWorkers, untestable('each worker by itself', 'a request cannot choose its worker', 'separate-processes')),
+      ...onlyIf(hasSeveralWorkers, untestable('individual workers', 'a request cannot choose its worker', 'separate-processes')),
       ...onlyIf(hasReason('reload-of-one-worker'), untestable('dashboard changes', 'a reload reaches one worker', 'config-convergence')),
       ...onlyIf(hasReason('limit-of-each-worker'), untestable('rate limit', 'each worker has its own counter', 'spread-limit')),
       ...onlyIf(hasReason('sticky-sessions'), untestable('dashboard sessions across nodes', 'they are sticky', 'dashboard-session')),
@@ -194,16 +195,20 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
         hasReason('no-session-through-balancer'),
         untestable('sticky sessions', 'the dashboard is not usable through the balancer', 'dashboard-session'),
       ),
-      ...onlyIf(hasReason('no-echo'), untestable('isolation of responses', 'no two models repeat a test word', 'isolation')),
+      ...onlyIf(hasReason('no-echo'), untestable('isolation of responses', 'fewer than two models echo a test word', 'isolation')),
       ...onlyIf(wasTooBusyForLatency, untestable('latency', 'this machine was too busy', 'latency')),
       ...onlyIf(hasReason('served-from-cache'), untestable('repeated chats', 'they are served from the response cache', 'duplicate-chats')),
       ...onlyIf(hasReason('one-piece'), untestable('buffering of streams', 'they arrive in one piece from the nodes, too', 'streaming')),
       ...onlyIf(
         hasReason('not-exposed', casesOfCheck('private-responses')),
-        untestable('responses to the wrong client', 'the balancer does not expose the listings that show it', 'private-responses'),
+        untestable(
+          'responses to the wrong client',
+          'the balancer does not expose the listings that would reveal them',
+          'private-responses',
+        ),
       ),
-      ...onlyIf(balancerBlocksRootPath, untestable('GET / through the balancer', 'it does not pass that path on', 'balancer-parity')),
-      ...onlyIf(hasReason('validates-chats'), untestable('nodes behind the balancer', 'it passes on only valid chats', 'balancer-parity')),
+      ...onlyIf(balancerBlocksRootPath, untestable('GET / through the balancer', 'it does not forward that path', 'balancer-parity')),
+      ...onlyIf(hasReason('validates-chats'), untestable('nodes behind the balancer', 'it forwards only valid chats', 'balancer-parity')),
       ...onlyIf(hasReason('expired'), untestable('shared cache entries', 'they expired before they were read', 'shared-cache')),
       ...onlyIf(hasReason('limited'), untestable('responses to the wrong client', 'the balancer refused this client', 'private-responses')),
       ...onlyIf(wasRateLimited, untestable('bursts of requests', 'a rate limit slowed this run down', 'client-refused')),

@@ -71,12 +71,12 @@ describe('coverage in the headline', () => {
   });
 
   it.each<[string, string, Case]>([
-    ['database', 'database (add mysql:)', { without: ['mysql'] }],
-    ['an account that writes', 'database writes (add mysql.writeUrl:)', { cluster: { mysql: { url: secret } } }],
+    ['database', 'database (add "mysql" to the cluster file)', { without: ['mysql'] }],
+    ['an account that writes', 'database writes (add "mysql.writeUrl" to the cluster file)', { cluster: { mysql: { url: secret } } }],
     ['mutates', 'database writes (add --allow mutates)', { cluster: { allow: ['spends'] } }],
-    ['cache', 'cache (add redis:)', { without: ['redis'] }],
-    ['balancer', 'balancer (add entry:)', { without: ['entry'] }],
-    ['routes', 'routes (add routes:)', { cluster: { routes: [] } }],
+    ['cache', 'cache (add "redis" to the cluster file)', { without: ['redis'] }],
+    ['balancer', 'balancer (add "entry" to the cluster file)', { without: ['entry'] }],
+    ['routes', 'routes (add "routes" to the cluster file)', { cluster: { routes: [] } }],
     ['spends', 'cache (add --allow spends), routes (add --allow spends)', { cluster: { allow: ['mutates'] } }],
     [
       'completions',
@@ -105,7 +105,7 @@ describe('coverage in the headline', () => {
       withResult(write, skippedForMissingSetting('routes', 'no route')),
     ];
     expect(lineOf(cases)).toContain(
-      'Not tested: nodes behind the balancer (add entry.upstreamHeader:). Nothing tested that the nodes use Redis',
+      'Not tested: nodes behind the balancer (add "entry.upstreamHeader" to the cluster file). This run did not verify that the nodes use Redis',
     );
   });
 

@@ -33,7 +33,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'in-production': 'Set convergence.inProduction: true in the cluster file, or exclude the spec with --tag.',
   'would-freeze-config': 'Change that item in the cluster file.',
   unscripted: 'Add a rule to the file of lab --script, or run that spec on the cluster.',
-  'fake-node': 'The lab then starts released nodes, which do.',
+  'fake-node': 'The lab then starts real AISBF nodes, which implement it.',
   'slow-pattern': 'Simplify that regular expression.',
   'not-in-response': 'Remove that expectation from the spec, or use a route whose responses show it.',
   'would-trip-cooldown': 'Fix the earlier provider failure, or send it anyway with --allow harm.',

@@ -109,7 +109,9 @@ function renderConvergence(view: RunView): string {
 
 /** Only checks that neither passed nor failed have a `reason`. */
 function renderUntestedChecks({ checks }: Document): string {
-  return checks.flatMap(({ id, verdict, reason }) => (reason === null ? [] : [`- ${id}, ${verdict}: ${markdownText(reason)}`])).join('\n');
+  return checks
+    .flatMap(({ id, verdict, reason }) => (reason === null ? [] : [`- ${id} (${verdict.replace('-', ' ')}): ${markdownText(reason)}`]))
+    .join('\n');
 }
 
 function renderFailedCases(view: RunView): string {
@@ -126,7 +128,7 @@ function renderFailedCases(view: RunView): string {
     return command === undefined ? head : `${head}\n\n${markdownCode(command, 'sh')}`;
   });
   const hiddenCaseCount = groups.slice(MAX_GROUPS).reduce((sum, { members }) => sum + members.length, 0);
-  const overflowNote = hiddenCaseCount === 0 ? [] : [`… and ${plural(hiddenCaseCount, 'test case')} more`];
+  const overflowNote = hiddenCaseCount === 0 ? [] : [`… and ${plural(hiddenCaseCount, 'more test case')}`];
   const counts = `${plural(failed.length, 'test case')} failed${unknown.length === 0 ? '' : `, ${unknown.length} inconclusive`}`;
   return collapsible(counts, [...groupTexts, ...overflowNote]);
 }

@@ -1,7 +1,7 @@
 import { readLegacyReason } from '../compat/legacy-reasons.js';
 import type { NotCovered } from './coverage-summary.js';
 import type { Document } from './document.js';
-import { declarationLabel } from './remedies.js';
+import { declarationLabel, keyOfLabel } from './remedies.js';
 
 function remedyOf({ remedy, declare, example }: NotCovered): string | null {
   if (remedy !== undefined) return remedy;
@@ -11,14 +11,22 @@ function remedyOf({ remedy, declare, example }: NotCovered): string | null {
   return setting === undefined ? null : declarationLabel(setting);
 }
 
-function areaText(gap: NotCovered, brief: boolean): string {
+const missingKeyOf = (gap: NotCovered): string | undefined => keyOfLabel(remedyOf(gap) ?? '');
+
+/** Only the first missing key says where it belongs: `database (add "mysql" to the cluster file), cache (add "redis")`. */
+function areaText(gap: NotCovered, brief: boolean, isFirstKey: boolean): string {
   const remedy = remedyOf(gap);
   if (remedy === null) return `${gap.area} (${gap.declare})`;
-  return brief ? gap.area : `${gap.area} (add ${remedy})`;
+  if (brief) return gap.area;
+  const key = missingKeyOf(gap);
+  if (key === undefined) return `${gap.area} (add ${remedy})`;
+  return `${gap.area} (add "${key}"${isFirstKey ? ' to the cluster file' : ''})`;
 }
 
 /** @param brief omits what to add for each area, for a report that lists it further down */
 export function notTestedSentences({ coverage: { notCovered } }: Document, brief = false): readonly string[] {
-  const areas = notCovered.filter(({ sentence }) => sentence === undefined).map((gap) => areaText(gap, brief));
+  const gaps = notCovered.filter(({ sentence }) => sentence === undefined);
+  const firstWithKey = gaps.find((gap) => missingKeyOf(gap) !== undefined);
+  const areas = gaps.map((gap) => areaText(gap, brief, gap === firstWithKey));
   return [...(areas.length === 0 ? [] : [`Not tested: ${areas.join(', ')}.`]), ...notCovered.flatMap(({ sentence }) => sentence ?? [])];
 }

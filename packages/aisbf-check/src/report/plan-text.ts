@@ -75,7 +75,9 @@ const caseLines = ({ cells }: PlanDocument): readonly string[] =>
 function unknownProvidersLine({ sentinelFirst }: PlanDocument): readonly string[] {
   const { routes, failoverShows } = sentinelFirst;
   if (routes.length === 0) return [];
-  const failoverNote = failoverShows ? 'A failover is detected in Redis, and stops further calls.' : 'Add redis: to detect a failover too.';
+  const failoverNote = failoverShows
+    ? 'A failover is detected in Redis, and stops further calls.'
+    : 'Add "redis" to the cluster file to detect a failover too.';
   return [
     `Without a global token the providers behind ${routes.join(', ')} are unknown. To avoid cooldowns, each route is called on one node at a time, until the first provider failure. ${failoverNote}`,
   ];

@@ -128,7 +128,7 @@ export function createProgress(out: ProgressStream): Progress {
         if (!kept.some((whole) => standsFor(whole, fingerprintOf(finding)))) note(`withdrawn: ${oneLine(finding.title)}`);
     },
     event(event) {
-      if (event.type === 'planned' && isPlanned) note('the cause is not proven yet, so further tests follow');
+      if (event.type === 'planned' && isPlanned) note('the cause is not proven yet, so more tests will run');
       else if (event.type === 'planned') {
         isPlanned = true;
         note(`running ${plural(event.cells.length, 'test')}`);

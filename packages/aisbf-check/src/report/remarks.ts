@@ -23,10 +23,10 @@ function describeFailure({ question, outcome }: Observation): string {
   // Only requests to the stores have no destination.
   if (!('to' in question)) return `${author === 'store' ? `"${words}"` : result} from ${question.kind === 'redis' ? 'Redis' : 'MySQL'}`;
   const target = destinationName(question.to);
-  if (question.kind === 'tls') return `${result} for a TLS handshake with ${target}`;
+  if (question.kind === 'tls') return `${result} (TLS handshake with ${target})`;
   const { provider } = question.factors;
-  if (question.chat === undefined) return `${result} for ${question.method} ${question.path.split('?')[0]} on ${target}`;
-  return `${result} for a chat${provider === undefined ? '' : ` over ${provider}`} on ${target}`;
+  if (question.chat === undefined) return `${result} (${question.method} ${question.path.split('?')[0]} on ${target})`;
+  return `${result} (chat${provider === undefined ? '' : ` with ${provider}`} on ${target})`;
 }
 
 function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
@@ -35,7 +35,7 @@ function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
   const commonestFirst = kinds.toSorted((a, b) => b.count - a.count || a.description.localeCompare(b.description));
   const listed = commonestFirst.slice(0, MAX_KINDS).map(({ description, count }) => `${count} x ${description}`);
   if (kinds.length > MAX_KINDS) listed.push('and others');
-  return [`${plural(failures.length, 'probe')} failed outside any finding: ${listed.join(', ')}`];
+  return [`${plural(failures.length, 'probe')} failed for reasons that no finding explains: ${listed.join(', ')}`];
 }
 
 function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): readonly string[] {
@@ -45,7 +45,7 @@ function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): re
     .filter(({ provider }) => !suspectedProviders.includes(provider))
     .map(({ provider, calls }) => {
       const seconds = Math.round(Math.min(...calls.map(({ durationMs }) => durationMs)) / 1000);
-      return `chats over ${provider} take ${seconds} s or more, and a node serves no other request meanwhile`;
+      return `chats with ${provider} take at least ${seconds} s, and block all other requests to the node`;
     });
 }
 

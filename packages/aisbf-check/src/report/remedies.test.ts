@@ -68,7 +68,9 @@ describe('the headline', () => {
 
   it('takes the remedy of an untested area from its field', () => {
     const notCovered = [{ area: 'cache', declare: 'reworded', example: 'reworded', remedy: 'redis:' }];
-    expect(headlineOf({ ...document, coverage: { ...coverage, notCovered } })?.text).toContain('Not tested: cache (add redis:).');
+    expect(headlineOf({ ...document, coverage: { ...coverage, notCovered } })?.text).toContain(
+      'Not tested: cache (add "redis" to the cluster file).',
+    );
   });
 
   it('is the same for an older document, which has only the sentences', () => {
@@ -84,7 +86,7 @@ describe('the headline', () => {
         })),
       },
     };
-    expect(headlineOf(older)?.text).toMatch(/add mysql:.*add --allow spends/);
+    expect(headlineOf(older)?.text).toMatch(/add "mysql" to the cluster file.*add --allow spends/);
     expect(headlineOf(older)).toEqual(headlineOf(document));
   });
 });

@@ -22,6 +22,21 @@ const LABELS: Readonly<Partial<Record<DeclarationName, string>>> = {
 
 export const declarationLabel = (name: DeclarationName): string => LABELS[name] ?? `${DECLARATIONS[name].key}:`;
 
+/** Returns the whole key for a label that is a key: `routes[].expect.prompt` for `prompt:`. A label such as `a test user` has none. */
+export function keyOfLabel(label: string): string | undefined {
+  if (!label.endsWith(':')) return undefined;
+  const names = Object.keys(DECLARATIONS).filter(isDeclarationName);
+  const name = names.find((candidate) => declarationLabel(candidate) === label);
+  return name && DECLARATIONS[name].key;
+}
+
+/** Names a setting inside a sentence: `"mysql.writeUrl"` or `a test user`. */
+export function settingText(name: DeclarationName): string {
+  const label = declarationLabel(name);
+  const key = keyOfLabel(label);
+  return key === undefined ? label : `"${key}"`;
+}
+
 export const needsSetting = (area: string, name: DeclarationName): NotCovered => ({
   area,
   declare: DECLARATIONS[name].key,

@@ -21,5 +21,5 @@ export function remarkOnSpelling({ ctx: { cluster, contract }, record }: RunView
   const [first, ...others] = respelt;
   if (first === undefined || !hasSentChat) return [];
   const more = others.length === 0 ? '' : ` (and ${plural(others.length, 'other')})`;
-  return [`${first}${more}; nodes reject the colon from your applications`];
+  return [`${first}${more}; nodes reject the spelling with a colon if your applications send it`];
 }

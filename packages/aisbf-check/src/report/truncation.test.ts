@@ -15,7 +15,7 @@ const { ended: _, ...record } = whole.record;
 const cut = { ...whole, record };
 const documentOf = (view: typeof whole) => buildDocument(view, { findings: [aFinding()], explained: new Set() }, options);
 
-const SAID = 'The run record has no end: the run was killed. 1 of 2 test cases has no result.';
+const SAID = 'The run record is incomplete: the run was killed. 1 of 2 test cases has no result.';
 
 test('every report of a truncated record says so first, even if a failure was found', () => {
   const document = documentOf(cut);
@@ -33,5 +33,5 @@ test('the report of a complete record does not mention truncation', () => {
 test('a run that was killed before it had a plan says that nothing was judged', () => {
   const { planned: _planned, ...unplanned } = record;
   const view = { ...cut, record: unplanned, cells: [] };
-  expect(renderShort(view, documentOf(view))).toContain('killed at its start. Nothing was judged.');
+  expect(renderShort(view, documentOf(view))).toContain('killed as it started. Nothing was judged.');
 });

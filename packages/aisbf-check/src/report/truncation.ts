@@ -4,8 +4,9 @@ import { plural } from './words.js';
 /** Returns the warning with which a report begins if the run was killed and its record is truncated. An interrupted run that ended cleanly gets none. */
 export function truncationWarningOf({ record, cells }: RunView): string | undefined {
   if (record.ended !== undefined) return undefined;
-  if (record.planned === undefined) return 'The run record has no end and no plan: the run was killed at its start. Nothing was judged.';
+  if (record.planned === undefined)
+    return 'The run record is incomplete and has no plan: the run was killed as it started. Nothing was judged.';
   const withoutResult = cells.filter(({ verdict: { status } }) => status === 'not-evaluated' || status === 'unknown').length;
   const verb = withoutResult === 1 ? 'has' : 'have';
-  return `The run record has no end: the run was killed. ${withoutResult} of ${plural(cells.length, 'test case')} ${verb} no result.`;
+  return `The run record is incomplete: the run was killed. ${withoutResult} of ${plural(cells.length, 'test case')} ${verb} no result.`;
 }

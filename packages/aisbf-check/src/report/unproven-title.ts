@@ -2,7 +2,6 @@ import type { Check } from '../engine/check.js';
 import { casesOfCheck, dataString, groupedBy, isConclusive } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { memoizePerObject } from '../model/once.js';
-import { plural } from './words.js';
 
 /** The cluster file says that this identity does not call the route, or that this node gets no traffic. */
 const RULED_OUT = ['not-a-caller', 'standby'];
@@ -19,7 +18,7 @@ function reasonOf(view: RunView, check: Check): string | undefined {
   const [commonest] = [...byReason].sort(([, a], [, b]) => b.length - a.length);
   if (commonest !== undefined) return commonest[0];
   const leftOut = view.record.planned?.leftOut?.filter((testCase) => testCase.check === check.id) ?? [];
-  if (leftOut.length > 0) return `--quick skipped ${plural(leftOut.length, 'test case')} of it`;
+  if (leftOut.length > 0) return `--quick skipped ${leftOut.length} of its test cases`;
   return testCases.length === 0 ? undefined : check.untested?.(view.ctx);
 }
 

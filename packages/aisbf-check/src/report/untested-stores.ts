@@ -11,14 +11,14 @@ import { observationsOf } from '../judge/observer/timing-failures.js';
 import { casesOfCheck, isConclusive } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { NotCovered } from './coverage-summary.js';
-import { declarationLabel } from './remedies.js';
+import { settingText } from './remedies.js';
 
 interface Obstacle {
   readonly why: string;
   readonly advice: string;
 }
 
-const NEEDS_SPENDS: Obstacle = { why: 'that takes a chat', advice: 'add --allow spends' };
+const NEEDS_SPENDS: Obstacle = { why: 'that requires a chat', advice: 'add --allow spends' };
 
 function cacheObstacle(ctx: CheckContext): Obstacle | undefined {
   const andAllow = isEffectAllowed(ctx, 'spends') ? '' : `, and ${NEEDS_SPENDS.advice}`;
@@ -37,17 +37,17 @@ const VISIT_OBSTACLES: ReadonlyMap<unknown, Obstacle> = new Map([
 function databaseObstacle(ctx: CheckContext): Obstacle | undefined {
   const canChat = chatThatWritesUsage(ctx) !== undefined;
   if (!canChat && ctx.legacyStores === undefined && settingMissingForCanary(ctx) !== undefined)
-    return isEffectAllowed(ctx, 'spends') ? undefined : { why: 'that leaves a log row', advice: NEEDS_SPENDS.advice };
+    return isEffectAllowed(ctx, 'spends') ? undefined : { why: 'the test writes a log row', advice: NEEDS_SPENDS.advice };
   if (canChat && isEffectAllowed(ctx, 'spends')) return undefined;
   if (settingMissingForCanary(ctx) === undefined)
-    return isEffectAllowed(ctx, 'mutates') ? undefined : { why: 'that takes a test row', advice: 'add --allow mutates' };
+    return isEffectAllowed(ctx, 'mutates') ? undefined : { why: 'that requires a test row', advice: 'add --allow mutates' };
   if (canChat) return NEEDS_SPENDS;
   const forTestRow = [
     ...(ctx.cluster.mysql?.writeUrl === undefined ? ['mysql.writeUrl'] : []),
     ...(testUserOf(ctx.cluster) === undefined ? ['a test user'] : []),
   ].join(' and ');
   return {
-    why: 'reading cannot tell a database from its copy',
+    why: 'reads alone cannot distinguish the database from a copy',
     advice: `add a spec in which a user chats with PROVIDER/MODEL, or ${forTestRow} with --allow mutates`,
   };
 }
@@ -108,9 +108,9 @@ function obstacleOf(view: RunView, check: string, store: Store): Obstacle {
   if (cases.some((testCase) => isOverBudget(view, testCase)))
     return { why: 'the budget is too small for a chat on each node', advice: 'raise it to what --plan shows' };
   const setting = cases.map(({ verdict }) => verdict.data.missingSetting).find(isDeclarationName);
-  if (setting !== undefined) return { why: 'the cluster file gives too little access', advice: `add ${declarationLabel(setting)}` };
+  if (setting !== undefined) return { why: 'the cluster file gives too little access', advice: `add ${settingText(setting)}` };
   if (cases.some(({ verdict: { data } }) => data['chat'] !== undefined || data['because'] === 'would-trip-cooldown'))
-    return { why: 'no chat of that test completed', advice: 'add a spec whose route works' };
+    return { why: 'none of the test chats completed', advice: 'add a spec whose route works' };
   return { why: `the check ${check} has no result`, advice: 'see its reason with diagnose --all' };
 }
 
@@ -120,5 +120,5 @@ export function withUntestedStore(view: RunView, check: string, gaps: readonly N
   if (store === undefined || !isStoreUntested(view, check)) return gaps;
   const { why, advice } = obstacleOf(view, check, store);
   const [gap = { area: store.area, declare: why, example: `aisbf-check explain ${check}`, remedy: null }, ...others] = gaps;
-  return [{ ...gap, sentence: `Nothing tested that the nodes use ${store.name}, because ${why}; ${advice}.` }, ...others];
+  return [{ ...gap, sentence: `This run did not verify that the nodes use ${store.name}, because ${why}; ${advice}.` }, ...others];
 }

@@ -40,7 +40,7 @@ const WORKERS: Choice = {
   edits: twoWorkersEach,
   declare: (cluster) => declareWorkers(cluster, 2),
   undeclared: { finding: 'node-has-several-processes', key: 'workers:', exitCode: 0 },
-  notTested: 'each worker by itself',
+  notTested: 'individual workers',
 };
 
 const CHOICES: readonly Choice[] = [

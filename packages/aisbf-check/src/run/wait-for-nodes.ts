@@ -31,7 +31,7 @@ function versionObstacles({ release }: Cluster, states: readonly NodeState[]): r
   const known = states.filter(({ version }) => version !== undefined);
   const groups = Object.entries(groupBy(known, ({ version = '' }) => version));
   const listed = groups.filter(([version]) => version !== release).map(([version, group]) => `${version} on ${labelsOf(group)}`);
-  if (release !== undefined) return listed.length === 0 ? [] : [`release ${release} is declared, but there is ${listed.join(' and ')}`];
+  if (release !== undefined) return listed.length === 0 ? [] : [`release ${release} is declared, but found ${listed.join(' and ')}`];
   return groups.length > 1 ? [`versions differ: ${listed.join(' and ')}`] : [];
 }
 
@@ -46,7 +46,7 @@ function settling({ dns = [] }: Cluster): { readonly ms: number; readonly text: 
   const surplus = dns.find(({ count, addresses = [] }) => count !== undefined && addresses.length > count);
   const ms = surplus === undefined ? SETTLE_MS : SETTLE_WITH_SURPLUS_MS;
   const why = surplus === undefined ? '' : `, because ${hostOf(surplus.url)} has more than ${surplus.count} addresses`;
-  return { ms, text: `the nodes are ready, and must stay so for ${ms / 1000} s${why}` };
+  return { ms, text: `the nodes are ready, and must stay ready for ${ms / 1000} s${why}` };
 }
 
 function readyText(states: readonly NodeState[]): string {

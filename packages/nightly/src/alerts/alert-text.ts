@@ -6,7 +6,7 @@ const TITLE_PREFIXES: Readonly<Record<AlertKind, string>> = {
   new: 'New',
   worse: 'More severe',
   spreading: 'Spreading',
-  reminder: 'Still there',
+  reminder: 'Still open',
   resolved: 'Resolved',
   untested: 'No longer tested',
 };
@@ -38,7 +38,7 @@ export const nextLines = ({ next }: Alert): readonly string[] => (next === undef
 export function alertDetailLines(alert: Alert): readonly string[] {
   const { severity, since, runs, specs, clusters = [], changed = [], problems, firstCheck } = alert;
   return [
-    `${severity}, since ${toMinute(since)} UTC, in ${plural(runs, 'run')}`,
+    `Severity: ${severity}. Seen in ${plural(runs, 'run')} since ${toMinute(since)} UTC.`,
     ...(clusters.length === 0 ? [] : [`Clusters: ${clusters.join(', ')}`]),
     ...specLines(specs),
     ...(changed.length === 0 ? [] : [`Changed ${changed.join('; ')}`]),

@@ -20,7 +20,7 @@ const MAX_REASON_LENGTH = 1_000;
 const FILTERS = ['check', 'skip', 'node', 'route', 'identity', 'spec', 'tag', 'vantage'] as const;
 
 export const obstacleOfError = (error: unknown): Obstacle => ({
-  title: 'Could not test, because the specs and checks did not run',
+  title: 'Could not run the specs and checks',
   firstCheck: listedMistakes(error),
 });
 
@@ -28,7 +28,7 @@ export function obstacleOfRun(document: Document): Obstacle | undefined {
   if (document.exitCode !== 2) return undefined;
   const subject = document.inconclusive.some(({ check }) => check === 'specs') ? 'specs' : 'checks';
   return {
-    title: `Could not test, because some ${subject} did not run, or have no result`,
+    title: `Some ${subject} did not run or have no result`,
     firstCheck: headlineOf(document, true)?.text ?? '',
   };
 }
@@ -73,7 +73,7 @@ export async function notifyOfGap(run: JobRun, store: HistoryStore, io: Io, limi
   const notify = withUsableChannels(settings.notify);
   const redactor = new Redactor(notifySecrets(notify));
   const fingerprint = `could-not-test: ${job}`;
-  const title = obstacle?.title ?? 'The specs and checks run again';
+  const title = obstacle?.title ?? 'The specs and checks are running again';
   const episode = { ...gap, fingerprint, title, severity: 'error', seen: gap.from, before: 0, isWaived: false } as const;
   const firstCheck = shorten(redactor.text(obstacle?.firstCheck ?? ''), MAX_REASON_LENGTH);
   const rules = { now, remindAfterHours: Number.POSITIVE_INFINITY, findings: new Map([[fingerprint, { firstCheck }]]) };

@@ -48,7 +48,7 @@ export class RunProblems {
         note(alerts);
       } catch (cause) {
         this.storageFailed(
-          `Failed to note an alert in the history: ${messageOf(cause)}. Please check the disk's free space and the permissions.`,
+          `Failed to record an alert in the history: ${messageOf(cause)}. Please check the disk's free space and the permissions.`,
         );
       }
     };

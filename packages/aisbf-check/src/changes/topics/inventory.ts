@@ -52,7 +52,7 @@ const names: Topic = {
 };
 
 function describeMemberChange({ key, was, now }: ChangedEntry): string {
-  if (now === undefined) return `no longer has ${key}`;
+  if (now === undefined) return `has lost ${key}`;
   return was === undefined ? `now has ${key}` : `gives ${key} weight ${now} (was ${was})`;
 }
 
@@ -140,8 +140,8 @@ const models: Topic = {
 };
 
 const TEXT_BY_CHAT_RESULT: Readonly<Record<string, string>> = {
-  completed: 'again uses provider',
-  'upstream-failed': 'no longer gets completions from provider',
+  completed: 'resumed using provider',
+  'upstream-failed': 'stopped getting completions from provider',
   'in-cooldown': 'has a cooldown on provider',
   'manually-disabled': 'has disabled provider',
 };

@@ -20,8 +20,8 @@ import {
 } from '../topic.js';
 
 function describeDeclarationChange({ was, now }: ChangedEntry): string {
-  if (now === undefined) return 'is no longer in the cluster file';
-  return was === undefined ? 'is new in the cluster file' : `is ${now} in the cluster file (was ${was})`;
+  if (now === undefined) return 'was removed from the cluster file';
+  return was === undefined ? 'was added to the cluster file' : `is ${now} in the cluster file (was ${was})`;
 }
 
 /** If more nodes than this have a new address, the report omits the addresses and lists the nodes in one line. Pods move at every rollout. */
@@ -40,7 +40,7 @@ const declaredNodes: Topic = {
     const omitAddresses = entries.filter(hasMoved).length > MAX_LISTED_ADDRESSES;
     return entries.map((entry) => ({
       component: nodeComponent(entry.key),
-      says: omitAddresses && hasMoved(entry) ? 'has another address in the cluster file' : describeDeclarationChange(entry),
+      says: omitAddresses && hasMoved(entry) ? 'has a different address in the cluster file' : describeDeclarationChange(entry),
     }));
   },
 };
@@ -71,8 +71,8 @@ const UNREACHABLE_ERRORS: readonly ErrorClass[] = [
 
 const TEXT_BY_PRESENCE: Values = {
   up: 'responds again',
-  down: 'no longer responds',
-  interrupted: 'refused connections for a part of the run, as in a restart',
+  down: 'stopped responding',
+  interrupted: 'refused connections for part of the run, as in a restart',
 };
 
 function presenceIn(probes: readonly Observation[]): string | undefined {
@@ -158,10 +158,10 @@ const certificates: Topic = {
     }),
   ],
   compare(was, now) {
-    if (now['until'] === undefined) return [{ says: 'is no longer reached by TLS' }];
-    if (was['until'] === undefined) return [{ says: `is now reached by TLS, with a certificate valid until ${now['until']}` }];
+    if (now['until'] === undefined) return [{ says: 'is now reached without TLS' }];
+    if (was['until'] === undefined) return [{ says: `is now reached over TLS, with a certificate valid until ${now['until']}` }];
     const issuer = was['issuer'] === now['issuer'] ? '' : `, issued by ${now['issuer']} (was ${was['issuer']})`;
-    return [{ says: `has another certificate, valid until ${now['until']} (was ${was['until']})${issuer}` }];
+    return [{ says: `has a different certificate, valid until ${now['until']} (was ${was['until']})${issuer}` }];
   },
 };
 

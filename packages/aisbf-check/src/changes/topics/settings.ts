@@ -36,13 +36,13 @@ const yesUnless =
     return failedWith(result, ...codes) ? 'no' : undefined;
   };
 
-const compareYesOrNo = (words: string, ...touches: readonly Suspect[]) =>
-  compareSingleValue((now) => ({ says: `${now === 'yes' ? 'now' : 'no longer'} ${words}`, touches }));
+const compareYesOrNo = (ifYes: string, ifNo: string, ...touches: readonly Suspect[]) =>
+  compareSingleValue((now) => ({ says: now === 'yes' ? ifYes : ifNo, touches }));
 
 const database: Topic = {
   id: 'database-use',
   read: fromResults({ check: 'shared-database' }, yesUnless('token-unknown', 'row-not-seen')),
-  compare: compareYesOrNo('uses the shared database', MYSQL),
+  compare: compareYesOrNo('now uses the shared database', 'stopped using the shared database', MYSQL),
 };
 
 const prefix: Topic = {
@@ -96,14 +96,14 @@ const otherEnvironments: Topic = {
 const authentication: Topic = {
   id: 'authentication',
   read: fromResults({ check: 'identities', part: 'no-token' }, yesUnless('let-in')),
-  compare: compareYesOrNo('requires a token', settingComponent('auth.enabled')),
+  compare: compareYesOrNo('now requires a token', 'stopped requiring a token', settingComponent('auth.enabled')),
 };
 
 const tokens: Topic = {
   id: 'tokens',
   read: fromResults({ check: 'identities', part: 'accepted' }, yesUnless('refused'), ({ cell }) => cell.identity),
   compare: compareSingleValue((now, _, name) => ({
-    says: `${now === 'yes' ? 'now' : 'no longer'} accepts the token of`,
+    says: `now ${now === 'yes' ? 'accepts' : 'rejects'} the token of`,
     item: name,
     touches: [identityComponent(name)],
   })),
@@ -112,7 +112,7 @@ const tokens: Topic = {
 const sessions: Topic = {
   id: 'sessions',
   read: fromResults({ check: 'dashboard-session', part: 'honoured' }, yesUnless('session-refused')),
-  compare: compareYesOrNo('shares dashboard sessions with the other nodes'),
+  compare: compareYesOrNo('now shares dashboard sessions with the other nodes', 'stopped sharing dashboard sessions with the other nodes'),
 };
 
 /** Each value is stored under the tested size, so that results for different sizes are not compared. */
@@ -124,7 +124,7 @@ const requestSize: Topic = {
       const testedSize = String(view.ctx.cluster.entry?.maxBodyBytes);
       return singleSighting(component, yesUnless('size-refused')(result, view), testedSize);
     }),
-  compare: compareYesOrNo('accepts requests of the declared size'),
+  compare: compareYesOrNo('now accepts requests of the declared size', 'now rejects requests of the declared size'),
 };
 
 export const settingTopics = [database, prefix, ttl, otherEnvironments, authentication, tokens, sessions, requestSize];

@@ -106,7 +106,7 @@ const visibleSchemas: Topic = {
     casesOfCheck(view, 'shared-database').flatMap((result) =>
       singleSighting(MYSQL, dataStrings(result, 'schemas').toSorted().join(', ') || undefined),
     ),
-  compare: compareSingleValue((now, was) => ({ says: `shows the nodes' account ${now} (was ${was})`, touches: [MYSQL_USER_SETTING] })),
+  compare: compareSingleValue((now, was) => ({ says: `lets the nodes' account see ${now} (was ${was})`, touches: [MYSQL_USER_SETTING] })),
 };
 
 const nodesAccount: Topic = {

@@ -115,7 +115,7 @@ export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
     *judge(testCase, ctx) {
       return isEffectAllowed(ctx, 'spends')
         ? yield* judgeLimit(limit, ctx, testCase)
-        : spendsNotAllowed('testing a limit takes a completion');
+        : spendsNotAllowed('testing a limit requires a completion');
     },
   });
 }

@@ -79,7 +79,7 @@ function defectOf({ http, lost }: Exchange): string | undefined {
   if (lost === 'body-timeout') return 'the body stalls';
   if (http === undefined || !responseView(http).contentType.includes('json')) return undefined;
   if (http.incomplete === true) return `the connection ends after ${Buffer.byteLength(http.body)} bytes`;
-  if (http.undecodable === true) return `the header says ${http.headers['content-encoding']}, and the body is not`;
+  if (http.undecodable === true) return `the header says ${http.headers['content-encoding']}, but the body is not encoded that way`;
   // `truncated` means that this tool cut the body off at its own size limit, which is no defect.
   if (http.truncated || responseView(http).json !== undefined) return undefined;
   return `the body is not valid JSON (${http.body.length} characters)`;

@@ -68,7 +68,7 @@ export function sparedTargetFacts(view: RunView, claim: Claim): readonly string[
   const spared = casesWithIds(view, claim.explains).filter((testCase) => wasSpared(view, testCase));
   return [...groupedBy(spared, ({ cell }) => specOf(view.ctx.cluster, cell)?.name ?? cell.route)].map(([name, cases]) => {
     const targets = unique(cases.map(({ cell }) => cell.node ?? 'the balancer'));
-    return `"${name}" passed wherever it ran; to avoid a cooldown, it was not sent to ${joinAllNames(targets)}`;
+    return `"${name}" passed everywhere it was sent; to avoid a cooldown, it was not sent to ${joinAllNames(targets)}`;
   });
 }
 

@@ -27,7 +27,7 @@ export function ambiguousUnlessCalled(view: RunView, claim: Claim, errors: reado
     finding: { id: 'provider-down', variant: 'no-response-quoted' },
     isHarmless: severity === 'warning',
     suspects: culprits,
-    facts: ['only specs got this error, and it quotes no response of a provider'],
+    facts: ['only specs got this error, and it quotes no provider response'],
     explains,
     attribution: 'ambiguous',
     rivals: [...routes.map((level): readonly Suspect[] => [{ factor: 'route', level }]), ...rivals],

@@ -110,7 +110,7 @@ function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): stri
   });
   return (
     answerer &&
-    `Provider ${answerer} answered. Send the request to its endpoint itself. If the answer is the same, change the prompt, the route's members or the expectation. If not, \`aisbf-check reproduce --config\` shows what the nodes send on.`
+    `Provider ${answerer} answered. Send the request directly to its endpoint. If the answer is the same, change the prompt, the route's members or the expectation. If not, \`aisbf-check reproduce --config\` shows what the nodes forward.`
   );
 }
 

@@ -22,10 +22,10 @@ export function ownerOf(view: RunView, identity: string): string | undefined {
 export function ownerFacts(view: RunView, identity: string): readonly string[] {
   const rowCase = tokenRowCaseOf(view, identity);
   if (rowCase === undefined) return [];
-  if (dataString(rowCase, 'because') === 'no-row') return ['MySQL holds no such token'];
+  if (dataString(rowCase, 'because') === 'no-row') return ['MySQL has no such token'];
   const owner = dataString(rowCase, 'owner');
   if (owner === undefined) return [];
   const declaredUsername = identityOf(view, identity)?.username;
   if (owner !== declaredUsername) return [`MySQL says that the token of ${identity} belongs to the user ${owner}`];
-  return dataFlag(rowCase, 'active') ? [] : ['MySQL holds this token, but it is revoked or its user is disabled (is_active)'];
+  return dataFlag(rowCase, 'active') ? [] : ['MySQL has this token, but it is revoked or its user is disabled (is_active)'];
 }

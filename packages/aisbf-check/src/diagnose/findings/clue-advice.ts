@@ -7,7 +7,7 @@ const droppedForOllama = <const Part extends string>(part: Part) =>
 
 const LIMIT_OF_PROVIDER = {
   cause: 'The provider has a limit of its own, or the context is full',
-  check: 'the reply from its endpoint itself ends there too',
+  check: 'a direct request to its endpoint is cut off at the same point',
 } as const;
 
 /** Where to look first for each clue in a failed chat. */
@@ -27,7 +27,10 @@ export const CLUE_ADVICE = {
     layer: 'node',
     adviceFits: 'any',
     likely: [
-      { cause: 'This request and a setting of its route meet a defect of the release', check: 'a short chat on that route succeeds' },
+      {
+        cause: 'This request, combined with a setting of its route, triggers a bug in this release',
+        check: 'a short chat on that route succeeds',
+      },
       { cause: "The nodes' image or packages are broken", check: 'they changed with the last deployment' },
     ],
     firstCheck: "Search a node's log for the quoted error. The lines before it say what the node was doing with the request.",
@@ -39,7 +42,7 @@ export const CLUE_ADVICE = {
       { cause: 'The providers are disabled or in cooldown', check: 'GET /api/v1/providers/health says so' },
       { cause: 'A token limit or content filter of the route leaves no member', check: 'look at its members in rotations.json' },
     ],
-    firstCheck: "Read a node's log for one such chat. It says why the node passed over each provider.",
+    firstCheck: "Read a node's log for one such chat. It says why the node skipped each provider.",
   },
   split: {
     layer: 'node',
@@ -73,37 +76,40 @@ export const CLUE_ADVICE = {
       "Find out why {preferred} did not serve this request, although the route prefers it. Read a node's log, or run diagnose with --disambiguate to get its error.",
   },
   'spare-after-error': {
-    firstCheck: 'Start with the quoted error for {preferred}. The route prefers that member, and a spare replied in its place.',
+    firstCheck: 'Start with the quoted error for {preferred}. The route prefers that member, but a fallback member responded instead.',
   },
   'unlisted-member': {
     likely: [
-      { cause: 'Another member fails, and {answerers} is its spare', check: "the failing node's log has that member's error" },
+      { cause: 'Another member fails, and {answerers} is its fallback', check: "the failing node's log has that member's error" },
       { cause: 'The route chooses {answerers}, which cannot serve this request', check: 'that log has no call to another member' },
     ],
     firstCheck:
-      'Read in the log of a failing node why {answerers} responded: nodes fail over without a notice. With a global token in the cluster file, a run tests each member on each node.',
+      'Check the log of a failing node to see why {answerers} responded: nodes fail over silently. With a global token in the cluster file, a run tests each member on each node.',
   },
   'failover-notice': {
     firstCheck:
-      "Read in a node's log why the first member failed. If the application cannot take the notice, switch notify_on_failover off in rotations.json.",
+      "Check a node's log to see why the first member failed. If the application cannot handle the notice, switch notify_on_failover off in rotations.json.",
   },
   'short-prompt': {
     likely: [
       { cause: 'The nodes condense the messages', check: 'the model has condense_context and a small context_size in their files' },
-      { cause: 'The provider cuts the prompt, or does not count all of it', check: 'its endpoint itself reports the same count' },
+      {
+        cause: 'The provider cuts the prompt, or does not count all of it',
+        check: 'a direct request to its endpoint reports the same count',
+      },
     ],
     firstCheck:
-      "Check whether the whole prompt reaches {answerers}. `aisbf-check reproduce --config` with the nodes' files shows what they send on.",
+      "Check whether the whole prompt reaches {answerers}. `aisbf-check reproduce --config` with the nodes' files shows what they forward.",
   },
   tools: droppedForOllama('tools'),
   images: droppedForOllama('images'),
   'dropped-field': {
     likely: [
       { cause: 'The model needs {fields}, which nodes drop', check: "the provider's reply is right only with it" },
-      { cause: 'The model, the prompt or the expectation does not fit', check: 'its reply is wrong both times' },
+      { cause: 'The problem is the model, the prompt or the expectation', check: 'its reply is wrong both times' },
     ],
     firstCheck:
-      "Send the request to the provider's own endpoint, with and without {fields}. If that decides the result, get the same through the prompt or a tool.",
+      "Send the request to the provider's own endpoint, with and without {fields}. If that changes the result, use the prompt or a tool to get the same effect.",
   },
 } as const satisfies Readonly<Record<string, Variant>>;
 

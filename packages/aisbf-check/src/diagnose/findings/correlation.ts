@@ -229,7 +229,7 @@ export const requestsFail = {
     // These variants are named after the pattern of the failures.
     outages: { firstCheck: 'Look for restarts and failovers of {suspect}, and of any proxy on the link to it.' },
     stopped: { firstCheck: 'Read the log of {suspect} at the moment when the failures began.' },
-    'every-nth': { firstCheck: 'List the backends that take turns serving {suspect}: one of them is failing.' },
+    'every-nth': { firstCheck: 'List the backends that serve requests for {suspect}: one of them is failing.' },
     'by-worker': { firstCheck: 'List the processes that accept connections at the address of {suspect}: some of them fail.' },
     'by-kind': { firstCheck: 'Look for a rule or permission at {suspect} that matches the failing kind of request.' },
     'by-size': { firstCheck: 'Look for a size limit or a full temporary folder at {suspect}, then at the MTU of the link to it.' },

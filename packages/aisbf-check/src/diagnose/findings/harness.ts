@@ -50,5 +50,6 @@ export const waiverUnused = {
   layer: null,
   symptom: null,
   fix: 'harness',
-  firstCheck: 'Remove it from the cluster file if the fault is repaired; otherwise, compare its culprits with those of the finding.',
+  firstCheck:
+    'Remove it from the cluster file if the fault is repaired; otherwise, compare its `culprits` with the suspects of the finding.',
 } as const satisfies FindingDefinition;

@@ -86,7 +86,8 @@ export const proxyFails = {
     denied: {
       when: someFailureHasData('trouble', 'denied'),
       title: 'The proxy {proxy} denies access to {places}',
-      firstCheck: 'Have the proxy allow host and port of {places}, or name the hosts in noProxy if they are reachable directly.',
+      firstCheck:
+        'Configure the proxy to allow the host and port of {places}, or name the hosts in noProxy if they are reachable directly.',
     },
     'target-unreachable': {
       when: someFailureHasData('trouble', 'target-unreachable'),
@@ -189,11 +190,11 @@ export const vantageCannotReach = {
   layer: 'network',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: 'At {from}, follow the link to {target}: address, route, firewall, VPN, proxy. Leave {target} itself alone.',
+  firstCheck: 'At {from}, check the network path to {target}: address, route, firewall, VPN, proxy. Do not change {target} itself.',
   variants: {
     nodes: {
       title: '{from} cannot reach any node; they respond elsewhere',
-      firstCheck: 'At {from}, check what all nodes have in common: name service, route, firewall, VPN, proxy. Leave the nodes alone.',
+      firstCheck: 'At {from}, check what all nodes have in common: name service, route, firewall, VPN, proxy. Do not change the nodes.',
     },
     drops: { title: '{target} drops connections from {from} only' },
   },

@@ -96,7 +96,7 @@ export const everyNodeRateLimits = {
   fix: null,
   likely: [
     { cause: 'This run sends more than the limit allows', check: 'the same command with `--plan` counts more requests for a node' },
-    { cause: 'Other clients with the same token or address use it up', check: "the nodes' logs have 429 outside this run too" },
+    { cause: 'Other clients with the same token or address use up the limit', check: "the nodes' logs have 429 outside this run too" },
   ],
   firstCheck:
     'Compare client_rate_limiting in aisbf.json with what the applications and this run send. A node counts API requests by token.',
@@ -123,7 +123,7 @@ export const everyNodeRateLimits = {
       when: (match) => acceptedBeforeLimit(match) === 0,
       likely: [
         { cause: 'Applications with the same token or address used the limit up', check: "the nodes' logs have 429 before this run" },
-        { cause: 'An earlier run used it up', check: 'one ran within the last hour' },
+        { cause: 'An earlier run used up the limit', check: 'there was a run within the last hour' },
       ],
       firstCheck:
         'Compare client_rate_limiting in aisbf.json with what the applications send. The limit was already used up when the first request of this run arrived.',
@@ -135,7 +135,7 @@ export const everyNodeRateLimits = {
       fix: 'harness',
       facts: ({ view, failures }) => [singleIdentityFact(view, failures)],
       firstCheck:
-        "Read the rate limit of the proxy that the nodes' addresses lead to, and exempt the address of this machine, or send less.",
+        "Read the rate limit of the proxy that the nodes' addresses lead to, and exempt the address of this machine, or send fewer requests.",
     },
   },
 } as const satisfies FindingDefinition;
@@ -148,7 +148,7 @@ export const rateLimitCountedDifferently = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck:
-    'Released nodes count in memory: divide the limit by the number of nodes, use sticky sessions in the balancer, or limit clients in the balancer.',
+    'Released AISBF nodes count requests in memory: divide the limit by the number of nodes, use sticky sessions in the balancer, or limit clients in the balancer.',
   detect: {
     component: 'cluster',
     // The nodes count requests per node although the cluster file declares a shared count, or the reverse.
@@ -202,7 +202,7 @@ export const clientRefused = {
   symptom: null,
   fix: 'harness',
   firstCheck:
-    'If a proxy refused the requests, exempt the address of this machine there. If the nodes did, raise client_rate_limiting in aisbf.json. Or send less with --check.',
+    'If a proxy refused the requests, exempt the address of this machine there. If the nodes did, raise client_rate_limiting in aisbf.json. Or use --check to send fewer requests.',
   outranks: [
     'balancer-fails',
     'balancer-rate-limits',

@@ -177,7 +177,7 @@ export const routeExpectationFails = {
   symptom: null,
   fix: null,
   isStockAdvice: true,
-  firstCheck: 'Compare the received response with the expect of {suspect} in the cluster file. Either may be wrong.',
+  firstCheck: 'Compare the received response with `expect` of {suspect} in the cluster file. Either may be wrong.',
   variants: {
     limit: {
       title: 'Route {suspect} exceeds its limit of {name}',

@@ -57,7 +57,7 @@ export const specUnclear = {
     'call-ids': {
       title: '{place} got tool calls without unique ids',
       firstCheck:
-        'Send the request to the provider itself. If its ids are also empty or duplicated, update that server or use another model.',
+        'Send the request directly to the provider. If its ids are also empty or duplicated, update that server or use another model.',
     },
   },
 } as const satisfies FindingDefinition;
@@ -127,7 +127,7 @@ export const specFailsOnComponent = {
       layer: 'provider',
       fix: null,
       firstCheck:
-        'Send the request to the endpoint of {suspects} itself. If it fails there too, change the model or the route. If not, `aisbf-check reproduce --config` shows what the nodes send on.',
+        'Send the request directly to the endpoint of {suspects}. If it fails there too, change the model or the route. If not, `aisbf-check reproduce --config` shows what the nodes forward.',
     },
     'provider-error': {
       title: '{specsFail} with an error from {anySuspect}',
@@ -138,7 +138,7 @@ export const specFailsOnComponent = {
     'empty-answer': {
       title: '{specsFail}: empty response from {anySuspect}',
       firstCheck:
-        'Send the request to the provider itself. If that response is empty too, raise max_tokens, or change the prompt or the model.',
+        'Send the request directly to the provider. If that response is empty too, raise max_tokens, or change the prompt or the model.',
     },
     'no-response': {
       title: '{specsFail}: no response from {suspects}',

@@ -4,7 +4,7 @@ import { showCertificateCommand } from '../phrases/follow-up.js';
 import type { FindingDefinition, Match } from './definition.js';
 
 const REISSUE_CHECK =
-  'Have the certificate issued again: OpenSSL rejects it ({problem}). The whole chain needs SHA-256 or better, and RSA keys of 2048 bits or more.';
+  'Reissue the certificate: OpenSSL rejects it ({problem}). The whole chain needs SHA-256 or better, and RSA keys of 2048 bits or more.';
 
 function offeredVersions({ failures }: Match): readonly string[] {
   const descriptions = failures.map((testCase) => factIfDefined`${testCase.cell.node} offers ${joinDistinct(testCase, 'value')}`);
@@ -63,7 +63,7 @@ export const certificateUntrusted = {
     'no-issuer': {
       title: 'Missing intermediate certificate or unknown CA at {place}',
       firstCheck:
-        'The server sends its certificate without that of {issuer} (`openssl s_client -showcerts`). If that is an intermediate, serve the full chain. If it is your own root, declare it (tls.ca).',
+        'The server sends its certificate without the certificate of {issuer} (`openssl s_client -showcerts`). If that is an intermediate, serve the full chain. If it is your own root CA, declare it (tls.ca).',
     },
   },
 } as const satisfies FindingDefinition;

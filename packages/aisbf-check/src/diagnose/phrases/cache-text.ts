@@ -1,7 +1,7 @@
 import { plural } from '../../judge/result-queries.js';
 
 export const CLEAR_RESPONSE_CACHE =
-  'Clear the response cache: as the admin, on the page /dashboard/response-cache. Do so after each change of a route or model, or lower response_cache.ttl in aisbf.json.';
+  'Clear the response cache at /dashboard/response-cache, logged in as the admin. Do this whenever a route or model changes, or lower response_cache.ttl in aisbf.json.';
 
 const UNITS = [
   ['day', 86_400],

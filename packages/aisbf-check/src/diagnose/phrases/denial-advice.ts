@@ -31,6 +31,6 @@ export const DENIAL_ADVICE: Readonly<Record<Denial, string>> = {
     "The tier in users.tier_id has max_requests_per_day or max_requests_per_month 0 in account_tiers. Change the user's tier.",
   'tier-used-up':
     'The user has used up max_requests_per_day or max_requests_per_month of its tier in account_tiers. Wait, or change users.tier_id.',
-  'client-rate-limit': 'Compare the rate of this token with client_rate_limiting in aisbf.json. Each node counts for itself.',
+  'client-rate-limit': 'Compare the rate of this token with client_rate_limiting in aisbf.json. Each node keeps its own count.',
   'provider-key-missing': 'The provider has api_key_required in providers.json, and neither that file nor the request has a key for it.',
 };

@@ -73,7 +73,7 @@ function afterSwitches(view: RunView, claim: Claim, provider: string): Claim {
   const stale = makeClaim(claim.rule, {
     finding: { id: 'provider-unavailable', variant: 'not-in-stores' },
     suspects: claim.finding.culprits,
-    facts: [...claim.finding.facts, `neither MySQL nor Redis holds a switch, usage limit or cooldown for ${provider}`],
+    facts: [...claim.finding.facts, `neither MySQL nor Redis has a disable flag, usage limit or cooldown for ${provider}`],
     next: claim.finding.next,
     explains: [],
   });

@@ -21,7 +21,7 @@ export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): reado
         outside: { failed: 0, of: 0 },
         facts: [
           'nodes serve health, models and routes to a global token without the database',
-          'a node that fell back to its own SQLite file passes all of them',
+          'a node that fell back to its own SQLite file would pass all of these tests',
         ],
       },
       next: `aisbf-check init --force${cluster.file === undefined ? '' : ` ${shellQuote(cluster.file)}`}`,

@@ -112,7 +112,7 @@ function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly 
       ...tlsFacts(view, node),
       ...(isUnconfirmed ? ['requests through the balancer succeed'] : []),
       ...(variant !== 'no-tls' && isServedThroughBalancer(view, node)
-        ? [`the balancer reaches ${node}: the link from here to it may be the cause`]
+        ? [`the balancer can reach ${node}, so the cause may be the link from this machine to that node`]
         : []),
     ],
     next: hasUnknownHostName ? dnsLookupCommand(view, node) : healthCommand(view, node),

@@ -20,12 +20,12 @@ import { possibleServingProviders } from './wrong-replies.js';
 function describeSkippedMember({ view, chat, memberErrors }: FailedChat, member: Member): string {
   const name = memberName(member);
   const error = memberErrors.get(name);
-  if (typeof error === 'string') return `sent to ${name} itself, the request got ${error}`;
+  if (typeof error === 'string') return `sent to ${name} directly, the request got ${error}`;
   const completesOtherChats = chatsOf(view).some((other) => isCompleted(other) && modelOfChat(other) === name);
   if (!completesOtherChats) return `the response does not say why ${name} did not answer`;
   const toolsOrImages = joinAllNames(optionalPartsOf(chat.request.body));
   const withToolsOrImages = toolsOrImages === '' ? '' : ` with ${toolsOrImages}`;
-  return `${name} answered other chats of this run, but not this request${withToolsOrImages}`;
+  return `${name} answered other chats in this run, but not this request${withToolsOrImages}`;
 }
 
 /**

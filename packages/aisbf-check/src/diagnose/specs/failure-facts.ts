@@ -69,8 +69,8 @@ export function providerFacts(view: RunView, failures: readonly JudgedCase[]): r
   const facts: string[] = [];
   const passesWith = rightFrom.length === 0 ? '' : `; the same request passes with ${providerList(rightFrom)}`;
   if (wrongFrom.length > 0) facts.push(`answered by ${providerList(wrongFrom)}${passesWith}`);
-  if (failingMembers.length > 0) facts.push(`sent to each member by itself, it fails with ${failingMembers.join(', ')}`);
-  if (siblings.length > 0) facts.push(`passed in the same each: ${joinNamesShort(siblings)}`);
+  if (failingMembers.length > 0) facts.push(`when sent to each member separately, it fails with ${failingMembers.join(', ')}`);
+  if (siblings.length > 0) facts.push(`other specs of the same "each" passed: ${joinNamesShort(siblings)}`);
   return facts;
 }
 
@@ -81,9 +81,9 @@ export function cacheFacts(view: RunView, failures: readonly JudgedCase[]): read
   const { id, ageMs } = cached ?? {};
   const targets = unique(failures.flatMap((failure) => dataStrings(failure, 'failedOn')));
   const nodes = targets.filter((target) => target !== 'balancer');
-  const where = nodes.length === 0 ? 'seen only through the balancer' : `also without the balancer, on ${joinNamesShort(nodes)}`;
+  const where = nodes.length === 0 ? 'seen only through the balancer' : `also seen without the balancer, on ${joinNamesShort(nodes)}`;
   if (ageMs !== undefined) return [`the answer is ${ageText(ageMs)} old, so it came from a cache and not from the provider, ${where}`];
-  return [`the response repeats the id (${id}) and the answer of another request's response, ${where}`];
+  return [`the response has the same id (${id}) and content as the response to another request, ${where}`];
 }
 
 const wasRepeated = ({ repeats }: JudgedCase): boolean => repeats !== undefined;

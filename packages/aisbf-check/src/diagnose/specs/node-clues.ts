@@ -26,7 +26,7 @@ function notCalledClue({ code, skippedProviders = [] }: ChatMeaning): Clue {
   return {
     variant: 'not-called',
     ...(isOfNode && { isOfNode }),
-    facts: ['the node wrote this error itself, and reports no call to a provider'],
+    facts: ['the node generated this error itself, and reports no call to a provider'],
   };
 }
 
@@ -39,7 +39,7 @@ function notCalledClue({ code, skippedProviders = [] }: ChatMeaning): Clue {
 export function rejectionByNodeClue({ chat }: FailedChat): Clue | undefined {
   const { meaning } = chat.reading;
   if (PROVIDER_ERROR_CODES.includes(meaning.code) && !meaning.reachedProvider) return notCalledClue(meaning);
-  if (isOwnRejection(meaning)) return { variant: 'own-error', isOfNode: true, facts: ['the node wrote this error itself'] };
+  if (isOwnRejection(meaning)) return { variant: 'own-error', isOfNode: true, facts: ['the node generated this error itself'] };
   return undefined;
 }
 
@@ -53,7 +53,7 @@ export function exceptionInNodeClue({ chat }: FailedChat): Clue | undefined {
   const error = errorFieldsOf(chat);
   const quotesProviderStatus = Boolean(error.status);
   if (quotesProviderStatus || classifyError(error) !== 'software') return undefined;
-  return { variant: 'exception', isOfNode: true, facts: ['the error is a Python exception, and quotes no response of a provider'] };
+  return { variant: 'exception', isOfNode: true, facts: ['the error is a Python exception, and quotes no provider response'] };
 }
 
 /** Recognizes a completion that the node put together. A node sends a request above `max_request_tokens` in parts, and joins the replies. */

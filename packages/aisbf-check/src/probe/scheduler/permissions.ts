@@ -27,5 +27,8 @@ const effectsOf = (request: ProbeRequest): ReadonlySet<Effect> => new Set([reque
 export function skipIfEffectForbidden(request: ProbeRequest, allow: readonly Allowance[]): Outcome | undefined {
   const missing = [...effectsOf(request)].filter((effect) => effect !== 'read' && !allow.includes(effect));
   if (missing.length === 0) return undefined;
-  return withheldOutcome('effect-not-allowed', `${missing.join(' and ')} is not allowed; --allow ${missing.join(',')} allows it`);
+  return withheldOutcome(
+    'effect-not-allowed',
+    `${missing.join(' and ')} ${missing.length === 1 ? 'is' : 'are'} not allowed; run with --allow ${missing.join(',')}`,
+  );
 }

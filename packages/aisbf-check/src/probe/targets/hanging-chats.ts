@@ -29,7 +29,7 @@ export function skipIfChatsHang(ledgers: Ledgers, request: HttpRequest): Outcome
   if (stalledNode !== undefined) {
     return withheldOutcome('waited-too-long', `Redis is unreachable, and a request that needs it already hung on ${stalledNode.name}`);
   }
-  return wouldHang(ledgers, request) ? withheldOutcome('waited-too-long', 'every node has already left a chat hanging') : undefined;
+  return wouldHang(ledgers, request) ? withheldOutcome('waited-too-long', 'a chat has already hung on every node') : undefined;
 }
 
 /** While Redis is unreachable, returns a node that may serve this request and has already hung for lack of Redis. */

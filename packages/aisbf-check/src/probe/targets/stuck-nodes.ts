@@ -22,7 +22,7 @@ export function skipIfStuck(ledgers: Ledgers, request: HttpRequest): Outcome | u
     return withheldOutcome('waited-too-long', 'a store hangs, and most nodes behind the balancer have stopped responding');
   }
   const stuckNode = ledgers.sharingNodeWith(request).find((node) => isStuckOnDependency(ledgers, node));
-  return stuckNode && withheldOutcome('waited-too-long', `${stuckNode.name} is still busy with a request that this run gave up`);
+  return stuckNode && withheldOutcome('waited-too-long', `${stuckNode.name} is still busy with a request that this run abandoned`);
 }
 
 /** True if the last request to more than half of the nodes timed out. */

@@ -54,7 +54,7 @@ export async function skipUnlessCacheHit(session: Session, request: HttpRequest,
       ? uncertain("that text is cached with other parameters; give the spec the application's temperature, max_tokens and tools")
       : withheldOutcome('not-cached', 'the cache holds no response to this text');
   }
-  if (ttl !== TTL_NO_EXPIRY && ttl < MIN_TTL_SECONDS) return uncertain('the entry was about to expire; run again, or add cache: allow');
+  if (ttl !== TTL_NO_EXPIRY && ttl < MIN_TTL_SECONDS) return uncertain('the entry was about to expire; run again, or add "cache: allow"');
   const { to, chat } = request;
   if (to.kind !== 'node' || declaresSeveralWorkers(session.cluster, to.id)) return UNKNOWN_READER;
   // An autoselect whose own caching is off adds its token limit before its rotation reads the cache.

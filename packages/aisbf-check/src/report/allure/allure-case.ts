@@ -123,7 +123,7 @@ function descriptionOf(check: Check | undefined, causes: readonly Finding[], dif
   return [
     ...lines,
     ...differences.map(differenceList),
-    ...(check === undefined ? [] : [`This test case is part of testing whether ${check.title}.`]),
+    ...(check === undefined ? [] : [`Part of the check \`${check.id}\`: "${check.title}".`]),
   ].join('\n\n');
 }
 

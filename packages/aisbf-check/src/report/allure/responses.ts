@@ -83,7 +83,7 @@ function attachmentContent({ question, outcome, attempt, at, durationMs }: Obser
 function toAttachment(observation: Observation): AllureAttachment {
   const { question, outcome } = observation;
   return {
-    name: `${operationText(question)} of ${targetText(question)}: ${outcomeText(outcome)}`,
+    name: `${operationText(question)} on ${targetText(question)}: ${outcomeText(outcome)}`,
     type: 'application/json',
     content: JSON.stringify(attachmentContent(observation), null, 2),
   };

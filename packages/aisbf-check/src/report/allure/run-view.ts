@@ -50,7 +50,7 @@ export function allureEnvironment(view: RunView, document: Document): Readonly<R
     nodes: started.cluster.nodes.map(({ id }) => id).join(', '),
     contract: document.contract,
     ...(release === '' ? {} : { release }),
-    allowed: started.cluster.allow.length === 0 ? 'reading only' : started.cluster.allow.join(', '),
+    allowed: started.cluster.allow.length === 0 ? 'read-only' : started.cluster.allow.join(', '),
     seed: started.seed,
     'aisbf-check': started.tool,
   };

@@ -54,7 +54,7 @@ export function specsSection(view: RunView, { specs, verdict }: Document, all: b
   // The report's headline usually counts the specs that lacked a permission. A failed run has no headline, so they are counted here.
   const skippedText = verdict === 'fail' ? lackingPermissionText(specs) : '';
   const hiddenFailureCount = failures.length - shown.length;
-  const hiddenFailuresText = hiddenFailureCount === 0 ? '' : `… and ${plural(hiddenFailureCount, 'more failure')} of specs`;
+  const hiddenFailuresText = hiddenFailureCount === 0 ? '' : `… and ${plural(hiddenFailureCount, 'more spec failure')}`;
   return html`<h2>Specs: ${statusCounts(specs)}</h2>${note(skippedText)}
 ${shown.map((failure, index) => failureSection(failure, view, index < MAX_OPEN_FAILURES))}
 ${note(hiddenFailuresText)}

@@ -42,7 +42,7 @@ export function renderSpecsMarkdown(view: RunView, { specs, verdict }: Document)
     table.map(markdownRow).join('\n'),
     hiddenRowsNote,
     ...failures.slice(0, MAX_FAILURES).flatMap((failure) => renderFailure(failure, view)),
-    failures.length > MAX_FAILURES ? `… and ${plural(failures.length - MAX_FAILURES, 'more failure')} of specs` : '',
+    failures.length > MAX_FAILURES ? `… and ${plural(failures.length - MAX_FAILURES, 'more spec failure')}` : '',
   ]
     .filter(Boolean)
     .join('\n\n');

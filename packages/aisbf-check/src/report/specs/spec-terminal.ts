@@ -80,7 +80,7 @@ function renderFailure(failure: SpecFailure, view: RunView, { style, width, docu
   const mark = colourForStatus(style, status)(MARKS[status]);
   const labelled = (label: string, text: string): string => `  ${style.dim(label.padEnd(LABEL_WIDTH))}${text}`;
   const siblings = new Set(failure.cases.filter(isSpecCase).map(({ cell }) => cell.part)).size - 1;
-  const name = `${style.bold(oneLine(failure.spec.name))}${siblings > 0 ? ` (and ${siblings} more of its each)` : ''}`;
+  const name = `${style.bold(oneLine(failure.spec.name))}${siblings > 0 ? ` (and ${siblings} more from the same "each")` : ''}`;
   const isQuoted = !showAll && failure.cases.every((test) => document.findings[0]?.evidence.quote === failureFact(test));
   return [
     `${mark} ${wrap(`${name}${targets === '' ? '' : ` > ${targets}`}`, width, 2)}`,
@@ -96,6 +96,6 @@ export function renderSpecFailures(view: RunView, options: FailureOptions, showA
   const failures = showAll ? specFailures(view, true) : shownFailures(view);
   const shown = showAll ? failures : failures.slice(0, MAX_FAILURES);
   const hidden = failures.length - shown.length;
-  const overflowNote = hidden === 0 ? [] : [options.style.dim(`… and ${plural(hidden, 'more failure')} of specs; --all shows each`)];
+  const overflowNote = hidden === 0 ? [] : [options.style.dim(`… and ${plural(hidden, 'more spec failure')}; --all shows each`)];
   return [...shown.map((failure) => renderFailure(failure, view, options, showAll)), ...overflowNote].join('\n\n');
 }

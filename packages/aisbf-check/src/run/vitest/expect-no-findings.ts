@@ -15,9 +15,9 @@ export function expectNoFindings(document: Document, { warnings = false }: { rea
   );
   if (descriptions.length > 0)
     throw new Error(
-      `Expected no finding of ${document.cluster}, but there ${descriptions.length === 1 ? 'is one' : `are ${descriptions.length}`}:\n${descriptions.join('\n')}`,
+      `Expected no findings in ${document.cluster}, but there ${descriptions.length === 1 ? 'is one' : `are ${descriptions.length}`}:\n${descriptions.join('\n')}`,
     );
   if (document.verdict !== 'unknown') return;
   const unevaluated = document.checks.filter(({ verdict }) => verdict === 'unknown' || verdict === 'not-evaluated').map(({ id }) => id);
-  throw new Error(`Expected no finding of ${document.cluster}, but these checks could not be evaluated: ${unevaluated.join(', ')}`);
+  throw new Error(`Expected no findings in ${document.cluster}, but these checks could not be evaluated: ${unevaluated.join(', ')}`);
 }

@@ -52,7 +52,7 @@ export function* judgeAccess(ctx: CheckContext, node: string, access: Access): J
     return fail('refused', `${actual}; ${expected}`, evidence, { ...data, refusal, wanted: expectedOutcome });
   }
   if (rule.refusal !== undefined && showsAccessGranted(endpoint, view))
-    return fail('let-in', `${summary}: the node accepts it and must reject it`, evidence, data);
+    return fail('let-in', `${summary}: the node accepts a request that it should reject`, evidence, data);
   if (endpoint === 'own-chat' && isGenericServerError(view)) {
     const tier = yield* tierOf(ctx, access);
     if (tier === undefined) return fail('internal-error', `${summary}: the node fails before it looks at the request`, evidence, data);

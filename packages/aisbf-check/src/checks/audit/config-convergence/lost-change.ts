@@ -18,7 +18,7 @@ function* judgeLostRemoval(series: SaveSeries, waitedMs: number): Judging<TestRe
   const withinMs = removal?.withinMs ?? 0;
   if (waitedMs < withinMs)
     return notEvaluated('withheld', 'the wait for the removal was interrupted', evidence, { because: 'interrupted' });
-  const reason = `${anchor} confirmed a removal, and the declared database still holds the rotation`;
+  const reason = `${anchor} confirmed a removal, but the declared database still has the rotation`;
   return fail('change-not-seen', reason, evidence, { change: 'removed', withinMs, stored: false });
 }
 
@@ -42,7 +42,7 @@ export function* judgeLostChange(series: SaveSeries): Judging<TestResult<ConfigC
   const readFailure = withoutResponse(queryAfterSave, read.outcome);
   if (readFailure !== undefined) return readFailure;
   const withinMs = request.changes[0]?.withinMs ?? 0;
-  return fail('change-not-seen', `${anchor} says that it saved, and the declared database does not hold it`, evidence, {
+  return fail('change-not-seen', `${anchor} confirmed the save, but the declared database does not have it`, evidence, {
     change: 'saved',
     withinMs,
     stored: false,

@@ -16,7 +16,7 @@ export function* skipIfDashboardsBlocked(ctx: CheckContext, account: DashboardAc
   const logins = yield* together(requests.map((request) => attempt(answered(request))));
   const isBlockedEverywhere = logins.every((login) => login.kind === 'value' && BLOCKED_STATUSES.includes(login.value.http.status));
   if (!isBlockedEverywhere) return undefined;
-  const reason = 'something in front of the nodes closes the dashboard to this machine';
+  const reason = 'something in front of the nodes blocks this machine from the dashboard';
   const evidence = requests.map(({ key }) => key);
   return notApplicable('inconclusive', reason, evidence, { because: 'closed' });
 }

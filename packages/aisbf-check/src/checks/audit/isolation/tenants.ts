@@ -112,7 +112,7 @@ function* judgeTenant(ctx: CheckContext, globalRoute: GlobalRoute, tenant: Tenan
   }
   if (tenantResponse.code === 'completed') return pass(`${identity.id} gets its own response`, evidence, data);
   if (tenantResponse.code === 'internal-error' || tenantResponse.code === 'route-unknown')
-    return pass(`${identity.id} is not served what others got (${failureText(tenantResponse.code)})`, evidence, {
+    return pass(`${identity.id} does not get the response that others got (${failureText(tenantResponse.code)})`, evidence, {
       ...data,
       meaning: tenantResponse.code,
     });
@@ -132,7 +132,9 @@ export function* judgeTenants(ctx: CheckContext, routeId: string | undefined): J
     return unknown('inconclusive', 'the query for users returned no rows', evidence, { because: 'foreign-answer' });
   if (tenants.length === 0) return pass(`no user has a rotation or autoselect of the id ${id}`, evidence, { id });
   if (!isEffectAllowed(ctx, 'spends'))
-    return spendsNotAllowed(`${tenants.length} users have a rotation or autoselect ${id}, what they are served is shown by a completion`);
+    return spendsNotAllowed(
+      `${tenants.length} ${tenants.length === 1 ? 'user has' : 'users have'} a rotation or autoselect ${id}; testing which response they get requires a completion`,
+    );
   const attempts = yield* together(tenants.map((tenant) => attempt(judgeTenant(ctx, globalRoute, tenant))));
   const results = attempts.map((tried): TestResult<IsolationKind> => (tried.kind === 'value' ? tried.value : tried.verdict));
   return worst(results) ?? needMissing('a user', 'no user was judged');

@@ -91,7 +91,9 @@ function* judgeRound(ctx: CheckContext, { protectedPath, ownerRequests, otherReq
     );
   }
   if (withContent.length > 0)
-    return unknown('inconclusive', `nodes let everybody read ${path}, so it proves nothing`, evidence, { because: 'authentication-off' });
+    return unknown('inconclusive', `the nodes allow anyone to read ${path}, so it proves nothing`, evidence, {
+      because: 'authentication-off',
+    });
   if (areInterceptedByGateway([...ownerExchanges, ...otherExchanges]))
     return notApplicable('inconclusive', `the balancer does not expose GET ${path} to any client`, evidence, { because: 'not-exposed' });
   if (isLimitedOrBanned(ownerExchanges, otherExchanges))

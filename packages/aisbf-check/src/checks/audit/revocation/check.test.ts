@@ -143,7 +143,7 @@ test('uses no other user if the database lacks the test user', () => {
 test('changes nothing in production unless the cluster file allows it, but runs in labs and staging', () => {
   const applies = (change: Parameters<typeof context>[0]) => revocation.notApplicable(context(change));
   const { convergence: _, ...undeclared } = baseCluster;
-  expect(revocation.notApplicable({ ...context(), cluster: undeclared })).toMatch(/labs and staging only/);
+  expect(revocation.notApplicable({ ...context(), cluster: undeclared })).toMatch(/only tested in labs and staging/);
   expect(applies({ convergence: { withinSeconds: 5, inProduction: false } })).toMatch(/production/);
   expect(applies({ environment: 'Production', convergence: { withinSeconds: 5, inProduction: false } })).toMatch(/Production/);
   expect(applies({ environment: 'eu-prod', convergence: { withinSeconds: 5, inProduction: false } })).toMatch(/inProduction: true/);

@@ -74,7 +74,7 @@ export function agreementCheck({ id, title, items, noItemsReason, namesReader = 
     const nodeValue: NodeItemValue = { item: item.id, node, value, evidence };
     if (nodeValue.value === null && item.expect !== 'equal')
       return fail('empty', `${node} has nothing to compare for ${item.id}`, nodeValue.evidence, { item: item.id });
-    if (item.expect === 'equal') return judgeAgainstExpected(nodeValue, toJson(item.value), 'declared');
+    if (item.expect === 'equal') return judgeAgainstExpected(nodeValue, toJson(item.value), 'the declared value');
     if (item.expect === 'rows') return yield* judgeRows(ctx, agreementItem, nodeValue);
     const comparison = yield* compareAcrossNodes(ctx, agreementItem);
     const result = judgeAgainstMajority(nodeValue, comparison);
@@ -92,7 +92,7 @@ export function agreementCheck({ id, title, items, noItemsReason, namesReader = 
     notApplicable(ctx) {
       if (items(ctx).length === 0) return noItemsReason;
       if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
-      return applicableItems(ctx).length === 0 ? 'agreement needs two nodes, and only one is probed' : undefined;
+      return applicableItems(ctx).length === 0 ? 'a comparison needs two nodes, and only one is probed' : undefined;
     },
     needs: () => [[]],
     cells: (ctx) =>

@@ -95,8 +95,8 @@ export function judgeAgainstExpected(
   expected: Json,
   source: string,
 ): TestResult<AgreementKind> {
-  if (stringify(value) === stringify(expected)) return pass(`${node} has ${item} as ${source}`, evidence, { item });
+  if (stringify(value) === stringify(expected)) return pass(`${item} on ${node} matches ${source}`, evidence, { item });
   const diff = structuralDiff(expected, value);
   const data = { item, value: truncated(value), declared: truncated(expected), diff };
-  return fail('not-as-declared', `${node} has ${item} different from ${source}: ${diff.join('; ')}`, evidence, data);
+  return fail('not-as-declared', `${item} on ${node} does not match ${source}: ${diff.join('; ')}`, evidence, data);
 }

@@ -56,7 +56,7 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
   const max = ctx.cluster.limits.maxClockSkewMs;
   const setMs = Math.round(localClockAdjustmentMs);
   if (setMs > max / 2) {
-    const reason = `the clock of this machine was set by ${setMs} ms while clocks were read`;
+    const reason = `the clock of this machine was adjusted by ${setMs} ms while clocks were read`;
     return unknown('inconclusive', reason, evidence, { because: 'own-clock-set', setMs });
   }
   const skewed = otherClocks.filter(({ skew }) => surelyDifferByMoreThan(skew, max));
@@ -66,7 +66,7 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
     const against = skewed.map((other) => other.name);
     const midpointMs = (first.skew.low + first.skew.high) / 2;
     const seconds = Math.round(midpointMs / 1000);
-    const reason = `${name} is ${Math.abs(seconds)} s ${seconds < 0 ? 'behind' : 'ahead of'} ${against.join(', ')}; ${max} ms are accepted`;
+    const reason = `${name} is ${Math.abs(seconds)} s ${seconds < 0 ? 'behind' : 'ahead of'} ${against.join(', ')}; the limit is ${max} ms`;
     return fail('clock-skewed', reason, evidence, {
       skewMs: { low: Math.round(first.skew.low), high: Math.round(first.skew.high) },
       against,
@@ -83,7 +83,8 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
     return unknown('inconclusive', `responses were too slow to read the clock of ${name} within ${max} ms`, evidence, {
       because: 'too-slow',
     });
-  return pass(`${name} is within ${max} ms of ${otherClocks.length - skewed.length} other clocks`, evidence, { max });
+  const agreeing = otherClocks.length - skewed.length;
+  return pass(`${name} is within ${max} ms of ${agreeing} other ${agreeing === 1 ? 'clock' : 'clocks'}`, evidence, { max });
 }
 
 /** A clock fails if it certainly differs from at least half of the others. */

@@ -31,7 +31,7 @@ function* comparisonResult(
   const own = { item: spec.itemId ?? '', node: destinationName(to), value, evidence: result.evidence };
   if (assertion.kind === 'json') {
     const declared = fillJson(assertion.matcher.equals ?? null, variables);
-    return result.status === 'fail' ? judgeAgainstExpected(own, declared, 'declared') : undefined;
+    return result.status === 'fail' ? judgeAgainstExpected(own, declared, 'the declared value') : undefined;
   }
   if (value === null) return fail('empty', `${own.node} has nothing to compare for ${own.item}`, own.evidence);
   if (comparedWith === undefined) return undefined;

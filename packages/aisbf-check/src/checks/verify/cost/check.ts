@@ -15,6 +15,6 @@ export const cost = routeLimitCheck({
       return notApplicable('inconclusive', 'the provider does not report its token usage', [], { because: 'no-usage', max });
     return tokens > max
       ? fail('too-expensive', `the response used ${tokens} tokens, limit ${max}`, [], { tokens, max })
-      : pass(`the response used ${tokens} tokens of ${max}`, [], { tokens, max });
+      : pass(`the response used ${tokens} tokens, within the limit of ${max}`, [], { tokens, max });
   },
 });

@@ -41,7 +41,13 @@ export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
   }
   const { question, outcome } = lastStatus;
   const evidence = [question.key];
-  if (refused > 0) return fail('connection-limit', `MySQL refused ${refused} connections during the run`, evidence, data);
+  if (refused > 0)
+    return fail(
+      'connection-limit',
+      `MySQL refused ${refused} ${refused === 1 ? 'connection' : 'connections'} during the run`,
+      evidence,
+      data,
+    );
   const noResponse = withoutResponse(question, outcome);
   if (noResponse !== undefined) return noResponse;
   // The same status queries also show restarts and aborted statements.

@@ -105,6 +105,6 @@ export function* judgeUsage(
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
   const finalRows = sqlCountOf(outcome.answer.after[0]?.outcome);
   if (finalRows !== rows) return undefined;
-  const reason = `${provenChats.length} chats from ${counted.identity.id} with ${counted.model.id} completed, but user_token_usage has no new row for them`;
+  const reason = `${provenChats.length} chats from ${counted.identity.id} with ${counted.model.id} completed, but user_token_usage has no new rows for them`;
   return fail('usage-lost', reason, [pollObservation.question.key], { tables: ['user_token_usage'] });
 }

@@ -87,7 +87,7 @@ export const duplicateChats: Check<DuplicateChatsKind> = defineCheck({
     };
   },
   *judge(testCase, ctx) {
-    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('executions are counted by the usage rows of a completion');
+    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('counting executions requires a completion and its usage rows');
     return yield* judgeRoute(ctx, testCase);
   },
 });

@@ -117,7 +117,7 @@ export function* confirmRepeats(ctx: CheckContext, first: FirstCountedChat, earl
   const data = { rows, rowsDirect: rounds[0]?.direct.rows ?? 0, ms: first.ms, provider: first.model.id };
   const keys = [...first.evidence, ...rounds.flatMap(({ balanced, direct }) => [...balanced.keys, ...direct.keys])];
   if (hasExtraRowsEachRound && idleRows === 0) {
-    const reason = `chats through the balancer left ${rows.join(', ')} usage rows each; the same sent directly left 1`;
+    const reason = `chats through the balancer left ${rows.join(', ')} usage rows each; the same chat sent directly left 1`;
     return fail('executed-twice', reason, keys, data);
   }
   const reason = `the usage rows rose by ${Math.max(...earlierRows)} for one chat, but not each time: other clients use the token of ${first.identity.id}`;

@@ -31,7 +31,7 @@ function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, us
   // The expected status may be a plain 400, which a proxy could send too, so the body must be the node's own JSON.
   if (ctx.contract.schemas['error-detail']?.safeParse(view.json).success === false)
     return fail('garbage', `${id} gets ${status}, but not from AISBF`, evidence, { status });
-  if (isMcpOnly) return fail('let-in', `${id} has the scope mcp and the API accepts it`, evidence, { status });
+  if (isMcpOnly) return fail('let-in', `${id} has the scope mcp, but the API accepts it`, evidence, { status });
   return pass(`${id} is accepted on its user endpoint`, evidence, { status });
 }
 

@@ -32,21 +32,23 @@ export function* judgeIdentityRow(ctx: CheckContext, identity: Identity): Judgin
   const evidence = [tokenOwnerRequest(ctx, identity).key];
   const lookup = yield* lookUpOwner(ctx, identity);
   if (lookup.kind === 'unread')
-    return notApplicable('inconclusive', `MySQL does not say whose token ${id} has: ${lookup.why}`, evidence, { because: 'store' });
+    return notApplicable('inconclusive', `the owner of the token of ${id} could not be read from MySQL: ${lookup.why}`, evidence, {
+      because: 'store',
+    });
   // Global tokens are set in the nodes' configuration files, so they need no row.
   if (lookup.kind === 'unknown-token')
     return kind === 'global'
       ? pass(`the token of ${id} does not belong to a user`, evidence, { kind })
-      : notApplicable('inconclusive', `MySQL holds no token of ${id}`, evidence, { because: 'no-row' });
+      : notApplicable('inconclusive', `MySQL has no token for ${id}`, evidence, { because: 'no-row' });
   const { owner } = lookup;
   const data = { kind, owner: owner.username, active: owner.isActive };
   // A node matches its global tokens before it queries the database, so this row has no effect.
-  if (kind === 'global') return pass(`MySQL holds the token of ${id} as one of ${owner.username}`, evidence, data);
+  if (kind === 'global') return pass(`in MySQL, the token of ${id} belongs to ${owner.username}`, evidence, data);
   // `isActive` is also false for a revoked token, so `isDeactivated` finds out whether the user is the cause.
   if (!owner.isActive && (yield* isDeactivated(owner)))
     return fail('user-deactivated', `users.is_active is 0 for ${owner.username}`, evidence, data);
   const difference = differenceOf(identity, owner);
-  if (difference === undefined) return pass(`MySQL holds ${id} as it is declared`, evidence, data);
+  if (difference === undefined) return pass(`MySQL and the cluster file agree on ${id}`, evidence, data);
   const reason = `the ${difference.property} of ${id} is ${difference.found} in MySQL, but ${difference.declared} in the cluster file`;
   return fail('row-differs', reason, evidence, { ...data, ...difference });
 }

@@ -15,11 +15,14 @@ export const latency = routeLimitCheck({
   needsConfirmation: ({ durationMs }, max) => durationMs > max,
   judge({ observation, repeatedChat }, max) {
     const ms = Math.round(observation.durationMs);
-    if (ms <= max) return pass(`the response took ${ms} ms of ${max}`, NO_EVIDENCE, { ms, max });
+    if (ms <= max) return pass(`the response took ${ms} ms, within the limit of ${max} ms`, NO_EVIDENCE, { ms, max });
     if (repeatedChat === undefined) return fail('too-slow', `the response took ${ms} ms, limit ${max}`, NO_EVIDENCE, { ms, max });
     const againMs = Math.round(repeatedChat.durationMs);
     const data = { ms, againMs, max };
     if (againMs > max) return fail('too-slow', `the responses took ${ms} and ${againMs} ms, limit ${max}`, NO_EVIDENCE, data);
-    return { ...pass(`the response took ${againMs} ms of ${max}; the one before it took ${ms}`, NO_EVIDENCE, data), flaky: true };
+    return {
+      ...pass(`the response took ${againMs} ms, within the limit of ${max} ms; the previous one took ${ms} ms`, NO_EVIDENCE, data),
+      flaky: true,
+    };
   },
 });

@@ -37,7 +37,7 @@ export const nodeModels: Check<NodeModelsKind> = defineCheck({
     if (listing === undefined) return notEvaluated('withheld', `${part} of ${node} was not requested`, [], { because: 'not-asked' });
     const { value, evidence } = yield* nodeEndpoint(ctx, node, listing);
     const modelCount = ctx.contract.modelIdsOf(value).length;
-    if (modelCount === 0) return fail('empty', `${node} lists no model at all`, evidence, { item: listing });
-    return pass(`${node} lists ${modelCount} models`, evidence, { models: modelCount });
+    if (modelCount === 0) return fail('empty', `${node} lists no models`, evidence, { item: listing });
+    return pass(`${node} lists ${modelCount} ${modelCount === 1 ? 'model' : 'models'}`, evidence, { models: modelCount });
   },
 });

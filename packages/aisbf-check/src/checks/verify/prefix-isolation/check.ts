@@ -34,7 +34,7 @@ const listTestCases = (ctx: CheckContext): readonly TestCase[] => [
 
 function* judgeNeighbourIfPossible(ctx: CheckContext, neighbour: Neighbour | undefined): Judging<PrefixResult> {
   const { redis } = ctx.cluster;
-  if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('where a neighbour writes is proven by a completion');
+  if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('finding out where a neighbour writes requires a completion');
   if (neighbour === undefined || redis === undefined) return needMissing('redis', 'no Redis is declared');
   return yield* judgeNeighbour(ctx, redis, neighbour);
 }

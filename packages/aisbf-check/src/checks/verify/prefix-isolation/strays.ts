@@ -100,14 +100,14 @@ export function* judgeStrayKeys(ctx: CheckContext): Judging<PrefixResult> {
   const otherKeysNote = others === 0 ? '' : `; ${others} keys belong to other applications`;
   if (truncated === true) {
     const { maxScannedKeys } = ctx.cluster.limits;
-    const reason = `Redis holds more keys than the ${maxScannedKeys} that were looked at, so undeclared prefixes are not covered${otherKeysNote}`;
+    const reason = `Redis holds more keys than the ${maxScannedKeys} that were scanned, so undeclared prefixes are not covered${otherKeysNote}`;
     return skippedForMissingSetting('maxScannedKeys', reason, evidence, { because: 'sweep-truncated', ...sharers });
   }
   if (lacksProviderState(ctx, counts, responses)) {
     const reason = `after chats through the nodes, Redis has no key under ${ctx.cluster.redis?.cachePrefix}`;
     return fail('no-provider-state', reason, evidence, sharers);
   }
-  return pass(`every key of a node lies under a declared prefix${otherKeysNote}`, evidence, sharers);
+  return pass(`all keys of the nodes have a declared prefix${otherKeysNote}`, evidence, sharers);
 }
 
 /** Builds the failure. It says whether a stray prefix is a default of AISBF, and which of our nodes uses one, if that can be measured. */

@@ -26,7 +26,7 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   // All test cases read the same listings from the nodes.
   worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
   *judge(testCase, ctx) {
-    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing a route takes a completion');
+    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing a route requires a completion');
     const specChat = yield* specChatFor(ctx, testCase);
     const { verdict } = yield* specChat === undefined ? judgeRouteChat(ctx, testCase) : judgeRouteCall(ctx, testCase, specChat);
     return verdict;

@@ -41,19 +41,20 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   notApplicable({ cluster }) {
     const { redis } = cluster;
     // With the cache in MySQL, the check can still show that no node caches in Redis instead.
-    if (isResponseCacheInMysql(cluster)) return redis === undefined ? 'the response cache is in MySQL, where it is not read' : undefined;
+    if (isResponseCacheInMysql(cluster))
+      return redis === undefined ? 'the response cache is in MySQL, and aisbf-check does not read it there' : undefined;
     if (redis === undefined) return missingSettingReason('redis');
     return redis.responseCache === false ? 'redis.responseCache is false: there is no shared response cache' : undefined;
   },
   // The test cases of specs have no node. The title holds without their results.
   isBeyondTitle: ({ node }) => node === undefined,
-  untested: (ctx) => (canTestRead(ctx) ? undefined : 'reading a shared entry takes a second node'),
+  untested: (ctx) => (canTestRead(ctx) ? undefined : 'reading a shared entry requires a second node'),
   needs: () => [['spends']],
   cells: listTestCases,
   worstCase,
   worstCaseParts,
   *judge({ node = '', part }, ctx) {
-    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing the cache takes a completion');
+    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing the cache requires a completion');
     const spec = specsByPart(ctx).get(part ?? '');
     if (spec !== undefined) return yield* judgeOwnText(ctx, spec);
     if (isResponseCacheInMysql(ctx.cluster)) return yield* judgeCacheInMysql(ctx, node);

@@ -64,7 +64,7 @@ function* failIfMuchShorter(ctx: CheckContext, node: string, passed: CacheResult
   const usual = Math.max(0, ...otherTtls.filter((otherTtl) => otherTtl <= maxAllowed));
   if (lifetime.upperBound >= TOO_SHORT_RATIO * usual) return passed;
   const ttl = lifetime.remaining;
-  const reason = `the entry of a chat through ${node} lives ${ttl} s, those of other nodes ${usual} s`;
+  const reason = `the entry of a chat through ${node} expires after ${ttl} s, those of other nodes after ${usual} s`;
   return fail('ttl-too-short', reason, passed.evidence, { ttl, usual });
 }
 

@@ -61,7 +61,7 @@ function* judgeTokenResponse(node: string, canary: Canary): Judging<DatabaseResu
   const evidence = [request.key, canary.probe.key];
   const { refusal } = response.reading;
   if (refusal === 'user-token-on-global-path')
-    return pass(`${node} knows the canary row in the declared database`, evidence, decidedBy('canary-row'));
+    return pass(`${node} sees the test row in the declared database`, evidence, decidedBy('canary-row'));
   if (refusal === 'unknown-token') return yield* judgeUnknownToken(node, canary, response.http.status, evidence);
   return judgeUnexpectedResponse(node, response, evidence);
 }
@@ -77,7 +77,7 @@ function* judgeUnknownToken(
   if (wasGoneBeforeCleanUp) return canaryVanishedResult(canary.probe.key);
   // Every node rejects the tokens of a deactivated user, so the row proves nothing.
   if (yield* isDeactivated(canary.owner)) return undefined;
-  const reason = `${node} does not know the canary row in the declared database`;
+  const reason = `${node} does not see the test row in the declared database`;
   return fail('row-not-seen', reason, evidence, { ...decidedBy('canary-row'), status });
 }
 

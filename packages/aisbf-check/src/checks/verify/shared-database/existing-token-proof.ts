@@ -34,7 +34,7 @@ export function* proveByExistingToken(ctx: CheckContext, node: string): Judging<
   if (tested.kind === 'ended') return { isKnown: undefined, problem: tested.verdict };
   const { value: isKnown, evidence } = tested.value;
   if (isKnown) return { isKnown, problem: undefined };
-  const reason = `${node} does not know a token that the declared database holds as active`;
+  const reason = `${node} does not recognise a token that is active in the declared database`;
   return { isKnown, problem: fail('token-unknown', reason, evidence, decidedBy('existing-token')) };
 }
 

@@ -23,7 +23,7 @@ export function* proveByLateRow(ctx: CheckContext, node: string): Judging<Databa
   // `shown` is the first poll at which the node knew the token.
   const shownMs = pollsOfNode?.shown?.cameMs;
   if (shownMs === undefined) return undefined;
-  const reason = `${node} knows a new row of the declared database after ${(shownMs / 1000).toFixed(1)} s`;
+  const reason = `${node} sees a new row in the declared database after ${(shownMs / 1000).toFixed(1)} s`;
   return pass(reason, [pollingProbe.key], { ...decidedBy('canary-row'), shownMs });
 }
 

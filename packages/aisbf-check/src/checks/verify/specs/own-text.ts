@@ -59,19 +59,19 @@ const isChatTo = (to: Destination, { question }: Observation): boolean =>
  */
 export function* judgeOwnText(ctx: CheckContext, spec: Spec): Judging<TestResult<SharedCacheKind>> {
   const passed = yield* fromExistingResponses(ctx, (snapshot) => firstPassedTest(snapshot, spec));
-  if (passed === undefined) return notApplicable('inconclusive', 'the spec has not passed in this run, so its text was not sent again');
+  if (passed === undefined) return notApplicable('inconclusive', 'the spec has not passed in this run, so its prompt was not sent again');
   // This chat must not use up the budget of another.
   const responses = yield* afterEverything();
   const fresh = passed.evidence.flatMap((key) => responses.get(key) ?? []);
   const markedChat = fresh.findLast((observation) => isChatTo(passed.test.origin, observation))?.question.key ?? '';
   const unmarked = { ...passed.test, ctx, spec: withoutMarker(spec, markedChat) };
   const { status, code, reason, evidence } = yield* valueOrEarlyResult(runTest(unmarked));
-  if (status === 'pass') return pass("the spec's own text gets an answer that meets the spec", evidence);
+  if (status === 'pass') return pass("the spec's unmodified prompt gets a response that meets the spec", evidence);
   const observation = (yield* afterAll()).get(evidence[0] ?? '');
   const outcome = observation?.outcome;
   if (outcome?.kind === 'withheld' && (outcome.because === 'not-cached' || outcome.because === 'may-fill-cache'))
     return notApplicable('withheld', outcome.detail, evidence, { because: outcome.because, spec: spec.name });
   const ageMs = code === 'unmet-expectation' && observation ? storedAnswerAgeMs(observation, fresh) : undefined;
-  if (ageMs === undefined) return notApplicable('inconclusive', `the spec's own text got no cached answer: ${reason}`, evidence);
+  if (ageMs === undefined) return notApplicable('inconclusive', `the spec's unmodified prompt got no cached response: ${reason}`, evidence);
   return fail('outdated-answer', `from the cache: ${reason}`, evidence, { spec: spec.name, ageMs });
 }

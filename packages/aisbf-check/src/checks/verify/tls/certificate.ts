@@ -36,6 +36,8 @@ function findExpired({ chain, untrusted }: TlsResponse, leaf: Certificate, nowMs
   return hasExpired(leaf, nowMs) ? leaf : undefined;
 }
 
+const daysText = (days: number): string => `${days} ${days === 1 ? 'day' : 'days'}`;
+
 /** Returns the defects of a certificate chain, worst first. Every defect except `certificate-expires-soon` makes clients refuse to connect. */
 function defectsOf(serverLabel: string, leaf: Certificate, response: TlsResponse, nowMs: number, minDays: number): readonly Defect[] {
   const { chain, untrusted, wrongName, serverName } = response;
@@ -50,13 +52,13 @@ function defectsOf(serverLabel: string, leaf: Certificate, response: TlsResponse
   if (wrongName !== undefined)
     defects.push({
       code: 'certificate-wrong-name',
-      reason: `${serverLabel} shows a certificate that is not for ${serverName} but for ${leaf.altNames.join(', ') || leaf.subject}`,
+      reason: `${serverLabel} presents a certificate for ${leaf.altNames.join(', ') || leaf.subject}, not for ${serverName}`,
       certificate: leaf,
     });
   if (untrusted !== undefined && untrusted !== 'CERT_HAS_EXPIRED')
     defects.push({
       code: 'certificate-untrusted',
-      reason: `${serverLabel} shows a certificate that is not trusted (${untrusted}), issued by ${leaf.issuer}`,
+      reason: `${serverLabel} presents a certificate that is not trusted (${untrusted}), issued by ${leaf.issuer}`,
       certificate: leaf,
       problem: untrusted,
     });
@@ -64,7 +66,7 @@ function defectsOf(serverLabel: string, leaf: Certificate, response: TlsResponse
   if (next !== undefined && daysLeft(next, nowMs) < minDays)
     defects.push({
       code: 'certificate-expires-soon',
-      reason: `${serverLabel}: ${describeCertificate(next, leaf)} expires on ${dateOf(next.validTo)}, in ${daysLeft(next, nowMs)} days; the minimum is ${minDays}`,
+      reason: `${serverLabel}: ${describeCertificate(next, leaf)} expires on ${dateOf(next.validTo)}, in ${daysText(daysLeft(next, nowMs))}; the minimum is ${minDays}`,
       certificate: next,
     });
   return defects;
@@ -88,13 +90,13 @@ export function judgeCertificate(
 ): TestResult<TlsKind> {
   const [leaf] = response.chain;
   if (leaf === undefined || response.chain.some(({ validTo }) => Number.isNaN(Date.parse(validTo))))
-    return unknown('inconclusive', `${serverLabel} shows no certificate that can be read`, evidence, { because: 'no-certificate' });
+    return unknown('inconclusive', `${serverLabel} presents no readable certificate`, evidence, { because: 'no-certificate' });
   const defects = defectsOf(serverLabel, leaf, response, nowMs, minDays);
   const [first] = defects;
   const { protocol } = response;
   if (first === undefined) {
     const next = nextToExpire(response.chain, nowMs) ?? leaf;
-    const reason = `${serverLabel} has a trusted certificate for ${response.serverName} that is valid for ${daysLeft(next, nowMs)} more days`;
+    const reason = `${serverLabel} has a trusted certificate for ${response.serverName} that is valid for another ${daysText(daysLeft(next, nowMs))}`;
     return pass(reason, evidence, { ...dataOf(next, nowMs), protocol, ...(response.asksForCertificate && { asksForCertificate: true }) });
   }
   const { code, reason, certificate, problem } = first;

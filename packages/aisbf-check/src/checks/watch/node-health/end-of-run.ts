@@ -97,7 +97,7 @@ function* judgeStandstill(
   }
   const ms = Math.round(longest.tookMs);
   const data = { lost: 1, of: byNode.get(node)?.length ?? 1, delay: 'pauses', ms, elsewhere: 0 } as const;
-  return fail('pauses', `${node} stood still for ${ms} ms; no other node did for a quarter as long`, [longest.request.key], data);
+  return fail('pauses', `${node} paused for ${ms} ms; no other node paused for even a quarter of that time`, [longest.request.key], data);
 }
 
 /** @param controls nodes that responded to every request */

@@ -136,7 +136,7 @@ function judgeOutages(node: string, exchanges: readonly Exchange[], minLost = 1)
   const found = outagesOf(exchanges);
   if (found === undefined || found.lost.length < minLost) return undefined;
   const { lost, of, outages, isBack } = found;
-  const reason = `${node} was down ${outages === 1 ? 'once' : `${outages} times`} during the run, and served everything in between`;
+  const reason = `${node} was down ${outages === 1 ? 'once' : `${outages} times`} during the run, and served every request in between`;
   const [first] = lost;
   return fail('no-answer', reason, keysOf(lost), {
     class: first?.lost ?? '',
@@ -161,7 +161,7 @@ function judgeWorkers(ctx: CheckContext, node: string, exchanges: readonly Excha
   const disagreement = findWorkerDisagreement(ctx, exchanges, doOtherNodesFail);
   if (disagreement === undefined) return undefined;
   const { differsIn, lost, of } = disagreement;
-  const reason = `${node} responded to ${lost.length} of ${of} requests differently than to identical ones`;
+  const reason = `${node} responded to ${lost.length} of ${of} requests differently from other, identical requests`;
   const data = { pattern: 'workers', differsIn, lost: lost.length, of } as const;
   if (differsIn === 'errors') return fail('unexpected-status', reason, keysOf(lost), { ...data, status: lost[0]?.http?.status ?? 500 });
   return fail('refused', reason, keysOf(lost), { ...data, refusal: 'unknown-token' });

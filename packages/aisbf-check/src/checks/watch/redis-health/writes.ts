@@ -78,7 +78,7 @@ export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthK
   }
   if (denied.includes('SET'))
     return notApplicable('not-permitted', 'no canary key: the account in redis.url may not send SET', evidence, { denied });
-  if (!isEffectAllowed(ctx, 'mutates')) return mutatesNotAllowed('whether Redis takes writes is proven by a canary key');
+  if (!isEffectAllowed(ctx, 'mutates')) return mutatesNotAllowed('testing writes to Redis requires a test key');
   if (writes.tried === 0) return notApplicable('not-permitted', 'the run ended before a canary key was written', evidence, { denied });
   return pass(`Redis accepted ${writes.tried} writes`, evidence, { tried: writes.tried, refused: 0, forMs });
 }

@@ -22,7 +22,7 @@ export const nodeOwnSessionSecret = {
   symptom: 'token-works-here-not-there',
   fix: 'infrastructure',
   firstCheck:
-    "Compare session_secret.key in {suspect}'s .aisbf folder with another node's (a digest is enough). If the balancer keeps each session on one node, set entry.stickySessions: true.",
+    "Compare session_secret.key in {suspect}'s .aisbf folder with another node's (comparing checksums is enough). If the balancer keeps each session on one node, set entry.stickySessions: true.",
   detect: {
     component: 'node',
     codes: ['session-refused'],
@@ -39,8 +39,11 @@ export const nodeOwnSessionSecret = {
       when: (match) => !wasLoggedInOn(match),
       title: '{suspect} rejects the dashboard sessions of other nodes',
       likely: [
-        { cause: 'It has its own session_secret.key', check: 'a login at {suspect} itself lasts' },
-        { cause: 'A proxy in front of it removes the Cookie header', check: 'a login at {suspect} itself does not last either' },
+        { cause: 'It has its own session_secret.key', check: 'a session started on {suspect} itself stays valid' },
+        {
+          cause: 'A proxy in front of it removes the Cookie header',
+          check: 'a session started on {suspect} itself does not stay valid either',
+        },
       ],
     },
     'no-session': {

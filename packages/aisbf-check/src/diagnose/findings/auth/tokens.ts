@@ -187,7 +187,7 @@ export const usernameDiffers = {
       fix: null,
       likely: [
         { cause: 'A proxy rewrites the username in the path', check: "a node's access log shows a different path from the one sent" },
-        { cause: 'The nodes read another database than mysql.url', check: 'compare it with `database` in their aisbf.json' },
+        { cause: 'The nodes read a different database from the one in mysql.url', check: 'compare it with `database` in their aisbf.json' },
       ],
       firstCheck: "Send the request, and compare its path with the one in the node's access log. MySQL has the token as declared.",
     },

@@ -33,7 +33,7 @@ export const balancerReturnsErrors = {
           cause: 'the balancer reuses connections that the nodes have closed',
           check: 'its error log says that the upstream closed or reset the connection',
         },
-        { cause: 'a firewall or NAT between them forgets idle connections', check: "compare its idle timeout with the balancer's" },
+        { cause: 'a firewall or NAT between them drops idle connections', check: "compare its idle timeout with the balancer's" },
       ],
       firstCheck: 'Compare how long the balancer keeps idle connections to the nodes with how long the nodes keep them (uvicorn: 5 s).',
     },

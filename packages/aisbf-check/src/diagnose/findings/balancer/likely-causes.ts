@@ -3,13 +3,13 @@ import type { PossibleCause, Variant } from '../definition.js';
 // A run cannot distinguish the balancer from a proxy in front of it or behind it, so those proxies are possible causes too.
 
 export const PROXY_BEHIND_BALANCER: PossibleCause = {
-  cause: 'a proxy between the balancer and the nodes does it',
+  cause: 'a proxy between the balancer and the nodes causes this',
   check: "send the request from the balancer's machine to the upstream address in its configuration",
 };
 
 export const EDGE_BEFORE_BALANCER: PossibleCause = {
-  cause: 'a CDN, firewall or proxy in front of the balancer does it',
-  check: "send the request to the balancer on the balancer's own machine",
+  cause: 'a CDN, firewall or proxy in front of the balancer causes this',
+  check: 'send the request to the balancer from its own machine',
 };
 
 const FULL_QUEUE: PossibleCause = {

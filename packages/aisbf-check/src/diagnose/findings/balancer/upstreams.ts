@@ -133,7 +133,7 @@ export const balancerUsesUnknownUpstream = {
     unnamed: {
       when: (match) => upstreamNames(match) === undefined,
       title: 'The balancer sends some requests to an undeclared upstream',
-      firstCheck: "Compare the balancer's list of upstreams, also that for /dashboard, with the declared nodes.",
+      firstCheck: "Compare the balancer's list of upstreams, including the one for /dashboard, with the declared nodes.",
     },
     'new-node': {
       // The upstream behaves like a node of this cluster. It responds as the declared nodes do, and fails only chats that they fail too.

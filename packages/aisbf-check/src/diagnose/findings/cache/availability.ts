@@ -53,7 +53,7 @@ function waitingNodesFact(view: RunView): string | undefined {
   const hasStalled = haveChatsStalled(view);
   return factIf(
     late.length > 0 || hasStalled,
-    `${late.some(isChat) || hasStalled ? 'chats' : 'model listings'} are slow or time out, as on nodes that wait for Redis`,
+    `${late.some(isChat) || hasStalled ? 'chats' : 'model listings'} are slow or time out, as happens when nodes wait for Redis`,
   );
 }
 
@@ -103,7 +103,7 @@ export const cacheUnreachable = {
         ],
         facts: ({ failures }) => [
           factIfDefined`${joinDistinct(failures, 'refused')} of ${joinDistinct(failures, 'tried')} Redis probes lost their connection: ${joinDistinct(failures, 'words')}`,
-          'it responded in between',
+          'Redis responded between those failures',
         ],
         next: suggestRedisCli('INFO clients'),
       },

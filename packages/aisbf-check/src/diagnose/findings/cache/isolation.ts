@@ -37,7 +37,7 @@ export const prefixSharedWithEnvironment = {
         codes: ['state-in-ours'],
         explains: ({ cases }) => cases.filter(failsWith('prefixes-overlap')),
         facts: ({ failures }) => [
-          factIfDefined`two requests to ${joinDistinct(failures, 'environment')} each read a key under ${joinDistinct(failures, 'prefix')}, which was idle before`,
+          factIfDefined`two requests to ${joinDistinct(failures, 'environment')} each read a previously idle key under ${joinDistinct(failures, 'prefix')}`,
           'nodes read cooldowns and disabled providers from such keys',
         ],
         next: ({ view, failures }) => scanKeysCommand(view, `${joinDistinct(failures, 'prefix') ?? ''}*provider*disabled*`),
@@ -66,7 +66,7 @@ export const prefixesOverlap = {
       when: ({ failures }) => failures.every((failure) => dataFlag(failure, 'isSeparated')),
       severity: 'warning',
       firstCheck:
-        'Nothing of {suspect} was seen under our prefixes, but only its Redis database or server may keep it apart. Give it its own prefixes too, so that one wrong setting cannot mix them.',
+        'No keys from {suspect} were seen under our prefixes, but a separate Redis database or server may be all that isolates it. Give it its own prefixes too, so that one wrong setting cannot mix them.',
     },
   },
 } as const satisfies FindingDefinition;
@@ -79,7 +79,7 @@ export const responsePrefixMayBeShared = {
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
   firstCheck:
-    'To prove it, declare {neighbour} under `neighbours` with a `probe` (`url` of one of its nodes, `identity`, `model`; explain has an example), and run with --allow spends. If its prefix differs, declare its responsePrefix.',
+    'To prove it, declare {neighbour} under `neighbours` with a `probe` (`url` of one of its nodes, `identity`, `model`; `aisbf-check explain` shows an example), and run with --allow spends. If its prefix differs, declare its responsePrefix.',
   variants: {
     'has-probe': {
       firstCheck:
@@ -95,7 +95,7 @@ export const strayKeys = {
   layer: 'cache',
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
-  firstCheck: 'Find the writer: an environment that the cluster file does not declare, or leftovers from an earlier prefix.',
+  firstCheck: 'Find out what wrote these keys: an environment that the cluster file does not declare, or leftovers from an earlier prefix.',
   detect: {
     component: 'redis',
     codes: ['stray-keys'],

@@ -23,7 +23,7 @@ export const cachedResponseOutdated = {
       failures
         .slice(0, MAX_SPECS)
         .flatMap((failure) => [
-          `"${dataString(failure, 'spec')}" passes past the cache, but its own text gets a response that is ${ageText(dataNumber(failure, 'ageMs'))} old`,
+          `"${dataString(failure, 'spec')}" passes when the cache is bypassed, but its unmodified prompt gets a response that is ${ageText(dataNumber(failure, 'ageMs'))} old`,
           ...reasonsOf([failure]),
         ]),
     next: ({ view }) => scanKeysCommand(view, `${view.ctx.cluster.redis?.responsePrefix ?? ''}*`),

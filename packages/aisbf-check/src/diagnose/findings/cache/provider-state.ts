@@ -32,7 +32,10 @@ export const providerStateNotShared = {
     codes: ['no-provider-state'],
     when: ({ view }) => !view.cells.some(failsWith('disabled-ignored')),
     suspects: () => [settingSuspect('cache.type')],
-    facts: ({ failures }) => [...reasonsOf(failures), 'so a provider that is disabled through one node may stay in use on the others'],
+    facts: ({ failures }) => [
+      ...reasonsOf(failures),
+      'as a result, a provider that is disabled through one node may stay in use on the others',
+    ],
     next: ({ view }) => scanKeysCommand(view, `${view.ctx.cluster.redis?.cachePrefix ?? ''}*provider*`),
   },
 } as const satisfies FindingDefinition;

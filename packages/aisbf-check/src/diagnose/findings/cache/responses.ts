@@ -136,14 +136,14 @@ export const nodeUsesAnotherCache = {
       title: '{suspect} stores provider state under a different key prefix',
       severity: 'warning',
       firstCheck:
-        "Compare `cache.redis_key_prefix` in the aisbf.json of {suspect} with the other nodes': it misses their cooldowns, and providers that they switch off.",
+        "Compare `cache.redis_key_prefix` in the aisbf.json of {suspect} with the other nodes': it does not see their cooldowns or the providers that they disable.",
       detect: {
         component: 'redis',
         codes: ['stray-keys'],
         where: (testCase) => hasDataField(testCase, 'faultyNode'),
         suspects: faultyNode,
         facts: ({ failures }) => [
-          factIfDefined`two requests to ${joinDistinct(failures, 'faultyNode')} each read a key under ${joinDistinct(failures, 'prefix')}, which was idle before`,
+          factIfDefined`two requests to ${joinDistinct(failures, 'faultyNode')} each read a previously idle key under ${joinDistinct(failures, 'prefix')}`,
           reasonsOf(failures).join(', '),
         ],
         next: ({ view, failures }) => scanKeysCommand(view, factIfDefined`${joinDistinct(failures, 'prefix')}*` ?? ''),
@@ -212,7 +212,7 @@ export const responsePrefixIsDefault = {
     explains: effectsOfOtherPrefix,
     facts: ({ failures }) => [
       factIfDefined`entries written through ${nodeNames(failures)} are stored under ${joinDistinct(failures, 'foundUnder')}, the default; the declared prefix is ${joinDistinct(failures, 'expectedPrefix')}`,
-      'every other environment that leaves it at the default shares these entries',
+      'every other environment that keeps the default prefix shares these entries',
     ],
   },
   values: { expectedPrefix: listFromFailures('expectedPrefix') },

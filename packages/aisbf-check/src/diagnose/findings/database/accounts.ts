@@ -167,7 +167,7 @@ export const nodesAccountRejected = {
         when: ({ view }) => isNodesAccountRejected(view),
         suspects: () => [nodesAccountSuspect],
         facts: ({ view, failures }) => [
-          factIfDefined`MySQL told the nodes' account: ${joinDistinct(nodesAccountProbes(view), 'message')}`,
+          factIfDefined`MySQL returned this to the nodes' account: ${joinDistinct(nodesAccountProbes(view), 'message')}`,
           factIfDefined`not using the shared database: ${nodeNames(failures)}`,
         ],
       },

@@ -91,7 +91,7 @@ function resendTokenProbe({ view, failures }: Match): string | undefined {
 function userRequestsFact(view: RunView): string | undefined {
   if (userCasesIfNonePassed(view).length > 0) return 'user requests also fail on the nodes';
   const servesUsers = userTokenProbes(view, view.cells).some(isPassedCase);
-  return factIf(servesUsers, 'nodes still serve users: the link from here to MySQL may be the cause');
+  return factIf(servesUsers, 'nodes still serve users, so the cause may be the link from this machine to MySQL');
 }
 
 /** True if MySQL never responded here, and a node served a user after that was first seen. A node looks up a user's token for every request. */
@@ -141,7 +141,7 @@ export const databaseUnreachable = {
     facts: ({ view, failures }) => [
       factIfDefined`MySQL probes failed: ${storeErrors(failures)}`,
       userRequestsFact(view),
-      factIf(casesDelayedByStore(view).length > 0, 'responses are slow or time out, as on nodes that wait for MySQL'),
+      factIf(casesDelayedByStore(view).length > 0, 'responses are slow or time out, as happens when nodes wait for MySQL'),
     ],
     next: suggestDoctor,
   },
@@ -218,7 +218,7 @@ export const nodeCannotReachDatabase = {
       ...affectedBalancerReads(match),
       ...affectedCacheReads(match),
     ],
-    facts: () => ['the database responds from here, and other nodes accept users'],
+    facts: () => ['the database is reachable from this machine, and other nodes accept users'],
     next: resendTokenProbe,
   },
 } as const satisfies FindingDefinition;
@@ -256,8 +256,8 @@ export const noNodeReachesDatabase = {
     ],
     facts: ({ view }) => [
       declaresNodesAccount(view)
-        ? "the database responds from here and accepts the nodes' account"
-        : "the database responds from here; whether it accepts the nodes' account is unknown: add mysql.nodesAccount",
+        ? "the database is reachable from this machine and accepts the nodes' account"
+        : "the database is reachable from this machine; whether it accepts the nodes' account is unknown: add mysql.nodesAccount",
     ],
     next: resendTokenProbe,
     comparedWith: 'same-checks',

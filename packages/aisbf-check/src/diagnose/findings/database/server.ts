@@ -73,8 +73,8 @@ export const databaseConnectionLimit = {
       const refusing = failures.filter((testCase) => dataNumber(testCase, 'refused') > 0);
       const limited = failures.filter((testCase) => dataNumber(testCase, 'maxConnections') > 0);
       return [
-        factIfDefined`${mysqlSaid(failures)} (to ${joinDistinct(failures, 'setting')})` ?? mysqlSaid(failures),
-        factIfDefined`by its own count it refused ${highestWithUnit(refusing, 'refused', 'connection')} during this run`,
+        factIfDefined`${mysqlSaid(failures)} (for the account in ${joinDistinct(failures, 'setting')})` ?? mysqlSaid(failures),
+        factIfDefined`MySQL reports that it refused ${highestWithUnit(refusing, 'refused', 'connection')} during this run`,
         factIfDefined`${joinDistinct(limited, 'openConnections')} of ${joinDistinct(limited, 'maxConnections')} connections were in use at the end of the run`,
         failedLookUpsFact(view),
       ];
@@ -178,7 +178,7 @@ export const databaseReadOnly = {
       suspects: ({ failures }) => [settingSuspect(joinDistinct(failures, 'setting') ?? '')],
       facts: ({ view, failures }) => [
         mysqlSaid(failures),
-        'usage rows of the nodes arrive there: they write to another server, which it follows',
+        'usage rows still arrive there, so the nodes write to another server that it replicates',
         failedLookUpsFact(view),
       ],
       title: '{suspect} names a read-only replica',
@@ -278,7 +278,7 @@ export const databaseTableLocked = {
     facts({ view, failures }) {
       const releasedLocks = failures.filter(failsWith('lock-released'));
       const releasedLocksFact = joinDistinct(releasedLocks, ({ verdict }) => verdict.reason);
-      return [mysqlSaid(failures), releasedLocksFact ?? 'other statements get a response from here', failedLookUpsFact(view)];
+      return [mysqlSaid(failures), releasedLocksFact ?? 'other statements from this machine get a response', failedLookUpsFact(view)];
     },
     next: suggestSql('SHOW FULL PROCESSLIST'),
     comparedWith: 'same-checks',

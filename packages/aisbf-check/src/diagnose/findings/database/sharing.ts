@@ -51,8 +51,8 @@ function missingRowFacts(match: Match): readonly (string | undefined)[] {
     dataFieldIs(testCase, 'rung', 'visit'),
   );
   return [
-    factIfDefined`the canary row in the declared database is unknown to ${nodesWith('row-not-seen')}`,
-    factIfDefined`a token that the declared database holds as active is unknown to ${nodesWith('token-unknown')}`,
+    factIfDefined`a test row written to the declared database is not visible to ${nodesWith('row-not-seen')}`,
+    factIfDefined`a token that is active in the declared database is unknown to ${nodesWith('token-unknown')}`,
     factIfDefined`a completion through ${nodeNames(chats)} wrote no usage row there`,
     factIfDefined`a request to ${nodeNames(visits)} left no log row in the declared database`,
     factIf(match.cases.filter(isFailedCase).some(knowsOldTokens), 'older tokens are still accepted'),
@@ -179,11 +179,11 @@ export const noNodeUsesTheDatabase = {
       attribution: 'ambiguous',
       title: 'No node recognises tokens from the shared database',
       likely: [
-        { cause: 'no node uses that database', check: 'the startup log of a node names another backend than MySQL' },
+        { cause: 'no node uses that database', check: 'the startup log of a node names a backend other than MySQL' },
         { cause: 'the tokens were changed, deactivated or deleted', check: 'user_api_tokens has no active rows for these users' },
       ],
       firstCheck:
-        'Run again with `--allow mutates`, which tries a new token and so tells these causes apart. Or read user_api_tokens, then the startup log of a node.',
+        'Run again with `--allow mutates`, which tests a new token to distinguish these causes. Or read user_api_tokens, then the startup log of a node.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -22,7 +22,7 @@ function lateChangeFact(testCase: JudgedCase, changedItem: 'token' | 'rotation')
 const isNotStored = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'stored', false);
 
 const unstoredChangeFact = (testCase: JudgedCase): string | undefined =>
-  factIfDefined`${testCase.cell.node} reported a rotation as ${dataString(testCase, 'change')}, and the declared database does not show it`;
+  factIfDefined`${testCase.cell.node} reported a rotation as ${dataString(testCase, 'change')}, but the declared database does not show it`;
 
 function lateChangeFacts({ failures }: Match): readonly (string | undefined)[] {
   const [tokenFailures, rotationFailures] = partition(failures, (testCase) => isOfCheck(testCase, 'revocation'));
@@ -139,7 +139,7 @@ export const nodeStaleUserConfig = {
     'lacks-row': {
       title: 'MySQL has a user route that no node has loaded',
       firstCheck:
-        'Restart the nodes one at a time: each keeps the configuration that it first read for a user. Then find out who changed the row without that reload.',
+        'Restart the nodes one at a time: each keeps the configuration that it first read for a user. Then find out who changed the row without reloading the nodes.',
     },
     'other-database': {
       title: 'MySQL has a user route that no node has loaded',

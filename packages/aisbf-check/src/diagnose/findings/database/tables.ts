@@ -154,7 +154,7 @@ export const schemaVisibleTwice = {
       );
     },
     facts: ({ view, failures, cases }) => [
-      factIfDefined`it sees ${joinDistinct(failures, 'schemas')}; a starting node looks for its tables in all of them and gives up on MySQL`,
+      factIfDefined`it sees ${joinDistinct(failures, 'schemas')}; at startup a node looks for its tables in all of them, and then stops using MySQL`,
       factIfDefined`already disconnected from the shared database: ${nodeNames(cases.filter((testCase) => isOnOtherDatabase(view, testCase)))}` ??
         'the running nodes still use the database because they started earlier',
     ],

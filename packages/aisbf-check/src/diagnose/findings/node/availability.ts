@@ -30,7 +30,7 @@ const OUTAGE_CAUSES: Wording['likely'] = [
     check: '`journalctl -u UNIT`, `docker inspect` or `kubectl describe pod` shows it',
   },
   {
-    cause: 'a firewall, port forward or proxy in front rejects connections meanwhile',
+    cause: 'a firewall, port forward or proxy in front of the node rejected connections during that time',
     check: 'the process is older than the run, and its log has only a gap',
   },
 ];

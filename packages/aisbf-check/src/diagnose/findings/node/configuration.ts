@@ -28,7 +28,7 @@ const skewFacts = ({ failures }: Match) =>
     // The clock belongs to a node or to a store. For a store, `part` is `mysql` or `redis`.
     const { node, part } = testCase.cell;
     const referenceClocks = joinDistinct(testCase, 'against');
-    return factIfDefined`judging by the time it reports, ${node ?? part} is ${describeSkew(testCase)} ${referenceClocks}`;
+    return factIfDefined`according to the time it reports, ${node ?? part} is ${describeSkew(testCase)} ${referenceClocks}`;
   });
 
 const effectsOfForeignNode = (match: Match): readonly JudgedCase[] => [
@@ -259,6 +259,6 @@ export const releaseTooOld = {
   layer: null,
   symptom: null,
   fix: 'harness',
-  firstCheck: 'Update AISBF to have everything tested: aisbf-check supports {oldest} to {newest}.',
+  firstCheck: 'Update AISBF so that all tests can run: aisbf-check supports {oldest} to {newest}.',
   outranks: ['schema-behind'],
 } as const satisfies FindingDefinition;

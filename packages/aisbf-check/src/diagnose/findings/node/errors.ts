@@ -139,7 +139,7 @@ export const nodeListingFails = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck:
-    "Request {listing} there, and read the node's log at that moment: one bad provider or rotation entry can break a whole listing.",
+    'Request {listing} from a failing node, and read its log at that moment: one bad provider or rotation entry can break a whole listing.',
   detect: {
     component: 'node',
     codes: ['unexpected-status', 'garbage'],

@@ -44,7 +44,7 @@ export const nodeRequestsHang = {
       ...affectedCacheReads(match),
     ],
     facts: ({ view, cases }) => [
-      factIf(userTokenProbes(view, cases).some(isPassedCase), 'it still looked up the token of a user in the database'),
+      factIf(userTokenProbes(view, cases).some(isPassedCase), 'the node could still look up a user token in the database'),
     ],
   },
   variants: {

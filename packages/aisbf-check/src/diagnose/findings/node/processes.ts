@@ -99,7 +99,7 @@ export const nodeHasSeveralProcesses = {
     facts: (match) => [
       ...processFacts(match),
       // Each process lists HTTP methods in its own random order, so the order identifies the process.
-      'new connections get different orders of methods, and each process picks a random order when it starts',
+      'new connections list the allowed HTTP methods in different orders; each process picks a random order at startup',
     ],
   },
   variants: {
@@ -253,8 +253,8 @@ export const nodesAreOneProcess = {
     ],
     facts: ({ failures }) => [
       isUnproven(failures)
-        ? factIfDefined`${joinDistinct(failures, 'nodes')} list methods in the same order, which each process picks at random on startup`
-        : factIfDefined`failed logins of a made-up name that were sent to one of ${joinDistinct(failures, 'nodes')} locked it on the others, and that count is kept per process`,
+        ? factIfDefined`${joinDistinct(failures, 'nodes')} list the allowed HTTP methods in the same order, which each process picks at random on startup`
+        : factIfDefined`failed logins with a made-up username on one of ${joinDistinct(failures, 'nodes')} locked that name on the others, although each process keeps its own count`,
       factIfDefined`they give ${joinDistinct(failures, 'origins')} as their own address`,
       'comparisons count them as one node',
     ],

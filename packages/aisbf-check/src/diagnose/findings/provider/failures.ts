@@ -43,7 +43,7 @@ export const providerDown = {
     'named-by-rotations': {
       title: { one: 'Provider {suspect} fails on {count} nodes', several: 'Providers {suspects} fail on {count} nodes' },
       firstCheck: {
-        one: "Probe the endpoint of {suspect} itself from {node}'s machine; until it responds, give its rotations another member.",
+        one: "Probe the endpoint of {suspect} directly from {node}'s machine; until it responds, give its rotations another member.",
         several: "Probe the endpoints of {suspects} from {node}'s machine; until they respond, give their rotations another member.",
       },
     },
@@ -53,7 +53,7 @@ export const providerDown = {
         several: 'Providers {suspects} fail, or {node} cannot reach them',
       },
       firstCheck: {
-        one: "Probe the endpoint of {suspect} itself from {node}'s machine; until it responds, give its rotations another member.",
+        one: "Probe the endpoint of {suspect} directly from {node}'s machine; until it responds, give its rotations another member.",
         several: "Probe the endpoints of {suspects} from {node}'s machine; until they respond, give their rotations another member.",
       },
     },
@@ -103,7 +103,7 @@ export const providerIntermittent = {
     once: { title: 'One call to provider {suspect} failed; the others succeeded', severity: 'warning' },
     slow: {
       title: 'Some calls to provider {suspect} are too slow',
-      firstCheck: "Time twenty requests to the endpoint of {suspect} itself, and compare the slowest with the routes' limit.",
+      firstCheck: "Time twenty direct requests to the endpoint of {suspect}, and compare the slowest with the routes' limit.",
     },
     expensive: {
       title: 'Some responses from provider {suspect} cost more than routes allow',
@@ -114,7 +114,7 @@ export const providerIntermittent = {
       layer: null,
       fix: null,
       firstCheck:
-        'Send the chat again {where}, and several times elsewhere. If it fails only {where}, compare endpoint, API key and outbound network of {suspect} there. If not, it is the provider.',
+        'Send the chat again {where}, and several times elsewhere. If it fails only {where}, compare the endpoint, API key and outbound network for {suspect} there. If not, the provider is the cause.',
     },
     // The next 2 variants blame the network link between one node and the provider.
     link: {
@@ -142,7 +142,7 @@ export const providerMalformedResponses = {
   symptom: null,
   fix: 'route-policy',
   likely: [
-    { cause: 'A proxy or web filter responds in its place', check: 'the response is an error page or a login page' },
+    { cause: 'A proxy or web filter responds instead of the provider', check: 'the response is an error page or a login page' },
     { cause: 'Its endpoint or type is misconfigured', check: 'the response is a web page, or that of another API' },
     { cause: 'The provider sends broken responses', check: 'the response is the same from another network' },
   ],
@@ -154,12 +154,12 @@ export const providerMalformedResponses = {
         several: '{suspects} return empty completions on every node',
       },
       firstCheck:
-        "Send one request to the provider's endpoint itself and read the raw response. A rotation does not move on from an empty completion.",
+        "Send one request directly to the provider's endpoint and read the raw response. A rotation does not fail over after an empty completion.",
     },
     streams: {
       title: 'Streams from provider {suspect} end early; its plain chats complete',
       adviceFits: ['broken-connection', 'timeout', 'server-error'],
-      firstCheck: "Request a stream from the provider's endpoint itself and read the raw response to its end.",
+      firstCheck: "Request a stream directly from the provider's endpoint and read the raw response to its end.",
     },
     'rejected-streams': { title: 'Streams from provider {suspect} fail; its plain chats complete' },
   },

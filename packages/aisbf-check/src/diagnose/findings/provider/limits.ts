@@ -11,7 +11,7 @@ export const providerSlow = {
   layer: 'provider',
   symptom: null,
   fix: 'route-policy',
-  firstCheck: "Time one request to the provider's endpoint itself; give its rotations a faster first member.",
+  firstCheck: "Time one direct request to the provider's endpoint; give its rotations a faster first member.",
   variants: {
     'blocks-nodes': {
       title: {

@@ -56,7 +56,7 @@ export const providerRejectsCalls = {
       },
       fix: 'credentials',
       firstCheck: {
-        one: "Check at {suspect} whether the key in the nodes' providers.json is valid. If it is not, replace it on every node.",
+        one: "Check with {suspect} whether the key in the nodes' providers.json is valid. If it is not, replace it on every node.",
         several: "Look at the keys of {suspects} in the nodes' providers.json: did the last deployment write empty or outdated secrets?",
       },
     },
@@ -100,7 +100,8 @@ const AFTER_SPEC = {
       check: "that log has no call to it, and the dashboard's providers page says why",
     },
   ],
-  firstCheck: 'Read in the log of {node} why {suspect} did not serve {request}, or send that request to the endpoint of {suspect} itself.',
+  firstCheck:
+    'Check the log of {node} to see why {suspect} did not serve {request}, or send that request directly to the endpoint of {suspect}.',
 } as const;
 
 export const providerUnavailable = {
@@ -133,12 +134,12 @@ export const providerUnavailable = {
       symptom: 'change-not-visible',
       fix: 'infrastructure',
       firstCheck:
-        'Restart one node. If it calls {suspect} again, the nodes keep an old state. If not, they read another MySQL, Redis or key prefix than the declared ones.',
+        'Restart one node. If it calls {suspect} again, the nodes had stale state. If not, their MySQL, Redis or key prefix differs from the declared one.',
     },
     cooldown: {
       title: 'Provider {suspect} is in cooldown on every node',
       fix: null,
-      firstCheck: "Search the nodes' logs for what began the cooldown of {suspect}, such as failed calls or a token limit.",
+      firstCheck: "Search the nodes' logs for what started the cooldown of {suspect}, such as failed calls or a token limit.",
     },
     neighbour: {
       fix: null,

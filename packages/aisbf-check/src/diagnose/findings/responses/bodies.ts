@@ -191,7 +191,7 @@ export const responsesWithoutEnd = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck:
-    'Look at what repeats in the response to the request below: a stream that is not closed, a proxy that sends the same again, a listing that grows.',
+    'Look for what repeats in the response to the request below: an unclosed stream, a proxy that resends data, or a growing listing.',
   detect: {
     component: 'node',
     codes: ['too-long'],

@@ -105,7 +105,7 @@ function withSilentNodeAsRival(view: RunView, claim: Claim, { inside, outside }:
   if (others.length > 0 || node === undefined || observation?.outcome.kind !== 'unanswered' || !showsStandstill(observation)) return claim;
   return withFacts(
     { ...claim, finding: { ...claim.finding, attribution: 'ambiguous', rivals: [...claim.finding.rivals, [nodeSuspect(node)]] } },
-    `only one call was lost, and ${node} did not respond to GET / meanwhile: the node itself may have stalled`,
+    `only one call got no response, and ${node} did not respond to GET / meanwhile: the node itself may have stalled`,
   );
 }
 

@@ -87,10 +87,10 @@ function factsOf(view: RunView, cause: Claim, failuresBy: (link: Link) => readon
     const subject = failure.cell.route ?? `spec "${failure.cell.part}"`;
     return chat === undefined
       ? []
-      : `${subject} fails on the response from ${possibleRespondersOf(view, chat).join(' or ')}, which stood in for ${providers}`;
+      : `${subject} fails on the response from ${possibleRespondersOf(view, chat).join(' or ')}, which took over from ${providers}`;
   });
   const crashes = failuresBy('crash').length;
-  const crashFacts = crashes === 0 ? [] : [`${plural(crashes, 'more chat')} that may reach ${providers} failed without a reason`];
+  const crashFacts = crashes === 0 ? [] : [`${plural(crashes, 'more chat')} that may reach ${providers} failed without giving a reason`];
   const refused = failuresBy('cooldown').length;
   const cooldownFacts = refused === 0 ? [] : [`${plural(refused, 'later chat')} failed because nodes then skipped ${providers}`];
   return unique([...spareFacts, ...crashFacts, ...cooldownFacts]);
@@ -141,7 +141,11 @@ function withFirstCauseOf(view: RunView, claims: readonly Claim[], effect: Claim
   const causes = claims.filter((claim) => cooldowns.some((cooldown) => isFirstCause(claim, cooldown)));
   const [cause] = causes;
   if (cause === undefined || causes.includes(effect)) return claims;
-  return replacing(claims, [cause, effect], withFacts(absorbing(cause, [effect]), 'later chats met the cooldown that this started'));
+  return replacing(
+    claims,
+    [cause, effect],
+    withFacts(absorbing(cause, [effect]), 'later chats ran into the cooldown that this failure started'),
+  );
 }
 
 /** A neighbour that writes under our prefix can disable a provider here, unless a call of this run or a row in our MySQL did. */
@@ -154,7 +158,7 @@ function withNeighbourAsCause(view: RunView, claims: readonly Claim[], effect: C
   const hasOwnReason = providerStatuses(providerControlsOf(view)).some(
     ({ provider, failing }) => providers.includes(provider) && (failing.length > 0 || disabledInMysql(view).includes(provider)),
   );
-  const fact = `our nodes refuse ${joinAllNames(providers)}, although no call of this run failed there`;
+  const fact = `our nodes refuse to call ${joinAllNames(providers)}, although none of the calls in this run failed there`;
   return hasOwnReason ? claims : replacing(claims, [cause, effect], withFacts(absorbing(cause, [effect]), fact));
 }
 

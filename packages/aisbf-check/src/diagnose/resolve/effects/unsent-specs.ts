@@ -23,7 +23,9 @@ function redisHint(view: RunView, claim: Claim): readonly string[] {
   );
   const mayBeRedis = view.ctx.cluster.redis === undefined && suspectsOf(claim, 'store').length === 0;
   if (!mayBeRedis || shortestMs < STALLED_CHAT_MS || !Number.isFinite(shortestMs)) return [];
-  return [`even the shortest chat took ${Math.round(shortestMs / 1000)} s, as on nodes whose Redis is down; add redis: to test that`];
+  return [
+    `even the shortest chat took ${Math.round(shortestMs / 1000)} s, as happens when Redis is down; add "redis" to the cluster file to test that`,
+  ];
 }
 
 /** The specs that were not sent because chats hang go under the first error that can make them hang. */
@@ -35,7 +37,7 @@ export const attachUnsentSpecs: PassFunction = (view, claims) => {
     if (added.length === 0) return claim;
     for (const test of added) unsent.delete(test);
     const explains = unique([...claim.explains, ...added.map(({ id }) => id)]);
-    const fact = `chats hang, so ${plural(added.length, 'test')} went unsent`;
+    const fact = `chats hang, so ${plural(added.length, 'test')} could not be sent`;
     return withFacts({ ...claim, explains, restsOn: claim.restsOn ?? claim.explains }, fact, ...redisHint(view, claim));
   });
 };

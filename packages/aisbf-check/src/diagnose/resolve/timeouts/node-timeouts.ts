@@ -166,7 +166,7 @@ function withBlockingProviderAsCause(view: RunView, claims: readonly Claim[], cl
   const cause = claims.find((other) => other !== claim && chats.every((chat) => waitedBehind(view, chat, suspectsOf(other, 'provider'))));
   return cause === undefined
     ? claims
-    : under(claims, cause, [claim], 'other chats timed out on a node that had been silent since such a call');
+    : under(claims, cause, [claim], 'other chats timed out on a node that had not responded since one of these calls');
 }
 
 /** "Only" needs a control, also where requests time out. */

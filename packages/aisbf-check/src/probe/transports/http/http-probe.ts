@@ -207,7 +207,10 @@ export class HttpProbe {
     if (refused !== undefined) return unanswered(refused, true);
     if (body.kind === 'too-large') {
       const { maxBodyBytes } = this.cluster.limits;
-      const size = body.packed === true ? `${body.bytes} encoded bytes, decoded too many` : `${body.bytes} bytes had come, and no end`;
+      const size =
+        body.packed === true
+          ? `${body.bytes} encoded bytes, decoded too many`
+          : `${body.bytes} bytes arrived, and the response had not ended`;
       const message = `${size} (status ${status}, limits.maxBodyBytes ${maxBodyBytes})`;
       return { kind: 'unanswered', class: 'too-large', message };
     }

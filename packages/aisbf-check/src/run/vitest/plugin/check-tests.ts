@@ -32,7 +32,7 @@ export function unshownVerdictTests({ settlement, assessment }: CaseOutcomes, ru
   const isShown =
     runTests.some(({ outcome }) => outcome.state !== 'skipped') || settlement.tests.some(({ standing }) => blocksRun(standing));
   if (settlement.exitCode === 0 || isShown) return [];
-  const message = `Failed to complete the run: something required was not tested. Please run ${rerunGateCommand(assessment.view)}, which says what.`;
+  const message = `Failed to complete the run: something required was not tested. Please run ${rerunGateCommand(assessment.view)} to see what is missing.`;
   return [{ name: 'the run has a result', outcome: { state: 'broken', message }, cases: [] }];
 }
 

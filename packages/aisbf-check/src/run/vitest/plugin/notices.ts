@@ -18,7 +18,6 @@ import type { RunScope } from './run-scope.js';
 import { selectTests } from './selected-tests.js';
 
 const USE_COLOR = false;
-const MAX_NAMED = 12;
 
 /** Reports name the options of the command line, which Vitest would reject. */
 export const inPluginTerms = (text: string): string =>
@@ -60,10 +59,10 @@ function unmatchedFilterNotices({ allSpecs, selectedChecks }: RunScope, selectio
   const hasNameFilter = files.some(({ namePattern }) => namePattern !== undefined);
   const selectsAny = selectedChecks.length + selectTests(allSpecs, [...files, ...filesOfOtherShards], deselectedTags).length > 0;
   if (selectsAny || (!hasNameFilter && deselectedTags.length === 0)) return [];
-  return [`${plural(allSpecs.length, 'spec')} skipped: ${hasNameFilter ? '-t' : '--tags-filter'} selects none.`];
+  return [`${plural(allSpecs.length, 'spec')} skipped: ${hasNameFilter ? '-t' : '--tags-filter'} matches no spec.`];
 }
 
-/** Names the tests of the cluster file that are left out, because a user who filters spec files may not think of them. */
+/** Counts the tests of the cluster file that are left out, because a user who filters spec files may not think of them. */
 function leftOutNotices(scope: RunScope, job: RunJob): readonly string[] {
   const { filesOfOtherShards = [] } = job;
   const { clusterFile, allSpecs, selectedSpecs, listedChecks, selectedChecks } = scope;
@@ -71,16 +70,15 @@ function leftOutNotices(scope: RunScope, job: RunJob): readonly string[] {
   const names = allSpecs.filter(({ file, name }) => file === clusterFile && !selectedNames.has(name)).map(({ name }) => `"${name}"`);
   const checkCount = listedChecks.length - selectedChecks.length;
   const leftOut = [
-    ...names.slice(0, MAX_NAMED),
-    ...(names.length > MAX_NAMED ? [`${names.length - MAX_NAMED} more`] : []),
+    ...(names.length > 1 ? [plural(names.length, 'spec')] : names),
     ...(checkCount > 0 ? [plural(checkCount, 'check')] : []),
   ];
   if (leftOut.length === 0) return [];
-  const list = new Intl.ListFormat('en-GB').format(leftOut);
-  if (filesOfOtherShards.some(({ file }) => file === clusterFile)) return [`Another shard has ${list}.`];
-  return [
-    `The filter excludes ${list}. To run the tests of the cluster file: ${commandForFile(job, displayPath(clusterFile, process.cwd()))}`,
-  ];
+  const list = leftOut.join(' and ');
+  if (filesOfOtherShards.some(({ file }) => file === clusterFile)) return [`Another shard runs ${list}.`];
+  const pronoun = names.length + checkCount === 1 ? 'it' : 'them';
+  const command = commandForFile(job, displayPath(clusterFile, process.cwd()));
+  return [`The filter excludes ${list} in the cluster file. To run ${pronoun}: ${command}`];
 }
 
 /** `vitest list` selects no file, and gets no notice. */
