@@ -1,5 +1,5 @@
 import { allChecks, fingerprintOf } from 'aisbf-check';
-import { differenceWith, isEqual } from 'es-toolkit';
+import { differenceWith, isEqual, mapValues } from 'es-toolkit';
 import { contractOf } from '../../packages/aisbf-check/src/contracts/registry.js';
 import { diagnoseFully } from '../../packages/aisbf-check/src/diagnose/diagnose.js';
 import { PASSES, type Pass } from '../../packages/aisbf-check/src/diagnose/resolve/passes.js';
@@ -19,17 +19,16 @@ const linesOf = (sign: string, claims: readonly Claim[], others: readonly Claim[
 export function traceOf(text: string): string {
   const record = recordOf(eventsIn(text));
   const lines: string[] = [];
-  const traced = PASSES.map(
-    (pass): Pass => ({
-      ...pass,
-      run(view, before) {
-        const after = pass.run(view, before);
-        if (lines.length === 0) lines.push('rules', ...linesOf('+', before, []));
-        lines.push(pass.name, ...linesOf('-', before, after), ...linesOf('+', after, before));
-        return after;
-      },
-    }),
-  );
+  const withTrace = (pass: Pass): Pass => ({
+    ...pass,
+    run(view, before) {
+      const after = pass.run(view, before);
+      if (lines.length === 0) lines.push('rules', ...linesOf('+', before, []));
+      lines.push(pass.name, ...linesOf('-', before, after), ...linesOf('+', after, before));
+      return after;
+    },
+  });
+  const traced = mapValues(PASSES, (stage) => stage.map(withTrace));
   diagnoseFully(judgeRecord(record, allChecks, contractOf), new Date(record.started.at), allRules, traced);
   return lines.join('\n');
 }

@@ -19,7 +19,7 @@ import { applyWaivers } from './policy/waivers.js';
 import { withCasesBlockedByChats } from './resolve/blocked-cases.js';
 import { explainedBy } from './resolve/claim-helpers.js';
 import { claimsAcrossVantages } from './resolve/claims-across.js';
-import { PASSES, type Pass } from './resolve/passes.js';
+import { PASSES, type Pass, type Passes } from './resolve/passes.js';
 import type { Claim, Rule } from './rule.js';
 import { coverageFindingsOf } from './rules/coverage.js';
 import { findingsOfMissingNodes, withNodeAddresses } from './rules/dns-nodes.js';
@@ -29,101 +29,44 @@ import { withSpecsAsRouteCalls } from './specs/route-calls.js';
 import { isSpecClaim } from './specs/spec-claims.js';
 import { findingsOfUnclearSpecs, isCoveredByDroppedFieldClaims } from './specs/unclear-specs.js';
 
-/** A user's rule may give the claim of a built-in one other texts, which its definition must not overwrite. */
-function withOwnTexts(claim: Claim): Claim {
-  const isReworded = !isEqual(textsOf(claim), pick(claim.finding, ['title', 'likely', 'firstCheck']));
-  return isReworded ? omit(claim, ['wording']) : claim;
-}
+// A rule recognizes one kind of fault and proposes claims: possible findings, with the test cases that each would explain.
+// Passes then choose among those claims and correct them. Each claim that remains is worded as a finding.
 
-function proposedBy(view: RunView, rules: readonly Rule[]): readonly Claim[] {
-  const claimsFrom = (vantage: RunView): readonly Claim[] =>
-    rules
-      .flatMap((rule) => (allRules.includes(rule) ? rule.propose(vantage) : rule.propose(vantage).map(withOwnTexts)))
-      .map((claim) => withCasesBlockedByChats(vantage, claim));
-  return view.vantages === undefined ? claimsFrom(view) : claimsAcrossVantages(view.vantages, claimsFrom);
-}
-
-const runStage = (passes: readonly Pass[], stage: Pass['stage'], view: RunView, claims: readonly Claim[]): readonly Claim[] =>
-  passes.reduce((current, pass) => (pass.stage === stage ? pass.run(view, current) : current), claims);
-
-/** Exclusive rules run first, and the test cases that they explain are hidden from the other rules. */
-export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules, passes = PASSES): readonly Claim[] {
-  const [exclusiveRules, otherRules] = partition(rules, ({ isExclusive }) => isExclusive === true);
-  const exclusive = proposedBy(view, exclusiveRules);
-  const remaining = withoutCases(view, new Set([...explainedBy(exclusive), ...failuresOfWrongPaths(view)]));
-  return [...exclusive, ...runStage(passes, 'choose', remaining, proposedBy(remaining, otherRules))];
-}
-
-function claimsIn(view: RunView, rules: readonly Rule[], passes = PASSES, ruleView = withSpecsAsRouteCalls(view)): readonly Claim[] {
-  const located = runStage(passes, 'locate', ruleView, claimsByRules(ruleView, rules, passes));
-  return runStage(passes, 'settle', view, located).map((claim) => cappedByChecks(view, claim));
-}
-
-/** A warning does not fail the run, so it cannot explain a test case that must have a result and did not pass. */
-function casesCountingAsExplained(view: RunView, { finding, cells }: Cause): readonly CaseId[] {
-  if (finding.severity !== 'warning' || finding.waived !== null) return cells;
-  const needsStrongerFinding = (testCase: JudgedCase): boolean =>
-    mustHaveResult(view, testCase) && didNotPass(testCase) && !wasSpared(view, testCase);
-  return casesWithIds(view, cells)
-    .filter((testCase) => !needsStrongerFinding(testCase))
-    .map(({ id }) => id);
-}
-
-/** True if a finding says only that some requests fail at a component: without regularity (`some`), or on some of its worker processes. */
-const isBasedOnFailureRatesAlone = ({ id, pattern }: Finding): boolean =>
-  id === 'requests-fail' && (pattern === 'some' || pattern === 'by-worker');
-
-/** Returns the fewest checks that reproduce a finding. Returns undefined if all checks are needed, or if the finding has its own `next` command. */
-export function checksThatShow(view: RunView, { id, culprits }: Finding): readonly string[] | undefined {
-  const claim = claimsIn(view, allRules).find(({ finding }) => finding.id === id && isEqual(finding.culprits, culprits));
-  if (claim === undefined || claim.finding.next !== undefined) return undefined;
-  return selectionFor(view, claim, (selection) => claimsIn(narrowedTo(view, selection), allRules)).checks;
-}
-
-const bySeverity = (a: Finding, b: Finding): number =>
-  severityRank(b.severity) - severityRank(a.severity) ||
-  Number(a.waived !== null) - Number(b.waived !== null) ||
-  b.evidence.inside.failed - a.evidence.inside.failed;
-
-/** Decides on the causes, words them, and only then applies the waivers. `now` decides which of those have expired. */
+/**
+ * Turns the results of a run into findings. It decides on the causes, words them, and only then applies the waivers, so that a waiver
+ * (a finding that the user tolerates until a date) never changes what is found.
+ * @param now decides which waivers have expired
+ * @example `aisbf-2` is down, so every test on it fails. The result is one finding, `node-unreachable`, which explains all those tests.
+ */
 export function diagnoseFully(
   view: RunView,
   now: Date,
   rules: readonly Rule[] = allRules,
   passes = PASSES,
 ): Diagnosis & { readonly causes: readonly Cause[] } {
-  // The results of a shard are incomplete, so it is diagnosed differently.
+  // A shard is one part of a run that is divided over machines. Its results are incomplete, so it is diagnosed differently.
   if (view.record.started.shard !== undefined) return diagnoseShard(view, view.record.started.shard);
-  const { cluster } = view.ctx;
   const ruleView = withSpecsAsRouteCalls(view);
-  const claims = claimsIn(view, rules, passes, ruleView);
-  const identities = identitiesOf(cluster, claims);
-  const described = claims.map((claim, index) => ({
-    claim,
-    finding: withNodeAddresses(cluster, Object.assign(findingOf(view, ruleView, claim), identities[index])),
-  }));
-  const [implied, unclear] = partition(findingsOfUnclearSpecs(view), (finding) => isCoveredByDroppedFieldClaims(finding, claims));
-  const withoutClaim = [...findingsOfMissingNodes(cluster), ...coverageFindingsOf(view), ...unclear].map((finding) => ({ finding }));
-  const proposed = () => claimsByRules(ruleView, rules, []).map(({ finding }) => finding);
-  const findings = applyWaivers(view, [...described, ...withoutClaim], now, () => [...implied, ...proposed()]);
+  const claims = finalClaims(view, rules, passes, ruleView);
+  const claimedFindings = describeClaims(view, ruleView, claims);
+
+  // A warning that nodes drop a field of a spec's request is left out if a claim already reports the failure that this causes.
+  const [redundantWarnings, specWarnings] = partition(findingsOfUnclearSpecs(view), (warning) =>
+    isCoveredByDroppedFieldClaims(warning, claims),
+  );
+  const findingsWithoutClaim = [...findingsOfMissingNodes(view.ctx.cluster), ...coverageFindingsOf(view), ...specWarnings];
+  const reported = [...claimedFindings, ...findingsWithoutClaim.map((finding) => ({ finding }))];
+  // A waiver also counts as used if it matches a finding that was left out because another says as much.
+  const leftOut = () => [...redundantWarnings, ...claimsByRules(ruleView, rules, []).map(({ finding }) => finding)];
+  const findings = applyWaivers(view, reported, now, leftOut);
+
   // applyWaivers keeps the order and only appends findings, so each claim has the index of its finding.
-  const causes = claims.flatMap((claim, index): readonly Cause[] => {
+  const causes = claims.flatMap((claim, index) => {
     const finding = findings[index];
-    if (finding === undefined) return [];
-    const restsOnFailureRates = isAttributed(claim) || isSpecClaim(claim) || isBasedOnFailureRatesAlone(finding);
-    return [
-      {
-        finding,
-        claim,
-        cells: claim.explains,
-        restsOn: claim.restsOn,
-        ...(restsOnFailureRates && { isCorrelation: true }),
-        ...(finding.id === 'requests-fail' && { isGeneral: true }),
-      },
-    ];
+    return finding === undefined ? [] : causeOf(claim, finding);
   });
   return {
-    findings: [...findings].sort(bySeverity),
+    findings: findings.toSorted(byImportance),
     explained: new Set([...causes.flatMap((cause) => casesCountingAsExplained(view, cause)), ...missingResults(view, causes)]),
     causes,
   };
@@ -133,3 +76,108 @@ export function diagnoseFully(
 export function diagnose(view: RunView, now: Date): readonly Finding[] {
   return diagnoseFully(view, now).findings;
 }
+
+/** Returns the fewest checks that reproduce a finding. Returns undefined if all checks are needed, or if the finding has its own `next` command. */
+export function checksThatShow(view: RunView, { id, culprits }: Finding): readonly string[] | undefined {
+  const claim = finalClaims(view, allRules).find(({ finding }) => finding.id === id && isEqual(finding.culprits, culprits));
+  if (claim === undefined || claim.finding.next !== undefined) return undefined;
+  return selectionFor(view, claim, (selection) => finalClaims(narrowedTo(view, selection), allRules)).checks;
+}
+
+/**
+ * Runs the rules and all three stages of passes: `choose`, `locate` and `settle`.
+ * @param ruleView the run as rules see it, in which the chat of a spec (a user's YAML test) counts as a call of its route
+ */
+function finalClaims(
+  view: RunView,
+  rules: readonly Rule[],
+  passes: Passes = PASSES,
+  ruleView = withSpecsAsRouteCalls(view),
+): readonly Claim[] {
+  const chosen = claimsByRules(ruleView, rules, passes.choose);
+  const located = runPasses(passes.locate, ruleView, chosen);
+  const settled = runPasses(passes.settle, view, located);
+  // A claim becomes a warning if only checks with the severity `warning` show it.
+  return settled.map((claim) => cappedByChecks(view, claim));
+}
+
+/**
+ * Runs the rules, and the passes that choose among their claims. Exclusive rules run first. Their claims are always kept, and the test
+ * cases that they explain are hidden from the other rules, because those are no evidence about any other component.
+ */
+export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules, choosingPasses = PASSES.choose): readonly Claim[] {
+  const [exclusiveRules, otherRules] = partition(rules, ({ isExclusive }) => isExclusive === true);
+  const exclusiveClaims = proposeClaims(view, exclusiveRules);
+  // A test that failed because the user's file has a wrong URL path is no evidence about the cluster either.
+  const hiddenIds = new Set([...explainedBy(exclusiveClaims), ...failuresOfWrongPaths(view)]);
+  const remainingView = withoutCases(view, hiddenIds);
+  const otherClaims = proposeClaims(remainingView, otherRules);
+  return [...exclusiveClaims, ...runPasses(choosingPasses, remainingView, otherClaims)];
+}
+
+const runPasses = (passes: readonly Pass[], view: RunView, claims: readonly Claim[]): readonly Claim[] =>
+  passes.reduce((current, pass) => pass.run(view, current), claims);
+
+/** If the run was made from several machines (vantage points), the rules see the tests of one machine at a time. */
+function proposeClaims(view: RunView, rules: readonly Rule[]): readonly Claim[] {
+  const claimsFrom = (vantageView: RunView): readonly Claim[] => {
+    const claims = rules.flatMap((rule) => {
+      const isBuiltIn = allRules.includes(rule);
+      return isBuiltIn ? rule.propose(vantageView) : rule.propose(vantageView).map(keepCustomTexts);
+    });
+    return claims.map((claim) => withCasesBlockedByChats(vantageView, claim));
+  };
+  return view.vantages === undefined ? claimsFrom(view) : claimsAcrossVantages(view.vantages, claimsFrom);
+}
+
+/** If a custom rule changed a claim's title or advice, this keeps its text. It removes `wording`, from which the texts would be made again. */
+function keepCustomTexts(claim: Claim): Claim {
+  const isReworded = !isEqual(textsOf(claim), pick(claim.finding, ['title', 'likely', 'firstCheck']));
+  return isReworded ? omit(claim, ['wording']) : claim;
+}
+
+/** Gives each claim its finding, with title, evidence and advice, and with the keys by which waivers and baselines recognize it. */
+function describeClaims(view: RunView, ruleView: RunView, claims: readonly Claim[]): readonly { claim: Claim; finding: Finding }[] {
+  const { cluster } = view.ctx;
+  const identities = identitiesOf(cluster, claims);
+  return claims.map((claim, index) => {
+    const finding = Object.assign(findingOf(view, ruleView, claim), identities[index]);
+    return { claim, finding: withNodeAddresses(cluster, finding) };
+  });
+}
+
+/** Links a finding to the test cases (`cells`) that it explains, and notes whether it names a cause or only a correlation. */
+function causeOf(claim: Claim, finding: Finding): Cause {
+  // This finding says only that requests fail at a component. Its pattern hints at a cause, unless it is one of these two.
+  const isGeneral = finding.id === 'requests-fail';
+  const hasVaguePattern = finding.pattern === 'some' || finding.pattern === 'by-worker';
+  const isFromFailureRates = isAttributed(claim) || isSpecClaim(claim);
+  const isVague = isGeneral && hasVaguePattern;
+  return {
+    finding,
+    claim,
+    cells: claim.explains,
+    restsOn: claim.restsOn,
+    ...((isFromFailureRates || isVague) && { isCorrelation: true }),
+    ...(isGeneral && { isGeneral: true }),
+  };
+}
+
+/** A warning does not fail the run, so it cannot explain a required test case that did not pass, unless the user has waived the warning. */
+function casesCountingAsExplained(view: RunView, { finding, cells }: Cause): readonly CaseId[] {
+  if (finding.severity !== 'warning' || finding.waived !== null) return cells;
+  const needsError = (testCase: JudgedCase): boolean => {
+    if (!mustHaveResult(view, testCase) || !didNotPass(testCase)) return false;
+    // A test that was skipped to protect a provider is excused if it passed on another node.
+    return !wasSpared(view, testCase);
+  };
+  return casesWithIds(view, cells)
+    .filter((testCase) => !needsError(testCase))
+    .map(({ id }) => id);
+}
+
+/** Sorts by severity, highest first. Within a severity, waived findings come last, and those with more failures come first. */
+const byImportance = (a: Finding, b: Finding): number =>
+  severityRank(b.severity) - severityRank(a.severity) ||
+  Number(a.waived !== null) - Number(b.waived !== null) ||
+  b.evidence.inside.failed - a.evidence.inside.failed;

@@ -2,7 +2,7 @@ import { underAcceptKey } from '../../cluster-file/acceptances.js';
 import { casesWithIds, dataStrings, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
-import { differencesOf } from '../resolve/what-works.js';
+import { differencesOf } from '../resolve/differing-settings.js';
 import type { Claim } from '../rule.js';
 
 /** A difference between nodes may be intended, unless a request fails with it. */

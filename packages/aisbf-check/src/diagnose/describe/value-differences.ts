@@ -2,7 +2,7 @@ import { attempt, uniqBy } from 'es-toolkit';
 import { z } from 'zod';
 import { dataStrings } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { differencesOf, isOfSetting } from '../resolve/what-works.js';
+import { differencesOf, isOfSetting } from '../resolve/differing-settings.js';
 import type { Claim } from '../rule.js';
 
 const memberSchema = z.object({ provider: z.string(), model: z.string(), weight: z.number() });

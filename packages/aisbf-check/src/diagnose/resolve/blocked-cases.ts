@@ -1,26 +1,31 @@
 import type { CheckId } from '../../judge/check-ids.js';
-import { casesWithIds, isChat, isOfCheck } from '../../judge/result-queries.js';
+import { casesWithIds, isChat, isOfCheck, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { TestCase } from '../../model/test-case.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import type { Claim } from '../rule.js';
 
-/** These checks measure other aspects of the chats of `route-matrix`. */
-const ASPECT_CHECKS: readonly CheckId[] = ['latency', 'cost', 'streaming'];
+/** These checks measure a chat on each route, so they get no result if that chat fails. */
+const CHECKS_THAT_NEED_CHAT: readonly CheckId[] = ['latency', 'cost', 'streaming'];
+
+const blockedCasesOf = memoizePerObject(({ cells }: RunView) =>
+  cells.filter((testCase) => isOfCheck(testCase, ...CHECKS_THAT_NEED_CHAT) && isBlockedByOtherFailure(testCase)),
+);
 
 const chatKey = ({ route, identity }: TestCase, node: string | undefined): string => JSON.stringify([route, identity, node]);
 
-const blockedAspectCases = memoizePerObject(({ cells }: RunView) =>
-  cells.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlockedByOtherFailure(testCase)),
-);
-
+/**
+ * Extends a claim (proposed finding) to the latency, cost and streaming tests that were blocked by a failed chat which it explains.
+ * @example A claim explains why the chat of `admin` on the route `chat-default` fails on `aisbf-3`. It then also explains why the latency
+ * of that chat could not be measured.
+ */
 export function withCasesBlockedByChats(view: RunView, claim: Claim): Claim {
-  const blocked = blockedAspectCases(view);
-  if (blocked.length === 0) return claim;
+  const blockedCases = blockedCasesOf(view);
+  if (blockedCases.length === 0) return claim;
   const chats = casesWithIds(view, claim.explains).filter(isChat);
   // Each chat also gets a key without its node, because a test case without a node matches a chat on any node.
-  const keys = new Set(chats.flatMap(({ cell }) => [chatKey(cell, cell.node), chatKey(cell, undefined)]));
-  const alsoExplained = blocked.filter(({ cell }) => keys.has(chatKey(cell, cell.node)));
-  return { ...claim, explains: [...new Set([...claim.explains, ...alsoExplained.map(({ id }) => id)])] };
+  const chatKeys = new Set(chats.flatMap(({ cell }) => [chatKey(cell, cell.node), chatKey(cell, undefined)]));
+  const blockedByThoseChats = blockedCases.filter(({ cell }) => chatKeys.has(chatKey(cell, cell.node)));
+  return { ...claim, explains: unique([...claim.explains, ...blockedByThoseChats.map(({ id }) => id)]) };
 }

@@ -5,6 +5,8 @@ import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
 import type { Claim } from '../rule.js';
 
+// A run can be made from several machines, which are called vantage points. A claim is a finding that a rule proposes.
+
 /** Rules report these findings when a component does not respond. From a single machine, a broken link looks the same. */
 const UNREACHABLE_FINDINGS: readonly string[] = [
   'node-unreachable',
@@ -24,28 +26,29 @@ function targetName({ culprits: [first] }: Pick<Finding, 'culprits'>): string | 
   return STORE_NAMES[first.level] ?? first.level;
 }
 
-/** The key leaves out the vantage point, so it is the same from every machine. */
-export const caseName = ({ cell: { vantage, ...testCase } }: JudgedCase): string => JSON.stringify(Object.entries(testCase).toSorted());
+/** Identifies a test case without its vantage point, so that the same test has the same key from every machine. */
+export const keyAcrossVantages = ({ cell: { vantage, ...testCase } }: JudgedCase): string =>
+  JSON.stringify(Object.entries(testCase).toSorted());
 
 const NO_RESPONSE_CODES: readonly ResultCode[] = ['no-answer', 'store-unreachable', 'gateway-error'];
 
 /** True if the test case got no response over the link that the claim is about. A request through the balancer uses a different link. */
-function gotNoResponse(testCase: JudgedCase, { finding }: Claim): boolean {
+function failedOnLinkOf(testCase: JudgedCase, { finding }: Claim): boolean {
   const blamesBalancer = finding.culprits.some(({ factor }) => factor === 'entry');
   const usedBalancer = testCase.cell.entry === 'balancer';
   return hasCode(testCase, 'no-answer', 'store-unreachable') && usedBalancer === blamesBalancer;
 }
 
-const responded = (testCase: JudgedCase): boolean => isConclusive(testCase) && !hasCode(testCase, ...NO_RESPONSE_CODES);
+const gotResponse = (testCase: JudgedCase): boolean => isConclusive(testCase) && !hasCode(testCase, ...NO_RESPONSE_CODES);
 
-function reachedFrom(failures: readonly JudgedCase[], otherVantages: readonly VantageView[]): readonly string[] {
-  const failureKeys = new Set(failures.map(caseName));
-  return otherVantages
-    .filter(({ cells }) => cells.some((testCase) => responded(testCase) && failureKeys.has(caseName(testCase))))
-    .map(({ vantage }) => vantage);
+/** Returns the vantage points from which at least one of these failed tests got a response. */
+function vantagesWithResponse(failures: readonly JudgedCase[], otherVantages: readonly VantageView[]): readonly string[] {
+  const failureKeys = new Set(failures.map(keyAcrossVantages));
+  const isSameTestWithResponse = (testCase: JudgedCase): boolean => gotResponse(testCase) && failureKeys.has(keyAcrossVantages(testCase));
+  return otherVantages.filter(({ cells }) => cells.some(isSameTestWithResponse)).map(({ vantage }) => vantage);
 }
 
-function findingFor(claim: Claim, vantage: string): NamedFinding {
+function brokenLinkFinding(claim: Claim, vantage: string): NamedFinding {
   const id = 'vantage-cannot-reach';
   const target = targetName(claim.finding);
   if (target === undefined) return { id, variant: 'nodes', values: { from: vantage } };
@@ -57,20 +60,23 @@ function findingFor(claim: Claim, vantage: string): NamedFinding {
 /**
  * Replaces a claim that a component is unreachable with one that blames the link, if another vantage point reaches the component.
  * Returns undefined for any other claim, and if no vantage point reaches the component.
+ * @example `aisbf-2` refuses connections from `office`, and responds to the same tests from `home`.
+ * The finding is "office cannot reach aisbf-2, which responds elsewhere".
  */
 export function blameLinkIfReachable(claim: Claim, view: VantageView, otherVantages: readonly VantageView[]): Claim | undefined {
   const { id, culprits, facts, next } = claim.finding;
-  if (!UNREACHABLE_FINDINGS.includes(id) && !DROPPED_CONNECTION_FINDINGS.includes(id)) return undefined;
+  const mayBeBrokenLink = UNREACHABLE_FINDINGS.includes(id) || DROPPED_CONNECTION_FINDINGS.includes(id);
+  if (!mayBeBrokenLink) return undefined;
   const explained = casesWithIds(view, claim.explains);
-  const unanswered = explained.filter((testCase) => gotNoResponse(testCase, claim));
-  const workingVantages = reachedFrom(unanswered, otherVantages);
+  const failuresOnLink = explained.filter((testCase) => failedOnLinkOf(testCase, claim));
+  const workingVantages = vantagesWithResponse(failuresOnLink, otherVantages);
   if (workingVantages.length === 0) return undefined;
   const suspects: readonly Suspect[] = [
     ...culprits.filter(({ factor }) => factor !== 'everything'),
     { factor: 'vantage', level: view.vantage },
   ];
   return makeClaim(claim.rule, {
-    finding: findingFor(claim, view.vantage),
+    finding: brokenLinkFinding(claim, view.vantage),
     suspects,
     facts: [`the same test cases got responses from ${unique(workingVantages).join(', ')}`, ...facts],
     next,

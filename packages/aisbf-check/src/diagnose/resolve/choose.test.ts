@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Claim } from '../rule.js';
 import { choose } from './choose.js';
-import { orderOf } from './outranks.js';
+import { transitiveOrderOf } from './outranks.js';
 
 const claim = (rule: string, explains: readonly string[]): Claim => ({
   rule,
@@ -23,8 +23,8 @@ const claim = (rule: string, explains: readonly string[]): Claim => ({
     rivals: [],
   },
 });
-const chosen = (claims: readonly Claim[], red: readonly string[], open: readonly string[] = []) =>
-  choose(claims, new Set(red), new Set(open), orderOf({ exact: ['vague'] })).map((one) => one.rule);
+const chosen = (claims: readonly Claim[], failedIds: readonly string[], inconclusiveIds: readonly string[] = []) =>
+  choose(claims, new Set(failedIds), new Set(inconclusiveIds), transitiveOrderOf({ exact: ['vague'] })).map((one) => one.rule);
 
 describe('the choice among claims', () => {
   it('prefers one claim that explains everything to several that do so together', () => {
@@ -56,16 +56,16 @@ describe('the choice among claims', () => {
   });
 
   it('uses claims that explain no failure only for the remaining inconclusive test cases', () => {
-    const claims = [claim('red', ['1', 'x']), claim('open', ['x', 'y']), claim('idle', ['x'])];
-    expect(chosen(claims, ['1'], ['x', 'y'])).toEqual(['red', 'open']);
+    const claims = [claim('failure', ['1', 'x']), claim('inconclusive', ['x', 'y']), claim('redundant', ['x'])];
+    expect(chosen(claims, ['1'], ['x', 'y'])).toEqual(['failure', 'inconclusive']);
   });
 
   it('handles many claims deterministically', () => {
-    const red = Array.from({ length: 40 }, (_, index) => String(index));
-    const claims = red.map((id) => claim(`only-${id}`, [id, `${(Number(id) + 1) % 40}`]));
-    const once = chosen(claims, red);
+    const failedIds = Array.from({ length: 40 }, (_, index) => String(index));
+    const claims = failedIds.map((id) => claim(`only-${id}`, [id, `${(Number(id) + 1) % 40}`]));
+    const once = chosen(claims, failedIds);
     expect(once.length).toBeLessThan(30);
-    expect(chosen(claims, red)).toEqual(once);
+    expect(chosen(claims, failedIds)).toEqual(once);
   });
 
   it('picks nothing if no test case failed or is inconclusive', () => {

@@ -7,42 +7,87 @@ import { severityRank } from '../../model/severity.js';
 import type { Severity } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
 
-/** The work of one pass: it takes all claims so far, and returns the claims for the next pass. */
+/** The work of one pass: it takes the claims (proposed findings) so far, and returns the claims for the next pass. */
 export type PassFunction = (view: RunView, claims: readonly Claim[]) => readonly Claim[];
 
+/**
+ * Returns the names of a claim's suspects of one kind.
+ * @example A claim that `aisbf-3` cannot reach `beta` gives `['aisbf-3']` for `node`, `['beta']` for `provider`, and `[]` for `store`.
+ */
 export const suspectsOf = ({ finding }: Claim, kind: FactorName): readonly string[] =>
   finding.culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
 
-/** Returns the failed test cases that show the cause itself. */
-export const failuresOf = (view: RunView, { restsOn, explains }: Claim): readonly JudgedCase[] =>
-  casesWithIds(view, restsOn ?? explains).filter(isFailedCase);
+export const hasSuspect = ({ finding }: Claim, kind: FactorName): boolean => finding.culprits.some(({ factor }) => factor === kind);
 
+/** True if the claim has suspects, and all of them are of this kind. */
+export const suspectsOnly = ({ finding }: Claim, kind: FactorName): boolean =>
+  finding.culprits.length > 0 && finding.culprits.every(({ factor }) => factor === kind);
+
+/** Returns the test cases that show the cause itself. A claim may explain further ones, which are only its effects. */
+export const evidenceIdsOf = ({ restsOn, explains }: Claim): readonly CaseId[] => restsOn ?? explains;
+
+/** Returns the failed test cases that show the cause itself. */
+export const failuresOf = (view: RunView, claim: Claim): readonly JudgedCase[] =>
+  casesWithIds(view, evidenceIdsOf(claim)).filter(isFailedCase);
+
+export const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => new Set(claims.flatMap(({ explains }) => explains));
+
+/** Adds lines to the evidence that the report prints. */
 export const withFacts = (claim: Claim, ...facts: readonly string[]): Claim => ({
   ...claim,
   finding: { ...claim.finding, facts: unique([...claim.finding.facts, ...facts]) },
 });
 
-export const highestSeverity = (claims: readonly Claim[]): Severity =>
-  maxBy(
-    claims.map(({ finding }) => finding.severity),
-    severityRank,
-  ) ?? 'warning';
+/** Marks a claim as uncertain. Each rival is another set of suspects that would explain the same failures. */
+export const withRivals = (claim: Claim, rivals: Claim['finding']['rivals']): Claim => ({
+  ...claim,
+  finding: { ...claim.finding, attribution: 'ambiguous', rivals },
+});
 
-/** Lets a cause explain all that its effects did. It is as severe as the worst of them, so that no run passes for it. */
+export function highestSeverity(claims: readonly Claim[]): Severity {
+  const severities = claims.map(({ finding }) => finding.severity);
+  return maxBy(severities, severityRank) ?? 'warning';
+}
+
+/**
+ * Extends a cause to the test cases of its effects. It takes the highest severity among them, so that grouping never lets a run pass.
+ * @example A warning about `beta` that absorbs the error of a failed spec becomes an error, and explains the spec's tests too.
+ */
 export const absorbing = (cause: Claim, effects: readonly Claim[]): Claim => ({
   ...cause,
   finding: { ...cause.finding, severity: highestSeverity([cause, ...effects]) },
-  explains: unique([cause, ...effects].flatMap(({ explains }) => explains)),
-  restsOn: cause.restsOn ?? cause.explains,
+  explains: [...explainedBy([cause, ...effects])],
+  restsOn: evidenceIdsOf(cause),
 });
 
-/** Puts one claim in the place of the first of several, and lets it remember them. */
-export function replacing(claims: readonly Claim[], former: readonly Claim[], by: Claim): readonly Claim[] {
+/**
+ * Replaces several claims with one. The replacement remembers them, because waivers and baselines may still name them.
+ * @example replacing([a, b, c], [c, a], x) // [{ ...x, replaced: [a, c] }, b]
+ */
+export function replacing(claims: readonly Claim[], former: readonly Claim[], replacement: Claim): readonly Claim[] {
   const replaced = claims.filter((claim) => former.includes(claim));
   return claims.flatMap((claim) => {
-    if (claim === replaced[0]) return { ...by, replaced };
+    if (claim === replaced[0]) return { ...replacement, replaced };
     return replaced.includes(claim) ? [] : claim;
   });
 }
 
-export const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => new Set(claims.flatMap(({ explains }) => explains));
+/** Reports a cause and its effects as one claim: that of the cause, with these facts added to its evidence. */
+export const groupUnderCause = (
+  claims: readonly Claim[],
+  cause: Claim,
+  effects: readonly Claim[],
+  ...facts: readonly string[]
+): readonly Claim[] => replacing(claims, [cause, ...effects], withFacts(absorbing(cause, effects), ...facts));
+
+/** Makes a pass that looks at one claim at a time. `revise` gets that claim and the current list, and returns the new list. */
+export function passOverEachClaim(revise: (view: RunView, claims: readonly Claim[], claim: Claim) => readonly Claim[]): PassFunction {
+  return (view, proposed) => {
+    let claims = proposed;
+    for (const claim of proposed) {
+      // An earlier turn may have replaced this claim, as a cause or as an effect. It is then settled.
+      if (claims.includes(claim)) claims = revise(view, claims, claim);
+    }
+    return claims;
+  };
+}

@@ -72,7 +72,9 @@ describe('a failure that only one of two vantage points sees', () => {
 
 it('reports a node as down if all three vantage points cannot reach it', () => {
   const down = diagnosed(stored('node-down@aisbf-2')).view;
-  expect(namesOf(across({ home: down, office: down, cloud: down }))).toEqual(['node-unreachable: node guwebalo']);
+  // This record has random node names.
+  const secondNode = 'guwebalo';
+  expect(namesOf(across({ home: down, office: down, cloud: down }))).toEqual([`node-unreachable: node ${secondNode}`]);
 });
 
 it('blames both links if two of three vantage points cannot reach a node', () => {

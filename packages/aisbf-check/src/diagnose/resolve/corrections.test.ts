@@ -31,16 +31,19 @@ const betaFails = (nodes: readonly string[], outcome = answered(500, { detail: '
 const otherEndpoint = (node: string, provider: string): Edit =>
   patched(http({ node, path: /providers$/ }), ({ body }) => ({ body: body.replace(`${provider}.internal`, `${provider}-eu.internal`) }));
 
-describe('"only" needs a control', () => {
+describe('nodes are blamed only if calls passed elsewhere', () => {
   it.each([
-    [{ failed: 1, of: 1 }, 2, false],
-    [{ failed: 2, of: 2 }, 3, false],
-    [{ failed: 1, of: 5 }, 10, false],
-    [{ failed: 1, of: 1 }, 8, true],
-    [{ failed: 3, of: 3 }, 6, true],
-  ])('%o beside %i passes is beyond chance: %s', (inside, passes, expected) => {
-    expect(isBeyondChance(inside, passes, 3)).toBe(expected);
-  });
+    { failed: 1, of: 1, passesElsewhere: 2, isSignificant: false },
+    { failed: 2, of: 2, passesElsewhere: 3, isSignificant: false },
+    { failed: 1, of: 5, passesElsewhere: 10, isSignificant: false },
+    { failed: 1, of: 1, passesElsewhere: 8, isSignificant: true },
+    { failed: 3, of: 3, passesElsewhere: 6, isSignificant: true },
+  ])(
+    '$failed of $of failures on one of 3 nodes, and $passesElsewhere passes elsewhere, are beyond chance: $isSignificant',
+    ({ failed, of, passesElsewhere, isSignificant }) => {
+      expect(isBeyondChance({ failed, of }, passesElsewhere, 3)).toBe(isSignificant);
+    },
+  );
 
   const fewCalls = {
     cluster: ({ routes }) => ({ routes: routes.filter(({ id }) => id === 'direct-beta') }),
@@ -66,10 +69,10 @@ describe('"only" needs a control', () => {
 
 describe('what works outranks the majority', () => {
   it.each([
-    ['aisbf-1', ['aisbf-2', 'aisbf-3']],
-    ['aisbf-1', ['aisbf-1']],
-  ])('%s has another endpoint, and chats fail on %j', (odd, failing) => {
-    const findings = findingsWith([otherEndpoint(odd, 'beta'), ...betaFails(failing)]);
+    { side: 'the majority', failing: ['aisbf-2', 'aisbf-3'] },
+    { side: 'the minority', failing: ['aisbf-1'] },
+  ])('aisbf-1 has another endpoint, and chats fail on $side', ({ failing }) => {
+    const findings = findingsWith([otherEndpoint('aisbf-1', 'beta'), ...betaFails(failing)]);
     expect(named(findings)).toEqual([`node-config-differs: ${failing.map((node) => `node ${node}`).join(', ')}`]);
     expect(findings[0]?.evidence.facts.join()).toMatch(/beta\.internal\S* on aisbf-2 and aisbf-3, \S*beta-eu\.internal\S* on aisbf-1/);
   });

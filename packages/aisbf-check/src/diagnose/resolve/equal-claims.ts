@@ -1,6 +1,6 @@
-import { isEqual, omit, uniqWith } from 'es-toolkit';
+import { isEqual, omit, partition, uniqWith } from 'es-toolkit';
 import { groupedBy, unique } from '../../judge/result-queries.js';
-import type { RunView } from '../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName } from '../../model/finding.js';
 import { suspectsName } from '../../model/fingerprint.js';
 import { decisiveChat, errorKeyOf, modelOfChat } from '../facts/chats.js';
@@ -8,77 +8,111 @@ import { errorResponsesOf } from '../facts/error-responses.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { isAttributed } from '../locate/cases/attributed-claim.js';
 import type { ChosenWording, Claim } from '../rule.js';
-import { failuresOf, highestSeverity, type PassFunction, replacing, suspectsOf } from './claim-helpers.js';
+import {
+  evidenceIdsOf,
+  explainedBy,
+  failuresOf,
+  hasSuspect,
+  highestSeverity,
+  type PassFunction,
+  replacing,
+  suspectsOf,
+} from './claim-helpers.js';
 
-/** These values of a wording name the suspect itself. */
-export const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
+/** The kinds of suspect in which claims may differ and still be merged. `everything` stands for the whole cluster. */
+const MERGED_KINDS: readonly FactorName[] = ['node', 'identity', 'spec', 'everything'];
 
-/** Returns what the chats of all failures asked for and got, if each got a server error. */
-function serverErrorsOf(view: RunView, claim: Claim): readonly string[] | undefined {
-  const chats = failuresOf(view, claim).map((failure) => decisiveChat(view, failure));
-  const errors = chats.flatMap((chat) => (chat && (chat.reading.status ?? 0) >= 500 ? `${modelOfChat(chat)} ${errorKeyOf(chat)}` : []));
-  return errors.length === chats.length ? unique(errors).toSorted() : undefined;
+/**
+ * Merges the claims (proposed findings) that say the same about different nodes, identities or specs.
+ * @example One claim says that the token of `alice` lacks the API scope, and another says so of `bob`.
+ * They become one finding: `The tokens of "alice" and "bob" lack the API scope`.
+ */
+export const mergeEqualClaims: PassFunction = (view, proposed) => {
+  if (proposed.length < 2) return proposed;
+  let claims = proposed;
+  for (const kind of MERGED_KINDS) {
+    const groups = groupedBy(claims, (claim) => (isMergeable(view, claim, kind) ? comparisonKeyOf(view, claim, kind) : undefined));
+    for (const [first, ...others] of groups.values()) {
+      if (first !== undefined && others.length > 0) claims = replacing(claims, [first, ...others], mergeClaims(first, others, kind));
+    }
+  }
+  return claims;
+};
+
+function isMergeable(view: RunView, claim: Claim, kind: FactorName): boolean {
+  // The claim of a user's rule has no `wording` (the template and values of its texts), so no title for several suspects can be made.
+  if (claim.wording === undefined || !hasSuspect(claim, kind)) return false;
+  if (kind !== 'spec') return true;
+  // Each spec (a user's YAML test) fails for a reason of its own, unless AISBF drops a field of its request or returns a server error.
+  return claim.wording.variants.includes('dropped-field') || serverErrorsOf(view, claim) !== undefined;
 }
 
-/** Specs fail for reasons of their own, unless a limit of the release or one server error explains them. */
-const isMergeable = (view: RunView, claim: Claim, kind: FactorName): boolean =>
-  claim.wording !== undefined &&
-  (kind !== 'spec' || claim.wording.variants.includes('dropped-field') || serverErrorsOf(view, claim) !== undefined);
+/** Returns the model and the error of each failed chat, or undefined unless every failure is a chat with a status of 500 or more. */
+function serverErrorsOf(view: RunView, claim: Claim): readonly string[] | undefined {
+  const failures = failuresOf(view, claim);
+  const chats = failures.flatMap((failure) => decisiveChat(view, failure) ?? []);
+  const serverErrors = chats.filter(({ reading }) => (reading.status ?? 0) >= 500);
+  if (serverErrors.length < failures.length) return undefined;
+  return unique(serverErrors.map((chat) => `${modelOfChat(chat)} ${errorKeyOf(chat)}`)).toSorted();
+}
+
+/** Returns a key that is the same for claims which differ only in their suspects of this kind, and in measured numbers. */
+function comparisonKeyOf(view: RunView, claim: Claim, kind: FactorName): string {
+  const failures = failuresOf(view, claim);
+  return JSON.stringify({
+    finding: claim.finding.id,
+    variants: wordingIn(claim).variants.filter(Boolean),
+    words: wordsWithoutSuspectsAndNumbers(claim, kind),
+    otherSuspects: suspectsName(claim.finding.culprits.filter(({ factor }) => factor !== kind)),
+    errorClass: majorityErrorClass(errorResponsesOf(view, failures))?.id,
+    // The wording of a statistical correlation does not say what fails, so the results are compared.
+    results: isAttributed(claim) ? resultCodesOf(failures) : undefined,
+    // The rule `inventory` reports nodes that differ from the others. If they also differ from each other, their causes differ.
+    settings: claim.rule === 'inventory' ? settingValuesOf(failures) : undefined,
+    serverErrors: kind === 'spec' ? serverErrorsOf(view, claim) : undefined,
+  });
+}
+
+/** These values of a wording hold the name of the suspect itself. */
+export const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
 
 export const wordingIn = ({ wording, finding }: Claim): ChosenWording => wording ?? { id: finding.id, variants: [], values: {} };
 
-/** Returns a key that is the same for claims which differ only in their suspects of one kind, and in measured numbers. */
-function keyOf(view: RunView, claim: Claim, kind: FactorName): string | undefined {
-  if (suspectsOf(claim, kind).length === 0 || !isMergeable(view, claim, kind)) return undefined;
-  const { finding } = claim;
-  const wording = wordingIn(claim);
-  const words = Object.values(omit(wording.values, OWN_VALUES)).flatMap((value) => String(value).split(' '));
-  const values = words.filter((word) => !suspectsOf(claim, kind).includes(word)).map((word) => word.replaceAll(/\d+/g, ''));
-  const otherSuspects = suspectsName(finding.culprits.filter(({ factor }) => factor !== kind));
-  const errorClass = majorityErrorClass(errorResponsesOf(view, failuresOf(view, claim)))?.id;
-  // Nodes that differ from the others in different ways have different causes.
-  const settings = unique(
-    failuresOf(view, claim).flatMap(({ verdict: { data } }) => (data['value'] === undefined ? [] : JSON.stringify(data['value']))),
-  );
-  // A correlation has no wording that would say what fails.
-  const results =
-    isAttributed(claim) && unique(failuresOf(view, claim).map(({ cell, verdict }) => `${cell.check} ${verdict.code}`)).toSorted();
-  const differences = claim.rule === 'inventory' && settings;
-  const errors = kind === 'spec' && serverErrorsOf(view, claim);
-  return JSON.stringify([finding.id, wording.variants.filter(Boolean), values, otherSuspects, errorClass, results, differences, errors]);
+const DIGITS = /\d+/g;
+
+/** Returns the words that a claim fills into its texts. For the suspect `aisbf-3`, the value `aisbf-3 waits 12s` gives `waits` and `s`. */
+function wordsWithoutSuspectsAndNumbers(claim: Claim, kind: FactorName): readonly string[] {
+  const values = Object.values(omit(wordingIn(claim).values, OWN_VALUES));
+  return values
+    .flatMap((value) => String(value).split(' '))
+    .filter((word) => !suspectsOf(claim, kind).includes(word))
+    .map((word) => word.replaceAll(DIGITS, ''));
 }
 
-function merged(first: Claim, equal: readonly Claim[], kind: FactorName): Claim {
-  const culprits = uniqWith(
-    equal.flatMap(({ finding }) => finding.culprits),
-    isEqual,
-  ).toSorted((a, b) => Number(b.factor === kind) - Number(a.factor === kind));
+const resultCodesOf = (failures: readonly JudgedCase[]): readonly string[] =>
+  unique(failures.map(({ cell, verdict }) => `${cell.check} ${verdict.code}`)).toSorted();
+
+function settingValuesOf(failures: readonly JudgedCase[]): readonly string[] {
+  const values = failures.map(({ verdict }) => verdict.data['value']).filter((value) => value !== undefined);
+  return unique(values.map((value) => JSON.stringify(value)));
+}
+
+/** The merged claim has the wording of the first, and the suspects, alternative suspects (rivals) and test cases of all. */
+function mergeClaims(first: Claim, others: readonly Claim[], kind: FactorName): Claim {
+  const parts = [first, ...others];
+  const suspects = parts.flatMap(({ finding }) => finding.culprits);
+  const rivals = parts.flatMap(({ finding }) => finding.rivals);
+  const [mergedSuspects, sharedSuspects] = partition(uniqWith(suspects, isEqual), ({ factor }) => factor === kind);
   return {
     ...first,
-    merged: { kind, parts: equal },
+    merged: { kind, parts },
     finding: {
       ...first.finding,
-      culprits,
-      severity: highestSeverity(equal),
-      rivals: uniqWith(
-        equal.flatMap(({ finding }) => finding.rivals),
-        isEqual,
-      ),
+      culprits: [...mergedSuspects, ...sharedSuspects],
+      severity: highestSeverity(parts),
+      rivals: uniqWith(rivals, isEqual),
     },
-    explains: unique(equal.flatMap(({ explains }) => explains)),
-    restsOn: unique(equal.flatMap(({ restsOn, explains }) => restsOn ?? explains)),
+    explains: [...explainedBy(parts)],
+    restsOn: unique(parts.flatMap(evidenceIdsOf)),
   };
 }
-
-function mergeAlong(view: RunView, claims: readonly Claim[], kind: FactorName): readonly Claim[] {
-  return [...groupedBy(claims, (claim) => keyOf(view, claim, kind)).values()].reduce((all, equal) => {
-    const [first, second] = equal;
-    return first === undefined || second === undefined ? all : replacing(all, equal, merged(first, equal, kind));
-  }, claims);
-}
-
-const MERGED_KINDS: readonly FactorName[] = ['node', 'identity', 'spec', 'everything'];
-
-/** Equal claims against several nodes or identities are one. */
-export const mergeEqualClaims: PassFunction = (view, claims) =>
-  claims.length < 2 ? claims : MERGED_KINDS.reduce((all, kind) => mergeAlong(view, all, kind), claims);

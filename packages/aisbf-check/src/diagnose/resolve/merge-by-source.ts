@@ -9,8 +9,10 @@ import {
   isOfCheck,
   type ResultCode,
   servingNodeOf,
+  unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { CaseId } from '../../model/case-id.js';
 import { failureOriginsIn } from '../../patterns/failure-origins.js';
 import { failuresIn } from '../../patterns/sample.js';
 import type { RequestSeries } from '../../patterns/series.js';
@@ -19,9 +21,53 @@ import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { blamesSuspectsOf, isBasedOnFailureIn, patternOfSeries, requestSeriesOfRun, suspectsOfSeries } from '../facts/failure-patterns.js';
 import { neededStores } from '../facts/needed-stores.js';
 import type { Claim } from '../rule.js';
+import { evidenceIdsOf, explainedBy, type PassFunction } from './claim-helpers.js';
 
-// A source is a component or link at which requests fail. If it fails only some requests, each kind of test case gets its own claim, and these must be
-// merged.
+/** A place at which requests fail, with all requests (`samples`) through it. Its `site` is one component, or the two ends of a link. */
+type Source = RequestSeries;
+
+type Component = Source['site'][0];
+
+/**
+ * Merges the claims (proposed findings) that go back to one source of failures. A component that fails at random hits unrelated checks,
+ * and each check's rule makes a claim of its own.
+ * @example `aisbf-3` drops some connections, which happen to hit a login, a listing and a chat. One claim against `aisbf-3` remains.
+ */
+export const mergeBySource: PassFunction = (view, proposed) => {
+  const isFromSeveralMachines = view.vantages !== undefined;
+  if (isFromSeveralMachines || !view.cells.some(didNotPass)) return proposed;
+  let claims = proposed;
+  for (const source of failureOriginsIn(requestSeriesOfRun(view))) claims = mergeClaimsOfSource(view, claims, source);
+  return claims;
+};
+
+function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Source): readonly Claim[] {
+  const affectedCases = view.cells.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
+  const casesWithFailedRequest = affectedCases.filter((testCase) => isBasedOnFailureIn(testCase, source));
+  if (casesWithFailedRequest.length === 0) return claims;
+  const affectedIds = new Set(affectedCases.map(({ id }) => id));
+  const isAffected = (id: CaseId): boolean => affectedIds.has(id);
+  const overlappingClaims = claims.filter(({ explains }) => explains.some(isAffected));
+  // A claim about a setting is kept, because it says why requests fail and not only where.
+  if (overlappingClaims.some(({ finding }) => finding.culprits[0]?.factor === 'setting')) return claims;
+
+  const symptoms = overlappingClaims.filter((claim) => isFullyAffected(view, claim, affectedIds));
+  const sourceClaim = bestClaimAgainstSource(view, overlappingClaims, symptoms, source);
+  const [replaced, otherClaims] = partition(claims, (claim) => claim === sourceClaim || symptoms.includes(claim));
+  const explainedByOthers = explainedBy(otherClaims);
+  if (replaced.length === 0) {
+    // There is nothing to merge, so the source is reported only if it tells something new.
+    if (casesWithFailedRequest.every(({ id }) => explainedByOthers.has(id))) return claims;
+    const areAllInconclusive = !affectedCases.some(isFailedCase);
+    if (areAllInconclusive && isEndOfLinkBlamed(claims, source)) return claims;
+  }
+
+  const unexplainedIds = [...affectedIds].filter((id) => !explainedByOthers.has(id));
+  const explains = unique([...explainedBy(replaced), ...unexplainedIds]);
+  if (sourceClaim === undefined) return [...otherClaims, { ...claimThatRequestsFail(source), explains, replaced }];
+  const keptClaims = claims.filter((claim) => claim === sourceClaim || !symptoms.includes(claim));
+  return keptClaims.with(keptClaims.indexOf(sourceClaim), { ...sourceClaim, explains, replaced });
+}
 
 /** Checks report these codes when a row or key is missing, as it is after a failed write or read. */
 const MISSING_DATA_CODES: readonly ResultCode[] = [
@@ -33,89 +79,65 @@ const MISSING_DATA_CODES: readonly ResultCode[] = [
   'login-failed',
 ];
 
-/** True if a request of the test case failed at the source, or if the result of the test case suggests such a failure. */
-function isAffectedBy(view: RunView, testCase: JudgedCase, source: RequestSeries): boolean {
+/** True if a request of the test case failed at the source, or if the test case uses the source and its result suggests such a failure. */
+function isAffectedBy(view: RunView, testCase: JudgedCase, source: Source): boolean {
   if (isBasedOnFailureIn(testCase, source)) return true;
-  const needsStore = (id: string): boolean => {
-    const stores = Object.values(neededStores(view, testCase)).flat();
-    return stores.includes(id) || (id === 'mysql' && isOfCheck(testCase, 'dashboard-session'));
-  };
-  const usesSource = source.site.every(({ kind, id }) => {
-    if (kind === 'store') return needsStore(id);
-    return kind === 'node' ? servingNodeOf(testCase) === id : testCase.cell.entry === 'balancer';
-  });
+  if (!source.site.every((component) => usesComponent(view, testCase, component))) return false;
+  const isErrorOfUnknownOrigin = dataNumber(testCase, 'status') >= 500 && testCase.basis?.author === 'unknown';
+  if (isErrorOfUnknownOrigin || isBlockedByOtherFailure(testCase)) return true;
   const endsAtStore = source.site.at(-1)?.kind === 'store';
   const isStoreSymptom = failedWith(testCase, ...MISSING_DATA_CODES) || hasCode(testCase, 'store-unreachable', 'query-failed');
-  const isErrorOfUnknownOrigin = dataNumber(testCase, 'status') >= 500 && testCase.basis?.author === 'unknown';
-  return usesSource && (isBlockedByOtherFailure(testCase) || isErrorOfUnknownOrigin || (endsAtStore && isStoreSymptom));
+  return endsAtStore && isStoreSymptom;
 }
 
-function generalClaim(source: RequestSeries): Claim {
-  const site = source.site.map(({ kind, id }) => (kind === 'store' ? id : kind)).join('-');
+function usesComponent(view: RunView, testCase: JudgedCase, { kind, id }: Component): boolean {
+  if (kind === 'node') return servingNodeOf(testCase) === id;
+  if (kind !== 'store') return testCase.cell.entry === 'balancer';
+  // A login to the dashboard reads the account from MySQL.
+  if (id === 'mysql' && isOfCheck(testCase, 'dashboard-session')) return true;
+  return Object.values(neededStores(view, testCase)).flat().includes(id);
+}
+
+/** True if the source affected all failures in the claim's evidence. If the evidence has no failure, it must have affected all test cases. */
+function isFullyAffected(view: RunView, claim: Claim, affectedIds: ReadonlySet<CaseId>): boolean {
+  const evidence = casesWithIds(view, evidenceIdsOf(claim));
+  const failures = evidence.filter(isFailedCase);
+  return (failures.length > 0 ? failures : evidence).every(({ id }) => affectedIds.has(id));
+}
+
+/** Of the claims that already blame the source, returns the one with the most failed requests there. It will absorb the symptoms. */
+function bestClaimAgainstSource(view: RunView, claims: readonly Claim[], symptoms: readonly Claim[], source: Source): Claim | undefined {
+  const countFailuresAtSource = (claim: Claim): number =>
+    casesWithIds(view, evidenceIdsOf(claim)).filter((testCase) => isBasedOnFailureIn(testCase, source)).length;
+  // A symptom without any failed request at the source only guesses at the cause.
+  const hasOwnEvidence = (claim: Claim): boolean => countFailuresAtSource(claim) > 0 || !symptoms.includes(claim);
+  const candidates = claims.filter((claim) => blamesSuspectsOf(claim, source) && hasOwnEvidence(claim));
+  return maxBy(candidates, countFailuresAtSource);
+}
+
+/** True if an error already blames one end of the failing link or, for the balancer, every node to which its failed requests went. */
+function isEndOfLinkBlamed(claims: readonly Claim[], { site, samples }: Source): boolean {
+  const errors = claims.filter(({ finding }) => finding.severity !== 'warning');
+  const isBlamed = (component: Component | undefined): boolean =>
+    component !== undefined && errors.some((claim) => blamesSuspectsOf(claim, { site: [component], samples: [] }));
+  const isLink = site.length > 1;
+  if (isLink) return site.some(isBlamed);
+  if (site[0].kind !== 'balancer') return false;
+  const servingNodes = failuresIn(samples).map(({ exchange }) => exchange?.path.find(({ kind }) => kind === 'node'));
+  return servingNodes.every(isBlamed);
+}
+
+/** This claim says only that requests fail at the source, and quotes their most frequent error. */
+function claimThatRequestsFail(source: Source): Claim {
+  // The variant selects the wording for the kind of site, such as `node` or `node-mysql`.
+  const siteVariant = source.site.map(({ kind, id }) => (kind === 'store' ? id : kind)).join('-');
   const countByMessage = countBy(failuresIn(source.samples), ({ errorText }) => errorText ?? '');
   const [message, times] = maxBy(Object.entries(countByMessage), ([, occurrences]) => occurrences) ?? [];
   return makeClaim('one-source', {
-    finding: { id: 'requests-fail', variants: [site, patternOfSeries(source)?.pattern], values: {} },
+    finding: { id: 'requests-fail', variants: [siteVariant, patternOfSeries(source)?.pattern], values: {} },
     suspects: suspectsOfSeries(source),
     facts: [`${times} x ${message}`],
     explains: [],
     comparedWith: 'same-checks',
   });
-}
-
-/** True if claims that are more than warnings already blame an end of the link, or every node at which the balancer's requests failed. */
-function hasFaultyEnd(claims: readonly Claim[], { site, samples }: RequestSeries): boolean {
-  const isBlamed = (end: RequestSeries['site'][0] | undefined): boolean =>
-    claims.some(
-      (claim) => claim.finding.severity !== 'warning' && end !== undefined && blamesSuspectsOf(claim, { site: [end], samples: [] }),
-    );
-  if (site.length > 1) return site.some(isBlamed);
-  return (
-    site[0].kind === 'balancer' && failuresIn(samples).every(({ exchange }) => isBlamed(exchange?.path.find(({ kind }) => kind === 'node')))
-  );
-}
-
-function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: RequestSeries): readonly Claim[] {
-  const effects = view.cells.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
-  const effectIds = new Set(effects.map(({ id }) => id));
-  const overlapping = claims.filter(({ explains }) => explains.some((id) => effectIds.has(id)));
-  if (!effects.some((testCase) => isBasedOnFailureIn(testCase, source))) return claims;
-  // A claim about a setting is kept, because it says why requests fail and not only where.
-  const blamesSetting = overlapping.some(({ finding }) => finding.culprits[0]?.factor === 'setting');
-  if (blamesSetting) return claims;
-  const evidenceCasesOf = (claim: Claim): readonly JudgedCase[] => casesWithIds(view, claim.restsOn ?? claim.explains);
-  // A claim is a symptom if the source affected all its failed test cases. If none of them failed, the source must have affected them all.
-  const isSymptom = (claim: Claim): boolean => {
-    const evidenceCases = evidenceCasesOf(claim);
-    const failures = evidenceCases.filter(isFailedCase);
-    return (failures.length > 0 ? failures : evidenceCases).every(({ id }) => effectIds.has(id));
-  };
-  const countCasesAtSource = (claim: Claim): number =>
-    evidenceCasesOf(claim).filter((testCase) => isBasedOnFailureIn(testCase, source)).length;
-  // Some claims may already blame the source. The claim with the most evidence at the source absorbs the symptoms.
-  const sourceClaim = maxBy(
-    overlapping.filter((claim) => blamesSuspectsOf(claim, source) && (countCasesAtSource(claim) > 0 || !isSymptom(claim))),
-    countCasesAtSource,
-  );
-  const [symptoms, unrelatedClaims] = partition(
-    claims,
-    (claim) => claim === sourceClaim || (overlapping.includes(claim) && isSymptom(claim)),
-  );
-  const explained = new Set(unrelatedClaims.flatMap(({ explains }) => explains));
-  const hasUnexplainedFailure = effects.some((testCase) => !explained.has(testCase.id) && isBasedOnFailureIn(testCase, source));
-  if (symptoms.length === 0 && !hasUnexplainedFailure) return claims;
-  // If one end of a link is already blamed, inconclusive test cases alone do not justify a finding about the link.
-  if (symptoms.length === 0 && !effects.some(isFailedCase) && hasFaultyEnd(claims, source)) return claims;
-  const symptomIds = symptoms.flatMap((symptom) => symptom.explains);
-  const unexplainedIds = [...effectIds].filter((id) => !explained.has(id));
-  const explains = [...new Set([...symptomIds, ...unexplainedIds])];
-  if (sourceClaim === undefined) return [...unrelatedClaims, { ...generalClaim(source), explains, replaced: symptoms }];
-  const keptClaims = claims.filter((claim) => claim === sourceClaim || !symptoms.includes(claim));
-  return keptClaims.map((claim) => (claim === sourceClaim ? { ...sourceClaim, explains, replaced: symptoms } : claim));
-}
-
-export function mergeBySource(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const isFromSeveralMachines = view.vantages !== undefined;
-  if (isFromSeveralMachines || !view.cells.some(didNotPass)) return claims;
-  return failureOriginsIn(requestSeriesOfRun(view)).reduce((remaining, source) => mergeClaimsOfSource(view, remaining, source), claims);
 }

@@ -6,9 +6,10 @@ export type Outranks = (id: string, otherId: string) => boolean;
 /**
  * Makes the preferences between findings transitive: if A outranks B and B outranks C, then A outranks C.
  * @param directlyOutranked maps the id of each finding to the ids that its definition lists under `outranks`
+ * @example transitiveOrderOf({ exact: ['vague'], vague: ['vaguer'] })('exact', 'vaguer'); // true
  * @throws {Error} if the lists contain a cycle
  */
-export function orderOf(directlyOutranked: Readonly<Record<string, readonly string[]>>): Outranks {
+export function transitiveOrderOf(directlyOutranked: Readonly<Record<string, readonly string[]>>): Outranks {
   const outrankedIdsById = new Map<string, ReadonlySet<string>>();
   const collectOutranked = (id: string, path: readonly string[]): ReadonlySet<string> => {
     const cached = outrankedIdsById.get(id);
@@ -16,7 +17,8 @@ export function orderOf(directlyOutranked: Readonly<Record<string, readonly stri
     if (path.includes(id))
       throw new Error(`Failed to order findings: ${[...path, id].join(' outranks ')}. Please remove one of these from their definitions.`);
     const directIds = directlyOutranked[id] ?? [];
-    const outrankedIds = new Set([...directIds, ...directIds.flatMap((directId) => [...collectOutranked(directId, [...path, id])])]);
+    const indirectIds = directIds.flatMap((directId) => [...collectOutranked(directId, [...path, id])]);
+    const outrankedIds = new Set([...directIds, ...indirectIds]);
     outrankedIdsById.set(id, outrankedIds);
     return outrankedIds;
   };
@@ -24,4 +26,7 @@ export function orderOf(directlyOutranked: Readonly<Record<string, readonly stri
   return (id, otherId) => outrankedIdsById.get(id)?.has(otherId) === true;
 }
 
-export const outranks: Outranks = orderOf(Object.fromEntries(catalogue.map((finding) => [finding.id, finding.outranks ?? []])));
+const outrankedByDefinition = Object.fromEntries(catalogue.map((finding) => [finding.id, finding.outranks ?? []]));
+
+/** The preferences among all built-in findings. */
+export const outranks: Outranks = transitiveOrderOf(outrankedByDefinition);

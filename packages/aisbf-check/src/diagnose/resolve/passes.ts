@@ -10,82 +10,115 @@ import { claimsForSpecs } from '../specs/unexplained-failures.js';
 import { chooseCauses } from './choose.js';
 import { explainedBy, type PassFunction } from './claim-helpers.js';
 import { replaceWithCommonCause } from './common-cause.js';
-import { requireControls } from './controls/provider-controls.js';
-import { absorbEffects } from './effects/provider-effects.js';
+import { requireControlsForProviders } from './controls/provider-controls.js';
+import { requireControlsForSpecs } from './controls/spec-controls.js';
+import { groupRefusalsUnderNeighbour } from './effects/neighbour-cooldowns.js';
+import { groupCooldownUnderItsCause } from './effects/own-cooldowns.js';
+import { groupSymptomsUnderProvider } from './effects/provider-effects.js';
+import { groupTiesUnderKnownFault } from './effects/tied-correlations.js';
+import { attachUnsentSpecs } from './effects/unsent-specs.js';
 import { mergeEqualClaims } from './equal-claims.js';
 import { locatedClaims } from './located-claims.js';
 import { mergeBySource } from './merge-by-source.js';
-import { withCommonSlowness } from './slow-chats.js';
+import { mergeEquallySlowChats } from './slow-chats.js';
 import { blameNodesIfStoresDisagree } from './stale-nodes.js';
-import { requireControlsForTimeouts } from './timeouts/node-timeouts.js';
+import { markStaleRefusals } from './stale-refusals.js';
+import { blameSilentNodesBehindBalancer } from './timeouts/balancer-timeouts.js';
+import { mergeTimeoutsIfAllChatsAreSlow } from './timeouts/near-timeouts.js';
+import { decideNodeTimeouts } from './timeouts/node-timeouts.js';
+import { groupQueuedChatsUnderProvider } from './timeouts/queued-chats.js';
+import { groupDelaysUnderStore } from './timeouts/stalled-store.js';
 import { detachUnrelatedCooldowns } from './unrelated-cooldowns.js';
 import { verifyClaims } from './verify.js';
 import { preferWhatWorks } from './what-works.js';
 
-/** One step from the claims that the rules propose to those that are reported. */
+/**
+ * Rules propose claims: possible findings, each with its suspects and the test cases that it would explain. Their claims overlap, and some
+ * are wrong. A pass is one step that turns them into the findings of the report. `passes.test.ts` has a recorded run that needs each pass.
+ * @example MySQL hangs. One rule blames MySQL, and another says that `aisbf-3` hangs. The pass `stalled-store` leaves only the first.
+ */
 export interface Pass {
+  /** `npm run corpus -- --trace RECORD` prints this name, with the claims that the pass removes and adds. */
   readonly name: string;
-  /** A record of the corpus whose findings differ without this pass. `passes.test.ts` proves it, and changes some records first. */
-  readonly record: string;
-  /**
-   * - `choose` sees neither the claims of exclusive rules, nor their test cases.
-   * - `locate` sees the run as the rules do.
-   * - `settle` sees the whole run.
-   */
-  readonly stage: 'choose' | 'locate' | 'settle';
   readonly run: PassFunction;
 }
 
-const adding =
-  (propose: PassFunction): PassFunction =>
-  (view, claims) => [...claims, ...propose(view, claims)];
+/** The passes run in three stages, because `diagnose.ts` hides some test cases from the earlier ones. */
+export type Passes = Readonly<Record<'choose' | 'locate' | 'settle', readonly Pass[]>>;
 
-const forSkippedRoutes: PassFunction = (view, claims) => {
-  const causes = claims.map(({ finding, explains }) => ({ finding, cells: explains }));
-  return claimsForSkippedRoutes(view, () => new Set([...explainedBy(claims), ...missingResults(view, causes)]));
+/** Reports the chats that exceeded a limit of time or cost, if no claim explains them. */
+const addExceededLimits: PassFunction = (view, claims) => [...claims, ...claimsForExceededLimits(view, explainedBy(claims))];
+
+/** Finds suspects for the failures that no rule explains, by comparing the failure rates of nodes, tokens, routes and providers. */
+const addCorrelations: PassFunction = (view, claims) => {
+  const attributions = attributionsOf(view, explainedBy(claims));
+  return [...claims, ...locatedClaims(view, attributions)];
 };
 
-/** The passes, in the order in which they run. `npm run corpus -- --trace RECORD` shows what each does to a record. */
-export const PASSES: readonly Pass[] = [
-  { name: 'detach-cooldowns', record: 'node-disabled-provider@aisbf-1-alpha', stage: 'choose', run: detachUnrelatedCooldowns },
-  { name: 'choose-causes', record: 'balancer-cuts-streams', stage: 'choose', run: chooseCauses },
-  { name: 'merge-by-source', record: 'node-flaps@aisbf-3', stage: 'choose', run: mergeBySource },
-  { name: 'common-cause', record: 'mysql-hangs-with-readme', stage: 'choose', run: replaceWithCommonCause },
-  {
-    name: 'exceeded-limits',
-    record: 'healthy-lab',
-    stage: 'choose',
-    run: adding((view, claims) => claimsForExceededLimits(view, explainedBy(claims))),
-  },
-  {
-    name: 'locate-rest',
-    record: 'billing-filter-crashes-for-user',
-    stage: 'locate',
-    run: adding((view, claims) => locatedClaims(view, attributionsOf(view, explainedBy(claims)))),
-  },
-  { name: 'common-slowness', record: 'healthy-lab', stage: 'locate', run: withCommonSlowness },
-  {
-    name: 'route-severity',
-    record: 'link-to-provider-stops',
-    stage: 'locate',
-    run: (view, claims) => claims.map((claim) => withSeverityOfRoutes(view, claim)),
-  },
-  { name: 'attach-specs', record: 'mysql-hangs-with-readme', stage: 'settle', run: attachSpecsToClaims },
-  {
-    name: 'failed-specs',
-    record: 'nodes-drop-response-format',
-    stage: 'settle',
-    run: adding((view, claims) => claimsForSpecs(view, explainedBy(claims))),
-  },
-  { name: 'skipped-routes', record: 'spare-without-key', stage: 'settle', run: adding(forSkippedRoutes) },
-  { name: 'flaky-tests', record: 'healthy-lab', stage: 'settle', run: adding(claimsForFlakyTests) },
-  // A setting that differs where requests fail needs no counts, so this comes before the controls.
-  { name: 'what-works', record: 'new-address-on-one-node', stage: 'settle', run: preferWhatWorks },
-  { name: 'controls', record: 'error-in-every-second-200', stage: 'settle', run: requireControls },
-  { name: 'time-out-controls', record: 'healthy-lab', stage: 'settle', run: requireControlsForTimeouts },
-  { name: 'stale-nodes', record: 'user-provider-renamed', stage: 'settle', run: blameNodesIfStoresDisagree },
-  { name: 'absorb-effects', record: 'error-in-every-second-200', stage: 'settle', run: absorbEffects },
-  { name: 'merge-equal', record: 'new-key-on-one-node', stage: 'settle', run: mergeEqualClaims },
-  { name: 'verify', record: 'node-disabled-provider@aisbf-1-alpha', stage: 'settle', run: verifyClaims },
-  { name: 'departed-nodes', record: 'node-flaps@aisbf-3', stage: 'settle', run: withoutClaimsOnDeparted },
-];
+/** Turns a warning into an error if it explains the failure of a route that the cluster file declares. */
+const raiseSeverityForRoutes: PassFunction = (view, claims) => claims.map((claim) => withSeverityOfRoutes(view, claim));
+
+/** Reports the failed specs (a user's YAML tests) that no claim explains. */
+const addFailedSpecs: PassFunction = (view, claims) => [...claims, ...claimsForSpecs(view, explainedBy(claims))];
+
+/** Reports a failing provider for whose sake routes were skipped, if no claim explains those routes. */
+const addSkippedRoutes: PassFunction = (view, claims) => {
+  const causes = claims.map(({ finding, explains }) => ({ finding, cells: explains }));
+  // This set is slow to compute, and most runs skip no route, so it is passed as a function.
+  const explainedIds = () => new Set([...explainedBy(claims), ...missingResults(view, causes)]);
+  return [...claims, ...claimsForSkippedRoutes(view, explainedIds)];
+};
+
+/** Reports the tests that passed only when they were repeated. */
+const addFlakyTests: PassFunction = (view, claims) => [...claims, ...claimsForFlakyTests(view, claims)];
+
+/** All passes, in the order in which they run. */
+export const PASSES: Passes = {
+  // The first stage picks among the claims of the rules, so that each failure has one explanation.
+  choose: [
+    { name: 'detach-cooldowns', run: detachUnrelatedCooldowns },
+    { name: 'choose-causes', run: chooseCauses },
+    { name: 'merge-by-source', run: mergeBySource },
+    { name: 'common-cause', run: replaceWithCommonCause },
+    { name: 'exceeded-limits', run: addExceededLimits },
+  ],
+  // The second stage explains the remaining failures by statistics.
+  locate: [
+    { name: 'correlations', run: addCorrelations },
+    { name: 'slow-chats', run: mergeEquallySlowChats },
+    { name: 'near-timeouts', run: mergeTimeoutsIfAllChatsAreSlow },
+    { name: 'route-severity', run: raiseSeverityForRoutes },
+  ],
+  // The third stage completes the list, and then corrects it.
+  settle: [
+    // These account for failed specs, and for tests that were skipped or flaky.
+    { name: 'attach-specs', run: attachSpecsToClaims },
+    { name: 'failed-specs', run: addFailedSpecs },
+    { name: 'skipped-routes', run: addSkippedRoutes },
+    { name: 'flaky-tests', run: addFlakyTests },
+
+    // These move the blame if the run does not support it. A setting that differs exactly where requests fail is proof even with
+    // few requests, so `what-works` comes before the two passes that demand enough requests to rule out chance.
+    { name: 'what-works', run: preferWhatWorks },
+    { name: 'provider-controls', run: requireControlsForProviders },
+    { name: 'spec-controls', run: requireControlsForSpecs },
+    { name: 'balancer-timeouts', run: blameSilentNodesBehindBalancer },
+    { name: 'stalled-store', run: groupDelaysUnderStore },
+    { name: 'node-timeouts', run: decideNodeTimeouts },
+    { name: 'queued-chats', run: groupQueuedChatsUnderProvider },
+    { name: 'stale-nodes', run: blameNodesIfStoresDisagree },
+    { name: 'stale-refusals', run: markStaleRefusals },
+
+    // These report one cause as one finding, together with its effects.
+    { name: 'provider-effects', run: groupSymptomsUnderProvider },
+    { name: 'own-cooldowns', run: groupCooldownUnderItsCause },
+    { name: 'neighbour-cooldowns', run: groupRefusalsUnderNeighbour },
+    { name: 'tied-correlations', run: groupTiesUnderKnownFault },
+    { name: 'unsent-specs', run: attachUnsentSpecs },
+    { name: 'merge-equal', run: mergeEqualClaims },
+
+    // These drop the claims that the run contradicts, and those against nodes that have left the cluster meanwhile.
+    { name: 'verify', run: verifyClaims },
+    { name: 'departed-nodes', run: withoutClaimsOnDeparted },
+  ],
+};

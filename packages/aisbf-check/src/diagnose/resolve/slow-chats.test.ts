@@ -19,11 +19,11 @@ const processListWithSlowWrite = (satisfied: boolean): Edit =>
   });
 
 it.each([
-  [60_000, false, ['every-node-slow: everything *'], ['error']],
-  [60_000, true, ['database-slow: store mysql'], ['error']],
-  [1200, true, ['database-slow: store mysql'], ['warning']],
-  [1200, false, [], []],
-])('all chats take %i ms, and MySQL shows a slow write: %s', (ms, hasSlowWrite, names, severities) => {
+  { ms: 60_000, hasSlowWrite: false, names: ['every-node-slow: everything *'], severities: ['error'] },
+  { ms: 60_000, hasSlowWrite: true, names: ['database-slow: store mysql'], severities: ['error'] },
+  { ms: 1200, hasSlowWrite: true, names: ['database-slow: store mysql'], severities: ['warning'] },
+  { ms: 1200, hasSlowWrite: false, names: [], severities: [] },
+])('all chats take $ms ms, and MySQL shows a slow write: $hasSlowWrite', ({ ms, hasSlowWrite, names, severities }) => {
   const { findings } = diagnosedRerun({ edits: [chatsTaking(ms), processListWithSlowWrite(hasSlowWrite)] });
   expect(named(findings)).toEqual(names);
   expect(findings.map(({ severity }) => severity)).toEqual(severities);
@@ -36,15 +36,18 @@ it('accuses no provider that is only just late while all others are almost as sl
 });
 
 it.each([
-  [2, false, ['database-slow: store mysql']],
-  [1, false, []],
-  [2, true, []],
-])('the process list shows nothing, and a usage row is %i s old; it was there before the chat: %s', (seconds, wasThere, names) => {
-  const read = (hasRow: boolean): Outcome => ({ kind: 'answered', answer: { kind: 'sql', rows: hasRow ? [{ seconds }] : [] } });
-  const meanwhile = [false, true].map((satisfied) => ({ outcome: read(satisfied), satisfied, atMs: 0 }));
-  const usageRow = instead(({ key }) => key.includes('slow writes during a chat'), {
-    kind: 'answered',
-    answer: { kind: 'bracket', before: [read(wasThere)], stimuli: [], meanwhile, after: [], problems: [] },
-  });
-  expect(named(diagnosedRerun({ edits: [chatsTaking(2200), usageRow] }).findings)).toEqual(names);
-});
+  { seconds: 2, wasThere: false, names: ['database-slow: store mysql'] },
+  { seconds: 1, wasThere: false, names: [] },
+  { seconds: 2, wasThere: true, names: [] },
+])(
+  'the process list shows nothing, and a usage row is $seconds s old; it was there before the chat: $wasThere',
+  ({ seconds, wasThere, names }) => {
+    const read = (hasRow: boolean): Outcome => ({ kind: 'answered', answer: { kind: 'sql', rows: hasRow ? [{ seconds }] : [] } });
+    const meanwhile = [false, true].map((satisfied) => ({ outcome: read(satisfied), satisfied, atMs: 0 }));
+    const usageRow = instead(({ key }) => key.includes('slow writes during a chat'), {
+      kind: 'answered',
+      answer: { kind: 'bracket', before: [read(wasThere)], stimuli: [], meanwhile, after: [], problems: [] },
+    });
+    expect(named(diagnosedRerun({ edits: [chatsTaking(2200), usageRow] }).findings)).toEqual(names);
+  },
+);

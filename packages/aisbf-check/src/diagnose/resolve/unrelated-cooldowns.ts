@@ -1,30 +1,30 @@
+import { intersection } from 'es-toolkit';
 import { casesWithIds, isFailedCase, providersOf } from '../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { JudgedCase } from '../../judge/run-view.js';
 import { isProviderCode } from '../facts/controls.js';
 import { isBlockedByCooldown } from '../locate/cases/observations.js';
 import type { Claim } from '../rule.js';
-
-/** True if a call to one of these providers failed in a way that puts the provider into cooldown. */
-const causesCooldown = (testCase: JudgedCase, providers: readonly string[]): boolean =>
-  isFailedCase(testCase) && isProviderCode(testCase.verdict.code) && providersOf(testCase).some((provider) => providers.includes(provider));
+import { explainedBy, type PassFunction } from './claim-helpers.js';
 
 /**
- * Removes unrelated cooldowns from the claims that explain failures. A test case in cooldown is removed from a claim if both hold:
- * - The claim explains no failed call to the provider of that test case.
- * - Another claim also lists the test case, and that other claim lists no failed test case.
+ * Keeps a claim (proposed finding) from hiding a cooldown that it did not cause. After failed calls, AISBF stops calling a provider for
+ * a while (a cooldown), which leaves tests inconclusive. A claim about a cooldown has no failed test, and is reported only if no claim with
+ * failures explains its tests. This pass takes those tests away from the claims that have no failed call to that provider.
+ * @example `aisbf-1` has `alpha` in cooldown, and a table in MySQL is unreadable. If the claim against MySQL also lists the inconclusive
+ * chats with `alpha`, it loses them, so that both problems are reported.
  */
-export function detachUnrelatedCooldowns(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const cooldownIds = new Set(view.cells.filter(isBlockedByCooldown).map(({ id }) => id));
-  if (cooldownIds.size === 0) return claims;
-  const casesByClaim = claims.map((claim) => casesWithIds(view, claim.explains));
-  const casesOfFailureFreeClaims = casesByClaim.filter((cases) => !cases.some(isFailedCase)).flat();
-  const idsExplainedElsewhere = new Set(casesOfFailureFreeClaims.map(({ id }) => id));
-  return claims.map((claim, index) => {
-    const cases = casesByClaim[index] ?? [];
-    if (!cases.some(isFailedCase)) return claim;
-    const isCausedByClaim = (cooldown: JudgedCase): boolean => cases.some((other) => causesCooldown(other, providersOf(cooldown)));
-    const removableCooldowns = cases.filter(({ id }) => cooldownIds.has(id) && idsExplainedElsewhere.has(id));
-    const unrelatedIds = new Set(removableCooldowns.filter((cooldown) => !isCausedByClaim(cooldown)).map(({ id }) => id));
-    return unrelatedIds.size === 0 ? claim : { ...claim, explains: claim.explains.filter((id) => !unrelatedIds.has(id)) };
+export const detachUnrelatedCooldowns: PassFunction = (view, claims) => {
+  if (!view.cells.some(isBlockedByCooldown)) return claims;
+  const hasFailures = (claim: Claim): boolean => casesWithIds(view, claim.explains).some(isFailedCase);
+  const idsWithOwnClaim = explainedBy(claims.filter((claim) => !hasFailures(claim)));
+  return claims.map((claim) => {
+    const cases = casesWithIds(view, claim.explains);
+    const failures = cases.filter(isFailedCase);
+    if (failures.length === 0) return claim;
+    const providersWithFailedCalls = failures.filter(({ verdict }) => isProviderCode(verdict.code)).flatMap(providersOf);
+    const isUnrelated = (testCase: JudgedCase): boolean => intersection(providersOf(testCase), providersWithFailedCalls).length === 0;
+    const casesInCooldown = cases.filter((testCase) => isBlockedByCooldown(testCase) && idsWithOwnClaim.has(testCase.id));
+    const detachedIds = new Set(casesInCooldown.filter(isUnrelated).map(({ id }) => id));
+    return detachedIds.size === 0 ? claim : { ...claim, explains: claim.explains.filter((id) => !detachedIds.has(id)) };
   });
-}
+};

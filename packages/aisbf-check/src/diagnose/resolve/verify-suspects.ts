@@ -1,149 +1,136 @@
-import { intersection, isEqual, isSubset, partition } from 'es-toolkit';
+import { intersection, isEqual, partition } from 'es-toolkit';
 import { httpResponseOf } from '../../contracts/http-response.js';
-import {
-  casesOfCheck,
-  casesWithIds,
-  dataStrings,
-  failedWith,
-  isFailedCase,
-  isPassedCase,
-  providersOf,
-  unique,
-} from '../../judge/result-queries.js';
+import { casesWithIds, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import type { FactorName } from '../../model/finding.js';
+import type { CaseId } from '../../model/case-id.js';
 import { isSkippedForProvider } from '../claims/declared-routes.js';
 import { chatsOf, decisiveChat, reachableProvidersOf } from '../facts/chats.js';
-import { caseKeyBy, fieldsIndependentOf, levelsOf } from '../facts/factors.js';
+import { levelsOf } from '../facts/factors.js';
 import { timedOut } from '../facts/node-states.js';
 import { directCallsToProvider, isCompleted } from '../facts/provider-calls.js';
 import { isOnUnknownNode } from '../facts/spec-cases.js';
 import type { Claim } from '../rule.js';
-import { suspectsOf } from './claim-helpers.js';
+import { evidenceIdsOf, hasSuspect, suspectsOf } from './claim-helpers.js';
+import {
+  type Blame,
+  comparablePasses,
+  componentsAtFault,
+  failsNoMoreThanOthers,
+  VERIFIED_KINDS,
+  type VerifiedKind,
+} from './verify-rates.js';
 
-/** The kinds of suspect that have controls. Every request may need a store or a setting. */
-export const COMPARED_KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const satisfies readonly FactorName[];
+/** Each of these is a sufficient reason to clear the suspects. */
+const REFUTATIONS = [failsNoMoreThanOthers, failsMostlyWithoutSuspects, failsOnlyOnSomePaths, isOtherProviderFailing, hasNoFailedChat];
 
-type Kind = (typeof COMPARED_KINDS)[number];
-
-export const isComparison = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs', 'differs-no-majority');
-
-/** The failures of a claim, and what it blames for them. */
-interface Blame {
-  readonly view: RunView;
-  readonly claim: Claim;
-  readonly kind: Kind;
-  readonly suspects: readonly string[];
-  readonly failures: readonly JudgedCase[];
-}
-
-/** A comparison fails on the minority, and either side of it may be the wrong one. */
-function blamedBy({ kind, suspects }: Blame, failure: JudgedCase): readonly string[] {
-  const otherSide = kind === 'node' && isComparison(failure) ? dataStrings(failure, 'comparedWith') : [];
-  const own = levelsOf(failure, kind);
-  return otherSide.length > 0 && isSubset(suspects, otherSide) && intersection(own, suspects).length === 0 ? otherSide : own;
-}
-
-/** Returns the passed test cases that differ from one of these failures only in a component of this kind. */
-function passesLike(view: RunView, failures: readonly JudgedCase[], kind: Kind): readonly JudgedCase[] {
-  const fields = fieldsIndependentOf([{ factor: kind, level: '' }]);
-  const keys = new Set(failures.map(({ cell }) => caseKeyBy(fields, cell)));
-  return unique(failures.map(({ cell }) => cell.check))
-    .flatMap((check) => casesOfCheck(view, check))
-    .filter((testCase) => isPassedCase(testCase) && keys.has(caseKeyBy(fields, testCase.cell)));
-}
-
-/** True if one of the suspects has no greater share of these failures than the other components of its kind. */
-function hasSuspectLikeControls(blame: Blame): boolean {
-  const { view, kind, suspects } = blame;
-  const failures = blame.failures.filter((failure) => blamedBy(blame, failure).length > 0);
-  const failed = failures.map((failure) => blamedBy(blame, failure));
-  const passed = passesLike(view, failures, kind).map((testCase) => levelsOf(testCase, kind));
-  const rateOf = (isCounted: (levels: readonly string[]) => boolean): number => {
-    const count = failed.filter(isCounted).length;
-    return count === 0 ? 0 : count / (count + passed.filter(isCounted).length);
-  };
-  const ofControls = rateOf((levels) => levels.length > 0 && !levels.some((level) => suspects.includes(level)));
-  const isLikeControls = (suspect: string): boolean => {
-    const isOfSuspect = (levels: readonly string[]): boolean => levels.includes(suspect);
-    return rateOf(isOfSuspect) <= ofControls && (ofControls > 0 || passed.some(isOfSuspect));
-  };
-  // Some routes with the same broken member may still work, because they have spares.
-  return kind === 'route' ? suspects.every(isLikeControls) : suspects.some(isLikeControls);
-}
-
-/** A test through the balancer has no node, but its responses or side probes may name one. */
-function nodesBehindBalancer(view: RunView, { cell, verdict }: JudgedCase): readonly string[] {
-  return (cell.entry === 'balancer' ? verdict.evidence : []).flatMap((key) => {
-    const observation = view.seen.get(key);
-    const { status = 0, servedBy } = httpResponseOf(observation) ?? {};
-    return [...(observation?.sideProbe?.silentNodes ?? []), ...(status >= 500 && servedBy?.node !== undefined ? [servedBy.node] : [])];
+/**
+ * True if the run clears a node, token, route, provider or balancer that a claim (proposed finding) suspects.
+ * Each kind of suspect is tested separately, and one cleared kind refutes the claim.
+ * @example A claim says that `aisbf-3` cannot reach `beta`, but the same chats fail on all 3 nodes. That clears the node.
+ */
+export function hasRefutedSuspect(view: RunView, claim: Claim): boolean {
+  const suspectedKinds = VERIFIED_KINDS.filter((kind) => hasSuspect(claim, kind));
+  return suspectedKinds.some((kind) => {
+    const isClearedBy = (caseIds: readonly CaseId[]): boolean => {
+      const blame = { view, claim, kind, suspects: suspectsOf(claim, kind), failures: failuresAmong(view, caseIds) };
+      return REFUTATIONS.some((refutes) => refutes(blame));
+    };
+    // A cause may show in the claim's own evidence, or only once its effects are added. The suspects must be cleared in both.
+    return isClearedBy(evidenceIdsOf(claim)) && isClearedBy(claim.explains);
   });
 }
 
-/** True if most failures involve no suspect. A user's rule has no wording, and may know a link that the test cases do not show. */
-function failsWithoutSuspects(blame: Blame): boolean {
-  const { view, claim, kind, failures, suspects } = blame;
-  if (claim.wording === undefined || failures.length === 0) return false;
-  const [involved, others] = partition(failures, (failure) =>
-    [...blamedBy(blame, failure), ...(kind === 'node' ? nodesBehindBalancer(view, failure) : [])].some((level) => suspects.includes(level)),
-  );
-  const elsewhere = kind === 'node' ? others.filter((failure) => !isOnUnknownNode(failure)) : others;
-  return involved.length === 0 || involved.length < elsewhere.length;
+/** If no test failed, the inconclusive ones count, since a node's refusal leaves a test inconclusive. A skipped test never counts. */
+function failuresAmong(view: RunView, caseIds: readonly CaseId[]): readonly JudgedCase[] {
+  const cases = casesWithIds(view, caseIds);
+  const failed = cases.filter(isFailedCase);
+  return failed.length > 0 ? failed : cases.filter(({ verdict }) => verdict.status === 'unknown');
 }
 
-/** A provider may fail any call by chance, and a user's quota may run out at any moment. */
-function mayFailAnywhere(view: RunView, kind: Kind, failure: JudgedCase): boolean {
+/**
+ * True if most of the failures did not involve any suspect.
+ * @example A claim blames a route for a failed query to MySQL, which uses no route.
+ */
+function failsMostlyWithoutSuspects(blame: Blame): boolean {
+  const { view, claim, kind, failures, suspects } = blame;
+  // Only a user's own rule makes claims without `wording`. It may know of a dependency that the test cases do not show.
+  if (claim.wording === undefined || failures.length === 0) return false;
+  const [withSuspects, others] = partition(failures, (failure) => {
+    const hiddenNodes = kind === 'node' ? failingNodesBehindBalancer(view, failure) : [];
+    return intersection([...componentsAtFault(blame, failure), ...hiddenNodes], suspects).length > 0;
+  });
+  // A failure on an unknown node behind the balancer speaks neither for nor against a node.
+  const withoutSuspects = kind === 'node' ? others.filter((failure) => !isOnUnknownNode(failure)) : others;
+  return withSuspects.length === 0 || withSuspects.length < withoutSuspects.length;
+}
+
+/** For a test through the balancer, returns the nodes that sent it a server error, or did not respond to a `GET /` while it waited. */
+function failingNodesBehindBalancer(view: RunView, { cell, verdict }: JudgedCase): readonly string[] {
+  if (cell.entry !== 'balancer') return [];
+  return verdict.evidence.flatMap((requestKey) => {
+    const observation = view.seen.get(requestKey);
+    const silentNodes = observation?.sideProbe?.silentNodes ?? [];
+    const { status = 0, servedBy } = httpResponseOf(observation) ?? {};
+    return status >= 500 && servedBy?.node !== undefined ? [...silentNodes, servedBy.node] : silentNodes;
+  });
+}
+
+/**
+ * True if a suspected token, route or provider works on another path: on another node, or without the balancer. The path is then the
+ * better explanation, unless another token, route or provider has passed the same test.
+ * @example A claim blames the only token, which `aisbf-3` rejects, and which `aisbf-1` and `aisbf-2` accept.
+ */
+function failsOnlyOnSomePaths({ view, claim, kind, suspects, failures }: Blame): boolean {
+  const blamesPathAlready = hasSuspect(claim, 'node') || hasSuspect(claim, 'entry');
+  const areFailuresRepeatable = failures.every((failure) => isFailedCase(failure) && !mayFailAtRandom(view, kind, failure));
+  if (blamesPathAlready || !areFailuresRepeatable) return false;
+  const usesSuspect = (testCase: JudgedCase): boolean => intersection(levelsOf(testCase, kind), suspects).length > 0;
+  const passesWithoutSuspects = comparablePasses(view, failures, kind).some((testCase) => !usesSuspect(testCase));
+  if (passesWithoutSuspects) return false;
+
+  const doesOutcomeDependOn = (pathKind: 'node' | 'entry'): boolean => {
+    const failingPaths = failures.flatMap((failure) => levelsOf(failure, pathKind));
+    const passes = comparablePasses(view, failures, pathKind).filter(usesSuspect);
+    const passingPaths = passes.flatMap((testCase) => levelsOf(testCase, pathKind));
+    if (failingPaths.length === 0 || passingPaths.length === 0) return false;
+    return intersection(failingPaths, passingPaths).length === 0;
+  };
+  return doesOutcomeDependOn('node') || doesOutcomeDependOn('entry');
+}
+
+/** A user's quota may run out at any moment, and a provider may fail any call. A pass elsewhere then clears no suspect. */
+function mayFailAtRandom(view: RunView, kind: VerifiedKind, failure: JudgedCase): boolean {
   const chat = decisiveChat(view, failure);
   if (chat === undefined) return false;
   if (kind === 'identity') return chat.reading.meaning.code === 'tier-blocked';
   return timedOut(failure) || chat.reading.meaning.reachedProvider;
 }
 
-/** True if a token, route or provider has no passing control, and itself passes wherever the request takes another way. */
-function followsPathInstead({ view, claim, kind, suspects, failures }: Blame): boolean {
-  const paths = ['node', 'entry'] as const;
-  if (paths.some((path) => suspectsOf(claim, path).length > 0)) return false;
-  if (failures.some((failure) => !isFailedCase(failure) || mayFailAnywhere(view, kind, failure))) return false;
-  const hasSuspect = (testCase: JudgedCase): boolean => intersection(levelsOf(testCase, kind), suspects).length > 0;
-  const passesOnlyElsewhere = (path: Kind): boolean => {
-    const failing = unique(failures.flatMap((failure) => levelsOf(failure, path)));
-    const passing = passesLike(view, failures, path)
-      .filter(hasSuspect)
-      .flatMap((pass) => levelsOf(pass, path));
-    return failing.length > 0 && passing.length > 0 && intersection(failing, passing).length === 0;
-  };
-  return passesLike(view, failures, kind).every(hasSuspect) && paths.some(passesOnlyElsewhere);
-}
-
-/** A route may reach several providers. One whose own calls all completed is cleared if the calls to another member did not. */
-function followsOtherMember({ view, kind, suspects, failures }: Blame): boolean {
-  if (kind !== 'provider' || failures.some((failure) => mayFailAnywhere(view, kind, failure) && isFailedCase(failure))) return false;
+/**
+ * True if all calls to the suspected providers completed, and the failing route has another provider whose calls did not.
+ * @example A route over `alpha` and `beta` fails, and a claim blames `beta`. Direct chats complete with `beta`, and fail with `alpha`.
+ */
+function isOtherProviderFailing({ view, kind, suspects, failures }: Blame): boolean {
+  if (kind !== 'provider') return false;
+  if (failures.some((failure) => isFailedCase(failure) && mayFailAtRandom(view, kind, failure))) return false;
   const hasFailedCall = (provider: string): boolean =>
     chatsOf(view).some((chat) => chat.request.factors.provider === provider && !isCompleted(chat));
-  const isCleared = (provider: string): boolean => directCallsToProvider(view, provider).length > 0 && !hasFailedCall(provider);
-  const failing = unique(failures.flatMap(providersOf)).filter(hasFailedCall);
-  return failing.length > 0 && suspects.every(isCleared) && failures.every((failure) => !isEqual(providersOf(failure), suspects));
+  const isProvenToWork = (provider: string): boolean => directCallsToProvider(view, provider).length > 0 && !hasFailedCall(provider);
+  const failsWithSuspectsAlone = failures.some((failure) => isEqual(providersOf(failure), suspects));
+  if (failsWithSuspectsAlone || !suspects.every(isProvenToWork)) return false;
+  return unique(failures.flatMap(providersOf)).some(hasFailedCall);
 }
 
-/** A failed control chat is no test case, and keeps the tests behind it from being sent. Only such chats can then uphold a suspect. */
-function lacksFailedChat({ view, claim, kind, suspects, failures }: Blame): boolean {
-  if (failures.length > 0 || claim.standsAlone || !casesWithIds(view, claim.explains).some(isSkippedForProvider)) return false;
-  const failed = chatsOf(view).filter((chat) => !isCompleted(chat));
-  const levels = failed.flatMap((chat) => (kind === 'provider' ? reachableProvidersOf(chat) : chat.request.factors[kind]));
-  return intersection(levels, suspects).length === 0;
+/**
+ * After a chat with a provider has failed, the runner skips further tests to protect that provider. A claim may explain only such skipped
+ * tests. This is true if no failed chat involved the suspects of such a claim.
+ * @example Tests were skipped after a chat with `alpha` failed, and the claim blames `beta`, with which no chat failed.
+ */
+function hasNoFailedChat({ view, claim, kind, suspects, failures }: Blame): boolean {
+  // A claim that stands alone rests on what nodes report about themselves, and needs no failed request.
+  if (failures.length > 0 || claim.standsAlone) return false;
+  if (!casesWithIds(view, claim.explains).some(isSkippedForProvider)) return false;
+  const failedChats = chatsOf(view).filter((chat) => !isCompleted(chat));
+  const usedByFailedChats = failedChats.flatMap((chat) => (kind === 'provider' ? reachableProvidersOf(chat) : chat.request.factors[kind]));
+  return intersection(usedByFailedChats, suspects).length === 0;
 }
-
-const REFUTATIONS = [hasSuspectLikeControls, failsWithoutSuspects, followsPathInstead, followsOtherMember, lacksFailedChat];
-
-/** A cause may show in its own evidence or in its effects, so both must speak against it. */
-export const isRefutedByControls = (view: RunView, claim: Claim): boolean =>
-  COMPARED_KINDS.filter((kind) => suspectsOf(claim, kind).length > 0).some((kind) =>
-    [claim.restsOn ?? claim.explains, claim.explains].every((ids) => {
-      const cases = casesWithIds(view, ids);
-      // A node's refusal leaves a test inconclusive. A test that did not run is evidence of nothing.
-      const failures = cases.filter(cases.some(isFailedCase) ? isFailedCase : ({ verdict }) => verdict.status === 'unknown');
-      const blame = { view, claim, kind, suspects: suspectsOf(claim, kind), failures };
-      return REFUTATIONS.some((refutes) => refutes(blame));
-    }),
-  );

@@ -68,7 +68,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   );
   const failedOnlyOnce =
     failures.length === 1 && failingNodes.length === 1 && explains.filter(isFailedCase).length <= 1 && !wentIntoCooldown(view, provider);
-  // The pass `requireControls` takes the node out again, unless enough calls through the others completed.
+  // The pass `provider-controls` takes the node out again, unless enough calls through the others completed.
   const [suspectedNode] = failingNodes.length === 1 ? failingNodes : [];
   const providerOnly: readonly Suspect[] = [{ factor: 'provider', level: provider }];
   const linkSuspects = [...failingNodes.map(nodeSuspect), ...providerOnly];

@@ -1,5 +1,5 @@
 import { casesWithIds, plural, unique } from '../../../judge/result-queries.js';
-import type { RunView } from '../../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { STALLED_CHAT_MS } from '../../../patterns/standstills.js';
 import { chatsOf } from '../../facts/chats.js';
 import { timedOut } from '../../facts/node-states.js';
@@ -7,37 +7,45 @@ import { isCompleted } from '../../facts/provider-calls.js';
 import { specsUnsentAfterHang } from '../../facts/unsent-specs.js';
 import type { Claim } from '../../rule.js';
 import { involvesClaimSuspects } from '../../specs/claim-suspects.js';
-import { type PassFunction, suspectsOf, withFacts } from '../claim-helpers.js';
+import { evidenceIdsOf, hasSuspect, type PassFunction, suspectsOf, withFacts } from '../claim-helpers.js';
 
-const mayHangChats = (view: RunView, { finding, explains }: Claim): boolean =>
-  finding.severity !== 'warning' &&
-  (finding.id === 'every-chat-fails' ||
-    finding.culprits.some(({ factor, level }) => factor === 'provider' || (factor === 'store' && level === 'redis')) ||
-    casesWithIds(view, explains).some(timedOut));
-
-function redisHint(view: RunView, claim: Claim): readonly string[] {
-  const shortestMs = Math.min(
-    ...chatsOf(view)
-      .filter(isCompleted)
-      .map(({ tookMs }) => tookMs),
-  );
-  const mayBeRedis = view.ctx.cluster.redis === undefined && suspectsOf(claim, 'store').length === 0;
-  if (!mayBeRedis || shortestMs < STALLED_CHAT_MS || !Number.isFinite(shortestMs)) return [];
-  return [
-    `even the shortest chat took ${Math.round(shortestMs / 1000)} s, as happens when Redis is down; add "redis" to the cluster file to test that`,
-  ];
-}
-
-/** The specs that were not sent because chats hang go under the first error that can make them hang. */
+/**
+ * Once chats hang, the runner stops sending the tests of specs (a user's YAML tests). This pass gives each unsent test to the first claim
+ * (proposed finding) that can make chats hang, and whose suspects the test would have used.
+ * @example Chats hang on all 3 nodes, and 20 specs are not sent to them. The claim that every chat fails then explains those tests, and
+ * says "chats hang, so 60 tests went unsent".
+ */
 export const attachUnsentSpecs: PassFunction = (view, claims) => {
-  const unsent = new Set(specsUnsentAfterHang(view));
-  if (unsent.size === 0) return claims;
+  const unassigned = new Set(specsUnsentAfterHang(view));
+  if (unassigned.size === 0) return claims;
   return claims.map((claim) => {
-    const added = mayHangChats(view, claim) ? [...unsent].filter((test) => involvesClaimSuspects(view, test, claim)) : [];
-    if (added.length === 0) return claim;
-    for (const test of added) unsent.delete(test);
-    const explains = unique([...claim.explains, ...added.map(({ id }) => id)]);
-    const fact = `chats hang, so ${plural(added.length, 'test')} could not be sent`;
-    return withFacts({ ...claim, explains, restsOn: claim.restsOn ?? claim.explains }, fact, ...redisHint(view, claim));
+    if (!mayHangChats(view, claim)) return claim;
+    const tests = [...unassigned].filter((test) => involvesClaimSuspects(view, test, claim));
+    for (const test of tests) unassigned.delete(test);
+    return tests.length === 0 ? claim : withUnsentTests(view, claim, tests);
   });
 };
+
+function mayHangChats(view: RunView, claim: Claim): boolean {
+  if (claim.finding.severity === 'warning') return false;
+  if (claim.finding.id === 'every-chat-fails') return true;
+  const blamesWhatChatsWaitFor = hasSuspect(claim, 'provider') || suspectsOf(claim, 'store').includes('redis');
+  return blamesWhatChatsWaitFor || casesWithIds(view, claim.explains).some(timedOut);
+}
+
+function withUnsentTests(view: RunView, claim: Claim, tests: readonly JudgedCase[]): Claim {
+  const explains = unique([...claim.explains, ...tests.map(({ id }) => id)]);
+  // The unsent tests are effects, so the evidence of the claim (`restsOn`) stays as it was.
+  const extended = { ...claim, explains, restsOn: evidenceIdsOf(claim) };
+  return withFacts(extended, `chats hang, so ${plural(tests.length, 'test')} went unsent`, ...redisHint(view, claim));
+}
+
+/** Without Redis, an AISBF node takes over 10 s for every chat. If the run looks like that and could not test Redis, the evidence says so. */
+function redisHint(view: RunView, claim: Claim): readonly string[] {
+  const isRedisInClusterFile = view.ctx.cluster.redis !== undefined;
+  if (isRedisInClusterFile || hasSuspect(claim, 'store')) return [];
+  const completedChats = chatsOf(view).filter(isCompleted);
+  const shortestMs = Math.min(...completedChats.map(({ tookMs }) => tookMs));
+  if (completedChats.length === 0 || shortestMs < STALLED_CHAT_MS) return [];
+  return [`even the shortest chat took ${Math.round(shortestMs / 1000)} s, as on nodes whose Redis is down; add redis: to test that`];
+}

@@ -1,0 +1,78 @@
+import type { Exchange } from '../../../contracts/exchange.js';
+import { failedWith, plural, unique } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import type { Suspect } from '../../../model/finding.js';
+import { makeClaim } from '../../claims/make-claim.js';
+import type { NamedFinding } from '../../claims/named-finding.js';
+import { nodeOfChat } from '../../facts/chats.js';
+import { wentIntoCooldown } from '../../facts/controls.js';
+import { providerSuspect } from '../../facts/suspects.js';
+import { suspectsLocationPhrase } from '../../phrases/counts-sentence.js';
+import { uncachedChatCommand } from '../../phrases/follow-up.js';
+import type { Claim } from '../../rule.js';
+import { explainedBy, failuresOf, highestSeverity } from '../claim-helpers.js';
+import type { ComparedCalls } from './compared-calls.js';
+
+/**
+ * Builds the claim (proposed finding) that a provider fails some calls. It replaces claims that blamed a node, a token or the balancer
+ * for those calls without enough evidence. If no call failed elsewhere, their suspects remain as an alternative (a rival).
+ * @example 1 call to `beta` failed through `aisbf-3`, and 21 passed through all 3 nodes. The claim blames `beta`, and its evidence says
+ * "there were too few calls to tell whether it fails only on aisbf-3".
+ */
+export function claimAgainstProvider(
+  view: RunView,
+  provider: string,
+  formerClaims: readonly Claim[],
+  formerSuspects: readonly Suspect[],
+  calls: ComparedCalls,
+): Claim {
+  const failures = formerClaims.flatMap((claim) => failuresOf(view, claim));
+  const failedCalls = [...calls.atSuspects.failed, ...calls.elsewhere.failed];
+  const passedCalls = [...calls.atSuspects.passed, ...calls.elsewhere.passed];
+  const passes = passedCalls.length === 0 ? 'none passed' : `${passedCalls.length} passed through ${nodeNamesOf(passedCalls)}`;
+  const facts = [`${plural(failedCalls.length, 'call')} to ${provider} failed through ${nodeNamesOf(failedCalls)}, and ${passes}`];
+  const areSuspectsRuledOut = calls.elsewhere.failed.length > 0;
+  if (!areSuspectsRuledOut) facts.push(`there were too few calls to tell whether it fails only ${suspectsLocationPhrase(formerSuspects)}`);
+  const claim = makeClaim('controls', {
+    finding: showsMixedResults(calls)
+      ? intermittentFinding(failures, failedCalls.length, wentIntoCooldown(view, provider))
+      : notComparedFinding(formerSuspects),
+    suspects: [providerSuspect(provider)],
+    facts,
+    next: failedCalls[0] && uncachedChatCommand(view, failedCalls[0].request),
+    explains: [],
+    comparedWith: 'same-checks',
+    ...(!areSuspectsRuledOut && { attribution: 'ambiguous', rivals: [[...formerSuspects, providerSuspect(provider)]] }),
+  });
+  return { ...claim, explains: [...explainedBy(formerClaims)], finding: { ...claim.finding, severity: highestSeverity(formerClaims) } };
+}
+
+const nodeNamesOf = (chats: readonly Exchange[]): string =>
+  unique(chats.map((chat) => nodeOfChat(chat) ?? 'the balancer'))
+    .toSorted()
+    .join(', ');
+
+/** True if calls both failed and passed on one side of the comparison. Only that shows that the provider is intermittent. */
+function showsMixedResults({ atSuspects, elsewhere }: ComparedCalls): boolean {
+  // The suspects always have a failed call, or they would not have been suspected.
+  if (atSuspects.passed.length > 0) return true;
+  return elsewhere.failed.length > 0 && elsewhere.passed.length > 0;
+}
+
+/** Chooses the wording: the provider is sometimes slow, is sometimes expensive, failed once, or (by default) fails some calls. */
+function intermittentFinding(failures: readonly JudgedCase[], failedCallCount: number, isInCooldown: boolean): NamedFinding {
+  const id = 'provider-intermittent';
+  const allFailedWith = (code: 'too-slow' | 'too-expensive'): boolean =>
+    failures.length > 0 && failures.every((failure) => failedWith(failure, code));
+  if (allFailedWith('too-slow')) return { id, variant: 'slow' };
+  if (allFailedWith('too-expensive')) return { id, variant: 'expensive' };
+  // AISBF pauses a provider (a cooldown) only after several failed calls, even if this run saw just one.
+  const hasFailedOnce = failedCallCount === 1 && !isInCooldown;
+  return { id, variant: hasFailedOnce ? 'once' : undefined };
+}
+
+/** Its title reads "Calls to provider beta failed; nodes could not be compared". */
+function notComparedFinding(suspects: readonly Suspect[]): NamedFinding {
+  const compared = suspects.some(({ factor }) => factor === 'identity') ? 'tokens' : 'nodes';
+  return { id: 'provider-intermittent', variant: 'not-compared', values: { compared, where: suspectsLocationPhrase(suspects) } };
+}

@@ -1,0 +1,44 @@
+import type { Member } from '../../../contracts/contract.js';
+import type { Exchange } from '../../../contracts/exchange.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { rotationsOfChat } from '../../facts/chat-members.js';
+import { chatsOf, isProviderError } from '../../facts/chats.js';
+import { isCompleted } from '../../facts/provider-calls.js';
+import { neverCompletes, possibleRespondersOf } from '../../facts/responding-providers.js';
+import { failedAssertionOf } from '../../specs/wrong-replies.js';
+
+/** True if the provider had returned an error to another chat before this chat was sent. */
+export function hasFailedBefore(view: RunView, provider: string, chat: Exchange): boolean {
+  const isErrorOfProvider = (other: Exchange): boolean => isProviderError(other) && possibleRespondersOf(view, other).join() === provider;
+  return chatsOf(view).some((other) => other.toMs <= chat.fromMs && isErrorOfProvider(other));
+}
+
+/**
+ * True if a test failed on the response of a fallback provider, which was called only because the preferred `provider` was failing.
+ * A rotation is an AISBF route over several providers. It prefers the one with the highest weight, and fails over to the others.
+ * @param chat the chat on which the test failed
+ * @example A rotation gives `beta` the weight 3 and `gamma` the weight 1. After `beta` has returned an error, `gamma` responds to
+ * a chat, and its answer fails the test. The result is true for `beta`.
+ */
+export function wasServedByFallback(view: RunView, failure: JudgedCase, chat: Exchange, provider: string): boolean {
+  const isResponseOfProvider = isCompleted(chat) || isProviderError(chat);
+  if (!isResponseOfProvider) return false;
+  const isPreferredFailing = neverCompletes(view, provider) || hasFailedBefore(view, provider, chat);
+  if (!isPreferredFailing) return false;
+
+  // A spec (a user's YAML test) may state which provider must serve the chat. That preference needs no weights.
+  const assertion = failedAssertionOf(view, failure);
+  if (assertion?.kind === 'servedBy' || assertion?.kind === 'answeredBy') return assertion.providers.includes(provider);
+
+  const respondingProviders = possibleRespondersOf(view, chat);
+  return rotationsOfChat(view, chat).some((members) => {
+    const fallbackWeight = highestWeight(members, respondingProviders);
+    return Number.isFinite(fallbackWeight) && highestWeight(members, [provider]) > fallbackWeight;
+  });
+}
+
+/** Returns `-Infinity` if none of the providers is a member of the rotation. */
+function highestWeight(members: readonly Member[], providers: readonly string[]): number {
+  const matching = members.filter(({ provider }) => providers.includes(provider));
+  return Math.max(...matching.map(({ weight = 1 }) => weight));
+}

@@ -1,0 +1,55 @@
+import { casesWithIds, isFailedCase } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { decisiveChat } from '../../facts/chats.js';
+import { isCooldownRefusalOf, type OwnCooldown, ownCooldownsOf } from '../../facts/own-cooldowns.js';
+import type { Claim } from '../../rule.js';
+import { isSpecClaim } from '../../specs/spec-claims.js';
+import { groupUnderCause, passOverEachClaim, suspectsOf } from '../claim-helpers.js';
+import { wasServedByFallback } from './failover.js';
+
+/**
+ * Reports the effects of a cooldown as part of the fault that started it. After failed calls, AISBF stops calling a provider for a while
+ * (a cooldown). The nodes share that state, so a fault of one node makes all nodes refuse the provider.
+ * @example Every chat fails on `aisbf-3`, and the run's own chats there start a cooldown of `beta`. Then `aisbf-2` refuses the routes that
+ * need `beta`. The claim (proposed finding) against `aisbf-2` becomes part of the claim against `aisbf-3`.
+ */
+export const groupCooldownUnderItsCause = passOverEachClaim((view, claims, effect) => {
+  const cooldowns = cooldownsThatExplain(view, effect);
+  const startedOneOfThem = (claim: Claim): boolean => cooldowns.some((cooldown) => explainsStartOf(claim, cooldown));
+  const cause = claims.find(startedOneOfThem);
+  // A claim that explains the start of the cooldown is a cause itself.
+  if (cause === undefined || startedOneOfThem(effect)) return claims;
+  return groupUnderCause(claims, cause, [effect], 'later chats met the cooldown that this started');
+});
+
+/** True if the claim says that some or all nodes refuse to call a provider. */
+export const isAboutRefusedProvider = ({ finding }: Claim): boolean =>
+  finding.id === 'node-disabled-provider' || finding.id === 'provider-unavailable';
+
+/** Returns the cooldowns that this run started and that explain the claim. Returns none if they leave one of its failures unexplained. */
+function cooldownsThatExplain(view: RunView, claim: Claim): readonly OwnCooldown[] {
+  const cooldowns = ownCooldownsOf(view);
+  if (cooldowns.length === 0) return [];
+  if (isAboutRefusedProvider(claim)) return cooldowns.filter(({ provider }) => suspectsOf(claim, 'provider').includes(provider));
+  const failures = casesWithIds(view, claim.explains).filter(isFailedCase);
+  const cooldownsByFailure = failures.map((failure) => cooldowns.filter((cooldown) => failedBecauseOf(view, failure, cooldown)));
+  return cooldownsByFailure.every(({ length }) => length > 0) ? cooldownsByFailure.flat() : [];
+}
+
+/** True if the test's chat ended after the cooldown began, and was refused or served by a fallback provider. */
+function failedBecauseOf(view: RunView, failure: JudgedCase, { provider, fromMs }: OwnCooldown): boolean {
+  const chat = decisiveChat(view, failure);
+  if (chat === undefined || chat.toMs <= fromMs) return false;
+  return isCooldownRefusalOf(provider, chat) || wasServedByFallback(view, failure, chat, provider);
+}
+
+/** True if the claim blames the node or the provider of the chat that started the cooldown, or the link between the two. */
+function explainsStartOf(claim: Claim, { node = '', provider }: OwnCooldown): boolean {
+  if (isAboutRefusedProvider(claim) || isSpecClaim(claim)) return false;
+  const suspectedNodes = suspectsOf(claim, 'node');
+  const suspectedProviders = suspectsOf(claim, 'provider');
+  if (suspectedNodes.length === 0 && suspectedProviders.length === 0) return false;
+  const fitsNode = suspectedNodes.length === 0 || suspectedNodes.includes(node);
+  const fitsProvider = suspectedProviders.length === 0 || suspectedProviders.includes(provider);
+  return fitsNode && fitsProvider;
+}

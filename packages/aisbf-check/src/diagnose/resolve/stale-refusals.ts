@@ -1,0 +1,39 @@
+import { saysDisabled, whyDisabled } from '../../engine/chat/disabled-providers.js';
+import type { RunView } from '../../judge/run-view.js';
+import { makeClaim } from '../claims/make-claim.js';
+import { directCallsToProvider } from '../facts/provider-calls.js';
+import type { Claim } from '../rule.js';
+import { type PassFunction, suspectsOf } from './claim-helpers.js';
+
+/**
+ * Rewords the claim (proposed finding) that all nodes refuse a provider, if neither store gives them a reason. AISBF keeps manual switches
+ * and usage limits in MySQL, and the pause after failed calls (a cooldown) in Redis. Without any of these, the nodes hold an old state.
+ * @example Every node says that `beta` is disabled, but MySQL has no row for it, and Redis no key. The title becomes
+ * "Nodes refuse provider beta, which no store disables", and the advice is to restart a node.
+ */
+export const markStaleRefusals: PassFunction = (view, claims) =>
+  claims.map((claim) => {
+    if (claim.finding.id !== 'provider-unavailable') return claim;
+    const [provider] = suspectsOf(claim, 'provider');
+    return provider !== undefined && doStoresContradictRefusal(view, provider) ? asStaleRefusal(claim, provider) : claim;
+  });
+
+/** True if a node refused the provider as disabled, and the run read the stores and found no such entry. */
+function doStoresContradictRefusal(view: RunView, provider: string): boolean {
+  const refusal = directCallsToProvider(view, provider).find(({ reading }) => saysDisabled(reading.meaning));
+  if (refusal === undefined) return false;
+  return whyDisabled(view.ctx, refusal.request, refusal.reading.meaning, view.seen).isDeniedByStores === true;
+}
+
+/** Only the wording and the evidence change. The suspects, the severity and the explained test cases stay. */
+function asStaleRefusal(claim: Claim, provider: string): Claim {
+  const { culprits, facts, next, severity } = claim.finding;
+  const { wording, finding } = makeClaim(claim.rule, {
+    finding: { id: 'provider-unavailable', variant: 'not-in-stores' },
+    suspects: culprits,
+    facts: [...facts, `neither MySQL nor Redis holds a switch, usage limit or cooldown for ${provider}`],
+    next,
+    explains: [],
+  });
+  return { ...claim, ...(wording && { wording }), finding: { ...finding, severity } };
+}

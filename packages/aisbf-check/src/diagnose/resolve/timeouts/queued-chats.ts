@@ -1,0 +1,43 @@
+import { intersection } from 'es-toolkit';
+import type { Exchange } from '../../../contracts/exchange.js';
+import type { RunView } from '../../../judge/run-view.js';
+import { decisiveChat, nodeOfChat, reachableProvidersOf } from '../../facts/chats.js';
+import { sentExchanges } from '../../facts/exchanges.js';
+import type { Claim } from '../../rule.js';
+import { failuresOf, groupUnderCause, passOverEachClaim, suspectsOf, suspectsOnly } from '../claim-helpers.js';
+import { failedChatsToSuspects, timedOutRequests } from './timed-out-requests.js';
+
+/**
+ * Blames a hanging provider for the chats that were queued behind a call to it. An AISBF node goes on waiting for a provider after its
+ * client has given up, and serves nothing else meanwhile. A chat that times out then says nothing about its own provider.
+ * @example A chat with `alpha` times out on `aisbf-1`. The node responds to nothing more, and the next chat, with `beta`, times out too.
+ * The claim (proposed finding) against `beta` becomes part of the claim against `alpha`.
+ */
+export const groupQueuedChatsUnderProvider = passOverEachClaim((view, claims, effect) => {
+  if (!suspectsOnly(effect, 'provider') && !suspectsOnly(effect, 'spec')) return claims;
+  const chatsOfFailures = failuresOf(view, effect).map((failure) => decisiveChat(view, failure));
+  const chats = [...chatsOfFailures, ...failedChatsToSuspects(view, effect)];
+  if (chats.length === 0 || !chats.every(isChatWithoutResponse)) return claims;
+  const blockedAllChats = (claim: Claim): boolean => chats.every((chat) => wasQueuedBehind(view, chat, suspectsOf(claim, 'provider')));
+  const cause = claims.find((claim) => claim !== effect && blockedAllChats(claim));
+  if (cause === undefined) return claims;
+  return groupUnderCause(claims, cause, [effect], 'other chats timed out on a node that had been silent since such a call');
+});
+
+const isChatWithoutResponse = (chat: Exchange | undefined): chat is Exchange => chat?.lost !== undefined;
+
+/** True if the chat timed out on a node that had sent no response since an earlier chat with one of these providers timed out there. */
+function wasQueuedBehind(view: RunView, chat: Exchange, providers: readonly string[]): boolean {
+  const node = nodeOfChat(chat);
+  const mayCallThoseProviders = intersection(reachableProvidersOf(chat), providers).length > 0;
+  if (node === undefined || mayCallThoseProviders) return false;
+  const requestsToNode = sentExchanges(view).filter((request) => nodeOfChat(request) === node);
+  const timeouts = intersection(requestsToNode, timedOutRequests(view));
+  if (!timeouts.includes(chat)) return false;
+
+  const responses = requestsToNode.filter(({ http }) => http !== undefined);
+  const hasRespondedSince = (sinceMs: number): boolean => responses.some(({ toMs }) => sinceMs < toMs && toMs < chat.toMs);
+  return timeouts
+    .filter(({ request }) => providers.includes(request.factors.provider ?? ''))
+    .some((blocker) => blocker.toMs <= chat.fromMs && !hasRespondedSince(blocker.toMs));
+}

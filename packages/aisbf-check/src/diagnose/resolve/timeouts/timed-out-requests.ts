@@ -1,0 +1,31 @@
+import type { Exchange } from '../../../contracts/exchange.js';
+import { wasGivenUp } from '../../../contracts/given-up.js';
+import type { RunView } from '../../../judge/run-view.js';
+import { chatsOf } from '../../facts/chats.js';
+import { sentExchanges } from '../../facts/exchanges.js';
+import { isCompleted } from '../../facts/provider-calls.js';
+import type { Claim } from '../../rule.js';
+import { suspectsOf } from '../claim-helpers.js';
+
+// A request that times out does not say where it waited, so any component on its path may seem to fail.
+// The passes in this folder move the blame to the component that it waited for.
+
+/**
+ * Returns the requests on which this tool or a gateway gave up waiting.
+ * @example A `504` from the balancer counts. A `502` does not, because a gateway also returns it for a node that is down.
+ */
+export const timedOutRequests = (view: RunView): readonly Exchange[] =>
+  sentExchanges(view).filter(({ request, http }) => {
+    const outcome = view.seen.get(request.key)?.outcome;
+    if (outcome === undefined || http?.status === 502) return false;
+    return wasGivenUp(request, outcome);
+  });
+
+/**
+ * Returns the failed chats that were addressed to the claim's suspected providers. Before a run tests a route, it sends such a chat to
+ * each of the route's providers. These chats belong to no test case, and may be all the evidence that a claim has.
+ */
+export function failedChatsToSuspects(view: RunView, claim: Claim): readonly Exchange[] {
+  const providers = suspectsOf(claim, 'provider');
+  return chatsOf(view).filter((chat) => providers.includes(chat.request.factors.provider ?? '') && !isCompleted(chat));
+}
