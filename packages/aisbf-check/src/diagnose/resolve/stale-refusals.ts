@@ -31,7 +31,7 @@ function asStaleRefusal(claim: Claim, provider: string): Claim {
   const { wording, finding } = makeClaim(claim.rule, {
     finding: { id: 'provider-unavailable', variant: 'not-in-stores' },
     suspects: culprits,
-    facts: [...facts, `neither MySQL nor Redis holds a switch, usage limit or cooldown for ${provider}`],
+    facts: [...facts, `neither MySQL nor Redis has a disable flag, usage limit or cooldown for ${provider}`],
     next,
     explains: [],
   });

@@ -109,6 +109,6 @@ function withStalledNodeAsRival(view: RunView, claim: Claim, { atSuspects, elsew
   const observation = view.seen.get(failedCall.request.key);
   const wasLostInStall = observation?.outcome.kind === 'unanswered' && showsStandstill(observation);
   if (node === undefined || !wasLostInStall) return claim;
-  const fact = `only one call was lost, and ${node} did not respond to GET / meanwhile: the node itself may have stalled`;
+  const fact = `only one call got no response, and ${node} did not respond to GET / meanwhile: the node itself may have stalled`;
   return withFacts(withRivals(claim, [...claim.finding.rivals, [nodeSuspect(node)]]), fact);
 }

@@ -19,7 +19,7 @@ export const groupRefusalsUnderNeighbour = passOverEachClaim((view, claims, effe
   const providers = suspectsOf(effect, 'provider');
   const cause = claims.find((claim) => showsNeighbourInOurPrefix(view, claim));
   if (cause === undefined || hasOwnReasonToRefuse(view, providers)) return claims;
-  const fact = `our nodes refuse ${joinAllNames(providers)}, although no call of this run failed there`;
+  const fact = `our nodes refuse to call ${joinAllNames(providers)}, although none of the calls in this run failed there`;
   return groupUnderCause(claims, cause, [effect], fact);
 });
 

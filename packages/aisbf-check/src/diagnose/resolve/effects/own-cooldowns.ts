@@ -19,7 +19,7 @@ export const groupCooldownUnderItsCause = passOverEachClaim((view, claims, effec
   const cause = claims.find(startedOneOfThem);
   // A claim that explains the start of the cooldown is a cause itself.
   if (cause === undefined || startedOneOfThem(effect)) return claims;
-  return groupUnderCause(claims, cause, [effect], 'later chats met the cooldown that this started');
+  return groupUnderCause(claims, cause, [effect], 'later chats ran into the cooldown that this failure started');
 });
 
 /** True if the claim says that some or all nodes refuse to call a provider. */

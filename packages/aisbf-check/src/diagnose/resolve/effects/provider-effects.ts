@@ -110,10 +110,10 @@ function describeEffects(view: RunView, cause: Claim, effect: Claim, failures: r
     const chat = decisiveChat(view, failure);
     if (chat === undefined) return [];
     const subject = failure.cell.route ?? `spec "${failure.cell.part}"`;
-    return `${subject} fails on the response from ${possibleRespondersOf(view, chat).join(' or ')}, which stood in for ${providers}`;
+    return `${subject} fails on the response from ${possibleRespondersOf(view, chat).join(' or ')}, which took over from ${providers}`;
   });
   const withoutReason = failuresBy('no-reason').length;
-  if (withoutReason > 0) facts.push(`${plural(withoutReason, 'more chat')} that may reach ${providers} failed without a reason`);
+  if (withoutReason > 0) facts.push(`${plural(withoutReason, 'more chat')} that may reach ${providers} failed without giving a reason`);
   const inCooldown = failuresBy('cooldown').length;
   if (inCooldown > 0) facts.push(`${plural(inCooldown, 'later chat')} failed because nodes then skipped ${providers}`);
   return unique(facts);

@@ -13,7 +13,7 @@ import { evidenceIdsOf, hasSuspect, type PassFunction, suspectsOf, withFacts } f
  * Once chats hang, the runner stops sending the tests of specs (a user's YAML tests). This pass gives each unsent test to the first claim
  * (proposed finding) that can make chats hang, and whose suspects the test would have used.
  * @example Chats hang on all 3 nodes, and 20 specs are not sent to them. The claim that every chat fails then explains those tests, and
- * says "chats hang, so 60 tests went unsent".
+ * says "chats hang, so 60 tests could not be sent".
  */
 export const attachUnsentSpecs: PassFunction = (view, claims) => {
   const unassigned = new Set(specsUnsentAfterHang(view));
@@ -37,7 +37,7 @@ function withUnsentTests(view: RunView, claim: Claim, tests: readonly JudgedCase
   const explains = unique([...claim.explains, ...tests.map(({ id }) => id)]);
   // The unsent tests are effects, so the evidence of the claim (`restsOn`) stays as it was.
   const extended = { ...claim, explains, restsOn: evidenceIdsOf(claim) };
-  return withFacts(extended, `chats hang, so ${plural(tests.length, 'test')} went unsent`, ...redisHint(view, claim));
+  return withFacts(extended, `chats hang, so ${plural(tests.length, 'test')} could not be sent`, ...redisHint(view, claim));
 }
 
 /** Without Redis, an AISBF node takes over 10 s for every chat. If the run looks like that and could not test Redis, the evidence says so. */
@@ -47,5 +47,7 @@ function redisHint(view: RunView, claim: Claim): readonly string[] {
   const completedChats = chatsOf(view).filter(isCompleted);
   const shortestMs = Math.min(...completedChats.map(({ tookMs }) => tookMs));
   if (completedChats.length === 0 || shortestMs < STALLED_CHAT_MS) return [];
-  return [`even the shortest chat took ${Math.round(shortestMs / 1000)} s, as on nodes whose Redis is down; add redis: to test that`];
+  return [
+    `even the shortest chat took ${Math.round(shortestMs / 1000)} s, as happens when Redis is down; add "redis" to the cluster file to test that`,
+  ];
 }

@@ -21,7 +21,7 @@ export const groupQueuedChatsUnderProvider = passOverEachClaim((view, claims, ef
   const blockedAllChats = (claim: Claim): boolean => chats.every((chat) => wasQueuedBehind(view, chat, suspectsOf(claim, 'provider')));
   const cause = claims.find((claim) => claim !== effect && blockedAllChats(claim));
   if (cause === undefined) return claims;
-  return groupUnderCause(claims, cause, [effect], 'other chats timed out on a node that had been silent since such a call');
+  return groupUnderCause(claims, cause, [effect], 'other chats timed out on a node that had not responded since one of these calls');
 });
 
 const isChatWithoutResponse = (chat: Exchange | undefined): chat is Exchange => chat?.lost !== undefined;
