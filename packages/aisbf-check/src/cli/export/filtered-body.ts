@@ -1,36 +1,49 @@
 import { parseJson } from '../../model/json-text.js';
 import type { WordFilter } from './word-filter.js';
 
-/** These properties hold prompts and completions, which may be private. */
+/** These properties hold prompts and completions, which are private even if they consist of allowed words. */
 const CHAT_TEXT_PROPERTIES = new Set(['content', 'reasoning', 'reasoning_content', 'arguments', 'text', 'refusal', 'input']);
 
-function filterValue(value: unknown, filter: WordFilter, property = ''): unknown {
-  if (typeof value === 'string') return CHAT_TEXT_PROPERTIES.has(property) && value !== '' ? filter.whole(value) : filter.text(value);
-  if (Array.isArray(value)) return value.map((item) => filterValue(item, filter, property));
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [filter.text(name), filterValue(item, filter, name)]));
+/** An empty chat text stays empty, because an empty answer is a symptom. */
+function filteredString(text: string, property: string, filter: WordFilter): string {
+  const isChatText = CHAT_TEXT_PROPERTIES.has(property) && text !== '';
+  return isChatText ? filter.whole(text) : filter.text(text);
 }
 
-function filterJson(text: string, filter: WordFilter): string | undefined {
+/** Filters the strings and the property names of a JSON value. `property` is the name of the nearest enclosing property. */
+function filteredValue(value: unknown, filter: WordFilter, property = ''): unknown {
+  if (typeof value === 'string') return filteredString(value, property, filter);
+  if (Array.isArray(value)) return value.map((item) => filteredValue(item, filter, property));
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [filter.text(name), filteredValue(item, filter, name)]));
+}
+
+function filteredJson(text: string, filter: WordFilter): string | undefined {
   try {
-    return JSON.stringify(filterValue(parseJson(text), filter));
+    return JSON.stringify(filteredValue(parseJson(text), filter));
   } catch {
     // The body is HTML or truncated JSON, so the caller filters it as text.
     return undefined;
   }
 }
 
+/** Splits a line of a stream of server-sent events, such as `data: {"id":1}`, into its prefix and its data. */
 const SSE_DATA_LINE = /^(data: ?)(.*)$/;
 
-function filterLine(text: string, filter: WordFilter): string {
-  const [, field, data] = SSE_DATA_LINE.exec(text) ?? [];
-  if (field === undefined || data === undefined) return filter.text(text);
-  return `${field}${filterJson(data, filter) ?? filter.text(data)}`;
+function filteredLine(line: string, filter: WordFilter): string {
+  const [, prefix, data] = SSE_DATA_LINE.exec(line) ?? [];
+  if (prefix === undefined || data === undefined) return filter.text(line);
+  return `${prefix}${filteredJson(data, filter) ?? filter.text(data)}`;
 }
 
-export const filteredBody = (body: string, filter: WordFilter): string =>
-  filterJson(body, filter) ??
-  body
-    .split('\n')
-    .map((text) => filterLine(text, filter))
-    .join('\n');
+/**
+ * Returns the body of a response for an export. JSON and streams keep their structure, so that checks can still read them. A prompt or an
+ * answer becomes one placeholder (`filter.whole`), and any other text loses only its addresses and unknown words (`filter.text`).
+ * @example `{"content":"Access denied","error":"Access denied for Erika"}` becomes `{"content":"x1","error":"Access denied for x2"}`.
+ */
+export function filteredBody(body: string, filter: WordFilter): string {
+  const json = filteredJson(body, filter);
+  if (json !== undefined) return json;
+  const lines = body.split('\n').map((line) => filteredLine(line, filter));
+  return lines.join('\n');
+}

@@ -11,15 +11,22 @@ import { exportRecord } from './export-record.js';
 import { publicWords } from './public-words.js';
 
 const OWNER_ONLY_MODE = 0o600;
+const OPTIONAL_EXTENSION = /(\.ndjson)?$/;
 
 export interface ExportOptions {
+  /** The file to write. */
   readonly out?: string;
+  /** The cluster file whose folder has the user's custom checks. */
   readonly cluster?: string;
 }
 
+/**
+ * Runs `aisbf-check export`: it writes an anonymised copy of a run record, and prints the path of that copy.
+ * @example `aisbf-check export run.ndjson` writes `run.export.ndjson`.
+ */
 export async function runExport(path: string, { out, cluster }: ExportOptions, io: Io): Promise<void> {
   const record = await readNamedRecord(path, io.cwd);
-  const file = resolve(io.cwd, out ?? path.replace(/(\.ndjson)?$/, '.export.ndjson'));
+  const file = resolve(io.cwd, out ?? path.replace(OPTIONAL_EXTENSION, '.export.ndjson'));
   const checks = await checksHere(cluster, io);
   const { text, replaced, storedResultCount, hasSameFindings } = exportRecord(record, checks, {
     words: publicWords(),

@@ -1,64 +1,85 @@
-import { omit, pick } from 'es-toolkit';
 import type { Observation, Outcome } from '../../model/observation.js';
-import type { ChatHarm, ProbeRequest } from '../../model/probe-request.js';
+import type { ChatHarm, HttpRequest, ProbeRequest, RedisRequest } from '../../model/probe-request.js';
 import { redactedAs } from '../../model/redacted.js';
+import {
+  CHAT_FIELDS,
+  HTTP_REQUEST_FIELDS,
+  REDIS_REQUEST_FIELDS,
+  SQL_REQUEST_FIELDS,
+  STEP_OPTION_FIELDS,
+} from '../privacy/fields/probes.js';
+import { forExport, inOrderOf } from '../privacy/fields/rules.js';
+import { type Aliases, REMOVED } from './aliases.js';
 
-export const REMOVED = 'removed';
+/** True if a segment of a path may stay. The diagnosis recognises the endpoints of AISBF by their paths. */
+type IsPublicSegment = (segment: string) => boolean;
 
-type Alias = (text: string) => string;
+/** @example `/api/Zeppelin?id=7` becomes `/api/removed`. */
+function anonymousPath(path: string, isPublic: IsPublicSegment): string {
+  const [withoutQuery = ''] = path.split('?', 1);
+  const segments = withoutQuery.split('/').map((segment) => (isPublic(segment) ? segment : REMOVED));
+  return segments.join('/');
+}
 
-/** The id of a call holds the name of its spec. So does the group of a chat that names no model. */
-const anonymousChat = (chat: ChatHarm, alias: Alias): ChatHarm => ({
-  ...omit(chat, ['again', 'variant']),
-  ...(chat.declared && { declared: { ...chat.declared, call: alias(chat.declared.call) } }),
-  ...(chat.sentinel !== undefined && chat.kind === 'direct' && { sentinel: alias(chat.sentinel) }),
-});
+/** Reports suggest no curl command for a request with this placeholder, which is right: without its body, nobody can repeat it. */
+function anonymousBody({ body, form, rawBody }: HttpRequest): string | undefined {
+  const content = body ?? form ?? rawBody;
+  return content === undefined ? undefined : redactedAs(REMOVED);
+}
 
-function anonymousRequest(request: ProbeRequest, newId: string, isPublic: (segment: string) => boolean, alias: Alias): ProbeRequest {
-  const common = { key: newId, step: pick(request.step ?? {}, ['isFollowUp', 'mayFailProvider', 'timeoutMs']) };
+/**
+ * Two labels by which the runner groups chats may hold the name of a spec: `declared.call` always does, and `sentinel` does unless the
+ * chat calls a rotation or an autoselect.
+ */
+function anonymousChatOptions(chat: ChatHarm, alias: Aliases): ChatHarm {
+  const { kind, declared, sentinel } = chat;
+  const mayNameSpec = sentinel !== undefined && kind === 'direct';
+  const anonymous = forExport(chat, CHAT_FIELDS, {
+    declared: declared && { ...declared, call: alias.value(declared.call) },
+    sentinel: mayNameSpec ? alias.value(sentinel) : sentinel,
+  });
+  return inOrderOf(chat, anonymous);
+}
+
+const anonymousRedisCommand = ({ name }: RedisRequest['op']): RedisRequest['op'] =>
+  name === 'ttl' ? { name: 'ttl', key: REMOVED } : { name: 'scan', pattern: REMOVED };
+
+function anonymousRequest(request: ProbeRequest, isPublic: IsPublicSegment, alias: Aliases): ProbeRequest {
+  // The original key may hold a text of the spec, such as the path.
+  const key = alias.request(request.key);
+  const step = request.step && forExport(request.step, STEP_OPTION_FIELDS);
   switch (request.kind) {
-    case 'http': {
-      const [path = ''] = request.path.split('?', 1);
-      const segments = path.split('/').map((segment) => (isPublic(segment) ? segment : REMOVED));
-      return {
-        ...pick(request, ['kind', 'effect', 'factors', 'to', 'bearer', 'method', 'jar', 'pauseMs', 'health', 'afterChats']),
-        ...common,
-        path: segments.join('/'),
-        // Without its body, no curl could repeat the request.
-        ...((request.body ?? request.form ?? request.rawBody) !== undefined && { body: redactedAs(REMOVED) }),
-        ...(request.chat && { chat: anonymousChat(request.chat, alias) }),
-      };
-    }
+    case 'http':
+      return forExport(request, HTTP_REQUEST_FIELDS, {
+        key,
+        step,
+        path: anonymousPath(request.path, isPublic),
+        body: anonymousBody(request),
+        chat: request.chat && anonymousChatOptions(request.chat, alias),
+      });
     case 'sql':
-      return { ...request, ...common, sql: REMOVED, params: [] };
+      return inOrderOf(request, forExport(request, SQL_REQUEST_FIELDS, { key, step, sql: REMOVED, params: [] }));
     case 'redis':
-      return { ...request, ...common, op: request.op.name === 'ttl' ? { name: 'ttl', key: REMOVED } : { name: 'scan', pattern: REMOVED } };
+      return inOrderOf(request, forExport(request, REDIS_REQUEST_FIELDS, { key, step, op: anonymousRedisCommand(request.op) }));
     default:
       // Specs send no other kind of request.
       return request;
   }
 }
 
-function anonymousOutcome({ question, outcome }: Observation): Outcome {
+function anonymousOutcome({ question: request, outcome }: Observation): Outcome {
   // A `withheld` request was not sent, and the reason may name the spec.
   if (outcome.kind === 'withheld') return { ...outcome, detail: REMOVED };
   // An error of MySQL or Redis may quote the SQL or a Redis key.
-  const isMysqlOrRedisError = outcome.kind === 'unanswered' && question.kind !== 'http';
+  const isMysqlOrRedisError = outcome.kind === 'unanswered' && request.kind !== 'http';
   return isMysqlOrRedisError ? { ...outcome, message: REMOVED } : outcome;
 }
 
 /**
- * Anonymises one request of a spec and its outcome.
- * @param newId replaces the id of the request, because the original id contains the request's path
- * @param isPublic returns true if a path segment may stay; the diagnosis needs the paths to recognise AISBF's endpoints
+ * Removes the texts of a spec from one of its requests (`question`), and from an error that may quote them. A response stays for now,
+ * because a later step of the export filters all responses.
+ * @example The request of an SQL step gets the key `request-1`, the statement `removed`, and no parameters.
  */
-export const anonymousObservation = (
-  observation: Observation,
-  newId: string,
-  isPublic: (segment: string) => boolean,
-  alias: Alias,
-): Observation => ({
-  ...observation,
-  question: anonymousRequest(observation.question, newId, isPublic, alias),
-  outcome: anonymousOutcome(observation),
-});
+export function anonymousObservation(observation: Observation, isPublic: IsPublicSegment, alias: Aliases): Observation {
+  return { ...observation, question: anonymousRequest(observation.question, isPublic, alias), outcome: anonymousOutcome(observation) };
+}

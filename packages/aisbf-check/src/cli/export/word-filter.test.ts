@@ -19,10 +19,10 @@ describe('what an export keeps of a text', () => {
     ['an address', 'http://10.0.0.3:8080/user', 'http://x1.invalid/user'],
     ['an address without a scheme', 'denied 10.0.0.3', 'denied x1'],
     ['an IPv6 address', 'http://[fd00::12]:80/', 'http://x1.invalid/'],
-    ['a mail address of listed words', 'user@access.id', 'x1'],
+    ['a mail address of allowed words', 'user@access.id', 'x1'],
     ['a card number', 'token 4111 1111 1111 1111', 'token x1'],
     ['a telephone number', '+49 170 1234567', '+x1'],
-    ['a secret that begins with a listed word', 'token-Zk3vQ9', 'x1'],
+    ['a secret that begins with an allowed word', 'token-Zk3vQ9', 'x1'],
   ])('%s is replaced', (_, text, left) => {
     expect(filter().text(text)).toBe(left);
   });

@@ -3,10 +3,15 @@ import type { Destination } from '../../report/reporter.js';
 import { shareableAssessment } from './shareable-assessment.js';
 
 /**
- * Returns what an output may show of a run. Files and the terminal get everything. Of the steps of specs, another service gets only the
- * fields that SECURITY.md lists, unless the cluster file says `shareChatTexts`.
+ * Decides what an output may show of a run. Files and the terminal get everything. Another service, such as Slack or a trace collector,
+ * gets no prompts and no answers, unless the cluster file says `shareChatTexts: true`.
+ * @example
+ * assessmentFor({ file: 'report.html' }, run) // the run itself
+ * assessmentFor({ url: 'https://reports.example' }, run) // the same findings, with `[text removed]` in place of each answer
  */
 export function assessmentFor(to: Destination, assessment: Assessment): Assessment {
-  const isOtherService = to === 'service' || (typeof to === 'object' && 'url' in to);
-  return isOtherService && assessment.view.ctx.cluster.shareChatTexts !== true ? shareableAssessment(assessment) : assessment;
+  const isUrl = typeof to === 'object' && 'url' in to;
+  const isOtherService = to === 'service' || isUrl;
+  const mayShareTexts = assessment.view.ctx.cluster.shareChatTexts === true;
+  return isOtherService && !mayShareTexts ? shareableAssessment(assessment) : assessment;
 }

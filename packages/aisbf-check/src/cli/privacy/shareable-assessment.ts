@@ -1,4 +1,5 @@
 import { pick, zip } from 'es-toolkit';
+import type { Cluster } from '../../cluster-file/cluster.js';
 import { contractOf } from '../../contracts/registry.js';
 import { judgeRecord } from '../../judge/judge.js';
 import type { RunView } from '../../judge/run-view.js';
@@ -8,46 +9,76 @@ import type { Assessment } from '../../report/assessment.js';
 import { buildDocument } from '../../report/build-document.js';
 import { assessView, settleAssessment } from '../../run/assess.js';
 import { type PublicFacts, publicFactsOf } from './public-facts.js';
+import { withoutRoutePrompts } from './shareable-cluster.js';
 import { shareableFinding } from './shareable-finding.js';
-import { shareableRecord, withoutRoutePrompts } from './shareable-record.js';
+import { shareableRecord } from './shareable-record.js';
 import { shareableCase } from './shareable-result.js';
 
-/** @param again the run, judged from its shareable record */
-function withOriginalResults<View extends RunView>(original: RunView, again: View, facts: PublicFacts): View {
-  const { record, ctx, vantages } = again;
-  const keys = new Map(zip(original.record.observations, record.observations).map(([from, to]) => [from.question.key, to.question.key]));
-  // A request that was never sent has no shareable form, and its key may hold its path.
-  const keyOf = (key: string): string => keys.get(key.replace(/ \(part \d+\)$/, '')) ?? `#${facts.numberOf(key)}`;
-  const cases = new Map(again.cells.map((testCase) => [testCase.id, testCase]));
-  const cluster = withoutRoutePrompts(ctx.cluster);
-  return {
-    ...again,
-    record: { ...record, started: { ...record.started, cluster } },
-    ctx: { ...ctx, cluster },
-    cells: original.cells.map((testCase) => shareableCase(testCase, cases.get(testCase.id), { view: again, facts, keyOf })),
-    ...(vantages && { vantages: zip(original.vantages ?? [], vantages).map(([from, to]) => withOriginalResults(from, to, facts)) }),
-  };
+/** A record that was merged from several runs adds this to a key that more than one of them has, as in `KEY (part 2)`. */
+const PART_SUFFIX = / \(part \d+\)$/;
+
+/** The key of a request may hold its private path. This returns a function that finds the key of that request in the shareable record. */
+function createKeyTranslator(original: RunView, rejudged: RunView, facts: PublicFacts): (key: string) => string {
+  const pairs = zip(original.record.observations, rejudged.record.observations);
+  const shareableKeys = new Map(pairs.map(([before, after]) => [before.question.key, after.question.key]));
+  // A request that was never sent is in neither record, so it gets a number.
+  return (key) => shareableKeys.get(key.replace(PART_SUFFIX, '')) ?? `#${facts.numberOf(key)}`;
 }
 
 /**
- * Returns the same results, findings and verdict in other words. The run is judged and diagnosed a second time, from a record that has only
- * the shareable fields of the users' requests. No check, rule or report can then quote anything else, whatever its sentences are.
+ * Gives each test case its original result back. Without its answer, a spec that expects `30 days` would fail even if it really passed.
+ * @param rejudged the same run, judged from its shareable record
  */
-export const shareableAssessment = memoizePerObject((original: Assessment): Assessment => {
-  const { record, ctx, checks = [] } = original.view;
-  if (ctx.cluster.specs === undefined && ctx.cluster.routes.every(({ expect }) => expect.prompt === undefined)) return original;
-  const facts = publicFactsOf(record);
-  const again = { ...judgeRecord(shareableRecord(record, facts), checks, contractOf), checks };
-  const view = withOriginalResults(original.view, again, facts);
-  const shareable = original.assessAgain?.(view) ?? assessView(view, { now: new Date(record.started.at) });
-  const reworded = memoizePerObject((finding: Finding) => shareableFinding(finding, { original, shareable, facts }));
-  const findings = original.document.findings.map(reworded);
+function withOriginalResults<View extends RunView>(original: RunView, rejudged: View, facts: PublicFacts): View {
+  const { record, ctx, vantages } = rejudged;
+  const run = { view: rejudged, facts, keyOf: createKeyTranslator(original, rejudged, facts) };
+  const rejudgedCases = new Map(rejudged.cells.map((testCase) => [testCase.id, testCase]));
+  const cells = original.cells.map((testCase) => shareableCase(testCase, rejudgedCases.get(testCase.id), run));
+  const cluster = withoutRoutePrompts(ctx.cluster);
+  const view = { ...rejudged, record: { ...record, started: { ...record.started, cluster } }, ctx: { ...ctx, cluster }, cells };
+  if (vantages === undefined) return view;
+  // A cluster that was probed from several machines has one more view for each machine.
+  const pairs = zip(original.vantages ?? [], vantages);
+  return { ...view, vantages: pairs.map(([before, after]) => withOriginalResults(before, after, facts)) };
+}
+
+/** Judges and diagnoses the run a second time, from a record without the private texts. */
+function diagnoseWithoutTexts(original: Assessment, facts: PublicFacts): Assessment {
+  const { record, checks = [] } = original.view;
+  const rejudged = { ...judgeRecord(shareableRecord(record, facts), checks, contractOf), checks };
+  const view = withOriginalResults(original.view, rejudged, facts);
+  return original.assessAgain?.(view) ?? assessView(view, { now: new Date(record.started.at) });
+}
+
+/** Builds an assessment with the findings, verdict and exit code of the original, in the words of the second diagnosis. */
+function withOriginalFindings(original: Assessment, shareable: Assessment, facts: PublicFacts): Assessment {
+  const { view } = shareable;
   const { explained = new Set(), standings = new Map() } = original;
-  const causes = new Map([...original.causes].map(([id, ofCase]) => [id, ofCase.map(reworded)]));
+  // Reports compare findings by identity, so each finding is reworded only once.
+  const reword = memoizePerObject((finding: Finding) => shareableFinding(finding, { original, shareable, facts }));
+  const findings = original.document.findings.map(reword);
+  const causes = new Map([...original.causes].map(([caseId, findingsOfCase]) => [caseId, findingsOfCase.map(reword)]));
   const assessment = { view, causes, explained, standings, document: { ...shareable.document, findings } };
+
+  // The document is built again, because its other parts, such as the list of specs, quote the findings.
+  const causeList = [...causes].flatMap(([caseId, findingsOfCase]) => findingsOfCase.map((finding) => ({ finding, cells: [caseId] })));
   const settlement = { ...settleAssessment(assessment, {}), exitCode: original.document.exitCode };
-  const options = { checks, record: original.document.record, comparison: shareable.document.comparison };
-  const causeList = [...causes].flatMap(([id, ofCase]) => ofCase.map((finding) => ({ finding, cells: [id] })));
+  const options = { checks: view.checks ?? [], record: original.document.record, comparison: shareable.document.comparison };
   const document = buildDocument(view, { findings, explained, causes: causeList }, options, settlement);
   return { ...assessment, document: { ...document, ...pick(original.document, ['verdict', 'tests', 'spent']) } };
+}
+
+const hasUsersRequests = ({ specs, routes }: Cluster): boolean =>
+  specs !== undefined || routes.some(({ expect }) => expect.prompt !== undefined);
+
+/**
+ * Returns the form of a run that another service may get: the same results, findings and verdict, without the users' prompts and answers.
+ * No sentence is searched for private texts. All sentences are written again from a record that lacks those texts, so none can quote them.
+ * @example
+ * A spec that got the answer `No, Erika` still fails, with `expected the content to contain "30 days", got [text removed] (...)`.
+ */
+export const shareableAssessment = memoizePerObject((original: Assessment): Assessment => {
+  if (!hasUsersRequests(original.view.ctx.cluster)) return original;
+  const facts = publicFactsOf(original.view.record);
+  return withOriginalFindings(original, diagnoseWithoutTexts(original, facts), facts);
 });

@@ -5,7 +5,7 @@ import { bodyBytes } from '../../contracts/http-response.js';
 import type { CheckContext } from '../../engine/check.js';
 import { plural } from '../../judge/result-queries.js';
 import type { Observation } from '../../model/observation.js';
-import type { Spec } from '../../model/spec.js';
+import type { SourceLocation, Spec, SpecStep } from '../../model/spec.js';
 import type { TestResult } from '../../model/test-result.js';
 import { conditionText } from '../../specs/expect/condition-text.js';
 import { type Mismatch, mismatch } from '../../specs/expect/mismatch.js';
@@ -13,39 +13,68 @@ import { evaluateStatus } from '../../specs/expect/status.js';
 import { missingResponse } from '../../specs/missing-response.js';
 import { TEXT_REMOVED } from './public-facts.js';
 
-/** @param observation has only shareable fields */
+// The observations in this file come from the shareable record, from which the users' prompts and answers have already been removed.
+
+/**
+ * Describes a response by its status and sizes, in place of its text.
+ * @example `[text removed] (status 200, 412 bytes, finish reason stop)`, or `[text removed] (2 rows)` for an SQL step
+ */
 export function describeShareableResponse(observation: Observation | undefined): string {
   if (observation?.outcome.kind !== 'answered') return 'no response';
-  const { question, outcome } = observation;
-  const { answer } = outcome;
-  if (answer.kind === 'sql') return `${TEXT_REMOVED} (${plural(answer.rows.length, 'row')})`;
-  if (answer.kind !== 'http') return TEXT_REMOVED;
-  const { toolCalls, finishReason } = completionDetails(answer);
-  const { code, servedBy, totalTokens } = exchangeOf(question, observation).reading.meaning;
-  const fields = [
-    `status ${answer.status}`,
-    plural(bodyBytes(answer), 'byte'),
+  const { answer: response } = observation.outcome;
+  if (response.kind === 'sql') return `${TEXT_REMOVED} (${plural(response.rows.length, 'row')})`;
+  if (response.kind !== 'http') return TEXT_REMOVED;
+  const { toolCalls, finishReason } = completionDetails(response);
+  const { code, servedBy, totalTokens } = exchangeOf(observation.question, observation).reading.meaning;
+  const provider = code === 'completed' ? servedBy : undefined;
+  const details = compact([
+    `status ${response.status}`,
+    plural(bodyBytes(response), 'byte'),
     totalTokens && plural(totalTokens, 'token'),
     toolCalls.length > 0 && plural(toolCalls.length, 'tool call'),
     finishReason && `finish reason ${finishReason}`,
-    code === 'completed' && servedBy && `from ${servedBy}`,
-  ];
-  return `${TEXT_REMOVED} (${compact(fields).join(', ')})`;
+    provider && `from ${provider}`,
+  ]);
+  return `${TEXT_REMOVED} (${details.join(', ')})`;
 }
 
-/** Words the failure of a spec from the line that failed, and from the shareable fields of the deciding response. */
+/** True for the step, expectation or capture at whose position in the spec file the test failed. */
+type IsFailedLine = (part: { readonly at: SourceLocation }) => boolean;
+
+/** The lines of a step that can fail: its expectations, and its captures, which read a value from the response. */
+const conditionsOf = ({ expect, captures }: SpecStep) => [...expect, ...captures];
+
+/** Words a failure that needs no text of the response: none arrived, or it has the wrong status. Any other failure gives undefined. */
+function missingOrWrongStatus(
+  ctx: CheckContext,
+  step: SpecStep,
+  observation: Observation,
+  isFailedLine: IsFailedLine,
+): Mismatch | undefined {
+  if (observation.outcome.kind === 'unanswered') return missingResponse(ctx, step, observation);
+  if (observation.question.kind !== 'http') return undefined;
+  const exchange = exchangeOf(observation.question, observation);
+  if (!hasResponse(exchange)) return undefined;
+  const wrongStatus = evaluateStatus(step, exchange);
+  return wrongStatus !== undefined && isFailedLine(wrongStatus) ? wrongStatus.mismatch : undefined;
+}
+
+/**
+ * Words what a failed spec expected and what it got, without quoting the response. The expectation comes from the line that failed.
+ * @param observation the request and response that decided the result
+ * @example expected `the content to contain "30 days"`, received `[text removed] (status 200, 412 bytes, finish reason stop)`
+ */
 export function shareableMismatch(ctx: CheckContext, spec: Spec, { data }: TestResult, observation: Observation | undefined): Mismatch {
-  const isHere = ({ at }: Pick<Spec, 'at'>): boolean => at.line === data['line'] && at.column === data['column'];
+  const isFailedLine: IsFailedLine = ({ at }) => at.line === data['line'] && at.column === data['column'];
   const steps = [...spec.steps, ...spec.cleanup];
-  const conditions = steps.flatMap(({ expect, captures }) => [...expect, ...captures]);
-  const condition = conditions.find(isHere);
-  const step = steps.find((one) => [one, ...one.expect, ...one.captures].some(isHere));
-  if (step !== undefined && observation !== undefined) {
-    if (observation.outcome.kind === 'unanswered') return missingResponse(ctx, step, observation);
-    const exchange = observation.question.kind === 'http' ? exchangeOf(observation.question, observation) : undefined;
-    const wrongStatus = exchange !== undefined && hasResponse(exchange) ? evaluateStatus(step, exchange) : undefined;
-    if (wrongStatus !== undefined && isHere(wrongStatus)) return wrongStatus.mismatch;
+  const failedStep = steps.find((step) => isFailedLine(step) || conditionsOf(step).some(isFailedLine));
+  if (failedStep !== undefined && observation !== undefined) {
+    const failure = missingOrWrongStatus(ctx, failedStep, observation, isFailedLine);
+    if (failure !== undefined) return failure;
   }
-  const received = typeof data['ms'] === 'number' ? `it after ${Math.round(data['ms'])} ms` : describeShareableResponse(observation);
-  return mismatch(condition === undefined ? 'a usable response' : conditionText(condition), received);
+  const failedCondition = steps.flatMap(conditionsOf).find(isFailedLine);
+  const expected = failedCondition === undefined ? 'a usable response' : conditionText(failedCondition);
+  // A result has `ms` if a time limit was missed, as in `expected a response within 500 ms, got it after 730 ms`.
+  const { ms } = data;
+  return mismatch(expected, typeof ms === 'number' ? `it after ${Math.round(ms)} ms` : describeShareableResponse(observation));
 }

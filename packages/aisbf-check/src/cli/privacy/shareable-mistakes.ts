@@ -1,18 +1,45 @@
 import { ClusterFileError, describeProblems, type Problem } from '../../cluster-file/problem.js';
 import { messageOf } from '../../record/record-error.js';
 
-/** Matches the path of a key that says who runs a spec, where and when, or what it expects. */
-const OUTSIDE_REQUEST =
-  /^(?:(?:specs|defaults|steps|cleanup)?(?:\[\d+\])?\.)*(?:name|as|on|passes|tags|severity|skip|survives|expect|capture|within|timeoutMs|effect|cache)(?:$|[.[])/;
+/** These keys of a spec say who runs it, where and when, or what it expects. Any other key, such as `chat`, may hold a customer's data. */
+const KEYS_OUTSIDE_REQUEST = [
+  ...['name', 'as', 'on', 'passes', 'tags', 'severity', 'skip', 'survives'],
+  ...['expect', 'capture', 'within', 'timeoutMs', 'effect', 'cache'],
+];
 
-const mayQuoteRequest = ({ file, path }: Problem): boolean =>
-  (file !== undefined || /^specs\[\d+\]\./.test(path)) && !OUTSIDE_REQUEST.test(path);
+/** Matches the part of a path that leads to a spec or to one of its steps, such as `specs[0].steps[1].` or `[0].`. */
+const PATH_TO_SPEC_OR_STEP = /^(?:(?:specs|defaults|steps|cleanup)?(?:\[\d+\])?\.)*/;
+/** A key ends where `.KEY` or `[INDEX]` begins. */
+const END_OF_KEY = /[.[]/;
+/** Matches the path of a key in a spec that is written in the cluster file itself, such as `specs[0].chat`. */
+const IN_INLINE_SPEC = /^specs\[\d+\]\./;
 
-/** Words an error in the configuration for another service. Of a mistake in the request of a spec, it gives only the position. */
+/**
+ * Decides whether the description of a mistake may quote the request of a spec.
+ * @example It is true for a mistake at `specs[0].chat.messages`, and false for one at `specs[0].expect.status` or `nodes[1].url`.
+ */
+function mayQuoteRequest({ file, path }: Problem): boolean {
+  // A problem names its file only if that is a spec file, and not the cluster file.
+  const isInSpec = file !== undefined || IN_INLINE_SPEC.test(path);
+  const [keyInSpec = ''] = path.replace(PATH_TO_SPEC_OR_STEP, '').split(END_OF_KEY);
+  return isInSpec && !KEYS_OUTSIDE_REQUEST.includes(keyInSpec);
+}
+
+/** Leaves only the file, line and column of a problem. Its path goes too, because it may name a field of the request. */
+const withPositionOnly = (problem: Problem): Problem => ({
+  ...problem,
+  path: '',
+  message: 'has a mistake, which aisbf-check doctor describes',
+});
+
+/**
+ * Returns the message of an error for an alert, which goes to a service such as Slack. If the error is about mistakes in the cluster file
+ * or its specs, the message does not describe those that may quote a request.
+ * @example A mistake in a `chat` is reported as `specs/app.yaml:9:5 has a mistake, which aisbf-check doctor describes`.
+ */
 export function shareableMistakes(error: unknown): string {
   if (!(error instanceof ClusterFileError) || !error.problems.some(mayQuoteRequest)) return messageOf(error);
-  const problems = error.problems.map((problem) =>
-    mayQuoteRequest(problem) ? { ...problem, path: '', message: 'has a mistake, which aisbf-check doctor describes' } : problem,
-  );
+  const problems = error.problems.map((problem) => (mayQuoteRequest(problem) ? withPositionOnly(problem) : problem));
+  // The message begins with `Failed to read the specs of FILE`, and points to `aisbf-check explain specs`.
   return describeProblems({ file: error.file, name: 'specs of', page: 'specs' }, problems);
 }

@@ -1,103 +1,57 @@
-import { mapValues, omit, pick } from 'es-toolkit';
-import type { Cluster, Route } from '../../cluster-file/cluster.js';
+import { pick } from 'es-toolkit';
+import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
-import { redactedAs } from '../../model/redacted.js';
-import { mapSourceLines } from '../../model/source-lines.js';
-import type { Action, SourceLocation, Spec, SpecStep } from '../../model/spec.js';
-import type { RunRecord } from '../../record/events.js';
+import type { RunEnded, RunRecord } from '../../record/events.js';
+import { DECIDED_FIELDS, ENDED_FIELDS, OBSERVATION_FIELDS, PLANNED_FIELDS, REPEATED_FIELDS, STARTED_FIELDS } from './fields/events.js';
+import { withKnownOutcomeFields } from './fields/outcomes.js';
+import { withKnownProbeFields } from './fields/probes.js';
+import { forService, withoutUnknownFields } from './fields/rules.js';
 import { isUsersRequest, type PublicFacts } from './public-facts.js';
-import { REMOVED_PART, shareableChat, shareablePath, shareableRequest } from './shareable-request.js';
+import { shareableCluster } from './shareable-cluster.js';
+import { shareableRequest } from './shareable-request.js';
 import { shareableOutcome } from './shareable-response.js';
 
-export const SHAREABLE_WARNING = 'this line may not test what you mean; the report of the run says why';
-
-function shareableAction(action: Action, facts: PublicFacts): Action {
-  const marker = redactedAs(`text${facts.numberOf(JSON.stringify(action))}`);
-  switch (action.kind) {
-    case 'chat':
-      return {
-        ...pick(action, ['kind', 'model', 'allowsCache', 'forceStream', 'isModelLogged']),
-        fields: shareableChat(action.fields, facts),
-        ...(action.path !== undefined && { path: shareablePath(action.path, facts), headers: { 'x-removed': marker } }),
-      };
-    case 'request':
-      return { kind: 'request', method: action.method, path: shareablePath(action.path, facts), headers: { 'x-removed': marker } };
-    case 'sql':
-      return { kind: 'sql', statement: marker };
-    case 'redis':
-      return { kind: 'redis', command: action.command, key: marker };
-  }
+/** A probe that a user wrote loses its content. A built-in probe stays, except for the users' chats within it. */
+function shareableProbe(probe: ProbeRequest, cluster: Cluster, facts: PublicFacts): ProbeRequest {
+  if (isUsersRequest(probe, cluster)) return shareableRequest(probe, facts);
+  if (probe.kind !== 'bracket') return withKnownProbeFields(probe);
+  // A bracket reads a store before and after some HTTP requests, its `stimuli`. One of those may be a chat with the prompt of a route.
+  const stimuli = probe.stimuli.map((request) => shareableProbe(request, cluster, facts));
+  return withKnownProbeFields({ ...probe, stimuli: stimuli.filter((request) => request.kind === 'http') });
 }
 
-function shareableSpec(spec: Spec, facts: PublicFacts): Spec {
-  const shareableStep = (step: SpecStep): SpecStep => ({ ...step, action: shareableAction(step.action, facts) });
-  const warnings = spec.warnings?.map((warning) => ({ ...warning, message: SHAREABLE_WARNING }));
-  const shareable = {
-    ...spec,
-    steps: spec.steps.map(shareableStep),
-    cleanup: spec.cleanup.map(shareableStep),
-    ...(warnings && { warnings }),
-  };
-  return mapSourceLines(shareable, () => '');
-}
-
-const withoutLine = (at: SourceLocation): SourceLocation => ({ ...at, text: '' });
-
-function shareableCluster(cluster: Cluster, facts: PublicFacts): Cluster {
-  const { specs, shortForms } = cluster;
-  return {
-    ...cluster,
-    ...(specs && { specs: specs.map((spec) => shareableSpec(spec, facts)) }),
-    ...(shortForms && {
-      shortForms: shortForms.map((form) => ({ ...form, at: withoutLine(form.at), keys: mapValues(form.keys, withoutLine) })),
-    }),
-  };
-}
-
-const withoutPrompt = (route: Route): Route =>
-  route.expect.prompt === undefined ? route : { ...route, expect: { ...route.expect, prompt: REMOVED_PART } };
-
-/** Checks need the prompts of routes to find their chats in the record, so this is a step of its own. */
-export const withoutRoutePrompts = (cluster: Cluster): Cluster => ({ ...cluster, routes: cluster.routes.map(withoutPrompt) });
-
-function withShareableStimuli(question: ProbeRequest, cluster: Cluster, facts: PublicFacts): ProbeRequest {
-  if (question.kind !== 'bracket') return question;
-  const stimuli = question.stimuli.map((request) => (isUsersRequest(request, cluster) ? shareableRequest(request, facts) : request));
-  return { ...question, stimuli: stimuli.filter((request) => request.kind === 'http') };
-}
-
+/** An observation is one probe (`question`) with its outcome. The outcome of a private one loses its texts. */
 function shareableObservation(observation: Observation, cluster: Cluster, facts: PublicFacts): Observation {
-  const { question, outcome } = observation;
-  if (!facts.isPrivate(observation)) return { ...observation, question: withShareableStimuli(question, cluster, facts) };
-  return {
-    ...pick(observation, [
-      'attempt',
-      'round',
-      'traceparent',
-      'waited',
-      'admission',
-      'sideProbe',
-      'isRepeatAlone',
-      'at',
-      'atMs',
-      'durationMs',
-    ]),
-    question: isUsersRequest(question, cluster) ? shareableRequest(question, facts) : question,
-    outcome: shareableOutcome(question, outcome, facts),
-  };
+  const question = shareableProbe(observation.question, cluster, facts);
+  if (facts.isPrivate(observation)) {
+    const outcome = shareableOutcome(observation.question, observation.outcome, facts);
+    return forService(observation, OBSERVATION_FIELDS, { question, outcome });
+  }
+  return { ...withoutUnknownFields(observation, OBSERVATION_FIELDS), question, outcome: withKnownOutcomeFields(observation.outcome) };
 }
 
-/** Returns a record that has only shareable fields of the users' requests and of their responses. */
-export function shareableRecord(record: RunRecord, facts: PublicFacts): RunRecord {
-  const { started, observations, ended, merged } = record;
+function shareableEnd(ended: RunEnded): RunEnded {
   // A problem may quote the request of a cleanup step.
-  const problems = ended?.problems?.map(() => 'The run had a problem, which its log and its report files describe.');
+  const problems = ended.problems?.map(() => 'The run had a problem, which its log and its report files describe.');
+  return forService(ended, ENDED_FIELDS, { problems });
+}
+
+/**
+ * Returns a copy of a run record without the texts of the users' requests and of their responses. Reports for another service, such as
+ * Slack, are written from this copy. Stored results (`judged`) are left out, because they may quote a response.
+ * @example The chat of a spec keeps its model, status and duration. Its answer `No, Erika` becomes, say, `[text 4 removed]`.
+ */
+export function shareableRecord(record: RunRecord, facts: PublicFacts): RunRecord {
+  const { started, decided, planned, observations, repeated, ended, merged } = record;
   return {
-    ...omit(record, ['judged']),
-    started: { ...started, cluster: shareableCluster(started.cluster, facts) },
+    ...pick(record, ['path']),
+    started: forService(started, STARTED_FIELDS, { cluster: shareableCluster(started.cluster, facts) }),
+    ...(decided && { decided: forService(decided, DECIDED_FIELDS) }),
+    ...(planned && { planned: forService(planned, PLANNED_FIELDS) }),
     observations: observations.map((observation) => shareableObservation(observation, started.cluster, facts)),
-    ...(ended && problems && { ended: { ...ended, problems } }),
-    ...(merged && { merged: { ...merged, parts: merged.parts.map((part) => shareableRecord(part, facts)) } }),
+    ...(repeated && { repeated: repeated.map((event) => forService(event, REPEATED_FIELDS)) }),
+    ...(ended && { ended: shareableEnd(ended) }),
+    ...(merged && { merged: { by: merged.by, parts: merged.parts.map((part) => shareableRecord(part, facts)) } }),
   };
 }

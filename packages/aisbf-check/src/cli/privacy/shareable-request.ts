@@ -1,81 +1,119 @@
-import { isPlainObject, omit, pick } from 'es-toolkit';
+import { isPlainObject, omit } from 'es-toolkit';
 import { optionalPartsOf } from '../../contracts/release-limits.js';
+import { isReleasedWord } from '../../contracts/released-paths.js';
 import { cacheMarker, MARKER_IN_JSON } from '../../model/cache-marker.js';
 import { destinationName } from '../../model/key.js';
-import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
+import type { ChatHarm, HttpRequest, ProbeRequest, RedisRequest } from '../../model/probe-request.js';
 import { redactedAs } from '../../model/redacted.js';
+import type { StepOptions } from '../../model/step-options.js';
 import type { Json } from '../../model/test-result.js';
-import { isPublicSegment, type PublicFacts } from './public-facts.js';
+import { CHAT_FIELDS, HTTP_REQUEST_FIELDS, REDIS_REQUEST_FIELDS, SQL_REQUEST_FIELDS, STEP_OPTION_FIELDS } from './fields/probes.js';
+import { forService } from './fields/rules.js';
+import type { PublicFacts } from './public-facts.js';
 
-/** No command is suggested for a request that holds such a marker. */
+/** The placeholder `[redacted:text]`. Reports suggest no curl command for a request that holds it. */
 export const REMOVED_PART = redactedAs('text');
 
-/** The diagnosis asks whether a chat has these parameters of the OpenAI API. Their values are left out. */
-const PARAMETERS = [
+/** The diagnosis needs to know whether a chat has these parameters of the OpenAI API, but not their values. */
+const CHAT_PARAMETERS = [
   ...['temperature', 'top_p', 'n', 'stop', 'seed', 'response_format', 'logit_bias', 'logprobs', 'top_logprobs', 'max_completion_tokens'],
   ...['tool_choice', 'parallel_tool_calls', 'functions', 'function_call'],
 ];
 
+const QUERY_OR_FRAGMENT = /[?#]/;
+const MODEL_SEPARATOR = /[/:]/;
+
+/**
+ * Keeps the segments of a path that AISBF defines, and those that are public names, such as a user of the cluster file.
+ * @example `/api/u/alice/orders?id=7` becomes `/api/u/alice/[redacted:text]?[redacted:text]`.
+ */
 export function shareablePath(path: string, facts: PublicFacts): string {
-  const [withoutQuery = ''] = path.split(/[?#]/, 1);
-  const segments = withoutQuery.split('/').map((segment) => (isPublicSegment(segment, facts) ? segment : REMOVED_PART));
-  return `${segments.join('/')}${withoutQuery === path ? '' : `?${REMOVED_PART}`}`;
+  const isPublic = (segment: string): boolean => isReleasedWord(segment) || facts.isName(segment);
+  const [withoutQuery = ''] = path.split(QUERY_OR_FRAGMENT, 1);
+  const segments = withoutQuery.split('/').map((segment) => (segment === '' || isPublic(segment) ? segment : REMOVED_PART));
+  const query = withoutQuery === path ? '' : `?${REMOVED_PART}`;
+  return `${segments.join('/')}${query}`;
 }
 
-/** Returns the outline of a chat: its route, its limit, and which parts it has. Equal chats stay equal. */
+/**
+ * Returns a numbered placeholder, such as `[redacted:text2]`, for all that a chat sends besides its model. Equal chats get equal numbers.
+ * The runner may end a prompt with white space that makes it miss the response cache (a cache marker). Such a chat gets the same number
+ * and a new marker, so that the diagnosis can still compare it with the unmarked chat.
+ */
+function promptPlaceholder(fields: Record<string, unknown>, facts: PublicFacts): string {
+  const sent = JSON.stringify(omit(fields, ['model', 'stream']));
+  const withoutMarker = sent.replace(MARKER_IN_JSON, '');
+  const placeholder = redactedAs(`text${facts.numberOf(withoutMarker)}`);
+  return withoutMarker === sent ? placeholder : `${placeholder}${cacheMarker(facts.numberOf(sent))}`;
+}
+
+function isPublicModel(model: unknown, facts: PublicFacts): model is string {
+  if (typeof model !== 'string') return false;
+  return facts.isName(model) || model.split(MODEL_SEPARATOR).every(facts.isName);
+}
+
+/**
+ * Returns the outline of a chat's body: its model, its token limit, and whether it has images, tools or standard parameters.
+ * @example
+ * `{ model: 'alpha/m', temperature: 0, messages: [...] }` becomes
+ * `{ temperature: '[redacted:text]', model: 'alpha/m', messages: [{ role: 'user', content: '[redacted:text1]' }] }`.
+ */
 export function shareableChat(body: unknown, facts: PublicFacts): Readonly<Record<string, Json>> {
   const fields = isPlainObject(body) ? body : {};
-  const { model, stream, max_tokens: limit } = fields;
-  const parts = optionalPartsOf(fields);
-  const sent = JSON.stringify(omit(fields, ['model', 'stream']));
-  const unmarked = sent.replace(MARKER_IN_JSON, '');
-  // A chat keeps a cache marker, so that chats which differ only in theirs can still be compared.
-  const text = `${redactedAs(`text${facts.numberOf(unmarked)}`)}${unmarked === sent ? '' : cacheMarker(facts.numberOf(sent))}`;
-  const content = parts.includes('images') ? [{ type: 'text', text }, { type: 'image_url' }] : text;
-  const isRoute = typeof model === 'string' && (facts.isName(model) || model.split(/[/:]/).every(facts.isName));
+  const { model, stream, max_tokens: maxTokens } = fields;
+  const parameters = CHAT_PARAMETERS.filter((name) => name in fields);
+  const optionalParts = optionalPartsOf(fields);
+  const text = promptPlaceholder(fields, facts);
+  const content = optionalParts.includes('images') ? [{ type: 'text', text }, { type: 'image_url' }] : text;
   return {
-    ...Object.fromEntries(PARAMETERS.filter((name) => name in fields).map((name) => [name, REMOVED_PART])),
-    ...(isRoute && { model }),
+    ...Object.fromEntries(parameters.map((name) => [name, REMOVED_PART])),
+    ...(isPublicModel(model, facts) && { model }),
     ...(typeof stream === 'boolean' && { stream }),
-    ...(typeof limit === 'number' && { max_tokens: limit }),
-    ...(parts.includes('tools') && { tools: [REMOVED_PART] }),
+    ...(typeof maxTokens === 'number' && { max_tokens: maxTokens }),
+    ...(optionalParts.includes('tools') && { tools: [REMOVED_PART] }),
     messages: [{ role: 'user', content }],
   };
 }
 
-function shareableHttpRequest(request: HttpRequest, facts: PublicFacts): HttpRequest {
-  const { key, method, to, chat, body, form, rawBody, headers } = request;
-  const path = shareablePath(request.path, facts);
+/** A placeholder as the body also stands for a form, a raw body or headers. */
+function shareableContent({ chat, body, form, rawBody, headers }: HttpRequest, facts: PublicFacts): unknown {
   const hasContent = [body, form, rawBody, headers].some((part) => part !== undefined);
-  return {
-    ...pick(request, [
-      'kind',
-      'effect',
-      'factors',
-      'to',
-      'bearer',
-      'method',
-      'isOptional',
-      'jar',
-      'fresh',
-      'pauseMs',
-      'health',
-      'afterChats',
-    ]),
-    // A key holds the path.
-    key: path === request.path ? key : `${method} ${path} of ${destinationName(to)} #${facts.numberOf(key)}`,
-    path,
-    ...(hasContent && { body: chat === undefined ? REMOVED_PART : shareableChat(body, facts) }),
-    ...(chat && { chat: { ...chat, ...(chat.again && { again: { key: chat.again.key, body: shareableChat(chat.again.body, facts) } }) } }),
-  };
+  if (!hasContent) return undefined;
+  return chat === undefined ? REMOVED_PART : shareableChat(body, facts);
 }
 
-/** Builds a request from the shareable fields of a user's request. */
+function shareableChatOptions(chat: ChatHarm, facts: PublicFacts): ChatHarm {
+  // `again` holds a second chat, which is sent if the first one is slow.
+  const again = chat.again && { key: chat.again.key, body: shareableChat(chat.again.body, facts) };
+  return forService(chat, CHAT_FIELDS, { again });
+}
+
+function shareableHttpRequest(request: HttpRequest, step: StepOptions | undefined, facts: PublicFacts): HttpRequest {
+  const { key, method, to, chat } = request;
+  const path = shareablePath(request.path, facts);
+  // The key of a request holds its path, so it stays only if the path does.
+  const shareableKey = path === request.path ? key : `${method} ${path} of ${destinationName(to)} #${facts.numberOf(key)}`;
+  return forService(request, HTTP_REQUEST_FIELDS, {
+    key: shareableKey,
+    step,
+    path,
+    body: shareableContent(request, facts),
+    chat: chat && shareableChatOptions(chat, facts),
+  });
+}
+
+/**
+ * Returns what another service, such as Slack, may know of a request that a user wrote: its target and outline, but not its content.
+ * @example An SQL step keeps its account. Its statement becomes `[redacted:text]`, and its key a number, such as `sql #3`.
+ */
 export function shareableRequest(request: ProbeRequest, facts: PublicFacts): ProbeRequest {
-  const step = request.step && { step: pick(request.step, ['isFollowUp', 'mayFailProvider', 'isTimed', 'lateAfterMs', 'timeoutMs']) };
-  if (request.kind === 'http') return { ...shareableHttpRequest(request, facts), ...step };
-  const common = { effect: request.effect, factors: request.factors, key: `${request.kind} #${facts.numberOf(request.key)}`, ...step };
-  if (request.kind === 'sql') return { ...common, kind: 'sql', account: request.account, sql: REMOVED_PART, params: [] };
+  const step = request.step && forService(request.step, STEP_OPTION_FIELDS);
+  if (request.kind === 'http') return shareableHttpRequest(request, step, facts);
+  const key = `${request.kind} #${facts.numberOf(request.key)}`;
+  if (request.kind === 'sql') return forService(request, SQL_REQUEST_FIELDS, { key, step, sql: REMOVED_PART, params: [] });
+  // The only other requests that users write are the Redis commands `ttl` and `scan`.
   const isTtl = request.kind === 'redis' && request.op.name === 'ttl';
-  return { ...common, kind: 'redis', op: isTtl ? { name: 'ttl', key: REMOVED_PART } : { name: 'scan', pattern: REMOVED_PART } };
+  const op: RedisRequest['op'] = isTtl ? { name: 'ttl', key: REMOVED_PART } : { name: 'scan', pattern: REMOVED_PART };
+  const redisRequest: RedisRequest = { ...request, kind: 'redis', op };
+  return forService(redisRequest, REDIS_REQUEST_FIELDS, { key, step, op });
 }

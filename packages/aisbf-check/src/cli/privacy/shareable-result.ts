@@ -1,101 +1,88 @@
-import { mapValues, omit, pick } from 'es-toolkit';
+import { pick } from 'es-toolkit';
 import { errorTextIn, innermostMessage } from '../../contracts/error-message.js';
-import { interpretResponse } from '../../contracts/reading.js';
-import { warningsIn } from '../../diagnose/specs/unclear-specs.js';
+import { interpretResponse, type ResponseReading } from '../../contracts/reading.js';
 import { withoutResponse } from '../../engine/without-response.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
-import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { Observation } from '../../model/observation.js';
 import type { Spec } from '../../model/spec.js';
-import type { Json, ResultData, TestResult } from '../../model/test-result.js';
+import type { TestResult } from '../../model/test-result.js';
 import { specOf } from '../../report/specs/spec-cases.js';
-import { nameOrRemoved, type PublicFacts } from './public-facts.js';
-import { shareableError } from './shareable-error.js';
+import { RESULT_FIELDS } from './fields/results.js';
+import { forService } from './fields/rules.js';
+import type { PublicFacts } from './public-facts.js';
 import { describeShareableResponse, shareableMismatch } from './shareable-mismatch.js';
-import { SHAREABLE_WARNING } from './shareable-record.js';
+import { shareableData } from './shareable-result-data.js';
 
-/** These fields of a result's data hold one of our own codes, or a key of the cluster file. */
-const CODES = ['class', 'because', 'refusal', 'by', 'meaning', 'kind', 'unmet', 'allow', 'declare', 'missingSetting', 'setting', 'trouble'];
-const LEFT_OUT = ['sourceLine', 'expectedJson', 'receivedJson', 'warnings', 'unmetExpectations', 'memberErrors', 'lastError'];
-
-export interface ShareableRun {
-  /** The run, judged again from its shareable record. */
+/** A run that was judged a second time, from its shareable record: a copy with placeholders for the users' prompts and answers. */
+interface ShareableRun {
   readonly view: RunView;
   readonly facts: PublicFacts;
-  /** Returns the key that a request has in the shareable record. */
+  /** Turns the key of a request in the original record into its key in the shareable record. */
   readonly keyOf: (key: string) => string;
 }
 
-/** Numbers are counts, sizes and times. A text stays only if it is a name. */
-function shareableValue(value: Json, facts: PublicFacts): Json {
-  if (typeof value === 'string') return nameOrRemoved(value, facts);
-  if (isJsonList(value)) return value.map((item) => shareableValue(item, facts));
-  if (!isJsonObject(value)) return value;
-  return Object.fromEntries(
-    Object.entries(value).flatMap(([key, item]) => (facts.isName(key) ? [[key, shareableValue(item, facts)]] : [])),
-  );
+/** Words the code of a result, such as `no response` for `no-answer`. An inconclusive result has its real cause in `because`. */
+function describeCode({ code, data }: TestResult): string {
+  return failureText(code === 'inconclusive' && typeof data.because === 'string' ? data.because : code);
 }
 
-/** The conditions of a matcher are as the spec wrote them. Others, such as those of a schema, may name a field of the response. */
-const HAS_MATCHER = /^(?:(?:step|cleanup) \d+ )?(?:(?:content|body|finishReason|rows|keys|ttl)(?: |$)|(?:json|contentJson|headers)\.)/;
-
-function shareableData(result: TestResult, facts: PublicFacts): ResultData {
-  const { unmetExpectations, memberErrors, lastError } = result.data;
-  const warnings = warningsIn(result).map((warning) => ({ ...warning, message: SHAREABLE_WARNING }));
-  const errorOf = (error: Json): string => innermostMessage(shareableError(String(error), facts));
-  return {
-    ...mapValues(omit(result.data, LEFT_OUT), (value, key) =>
-      value === undefined || CODES.includes(String(key)) ? value : shareableValue(value, facts),
-    ),
-    ...(warnings.length > 0 && { warnings }),
-    ...(typeof lastError === 'string' && { lastError: shareableError(lastError, facts) }),
-    ...(isJsonObject(memberErrors) && { memberErrors: mapValues(memberErrors, errorOf) }),
-    ...(isJsonList(unmetExpectations) && {
-      unmetExpectations: unmetExpectations
-        .filter(isJsonObject)
-        .map((unmet) =>
-          pick(unmet, ['expectation', 'status', 'isLate', ...(HAS_MATCHER.test(String(unmet['expectation'])) ? ['conditions'] : [])]),
-        ),
-    }),
-  };
-}
-
-function reasonOf({ status, code, data }: TestResult, observation: Observation | undefined): string {
-  if (status === 'pass') return 'every expectation is met';
-  const kind = failureText(code === 'inconclusive' && typeof data.because === 'string' ? data.because : code);
-  if (observation === undefined) return kind;
-  const { question, outcome } = observation;
-  if (outcome.kind !== 'answered') return withoutResponse(question, outcome)?.reason ?? kind;
-  const reading = interpretResponse(question, outcome);
-  const isError = (reading.status ?? 0) >= 400 || (reading.meaning.lastError ?? reading.meaning.streamError) !== undefined;
-  return `${kind}: ${isError ? `${reading.status}: ${innermostMessage(errorTextIn(reading))}` : describeShareableResponse(observation)}`;
-}
-
-function shareableResult(result: TestResult, spec: Spec | undefined, { view, facts, keyOf }: ShareableRun): TestResult {
-  const evidence = result.evidence.map(keyOf);
-  const observation = view.seen.get(evidence[0] ?? '');
-  const common = { ...pick(result, ['status', 'code', 'flaky', 'factors']), evidence, data: shareableData(result, facts) };
-  if (spec === undefined || result.status !== 'fail') return { ...common, reason: reasonOf(result, observation) };
-  const { expected, received } = shareableMismatch(view.ctx, spec, result, observation);
-  return { ...common, reason: `expected ${expected}, got ${received}`, data: { ...common.data, expected, received } };
+/** A node may also report an error with status 200: in a stream, or as the last error of a rotation. */
+function isError({ status = 0, meaning }: ResponseReading): boolean {
+  const errorInBody = meaning.lastError ?? meaning.streamError;
+  return status >= 400 || errorInBody !== undefined;
 }
 
 /**
- * Returns a test case with its original result, in words that come only from the shareable record.
- * @param again the same test case, judged from that record
+ * Writes the reason of a result from its code, and from the shareable form of the response that decided it.
+ * @example `refused: 403: Invalid authentication token`, or `unexpected content: [text removed] (status 200, 412 bytes)`
  */
-export function shareableCase(original: JudgedCase, again: JudgedCase | undefined, run: ShareableRun): JudgedCase {
+function describeResult(result: TestResult, observation: Observation | undefined): string {
+  if (result.status === 'pass') return 'every expectation is met';
+  const problem = describeCode(result);
+  if (observation === undefined) return problem;
+  const { question: request, outcome } = observation;
+  if (outcome.kind !== 'answered') return withoutResponse(request, outcome)?.reason ?? problem;
+  const reading = interpretResponse(request, outcome);
+  if (isError(reading)) return `${problem}: ${reading.status}: ${innermostMessage(errorTextIn(reading))}`;
+  return `${problem}: ${describeShareableResponse(observation)}`;
+}
+
+/** Keeps the status and code of a result, and writes its texts again. */
+function rewordResult(result: TestResult, spec: Spec | undefined, { view, facts, keyOf }: ShareableRun): TestResult {
+  // The evidence lists the keys of requests, and the first of them decided the result.
+  const evidence = result.evidence.map(keyOf);
+  const observation = view.seen.get(evidence[0] ?? '');
+  const data = shareableData(result, facts);
+  const isFailedSpec = spec !== undefined && result.status === 'fail';
+  if (!isFailedSpec) return forService(result, RESULT_FIELDS, { evidence, data, reason: describeResult(result, observation) });
+  const { expected, received } = shareableMismatch(view.ctx, spec, result, observation);
+  const reason = `expected ${expected}, got ${received}`;
+  return forService(result, RESULT_FIELDS, { evidence, data: { ...data, expected, received }, reason });
+}
+
+function isSameResult(original: TestResult, rejudged: TestResult): boolean {
+  const hasSameCause = original.code === rejudged.code && original.data.because === rejudged.data.because;
+  return original.status === rejudged.status && hasSameCause;
+}
+
+/** Takes the second result if it agrees with the original, because it has the check's own words. Otherwise it rewords the original. */
+function shareableResult(original: TestResult, rejudged: TestResult | undefined, spec: Spec | undefined, run: ShareableRun): TestResult {
+  const agrees = rejudged !== undefined && isSameResult(original, rejudged);
+  const wasSkipped = original.status === 'not-evaluated' || original.status === 'not-applicable';
+  // The second result of a spec compares its expectations with placeholders, so it misleads even if it agrees.
+  const describesPlaceholders = spec !== undefined && !wasSkipped;
+  return agrees && !describesPlaceholders ? rejudged : rewordResult(original, spec, run);
+}
+
+/**
+ * Returns a test case with its original result (`verdict`), in words that another service such as Slack may get.
+ * @param rejudged the same test case, judged from the shareable record
+ * @example A spec that got the answer `No, Erika` still fails, with `expected the content to contain "30 days", got [text removed] (...)`.
+ */
+export function shareableCase(original: JudgedCase, rejudged: JudgedCase | undefined, run: ShareableRun): JudgedCase {
   const spec = specOf(original, run.view);
-  const choose = (result: TestResult, other: TestResult | undefined): TestResult => {
-    const isSame = other?.status === result.status && other.code === result.code && other.data.because === result.data.because;
-    // A spec that was evaluated on a stand-in would describe the stand-in.
-    const wasSkipped = result.status === 'not-evaluated' || result.status === 'not-applicable';
-    return isSame && (spec === undefined || wasSkipped) ? other : shareableResult(result, spec, run);
-  };
-  return {
-    ...pick(original, ['id', 'cell', 'factors', 'basis', 'attempts']),
-    verdict: choose(original.verdict, again?.verdict),
-    ...(original.repeats && { repeats: original.repeats.map((repeat, index) => choose(repeat, again?.repeats?.[index])) }),
-  };
+  const verdict = shareableResult(original.verdict, rejudged?.verdict, spec, run);
+  const repeats = original.repeats?.map((repeat, index) => shareableResult(repeat, rejudged?.repeats?.[index], spec, run));
+  return { ...pick(original, ['id', 'cell', 'factors', 'basis', 'attempts']), verdict, ...(repeats && { repeats }) };
 }

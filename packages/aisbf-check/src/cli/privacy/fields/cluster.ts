@@ -1,0 +1,87 @@
+import type { Cluster, Expectation } from '../../../cluster-file/cluster.js';
+import type { Spec, SpecStep } from '../../../model/spec.js';
+import { type FieldRules, KEEP, REWRITE } from './rules.js';
+
+// Each row says whether a field is kept, rewritten or dropped: for another `service` such as Slack, and for an `export` of the run record.
+// `KEEP` and `REWRITE` apply to both. `satisfies` makes the compiler demand a row for every field of the type.
+
+/** An export also replaces addresses and unknown words in the fields that it keeps. */
+export const CLUSTER_FIELDS = {
+  file: { service: 'keep', export: 'drop' },
+  name: KEEP,
+  environment: KEEP,
+  contract: KEEP,
+  release: KEEP,
+  authentication: KEEP,
+  madeUpRoutes: KEEP,
+  unscripted: { service: 'keep', export: 'rewrite' },
+  entry: KEEP,
+  nodes: KEEP,
+  dns: KEEP,
+  identities: KEEP,
+  dashboards: KEEP,
+  mysql: KEEP,
+  redis: KEEP,
+  proxy: KEEP,
+  neighbours: KEEP,
+  rateLimit: KEEP,
+  routes: REWRITE,
+  consistency: KEEP,
+  specs: REWRITE,
+  shortForms: REWRITE,
+  limits: KEEP,
+  allow: KEEP,
+  require: KEEP,
+  budget: KEEP,
+  convergence: KEEP,
+  waivers: { service: 'keep', export: 'rewrite' },
+  acceptedDifferences: { service: 'keep', export: 'rewrite' },
+  shareChatTexts: KEEP,
+  notify: { service: 'keep', export: 'drop' },
+} as const satisfies FieldRules<Cluster>;
+
+/** The keys under `routes[].expect` in the cluster file. */
+export const ROUTE_EXPECT_FIELDS = {
+  status: KEEP,
+  schema: KEEP,
+  prompt: { service: 'rewrite', export: 'keep' },
+  content: KEEP,
+  maxLatencyMs: KEEP,
+  maxTokens: KEEP,
+  streaming: KEEP,
+} as const satisfies FieldRules<Expectation>;
+
+/** A service learns a spec's name and what it expects, but not what it sends. An export holds no text that the author of the spec wrote. */
+export const SPEC_FIELDS = {
+  identities: KEEP,
+  on: KEEP,
+  severity: KEEP,
+  passes: KEEP,
+  name: { service: 'keep', export: 'rewrite' },
+  file: { service: 'keep', export: 'rewrite' },
+  at: REWRITE,
+  steps: REWRITE,
+  cleanup: REWRITE,
+  tags: { service: 'keep', export: 'rewrite' },
+  skip: { service: 'keep', export: 'rewrite' },
+  warnings: REWRITE,
+  mayFreezeConfig: { service: 'keep', export: 'drop' },
+  survives: { service: 'keep', export: 'drop' },
+  itemId: { service: 'keep', export: 'drop' },
+  isUnguarded: { service: 'keep', export: 'drop' },
+  isUnmarked: { service: 'keep', export: 'drop' },
+  markedChat: { service: 'keep', export: 'drop' },
+} as const satisfies FieldRules<Spec>;
+
+export const SPEC_STEP_FIELDS = {
+  effect: KEEP,
+  as: KEEP,
+  on: KEEP,
+  withinMs: KEEP,
+  timeoutMs: KEEP,
+  action: REWRITE,
+  expect: REWRITE,
+  captures: REWRITE,
+  at: REWRITE,
+  sendsFile: { service: 'keep', export: 'drop' },
+} as const satisfies FieldRules<SpecStep>;
