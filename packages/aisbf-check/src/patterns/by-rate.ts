@@ -72,7 +72,10 @@ function recentRequestCounts(samples: readonly Sample[]): readonly number[] {
   });
 }
 
-/** Tests whether the failures follow many recent requests. One outage during a burst would fit that too, so they must come in several streaks. */
+/**
+ * Tests whether the failures follow many recent requests. One outage during a burst would fit that too, so they must come in several
+ * streaks.
+ */
 function logPValueOfBusyWindow(samples: readonly Sample[]): number {
   if (countFailureStreaks(samples) < MIN_OF_EACH_OUTCOME) return NO_EVIDENCE;
   return findFailureThreshold(samples, recentRequestCounts(samples))?.logPValue ?? NO_EVIDENCE;

@@ -4,7 +4,8 @@ import type { RequestSeries, Site } from './series.js';
 /**
  * Describes where requests went. A site is one component, or the link from a caller to the component that it calls.
  *
- * @example The link from the balancer to aisbf-2 is "to aisbf-2 through the balancer". That from aisbf-2 to MySQL is "to aisbf-2 that need mysql".
+ * @example The link from the balancer to aisbf-2 is "to aisbf-2 through the balancer". That from aisbf-2 to MySQL is "to aisbf-2
+ * that need mysql".
  */
 function describeSite([caller, callee]: Site): string {
   if (callee === undefined) return caller.kind === 'balancer' ? 'to the balancer' : `to ${caller.id}`;

@@ -15,7 +15,9 @@ const MAX_P_VALUE = 0.001;
 /** Fewer repetitions are no pattern, whatever their p-value. */
 const MIN_FAILURES = 3;
 
-/** Counts the indexes `firstIndex`, `firstIndex + every` and so on below `total`. For a total of 10, every 4th from 1 gives 3: 1, 5 and 9. */
+/**
+ * Counts the indexes `firstIndex`, `firstIndex + every` and so on below `total`. For a total of 10, every 4th from 1 gives 3: 1, 5 and 9.
+ */
 const countPositions = (total: number, every: number, firstIndex: number): number => Math.ceil((total - firstIndex) / every);
 
 /** Counts the possible periods that would make exactly `size` of `total` requests fail. */
@@ -33,7 +35,8 @@ function countPeriodsOfSize(total: number, size: number): number {
  * (number of periods with f positions) / (n choose f).
  *
  * @param failed for each request in order, whether it failed
- * @example Of 24 requests, the 1st, 5th, 9th and so on up to the 21st fail: `{ every: 4, first: 1 }`. If the 9th succeeds, there is no period.
+ * @example Of 24 requests, the 1st, 5th, 9th and so on up to the 21st fail: `{ every: 4, first: 1 }`. If the 9th succeeds, there
+ * is no period.
  */
 export function periodOf(failed: readonly boolean[]): Period | undefined {
   const indexes = failed.flatMap((isFailure, index) => (isFailure ? [index] : []));
@@ -59,7 +62,10 @@ function isStillRunningAtStartOf(earlier: Sample | undefined, later: Sample | un
   return earlier.toMs > later.fromMs + ROUNDING_MS;
 }
 
-/** Returns the sequences of requests that were sent one after the other. Overlapping requests are dropped, because their order of arrival is unknown. */
+/**
+ * Returns the sequences of requests that were sent one after the other. Overlapping requests are dropped, because their order of arrival is
+ * unknown.
+ */
 function sequencesIn(samples: readonly Sample[]): readonly (readonly Sample[])[] {
   const sequences: Sample[][] = [[]];
   for (const [index, sample] of samples.entries()) {

@@ -35,7 +35,9 @@ export const NO_UPSTREAM = /no healthy upstream|No server is available|no availa
 /** Matches a refused connection, a Redis that is still starting, and a MySQL that is stopping. */
 const NOT_RUNNING = /no response \(refused\)|ECONNREFUSED|LOADING|shutdown in progress/;
 
-/** A component that is down fails whatever it is sent. So only these patterns can describe it, and a fit with size or load is a coincidence. */
+/**
+ * A component that is down fails whatever it is sent. So only these patterns can describe it, and a fit with size or load is a coincidence.
+ */
 const PATTERNS_OF_DOWN_COMPONENT: readonly PatternName[] = ['stopped', 'outages', 'every-nth'];
 
 /** These patterns say that the component worked at some times and failed at others. */

@@ -55,7 +55,10 @@ function describeFailure({ lost, reading }: Exchange): string {
   return `HTTP ${reading.status} "${reading.words}"`;
 }
 
-/** Makes a sample of an HTTP request and its response. The caller decides whether it `failed`, because that depends on the component in question. */
+/**
+ * Makes a sample of an HTTP request and its response. The caller decides whether it `failed`, because that depends on the component in
+ * question.
+ */
 export function sampleOf(exchange: Exchange, failed: boolean): Sample {
   const { request, http, fromMs, toMs } = exchange;
   return {

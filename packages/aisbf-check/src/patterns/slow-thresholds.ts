@@ -6,7 +6,10 @@ export const SLOW_THRESHOLDS_MS = {
   response: 200,
   /** A login takes several round trips and some computing, which alone takes 200 ms on a busy machine. */
   mysqlLogin: 350,
-  /** When a chat has taken this long, a trivial request is sent to the same node. If that request is equally slow, the whole node is blocked. */
+  /**
+   * When a chat has taken this long, a trivial request is sent to the same node. If that request is equally slow, the whole node is
+   * blocked.
+   */
   chat: 1000,
   /** A response this slow is blamed on its component, even if the machine that runs this tool was busy. */
   responseOnBusyMachine: 1000,

@@ -26,7 +26,9 @@ export function storeSamples(observations: readonly Observation[]): readonly Sto
 /** These errors are caused by the account in the cluster file or by this machine (`observer`), and not by the store. */
 const CLIENT_SIDE_ERRORS: readonly ErrorClass[] = ['store-rejected', 'store-denied', 'store-tls', 'store-unknown-database', 'observer'];
 
-/** Decides whether a command says something about the health of its store. It was not sent (`withheld`), failed (`unanswered`) or succeeded. */
+/**
+ * Decides whether a command says something about the health of its store. It was not sent (`withheld`), failed (`unanswered`) or succeeded.
+ */
 function showsHealthOfStore(command: ReadRequest, outcome: Outcome): boolean {
   if (outcome.kind === 'withheld') return false;
   if (outcome.kind === 'unanswered') return !CLIENT_SIDE_ERRORS.includes(outcome.class) && !isRefusedOnPurpose(command, outcome);

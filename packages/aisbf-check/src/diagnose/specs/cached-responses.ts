@@ -95,9 +95,13 @@ function isFromWrongProvider({ request: { chat }, reading: { meaning } }: Exchan
 
 /** Matches the usual beginning of an id, such as `chatcmpl-`. */
 const ID_PREFIX = /^\w*cmpl-/;
-/** An id needs 8 letters or digits in a row to identify a completion. Some servers give every completion the same id, such as `chatcmpl-0`. */
+/**
+ * An id needs 8 letters or digits in a row to identify a completion. Some servers give every completion the same id, such as `chatcmpl-0`.
+ */
 const DISTINCTIVE_PART = /[0-9a-z]{8}/i;
-/** Matches an id that a node made from the time in seconds, such as `ollama-m-1798396175`. Two completions of one second share such an id. */
+/**
+ * Matches an id that a node made from the time in seconds, such as `ollama-m-1798396175`. Two completions of one second share such an id.
+ */
 const ENDS_WITH_TIMESTAMP = /-\d{10}$/;
 /** Two completions that are this far apart cannot have got the same timestamp. */
 const TIMESTAMP_MARGIN_MS = 2000;

@@ -12,7 +12,9 @@ function nodePairsOf(failure: JudgedCase): readonly (readonly string[])[] {
   return nodesOfFailedStep(failure).map((stepNode) => unique([startNode ?? stepNode, stepNode]));
 }
 
-/** Returns the node that is in every pair, if exactly one is. For example, the pairs (aisbf-1, aisbf-2) and (aisbf-3, aisbf-2) give aisbf-2. */
+/**
+ * Returns the node that is in every pair, if exactly one is. For example, the pairs (aisbf-1, aisbf-2) and (aisbf-3, aisbf-2) give aisbf-2.
+ */
 function nodeInEveryPair(failures: readonly JudgedCase[]): string | undefined {
   const [firstPair = [], ...otherPairs] = failures.flatMap(nodePairsOf);
   const common = otherPairs.reduce((nodes, pair) => intersection(nodes, pair), firstPair);
@@ -23,7 +25,9 @@ const failsAwayFromStartNode = (failure: JudgedCase): boolean => {
   return nodesOfFailedStep(failure).some((stepNode) => stepNode !== servingNodeOf(failure));
 };
 
-/** Returns the start nodes of the passed tests, and the targets on which a failed step also ran and passed. One of those may be `balancer`. */
+/**
+ * Returns the start nodes of the passed tests, and the targets on which a failed step also ran and passed. One of those may be `balancer`.
+ */
 function passingTargetsOf(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly string[] {
   const ofPassedTests = passes.flatMap(({ cell }) => cell.node ?? []);
   const ofFailedSteps = failures.flatMap((failure) => dataStrings(failure, 'passedOn'));

@@ -101,7 +101,9 @@ function hasConnectionError(test: JudgedCase): boolean {
   return failedWith(test, 'no-answer') && !timedOutAfterConnecting;
 }
 
-/** Blames the nodes if every failure is a failed connection. A test through the balancer gets the balancer's error, so it need not be one. */
+/**
+ * Blames the nodes if every failure is a failed connection. A test through the balancer gets the balancer's error, so it need not be one.
+ */
 function scopeOfConnectionErrors(failures: readonly JudgedCase[]): FailureScope | undefined {
   const nodes = unique(failures.filter(hasConnectionError).flatMap(nodesOfFailedStep));
   const hasNoOtherErrors = failures.every((failure) => hasConnectionError(failure) || isThroughBalancer(failure));

@@ -56,7 +56,9 @@ export function exceptionInNodeClue({ chat }: FailedChat): Clue | undefined {
   return { variant: 'exception', isOfNode: true, facts: ['the error is a Python exception, and quotes no provider response'] };
 }
 
-/** Recognizes a completion that the node put together. A node sends a request above `max_request_tokens` in parts, and joins the replies. */
+/**
+ * Recognizes a completion that the node put together. A node sends a request above `max_request_tokens` in parts, and joins the replies.
+ */
 export function splitRequestClue({ chat }: FailedChat): Clue | undefined {
   const { joinedParts } = chat.reading.meaning;
   if (joinedParts === undefined) return undefined;

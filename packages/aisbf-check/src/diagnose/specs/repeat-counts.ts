@@ -7,7 +7,9 @@ import { timedOut } from '../facts/node-states.js';
 // A model may give one wrong reply on any node. To tell a bad node from bad luck, a run repeats the failed tests of a spec, and some of
 // its passed tests as controls. The attempts of a test are its first result and its repeats. It counts as failed if any attempt failed.
 
-/** True for a failure that a healthy cluster can have too: the model completed the chat but replied differently, or one request was late. */
+/**
+ * True for a failure that a healthy cluster can have too: the model completed the chat but replied differently, or one request was late.
+ */
 export const mayVary = (test: JudgedCase): boolean => dataString(test, 'meaning') === 'completed' || failedWith(test, 'too-slow');
 
 /** True for a failure that one attempt does not prove: one that may vary, or a time-out. */

@@ -24,7 +24,9 @@ export function isSafeToRepeat(spec: Spec): boolean {
   return !spec.steps.some((step) => expectsRejection(step) || submitsForm(step));
 }
 
-/** True if the test may call a provider that has already failed for some spec, and the user has not accepted that risk (`allow: [harm]`). */
+/**
+ * True if the test may call a provider that has already failed for some spec, and the user has not accepted that risk (`allow: [harm]`).
+ */
 export function risksFailedProvider(view: RunView, test: JudgedCase): boolean {
   if (view.ctx.cluster.allow.includes('harm')) return false;
   const failedProviders = specCases(view).flatMap((other) => dataStrings(other, 'failedProviders'));

@@ -17,7 +17,9 @@ const TESTS_PER_SIDE = 2;
 /** A slow test is repeated only as often as fits into this time. */
 const MAX_WAIT_MS = 60_000;
 
-/** The balancer chooses another node each time, so its tests would blur a comparison of nodes. They are used only if there are no others. */
+/**
+ * The balancer chooses another node each time, so its tests would blur a comparison of nodes. They are used only if there are no others.
+ */
 function preferDirect(tests: readonly JudgedCase[]): readonly JudgedCase[] {
   return tests.some(isDirect) ? tests.filter(isDirect) : tests;
 }

@@ -11,9 +11,10 @@ export const assertionsOf = ({ steps }: Spec): readonly Assertion[] => steps.fla
 /** Returns the entry of `expect` that a test missed. The test's result holds the position of that entry in the spec file. */
 export function failedAssertionOf(view: RunView, test: JudgedCase): Assertion | undefined {
   const spec = specOfCase(view, test);
+  if (spec === undefined) return undefined;
   const line = dataNumber(test, 'line');
   const column = dataNumber(test, 'column');
-  return spec && assertionsOf(spec).find(({ at }) => at.line === line && at.column === column);
+  return assertionsOf(spec).find(({ at }) => at.line === line && at.column === column);
 }
 
 /** These expectations test what the node did with a chat: which provider it chose, and whether it accepted the request. */
