@@ -43,8 +43,6 @@ export interface Variation {
   readonly needs?: readonly ProgramName[];
   /** True if it works only on fake nodes, and not on released AISBF. */
   readonly fakeOnly?: true;
-  /** True if the result depends on timing or chance. CI gates do not sample such variations. */
-  readonly unsteady?: true;
   /** Ranges of numbers by name, such as `{ delayMs: [30, 150] }`. The lab chooses one value from each. */
   readonly ranges?: FaultParameterRanges;
   /** The id of the one warning that the diagnosis must give. By default it must report nothing. */

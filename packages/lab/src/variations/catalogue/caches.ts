@@ -62,7 +62,6 @@ export const caches: VariationGroup = {
     {
       id: 'cache-expires-early',
       title: 'cached responses expire within seconds, maybe between a write and a read',
-      unsteady: true,
       ranges: { seconds: [1, 8] },
       masks: ['node-short-ttl', 'redis-emptied', 'redis-evicts', 'same-id-two-tenants'],
       apply: (context) => configureResponseCache(context, { ttl: context.chosenValue('seconds') }),

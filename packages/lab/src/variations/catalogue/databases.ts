@@ -133,7 +133,6 @@ export const databases: VariationGroup = {
     {
       id: 'database-closes-idle',
       title: 'the database closes idle connections within seconds',
-      unsteady: true,
       ranges: { seconds: [3, 12] },
       // These faults are harmless here, because they need idle connections to stay open.
       masks: ['mysql-connection-limit', 'nodes-account-connection-limit', 'mysql-table-locked'],

@@ -11,7 +11,6 @@ import type { VariationGroup } from '../variation.js';
 
 const COUNTING_GUARD = {
   countsRequests: true,
-  unsteady: true,
   sameAs: ['balancer-rate-limits'],
   // These faults cannot be injected, because the requests that verify them would trigger the guard.
   excludes: ENTRY_PROXY_FAULTS,

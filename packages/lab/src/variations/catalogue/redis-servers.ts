@@ -71,7 +71,6 @@ export const redisServers: VariationGroup = {
     {
       id: 'redis-closes-idle',
       title: 'Redis closes connections that are idle for a second',
-      unsteady: true,
       ownLab: { redis: { args: ['--timeout', '1'] } },
       proof: redisReplies('CONFIG GET timeout', 'timeout,1'),
     },

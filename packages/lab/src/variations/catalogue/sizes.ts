@@ -41,7 +41,6 @@ export const sizes: VariationGroup = {
     {
       id: 'ten-thousand-models',
       title: 'nodes list 10,000 models',
-      unsteady: true,
       apply: (context) => addModels(context, 10_000),
       proof: nodesRespond({ path: '/api/v1/models', status: 200, contains: 'model-9999' }),
     },

@@ -44,7 +44,6 @@ const takesAtLeast = (ms: number): VariationProof => ({
 const slowModel = (id: string, seconds: number): Variation => ({
   id,
   title: `a model takes ${seconds} s, and its route declares no latency limit`,
-  unsteady: true,
   apply: (context) => slowDown(context, providerOfBob(context.lab), 'bob-own', seconds * 1000),
   // These faults cannot be injected: they end requests before the model has responded, so the slow route would fail too.
   excludes: ['balancer-gives-up-early', 'node-flaps', 'node-restarts'],
@@ -83,7 +82,6 @@ export const slowModels: VariationGroup = {
     {
       id: 'model-blocks-node',
       title: 'a model takes 13 s, and a node serves no other request while it waits',
-      unsteady: true,
       async apply(context) {
         await slowDown(context, 'beta', 'direct-beta', BLOCKING_MS);
         callBetaOnlyDirectly(context);

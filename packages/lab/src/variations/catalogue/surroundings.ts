@@ -40,7 +40,6 @@ export const surroundings: VariationGroup = {
     {
       id: 'far-cluster',
       title: 'every node is far from here',
-      unsteady: true,
       ranges: { delayMs: [30, 150] },
       apply: (context) => addDelay(context, wiresTo(context.lab.nodes)),
       proof: firstNodeIsDelayed,
@@ -48,7 +47,6 @@ export const surroundings: VariationGroup = {
     {
       id: 'node-in-another-region',
       title: 'the first node is in another region',
-      unsteady: true,
       ranges: { delayMs: [25, 100] },
       apply: (context) => addDelay(context, wiresTo(context.lab.nodes.slice(0, 1))),
       proof: firstNodeIsDelayed,
@@ -56,7 +54,6 @@ export const surroundings: VariationGroup = {
     {
       id: 'busy-then-calm',
       title: 'every response is late for the first seconds, as on a busy machine',
-      unsteady: true,
       ranges: { delayMs: [200, 800], seconds: [2, 8] },
       excludes: ['node-slow'],
       apply(context) {
@@ -75,7 +72,6 @@ export const surroundings: VariationGroup = {
     {
       id: 'one-slower-provider',
       title: "one provider is slower than the others, within the routes' limits",
-      unsteady: true,
       ranges: { delayMs: [150, 600] },
       apply(context) {
         const { host } = providerOf(context.lab.spec, 'alpha');

@@ -69,7 +69,6 @@ export const traffic: VariationGroup = {
     defineBalancerVariation('haproxy', {
       id: 'weighted-nodes',
       title: 'the last node is a larger machine and has a higher weight',
-      unsteady: true,
       ranges: { weight: [2, 8] },
       config: ({ chosenValue }) => haproxy({ parameters: forLastUpstream({ last: `weight ${chosenValue('weight')}` }) }),
       proof: requestSpreadProof((counts) => Math.max(...counts) > Math.min(...counts) + 1),
@@ -84,7 +83,6 @@ export const traffic: VariationGroup = {
     defineBalancerVariation('nginx', {
       id: 'forwarded-ip-hash',
       title: '`ip_hash` behind a CDN: the address comes from `X-Forwarded-For`',
-      unsteady: true,
       config: () => nginx({ upstream: 'ip_hash;', server: 'set_real_ip_from 127.0.0.0/8; real_ip_header X-Forwarded-For;' }),
       proof: oneNodeGetsAllRequests,
     }),
