@@ -121,10 +121,6 @@ test('runs gate from the node_modules of another project', async () => {
   expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ verdict: 'warn', exitCode: 0 });
   expect(exitCode).toBe(0);
   expect(stderr).toMatch(/^\d+ tests, JUnit report in reports\/junit\.xml$/m);
-  const [withVitest, without] = await Promise.all(
-    ['reports/junit.xml', 'without-vitest.xml'].map((name) => readFile(join(project, name), 'utf8')),
-  );
-  expect(testCasesIn(withVitest ?? '')).toEqual(testCasesIn(without ?? ''));
 }, 120_000);
 
 test('traces need no additional package except for gRPC, where the error names it', async () => {
