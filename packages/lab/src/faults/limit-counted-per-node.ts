@@ -11,7 +11,7 @@ const BATCH_SIZE = 20;
 /** The user whom the cluster file names for testing the limit. */
 const DECLARED_USER = 'limited';
 /** The user whose limit the proof exhausts, so that the declared user's allowance stays untouched. */
-const PROOF_USER = 'limited-witness';
+const PROOF_USER = 'limited-proof';
 
 interface Tokens {
   readonly declaredUser: string;

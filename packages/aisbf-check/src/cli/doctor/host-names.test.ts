@@ -26,8 +26,8 @@ test.each<readonly [string, readonly (readonly string[])[], RegExp]>([
 });
 
 test('accepts one IPv4 and one IPv6 address for a node, and several for a balancer', () => {
-  const cluster = { ...at('http://a.test'), entry: { url: 'http://door.test' } };
-  const names = found({ 'a.test': [['10.0.0.1', 'fd00::1']], 'door.test': [['10.0.0.7', '10.0.0.8']] });
+  const cluster = { ...at('http://a.test'), entry: { url: 'http://balancer.test' } };
+  const names = found({ 'a.test': [['10.0.0.1', 'fd00::1']], 'balancer.test': [['10.0.0.7', '10.0.0.8']] });
   expect(hostNameComplaints(cluster, names).map(({ state }) => state)).toEqual(['ok', 'ok']);
 });
 
