@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import process from 'node:process';
-import type { Route } from 'aisbf-check';
-import { loadClusterWithoutSecrets, routesOf } from 'aisbf-check/runs';
-import { difference, groupBy, mapValues, omit, pick, uniq } from 'es-toolkit';
+import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
+import { groupBy, mapValues, omit, pick, uniq } from 'es-toolkit';
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 import { chooseById } from '../choose-by-id.js';
 import { LabUsageError } from '../errors.js';
@@ -13,10 +12,14 @@ import type { LabSpec } from '../spec/spec.js';
 import { labSpecForOptions } from '../start-lab.js';
 import type { UserClusterFile } from '../user-files/lab-cluster-file.js';
 import { planLabFor } from '../user-files/user-lab.js';
-import { hasChat, modelsKeyOf, modelsOf, routeName, type Spec, specOfRoute } from './drill-specs.js';
-import { membersOf, upstreamsOf } from './reach.js';
-import type { Outage, OutageKind, ReportedStandIn } from './report.js';
-import { standInsOf, standInsReachedBy } from './stand-ins.js';
+import type { Spec } from './drill-specs.js';
+import { OUTAGE_KINDS, planOutages } from './plan-outages.js';
+import { type PlannedRow, planRows } from './plan-rows.js';
+import type { Outage, ReportedStandIn } from './report.js';
+import { standInsOf } from './stand-ins.js';
+
+// A drill rehearses outages in a lab, which is a local cluster that runs on a team's own AISBF configuration files. Its result is a table
+// with a row for each route or spec (a test that the user wrote), and a column for each outage.
 
 export interface DrillOptions extends Pick<LabOptions, 'engine' | 'nodeKind' | 'release' | 'repair' | 'script' | 'log'> {
   readonly config: LabConfig;
@@ -35,174 +38,126 @@ export interface DrillOptions extends Pick<LabOptions, 'engine' | 'nodeKind' | '
   readonly signal?: AbortSignal;
 }
 
-export interface PlannedRow {
-  readonly spec: Spec;
-  readonly label: string;
-  /** Whether it runs during outages too. */
-  readonly isDrilled: boolean;
-  /** False for a route that lives in a user's rows of the database, which no file has. */
-  readonly isInLab: boolean;
-  /** True for a route that does not say whether applications stream it. It survives an outage only if its stream does too. */
-  readonly needsStream: boolean;
-  /** The fake providers behind its routes. */
-  readonly upstreams: readonly string[];
-  /** The stand-ins that its chats could reach, without those that the user has accepted. */
-  readonly standIns: readonly string[];
-  readonly sameRouteAs: string | undefined;
-}
-
 export interface DrillPlan {
   readonly options: DrillOptions;
   readonly labOptions: LabOptions;
   readonly lab: LabSpec;
+  /** The user's cluster file, which declares the routes and specs. */
   readonly userFile: UserClusterFile | undefined;
-  /** One node for each distinct set of files. */
+  /** The nodes to drill. Nodes with equal configuration files behave alike, so only the first of each such group is drilled. */
   readonly nodes: readonly string[];
-  /** For each node, the one of `nodes` that has its files. */
+  /** Maps each node to the one of `nodes` that has the same files. */
   readonly sameFilesAs: Readonly<Record<string, string>>;
+  /** The providers that the lab cannot run as configured, such as one that needs a login. It replaces each with a stand-in. */
   readonly standIns: readonly ReportedStandIn[];
   readonly rows: readonly PlannedRow[];
   readonly outages: readonly Outage[];
+  /** True if the drill also injects the four failures of AISBF's debugging guide, to see which specs notice them. */
   readonly hasSymptoms: boolean;
   readonly notes: readonly string[];
 }
 
 const DEFAULT_CLUSTER_FILE = 'aisbf-check.yaml';
-const PROVIDER_OUTAGES = [
-  ['provider', 'down'],
-  ['provider-429', '429'],
-  ['provider-hang', 'hangs'],
-] as const;
-const PARTS: readonly (OutageKind | 'symptoms')[] = [...PROVIDER_OUTAGES.map(([kind]) => kind), 'node', 'mysql', 'redis', 'symptoms'];
-
-function outagesOf(lab: LabSpec, nodes: readonly string[], specs: readonly Spec[]): readonly Outage[] {
-  const members = nodes.flatMap((node) => specs.flatMap((spec) => membersOf(lab, node, spec)));
-  const ofProviders = Object.entries(groupBy(members, ({ upstream }) => upstream)).flatMap(([target, sharing]) => {
-    const ids = uniq(sharing.map(({ provider }) => provider));
-    // An id can stand for different servers on different nodes.
-    const isAmbiguous = members.some(({ provider, upstream }) => ids.includes(provider) && upstream !== target);
-    const name = isAmbiguous ? target : ids.join('+');
-    return PROVIDER_OUTAGES.map(([kind, word]) => ({ name: `${name} ${word}`, kind, target, fault: `outage-${kind}:${target}` }));
-  });
-  return [
-    ...ofProviders,
-    ...nodes.map(
-      (target): Outage => ({
-        name: `${nodes.length === 1 ? 'a node' : `node ${target}`} down`,
-        kind: 'node',
-        target,
-        fault: `outage-node:${target}`,
-      }),
-    ),
-    { name: 'Redis down', kind: 'redis', target: '', fault: 'redis-down' },
-    { name: 'MySQL down', kind: 'mysql', target: '', fault: 'mysql-down' },
-  ];
-}
-
-function rowsOf(
-  lab: LabSpec,
-  nodes: readonly string[],
-  userFile: UserClusterFile | undefined,
-  { tags, assume = [] }: DrillOptions,
-): readonly PlannedRow[] {
-  const routes: readonly Route[] =
-    userFile?.cluster.routes ?? lab.routes.map((route) => ({ ...route, listsIdentities: true, expect: { status: 200 } }));
-  const specs = (userFile?.cluster.specs ?? []).filter(({ skip }) => skip === undefined);
-  const knownTags = uniq(specs.flatMap((spec) => spec.tags)).map((id) => ({ id }));
-  for (const tag of tags ?? []) chooseById('tag', tag, knownTags);
-  const rows = [
-    ...routes.map((route) => ({
-      spec: specOfRoute(route, lab),
-      label: routes.filter(({ model }) => model === route.model).length === 1 ? route.model : routeName(route),
-      isInLab: lab.routes.some(({ id }) => id === route.id),
-      needsStream: route.expect.streaming === undefined,
-    })),
-    ...specs
-      .filter((spec) => tags?.some((tag) => spec.tags.includes(tag)) ?? true)
-      .map((spec) => ({ spec, label: spec.name, isInLab: true, needsStream: false })),
-  ];
-  const hasRequirement = ({ survives = [] }: Spec): boolean => survives.length > 0;
-  const declaresRoute = (spec: Spec): boolean =>
-    userFile !== undefined && routesOf({ cluster: { ...userFile.cluster, routes: [], specs: [spec] } }).length > 0;
-  const planned = rows
-    .filter(({ spec, isInLab }) => isInLab || hasRequirement(spec))
-    .map((row) => ({
-      ...row,
-      isDrilled: hasChat(row.spec) || declaresRoute(row.spec) || hasRequirement(row.spec),
-      upstreams: upstreamsOf(nodes.flatMap((node) => membersOf(lab, node, row.spec))),
-      standIns: row.isInLab ? difference(standInsReachedBy(row.spec, lab, nodes), assume) : [],
-    }));
-  const byModels = groupBy(
-    planned.filter(({ spec, isDrilled }) => isDrilled && modelsOf(spec).length > 0),
-    ({ spec }) => modelsKeyOf(spec),
-  );
-  return planned.map((row) => {
-    const first = byModels[modelsKeyOf(row.spec)]?.[0];
-    return { ...row, sameRouteAs: first === row || !row.isDrilled ? undefined : first?.spec.name };
-  });
-}
-
-function groupNodesByFiles({ nodes, config }: LabSpec): Readonly<Record<string, string>> {
-  const groups = Object.values(groupBy(nodes, ({ id }) => JSON.stringify(config?.byNode[id] ?? config?.shared ?? {})));
-  return Object.fromEntries(groups.flatMap((group) => group.map(({ id }) => [id, group[0]?.id ?? id])));
-}
-
-/** A drill sends hundreds of chats with one token, which a limit on clients would reject. */
-function withoutClientLimit({ config, ...lab }: LabSpec): LabSpec {
-  const lift = ({ settings, ...files }: TeamFiles): TeamFiles =>
-    settings === undefined ? files : { ...files, settings: { ...settings, sections: omit(settings.sections, ['client_rate_limiting']) } };
-  return config === undefined
-    ? lab
-    : { ...lab, config: { ...config, shared: lift(config.shared), byNode: mapValues(config.byNode, lift) } };
-}
+/** The values that the option `only` accepts. */
+const DRILL_PARTS: readonly string[] = [...OUTAGE_KINDS, 'symptoms'];
 
 /**
  * Reads the files, and lists the rows and outages of a drill. It starts nothing.
  * @throws if a file is invalid, or if there is nothing to drill
+ * @example
+ * The cluster file declares one rotation over `alpha` and `beta`. With `only: ['provider', 'redis']`, the plan has that one row, and the
+ * outages `alpha down`, `beta down` and `Redis down`.
  */
 export async function planDrill(options: DrillOptions): Promise<DrillPlan> {
-  const { config, release, only = PARTS } = options;
-  for (const part of only)
-    chooseById(
-      'outage',
-      part,
-      PARTS.map((id) => ({ id })),
-    );
-  if (release !== undefined && releaseLike(release, RELEASES) === undefined) {
-    throw new LabUsageError(`Failed to plan the drill: the lab has no release ${release}. Please see aisbf-check explain released-nodes.`);
-  }
-  const path = options.cluster ?? (process.env['AISBF_CHECK_CLUSTER'] || [DEFAULT_CLUSTER_FILE].find(existsSync));
-  const userFile = path === undefined ? undefined : { ...(await loadClusterWithoutSecrets(path)), path };
-  const planned = userFile && planLabFor({ ...userFile.cluster, ...omitUndefined({ release }) }, config, options.nodeKind);
-  const lab = withoutClientLimit(labSpecForOptions({ ...(planned?.options ?? options), ...pick(options, ['nodeKind']) }));
+  const { config, release, nodeKind, only = DRILL_PARTS } = options;
+  assertKnownParts(only);
+  assertKnownRelease(release);
+  const userFile = await loadUserFile(options);
+
+  // With a cluster file, the lab also gets the nodes and users that this file declares.
+  const userLab = userFile && planLabFor({ ...userFile.cluster, ...omitUndefined({ release }) }, config, nodeKind);
+  const baseOptions = userLab?.options ?? options;
+  const fullLab = labSpecForOptions({ ...baseOptions, ...pick(options, ['nodeKind']) });
+  const lab = withoutClientRateLimit(fullLab);
   const standIns = standInsOf(lab, options.assume ?? []);
-  const sameFilesAs = groupNodesByFiles(lab);
+  const sameFilesAs = firstNodeWithSameFiles(lab);
   const nodes = lab.nodes.map(({ id }) => id).filter((id) => sameFilesAs[id] === id);
-  const rows = rowsOf(lab, nodes, userFile, options);
-  const drilled = rows.filter(({ isDrilled }) => isDrilled).map(({ spec }) => spec);
-  if (drilled.length === 0) {
-    throw new LabUsageError(`Failed to plan the drill: there is no route and no chat spec in ${path ?? 'these files'}. Please add one.`);
+
+  const rows = planRows(lab, nodes, userFile, options);
+  const drilledSpecs = rows.filter(({ isDrilled }) => isDrilled).map(({ spec }) => spec);
+  if (drilledSpecs.length === 0) {
+    const where = userFile?.path ?? 'these files';
+    throw new LabUsageError(`Failed to plan the drill: there is no route and no chat spec in ${where}. Please add one.`);
   }
-  const untested = uniq(drilled.flatMap(({ survives = [] }) => survives)).filter((kind) => !only.includes(kind));
-  return {
-    options,
-    labOptions: {
-      ...pick(options, ['engine', 'nodeKind', 'repair', 'log']),
-      shape: { spec: { ...lab, retryDelays: false } },
-      script: [...(options.script ?? []), ...(planned?.options.script ?? [])],
-    },
-    lab,
-    userFile,
-    nodes,
-    sameFilesAs,
-    standIns,
-    rows,
-    outages: outagesOf(lab, nodes, drilled).filter(({ kind }) => only.includes(kind)),
-    hasSymptoms: only.includes('symptoms'),
-    notes: [
-      ...(lab.config?.notes ?? []),
-      ...(planned?.notes ?? []),
-      ...(untested.length === 0 ? [] : [`Required, but excluded by --only: ${untested.join(', ')}.`]),
-    ],
+  const outages = planOutages(lab, nodes, drilledSpecs).filter(({ kind }) => only.includes(kind));
+
+  const labOptions: LabOptions = {
+    ...pick(options, ['engine', 'nodeKind', 'repair', 'log']),
+    // A drill makes many calls fail, so fake nodes do not pause between their retries.
+    shape: { spec: { ...lab, retryDelays: false } },
+    script: [...(options.script ?? []), ...(userLab?.options.script ?? [])],
   };
+  const notes = [...(lab.config?.notes ?? []), ...(userLab?.notes ?? []), ...notesOnExcludedOutages(drilledSpecs, only)];
+  return { options, labOptions, lab, userFile, nodes, sameFilesAs, standIns, rows, outages, hasSymptoms: only.includes('symptoms'), notes };
+}
+
+function assertKnownParts(parts: readonly string[]): void {
+  const knownParts = DRILL_PARTS.map((id) => ({ id }));
+  // `chooseById` throws for an unknown id, and suggests the nearest one.
+  for (const part of parts) chooseById('outage', part, knownParts);
+}
+
+function assertKnownRelease(release: string | undefined): void {
+  if (release === undefined || releaseLike(release, RELEASES) !== undefined) return;
+  throw new LabUsageError(`Failed to plan the drill: the lab has no release ${release}. Please see aisbf-check explain released-nodes.`);
+}
+
+async function loadUserFile({ cluster }: DrillOptions): Promise<UserClusterFile | undefined> {
+  const path = cluster ?? defaultClusterPath();
+  if (path === undefined) return undefined;
+  return { ...(await loadClusterWithoutSecrets(path)), path };
+}
+
+function defaultClusterPath(): string | undefined {
+  const fromEnvironment = process.env['AISBF_CHECK_CLUSTER'];
+  if (fromEnvironment) return fromEnvironment;
+  return existsSync(DEFAULT_CLUSTER_FILE) ? DEFAULT_CLUSTER_FILE : undefined;
+}
+
+/** A drill sends hundreds of chats with one token, which AISBF's rate limit on clients would reject. */
+function withoutClientRateLimit({ config, ...lab }: LabSpec): LabSpec {
+  if (config === undefined) return lab;
+  const shared = withoutRateLimitSection(config.shared);
+  const byNode = mapValues(config.byNode, withoutRateLimitSection);
+  return { ...lab, config: { ...config, shared, byNode } };
+}
+
+function withoutRateLimitSection({ settings, ...otherFiles }: TeamFiles): TeamFiles {
+  if (settings === undefined) return otherFiles;
+  const sections = omit(settings.sections, ['client_rate_limiting']);
+  return { ...otherFiles, settings: { ...settings, sections } };
+}
+
+/**
+ * Maps each node to the first node whose configuration files equal its own.
+ * @example Only `aisbf-3` has files of its own: `{ 'aisbf-1': 'aisbf-1', 'aisbf-2': 'aisbf-1', 'aisbf-3': 'aisbf-3' }`.
+ */
+function firstNodeWithSameFiles({ nodes, config }: LabSpec): Readonly<Record<string, string>> {
+  const filesOf = (id: string): string => JSON.stringify(config?.byNode[id] ?? config?.shared ?? {});
+  const ids = nodes.map(({ id }) => id);
+  const firstByNode: Record<string, string> = {};
+  for (const group of Object.values(groupBy(ids, filesOf))) {
+    for (const id of group) firstByNode[id] = group[0] ?? id;
+  }
+  return firstByNode;
+}
+
+/**
+ * Warns if a route or spec must survive an outage that this drill does not run.
+ * @example A route has `survives: [provider, redis]`, and `only` is `['provider']`: "Required, but excluded by --only: redis."
+ */
+function notesOnExcludedOutages(specs: readonly Spec[], only: readonly string[]): readonly string[] {
+  const required = uniq(specs.flatMap(({ survives = [] }) => survives));
+  const excluded = required.filter((kind) => !only.includes(kind));
+  return excluded.length === 0 ? [] : [`Required, but excluded by --only: ${excluded.join(', ')}.`];
 }
