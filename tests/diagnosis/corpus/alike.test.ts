@@ -6,6 +6,7 @@ import { answered, unanswered } from '../../../packages/aisbf-check/testing/chec
 import { checksNamed } from '../../../packages/aisbf-check/testing/stored/checks-named.js';
 import { diagnosedRerun, named } from '../../../packages/aisbf-check/testing/stored/diagnosed.js';
 import { type Edit, http, httpOf, instead, patched, taking, type Where } from '../../../packages/aisbf-check/testing/stored/edits.js';
+import { namedIn } from '../../../packages/aisbf-check/testing/stored/random-names.js';
 import { stored } from '../../../packages/aisbf-check/testing/stored/records.js';
 
 /** The corpus's lab of five nodes. Its last two keep their own cache, which only `shared-cache` sees. */
@@ -118,7 +119,7 @@ describe.each([1, 2, 3])('the same fault on %i of five nodes', (many) => {
     const handshakes = stored('node-certificate-expired@aisbf-1').observations.filter(({ question }) => question.kind === 'tls');
     const handshake: Edit = ({ question }) => {
       if (question.kind !== 'tls') return undefined;
-      const like = sick.includes(question.factors.node ?? '') ? 'lokilozo' : 'lodibadi';
+      const like = namedIn('node-certificate-expired@aisbf-1', sick.includes(question.factors.node ?? '') ? 'aisbf-1' : 'aisbf-3');
       const same = handshakes.find((one) => one.question.key === question.key.replace(question.factors.node ?? '', like));
       return same && { outcome: same.outcome };
     };

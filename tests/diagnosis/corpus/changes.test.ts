@@ -8,6 +8,7 @@ import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js'
 import { contractOf } from '../../../packages/aisbf-check/src/contracts/registry.js';
 import { judgeRecord } from '../../../packages/aisbf-check/src/judge/judge.js';
 import { recordOf } from '../../../packages/aisbf-check/src/record/reader.js';
+import { namedIn } from '../../../packages/aisbf-check/testing/stored/random-names.js';
 import { readPacks } from '../../../tools/corpus/store.js';
 import { aWorkspace } from '../../cli/command-line.js';
 
@@ -40,17 +41,17 @@ const [GREEN, PLAIN] = ['balancer-buffers-streams', 'node-keeps-tokens@aisbf-2']
 const [OLDER, DOWN] = ['node-other-version@aisbf-3', 'node-down@aisbf-2'];
 
 test.each([
-  [OLDER, PLAIN, 'xilokimu runs 0.99.84 (was 0.99.87)'],
-  ['balancer-misses-node@aisbf-3', PLAIN, 'the balancer no longer sends requests to xilokimu'],
+  [OLDER, PLAIN, 'aisbf-3 runs 0.99.84 (was 0.99.87)'],
+  ['balancer-misses-node@aisbf-3', PLAIN, 'the balancer no longer sends requests to aisbf-3'],
   ['balancer-limits-request-size', PLAIN, 'the balancer now rejects requests of the declared size'],
   ['migration-behind', PLAIN, 'MySQL has lost column provider_manual_disabled.user_id'],
   ['redis-read-only', PLAIN, 'Redis has role slave (was master)'],
-  ['token-scope-mcp@alice', PLAIN, 'identity lofodilo has scope mcp (was both)'],
-  ['node-other-weights@aisbf-1', GREEN, 'lokilozo gives alpha/chat-model weight 5 (was 10) in rotation support-private-rotation'],
+  ['token-scope-mcp@alice', PLAIN, 'identity alice has scope mcp (was both)'],
+  ['node-other-weights@aisbf-1', GREEN, 'aisbf-1 gives alpha/chat-model weight 5 (was 10) in rotation support-private-rotation'],
   ['default-response-prefix', GREEN, 'every node keeps responses under "aisbf:response:"'],
 ])('%s is named, with at most two other lines', (fault, before, line) => {
   const found = lines(stored(before), stored(fault));
-  expect(found).toContainEqual(expect.stringContaining(line));
+  expect(found).toContainEqual(expect.stringContaining(namedIn(fault, line)));
   expect(found.length).toBeLessThanOrEqual(3);
 });
 
@@ -60,20 +61,21 @@ test('a slow MySQL is not reported as a change of the providers', () => {
 });
 
 test('a node that is slow on new connections only is named', () => {
-  const isFresh = (line: string) => line.includes('"to":{"kind":"node","id":"xilokimu"}') && line.includes('"fresh":true');
+  const node = namedIn(PLAIN, 'aisbf-3');
+  const isFresh = (line: string) => line.includes(`"to":{"kind":"node","id":"${node}"}`) && line.includes('"fresh":true');
   const slowed = textOf(PLAIN).replace(/^.*$/gm, (line) => (isFresh(line) ? line.replace(/"headersMs":\d+/, '"headersMs":2600') : line));
-  expect(lines(stored(PLAIN), stateIn(slowed))).toEqual([expect.stringContaining('xilokimu responds in 2600 ms on a new connection')]);
+  expect(lines(stored(PLAIN), stateIn(slowed))).toEqual([expect.stringContaining(`${node} responds in 2600 ms on a new connection`)]);
 });
 
 test('ignores counters, order, times and anything that a run could not observe', () => {
   expect(lines(stored(PLAIN), stored('node-buffers-streams@aisbf-2'))).toEqual([]);
-  expect(lines(stored(PLAIN), stored(DOWN))).toEqual(['guwebalo stopped responding']);
+  expect(lines(stored(PLAIN), stored(DOWN))).toEqual([namedIn(DOWN, 'aisbf-2 stopped responding')]);
 });
 
 test('reports a restart between two runs, but not two workers within one run', () => {
   const orders = ['PATCH, GET, DELETE, POST, PUT', 'GET, PATCH, PUT, POST, DELETE'] as const;
   expect(lines(stored(PLAIN), stateIn(textOf(PLAIN).replaceAll(...orders)))).toEqual([
-    'xilokimu restarted, or another process has its address',
+    namedIn(PLAIN, 'aisbf-3 restarted, or another process has its address'),
   ]);
   expect(lines(stored(PLAIN), stateIn(textOf(PLAIN).replace(...orders)))).toEqual([]);
 });
@@ -81,7 +83,7 @@ test('reports a restart between two runs, but not two workers within one run', (
 test('a new certificate is named', () => {
   const name = 'node-certificate-expires-soon@aisbf-3';
   expect(lines(stored(name), stateIn(textOf(name).replaceAll('"validTo":"2026-12-29', '"validTo":"2027-03-29')))).toEqual([
-    'xilokimu has a different certificate, valid until 2027-03-29 (was 2026-12-29)',
+    namedIn(name, 'aisbf-3 has a different certificate, valid until 2027-03-29 (was 2026-12-29)'),
   ]);
 });
 
@@ -106,8 +108,13 @@ test('changes and findings compare with the last passing run, skipping failed ru
   await place.write('reports/failed.ndjson', textOf('node-on-lagging-replica@aisbf-3'));
   await place.write('reports/other.ndjson', 'no record');
   await place.write('reports/now.ndjson', textOf('node-lacks-rotation@aisbf-3'));
+  const node = namedIn('node-lacks-rotation@aisbf-3', 'aisbf-3');
   expect((await place.run('changes')).stdout).toMatch(
-    /^1 change in example\n\nbetween .* UTC\n {2}lodibadi has lost rotation .*\n\nbefore .*green\.ndjson\nafter .*now\.ndjson/,
+    new RegExp(
+      String.raw`^1 change in example\n\nbetween .* UTC\n {2}${node} has lost rotation .*\n\nbefore .*green\.ndjson\nafter .*now\.ndjson`,
+    ),
   );
-  expect((await place.run('judge', 'reports/now.ndjson')).stdout).toMatch(/^ {2}changed +between .* UTC: lodibadi has lost/m);
+  expect((await place.run('judge', 'reports/now.ndjson')).stdout).toMatch(
+    new RegExp(`^ {2}changed +between .* UTC: ${node} has lost`, 'm'),
+  );
 });

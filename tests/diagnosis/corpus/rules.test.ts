@@ -3,6 +3,7 @@ import { isFailedCase } from '../../../packages/aisbf-check/src/judge/result-que
 import type { Finding } from '../../../packages/aisbf-check/src/model/finding.js';
 import { diagnosed, named } from '../../../packages/aisbf-check/testing/stored/diagnosed.js';
 import { http, instead } from '../../../packages/aisbf-check/testing/stored/edits.js';
+import { namedIn } from '../../../packages/aisbf-check/testing/stored/random-names.js';
 import { healthy } from '../../../packages/aisbf-check/testing/stored/records.js';
 import { ofEdits, scenarios } from '../../../packages/aisbf-check/testing/stored/scenarios/all.js';
 import { lost } from '../../../packages/aisbf-check/testing/stored/scenarios/parts.js';
@@ -36,11 +37,12 @@ describe('a healthy cluster', () => {
 
 // Every assertion about the scenarios is in this file, because another file may run in another process and judge each record again.
 describe.each(scenarios)('$title', (scenario) => {
-  const { run, says, attribution, unexplained = [] } = scenario;
+  const { run, record, says, attribution, unexplained = [] } = scenario;
+  const expectedFinding = (): string => (record === undefined ? says : namedIn(record, says));
 
   it('gives one finding with its culprit', () => {
     const { findings } = run();
-    expect(named(findings)).toEqual([says]);
+    expect(named(findings)).toEqual([expectedFinding()]);
     const [finding] = findings;
     if (attribution !== undefined) expect(finding?.attribution).toBe(attribution);
     expect(finding?.title.length, finding?.title).toBeLessThanOrEqual(70);
@@ -77,7 +79,7 @@ describe.each(scenarios)('$title', (scenario) => {
 
   it('is found from two vantage points as from one', () => {
     const { view } = run();
-    expect(named(across({ home: view, office: view }))).toEqual([says]);
+    expect(named(across({ home: view, office: view }))).toEqual([expectedFinding()]);
   });
 
   it('is found under other names and in reverse order', () => {

@@ -4,6 +4,7 @@ import { answered, unanswered } from '../../testing/checks/outcomes.js';
 import { checksNamed } from '../../testing/stored/checks-named.js';
 import { diagnosed, diagnosedRerun, named } from '../../testing/stored/diagnosed.js';
 import { http, instead, patched, taking, type Where } from '../../testing/stored/edits.js';
+import { namedIn } from '../../testing/stored/random-names.js';
 import { stored } from '../../testing/stored/records.js';
 import type { RerunOptions } from '../../testing/stored/rerun.js';
 import type { Outcome } from '../model/observation.js';
@@ -24,7 +25,8 @@ describe('a provider in cooldown', () => {
   });
 
   it('is reported as down if it first failed on another node', () => {
-    const others: Where = (request, one) => overAlpha(request, one) && request.factors.node !== 'lodibadi';
+    const others: Where = (request, one) =>
+      overAlpha(request, one) && request.factors.node !== namedIn('provider-down-covered@alpha', 'aisbf-3');
     expect(ids({ record, edits: [resting(others)] })).toEqual(['provider-down-covered']);
   });
 });

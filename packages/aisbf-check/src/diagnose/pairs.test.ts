@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { answered } from '../../testing/checks/outcomes.js';
 import { type Edit, http, httpOf, instead, patched, type Where } from '../../testing/stored/edits.js';
+import { namedIn } from '../../testing/stored/random-names.js';
 import {
   both,
   counted,
@@ -102,7 +103,7 @@ const pairs: readonly (readonly [Part, Part])[] = [
   [['node-drops-connections', 'node-flaps@earlier'], down('aisbf-1')],
   [['node-disabled-provider', 'node-disabled-provider@earlier'], errors],
   [disabled('aisbf-3'), stranger('aisbf-3')],
-  [['node-long-responses-stall', 'node-loses-long-responses@aisbf-2'], disabled('lokiguha')],
+  [['node-long-responses-stall', 'node-loses-long-responses@aisbf-2'], disabled(namedIn('node-loses-long-responses@aisbf-2', 'aisbf-1'))],
 ];
 
 const checks = [

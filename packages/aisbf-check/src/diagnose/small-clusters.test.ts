@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { answered } from '../../testing/checks/outcomes.js';
 import { type Diagnosed, diagnosed, named } from '../../testing/stored/diagnosed.js';
 import { type Edit, http, httpOf, instead, patched } from '../../testing/stored/edits.js';
+import { namedIn } from '../../testing/stored/random-names.js';
 import { healthy, stored } from '../../testing/stored/records.js';
 import { both, lost, responding, toNodes, unknownToken, withModel } from '../../testing/stored/scenarios/parts.js';
 import { type Changes, diagnosedWith } from '../../testing/stored/scenarios/scenario.js';
@@ -168,7 +169,9 @@ describe('versions without a majority', () => {
 
 describe('partly rejected credentials', () => {
   it('blames the token, not the database, where other users are known', () => {
-    expect(brief(diagnosed(stored('token-inactive@alice')))).toMatchObject([{ id: 'token-unknown-everywhere', culprits: ['lofodilo'] }]);
+    expect(brief(diagnosed(stored('token-inactive@alice')))).toMatchObject([
+      { id: 'token-unknown-everywhere', culprits: [namedIn('token-inactive@alice', 'alice')] },
+    ]);
   });
 
   it('blames no single token where no user is known anywhere and no node was shown to use the database', () => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { diagnosed } from '../../testing/stored/diagnosed.js';
 import { failing } from '../../testing/stored/given-results.js';
+import { namedIn } from '../../testing/stored/random-names.js';
 import { healthy, stored } from '../../testing/stored/records.js';
 import { type Given, withResults } from '../../testing/stored/with-results.js';
 import type { RunView } from '../judge/run-view.js';
@@ -21,7 +22,7 @@ describe('without a rule for the fault', () => {
   });
 
   it('a node that fails at a store which serves the others is the cause', () => {
-    expect(suspects([], viewOf('node-other-prefix@aisbf-3'))).toEqual(['node lodibadi']);
+    expect(suspects([], viewOf('node-other-prefix@aisbf-3'))).toEqual([namedIn('node-other-prefix@aisbf-3', 'node aisbf-3')]);
   });
 
   it('the same failure on every node blames the whole cluster', () => {
@@ -35,7 +36,7 @@ describe('without a rule for the fault', () => {
   });
 
   it('a node that fails at everything does not look like one that reaches no provider', () => {
-    expect(suspects([provider], viewOf('node-down@aisbf-2'))).toEqual(['node guwebalo']);
+    expect(suspects([provider], viewOf('node-down@aisbf-2'))).toEqual([namedIn('node-down@aisbf-2', 'node aisbf-2')]);
   });
 
   it('a provider that fails through one node blames that pair', () => {
@@ -46,11 +47,13 @@ describe('without a rule for the fault', () => {
   it('a single failure blames the pair too, because a node retries before it reports one', () => {
     const once = viewOf('node-cannot-reach-provider@aisbf-3-gamma');
     expect(once.cells.filter(({ verdict }) => verdict.status === 'fail')).toHaveLength(1);
-    expect(suspects([], once)).toEqual(['node lodibadi,provider gamma']);
+    expect(suspects([], once)).toEqual([namedIn('node-cannot-reach-provider@aisbf-3-gamma', 'node aisbf-3,provider gamma')]);
   });
 
   it('a provider disabled on one node blames the pair, and on all nodes blames no node', () => {
-    expect(suspects([], viewOf('node-disabled-provider@aisbf-1-alpha'))).toEqual(['node lokiguha,provider alpha']);
+    expect(suspects([], viewOf('node-disabled-provider@aisbf-1-alpha'))).toEqual([
+      namedIn('node-disabled-provider@aisbf-1-alpha', 'node aisbf-1,provider alpha'),
+    ]);
     expect(suspects([], viewOf('q13-provider-switched-off'))).toEqual([]);
   });
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { answered } from '../../testing/checks/outcomes.js';
 import { type PartOptions, partRecord } from '../../testing/record/part-record.js';
 import { httpOf, instead } from '../../testing/stored/edits.js';
+import { namedIn } from '../../testing/stored/random-names.js';
 import { healthy, stored } from '../../testing/stored/records.js';
 import { allChecks } from '../checks/registry.js';
 import { parseModel } from '../contracts/model-grammar.js';
@@ -40,12 +41,12 @@ const shardsOf = (source: RunRecord, of: number, options: PartOptions = {}): rea
   Array.from({ length: of }, (_, at) => partOf(source, { ...options, shard: { index: at + 1, of } }));
 
 const DOWN = 'node-down@aisbf-2';
-/** In the record, this node is named wenajece. */
 const OTHER_DATABASE = 'node-on-other-database@aisbf-2';
 
+const nodeWithoutBeta = namedIn(OTHER_DATABASE, 'aisbf-1');
 const betaFails = instead(
   ({ kind, factors }, one) =>
-    kind === 'http' && (httpOf(one)?.servedBy?.node ?? factors.node) === 'lokilozo' && factors.provider === 'beta',
+    kind === 'http' && (httpOf(one)?.servedBy?.node ?? factors.node) === nodeWithoutBeta && factors.provider === 'beta',
   answered(500, { detail: "Error code: 500 - {'error': {'message': 'down'}}" }),
 );
 
@@ -143,7 +144,9 @@ describe('two vantage points with two shards each', () => {
 
   it('are one run', () => {
     const { view, document } = assessed(mergeRecords(parts));
-    expect(document.findings).toMatchObject([{ id: 'node-on-another-database', culprits: [{ factor: 'node', level: 'wenajece' }] }]);
+    expect(document.findings).toMatchObject([
+      { id: 'node-on-another-database', culprits: [{ factor: 'node', level: namedIn(OTHER_DATABASE, 'aisbf-2') }] },
+    ]);
     expect(view.vantages?.map(({ vantage, cells }) => [vantage, cells.length])).toEqual([
       ['home', view.cells.length / 2],
       ['office', view.cells.length / 2],

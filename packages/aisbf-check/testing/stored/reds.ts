@@ -3,6 +3,7 @@ import { contractOf } from '../../src/contracts/registry.js';
 import type { Check } from '../../src/engine/check.js';
 import { judgeRecord } from '../../src/judge/judge.js';
 import type { TestResult } from '../../src/model/test-result.js';
+import { namedIn } from './random-names.js';
 import { stored } from './records.js';
 import { type RerunOptions, rerun } from './rerun.js';
 
@@ -11,7 +12,7 @@ export interface Red extends Pick<RerunOptions, 'cluster' | 'edits'> {
   readonly fault: string;
   /** The name of a stored record; the default is the healthy lab. Without `edits` and `cluster` it is evaluated unchanged. */
   readonly record?: string;
-  /** The id of the test case without the id of the check, such as `aisbf-3/-/-/-/-`. */
+  /** The id of the test case without the id of the check, such as `aisbf-3/-/-/-/-`. It may use the lab's usual names with any record. */
   readonly cell: string;
   /** The default is `fail`. */
   readonly status?: TestResult['status'];
@@ -33,12 +34,13 @@ function resultsOf(checks: readonly Check[], { record, cluster, edits }: Red): R
  */
 export function goesRed(check: Check, reds: readonly Red[], beside: readonly Check[] = []): void {
   test.each(reds)('$cell: $fault gives $code', (red) => {
-    const { cell, status = 'fail', code, data = {}, stillGreen = [] } = red;
+    const { record, cell, status = 'fail', code, data = {}, stillGreen = [] } = red;
     const results = resultsOf([check, ...beside], red);
-    const result = results.get(`${check.id}/${cell}`);
+    const resultOf = (id: string) => results.get(`${check.id}/${record === undefined ? id : namedIn(record, id)}`);
+    const result = resultOf(cell);
     expect(result).toMatchObject({ status, code, data });
     // Overlapping prefixes are found in the cluster file, so that failure has no probe as evidence.
     if (status === 'fail' && code !== 'prefixes-overlap') expect(result?.evidence.length).toBeGreaterThan(0);
-    for (const green of stillGreen) expect(results.get(`${check.id}/${green}`)).toMatchObject({ status: 'pass' });
+    for (const green of stillGreen) expect(resultOf(green)).toMatchObject({ status: 'pass' });
   });
 }

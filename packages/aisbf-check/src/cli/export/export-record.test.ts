@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { unanswered } from '../../../testing/checks/outcomes.js';
 import { partRecord } from '../../../testing/record/part-record.js';
 import { http, instead } from '../../../testing/stored/edits.js';
+import { namedIn } from '../../../testing/stored/random-names.js';
 import { healthy, stored } from '../../../testing/stored/records.js';
 import { allChecks } from '../../checks/registry.js';
 import { tls } from '../../checks/verify/tls/check.js';
@@ -147,7 +148,7 @@ describe('an export of a merged record', () => {
     [
       'shards',
       [1, 2].map((index) => partRecord(nodeDown, { cluster: oneRoute(nodeDown), shard: { index, of: 2 } })),
-      ['node-unreachable', 'guwebalo'],
+      ['node-unreachable', namedIn('node-down@aisbf-2', 'aisbf-2')],
     ],
     [
       'vantage points',
@@ -157,7 +158,7 @@ describe('an export of a merged record', () => {
     [
       'handshakes',
       ['home', 'office'].map((vantage) => partRecord(stored('node-certificate-expires-soon@aisbf-3'), { checks: [tls], vantage })),
-      ['certificate-expires-soon', 'xilokimu'],
+      ['certificate-expires-soon', namedIn('node-certificate-expires-soon@aisbf-3', 'aisbf-3')],
     ],
   ])('of %s has the same results and findings', (_, parts, finding) => {
     const record = mergeRecords(parts);

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { diagnosed } from '../../../testing/stored/diagnosed.js';
 import { withCluster } from '../../../testing/stored/given-results.js';
+import { namedIn } from '../../../testing/stored/random-names.js';
 import { stored } from '../../../testing/stored/records.js';
 import { diagnoseFully } from '../diagnose.js';
 import { catalogue } from '../findings/catalogue.js';
@@ -19,7 +20,7 @@ it('leaves a current id unchanged', () => {
 });
 
 it('applies a waiver that uses a former id', () => {
-  const waiver = { finding: 'node-errors', culprits: ['lokilozo'], reason: 'known', expires: '2026-12-31' };
+  const waiver = { finding: 'node-errors', culprits: [namedIn('node-errors@aisbf-1', 'aisbf-1')], reason: 'known', expires: '2026-12-31' };
   const { findings } = diagnoseFully(
     withCluster(diagnosed(stored('node-errors@aisbf-1')).view, { waivers: [waiver] }),
     new Date('2026-05-05T12:00:00Z'),

@@ -3,6 +3,7 @@ import { aCheck } from '../../../testing/report/a-view.js';
 import { checksNamed } from '../../../testing/stored/checks-named.js';
 import { diagnosed, diagnosedRerun } from '../../../testing/stored/diagnosed.js';
 import { at, failing, inconclusive, skipped, withCluster } from '../../../testing/stored/given-results.js';
+import { namedIn } from '../../../testing/stored/random-names.js';
 import { healthy, stored } from '../../../testing/stored/records.js';
 import { type Given, withResults } from '../../../testing/stored/with-results.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
@@ -19,6 +20,8 @@ const codeOf = (view: RunView, failOn?: 'warning'): number => settle({ view, ...
 
 const well = diagnosed(healthy()).view;
 const down = diagnosed(stored('node-down@aisbf-2')).view;
+const downNode = namedIn('node-down@aisbf-2', 'aisbf-2');
+const healthyNode = namedIn('node-down@aisbf-2', 'aisbf-1');
 const wellBut = (...given: readonly Given[]): RunView => withResults(well, given);
 
 const stray = failing({ check: 'prefix-isolation', part: 'strays' }, 'stray-keys', { prefixes: { 'x:': 1 } });
@@ -26,7 +29,7 @@ const openHealth = inconclusive({ check: 'node-health', node: 'aisbf-3' }, 'obse
 const budget = skipped({ check: 'shared-cache', node: 'aisbf-3' }, 'withheld', { because: 'effect-not-allowed' });
 const leftOut = (because: string, node = 'aisbf-3') => skipped({ check: 'shared-cache', node }, 'withheld', { because });
 const undeclaredCache = skipped({ check: 'shared-cache', node: 'aisbf-3' }, 'need-missing', { declare: 'redis' });
-const waived = { finding: 'node-unreachable', culprits: ['guwebalo'], reason: 'r', expires: '2026-06-01' };
+const waived = { finding: 'node-unreachable', culprits: [downNode], reason: 'r', expires: '2026-06-01' };
 
 describe('the exit code', () => {
   it.each<[string, number, RunView, Partial<Cluster>, 'warning' | undefined]>([
@@ -36,7 +39,7 @@ describe('the exit code', () => {
     [
       'an error beside an open test case',
       1,
-      withResults(down, [inconclusive({ check: 'node-health', node: 'lokiguha' }, 'observer-failed')]),
+      withResults(down, [inconclusive({ check: 'node-health', node: healthyNode }, 'observer-failed')]),
       {},
       undefined,
     ],
@@ -62,7 +65,7 @@ describe('the exit code', () => {
     ],
     ['skipped to do no harm, and nothing failed', 2, wellBut(leftOut('would-trip-cooldown')), {}, undefined],
     ['skipped for an interruption', 2, wellBut(leftOut('interrupted')), {}, undefined],
-    ['an error beside a test case skipped for an interruption', 1, withResults(down, [leftOut('interrupted', 'lokiguha')]), {}, undefined],
+    ['an error beside a test case skipped for an interruption', 1, withResults(down, [leftOut('interrupted', healthyNode)]), {}, undefined],
     ['waived', 0, down, { waivers: [waived] }, undefined],
     ['an unused waiver', 1, well, { waivers: [waived] }, undefined],
   ])('%s: %i', (_, expected, view, cluster, failOn) => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { diagnosed } from '../../../testing/stored/diagnosed.js';
 import { withCluster } from '../../../testing/stored/given-results.js';
+import { namedIn } from '../../../testing/stored/random-names.js';
 import { healthy, stored } from '../../../testing/stored/records.js';
 import type { Waiver } from '../../cluster-file/cluster.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
@@ -9,15 +10,19 @@ import { diagnoseFully } from '../diagnose.js';
 import { applyWaivers } from './waivers.js';
 
 const now = new Date('2026-05-05T23:59:00Z');
+const NODE_DOWN = 'node-down@aisbf-2';
+const downNode = namedIn(NODE_DOWN, 'aisbf-2');
+const healthyNode = namedIn(NODE_DOWN, 'aisbf-1');
+const otherHealthyNode = namedIn(NODE_DOWN, 'aisbf-3');
 const waiver = (more: Partial<Waiver>): Waiver => ({
   finding: 'node-unreachable',
-  culprits: ['guwebalo'],
+  culprits: [downNode],
   reason: 'in repair',
   link: 'https://tickets.test/1',
   expires: '2026-05-05',
   ...more,
 });
-const findingsWith = (waivers: readonly Waiver[], record = stored('node-down@aisbf-2')) =>
+const findingsWith = (waivers: readonly Waiver[], record = stored(NODE_DOWN)) =>
   diagnoseFully(withCluster(diagnosed(record).view, { waivers }), now).findings;
 const brief = (waivers: readonly Waiver[], record?: RunRecord) =>
   findingsWith(waivers, record).map(({ id, waived }) => ({ id, waived: waived !== null }));
@@ -48,7 +53,7 @@ describe('a waiver', () => {
   });
 
   it('may name culprits with their factor', () => {
-    expect(brief([waiver({ culprits: ['node:guwebalo'] })])).toEqual([{ ...down, waived: true }]);
+    expect(brief([waiver({ culprits: [`node:${downNode}`] })])).toEqual([{ ...down, waived: true }]);
   });
 
   it('waives nothing when it is expired, and that is a finding', () => {
@@ -58,15 +63,18 @@ describe('a waiver', () => {
   });
 
   it('can be distinguished from other waivers when it has expired', () => {
-    const late = ['guwebalo', 'xilokimu'].map((node) => waiver({ culprits: [node], expires: '2026-05-04' }));
+    const late = [downNode, otherHealthyNode].map((node) => waiver({ culprits: [node], expires: '2026-05-04' }));
     const found = findingsWith(late).filter(({ id }) => id === expired.id);
-    expect(found.map(fingerprintOf)).toEqual(['waiver-expired: node-unreachable guwebalo', 'waiver-expired: node-unreachable xilokimu']);
+    expect(found.map(fingerprintOf)).toEqual([
+      `waiver-expired: node-unreachable ${downNode}`,
+      `waiver-expired: node-unreachable ${otherHealthyNode}`,
+    ]);
   });
 
   it('that matches nothing is a finding', () => {
     expect(brief([waiver({})], healthy())).toEqual([unused]);
-    expect(brief([waiver({ culprits: ['lokiguha'] })])).toEqual(expect.arrayContaining([{ ...down, waived: false }, unused]));
-    expect(brief([waiver({ culprits: ['identity:guwebalo'] })])).toEqual(expect.arrayContaining([{ ...down, waived: false }, unused]));
+    expect(brief([waiver({ culprits: [healthyNode] })])).toEqual(expect.arrayContaining([{ ...down, waived: false }, unused]));
+    expect(brief([waiver({ culprits: [`identity:${downNode}`] })])).toEqual(expect.arrayContaining([{ ...down, waived: false }, unused]));
   });
 
   it('for each of two nodes tolerates the finding that names both, until the first expires', () => {
@@ -95,7 +103,10 @@ describe('a waiver', () => {
         ['waiver-unused', false],
       ]),
     );
-    const whole = waiver({ finding: 'balancer-misses-node', culprits: ['entry:balancer', 'xilokimu'] });
+    const whole = waiver({
+      finding: 'balancer-misses-node',
+      culprits: ['entry:balancer', namedIn('balancer-misses-node@aisbf-3', 'aisbf-3')],
+    });
     expect(brief([whole], record).map(({ id, waived }) => [id, waived])).toEqual([['balancer-misses-node', true]]);
   });
 });

@@ -36,7 +36,7 @@ const oneNode: readonly Scenario[] = [
     checks: ['node-health', 'node-models', 'auth-matrix'],
     edits: [instead(everyOther(http({ node, method: 'GET' })), serverError)],
   }),
-  edited('a node belongs to an environment that cannot be probed', 'node-of-another-environment: node guwebalo', {
+  edited('a node belongs to an environment that cannot be probed', 'node-of-another-environment: node aisbf-2', {
     record: 'node-of-staging@aisbf-2',
     checks: ['node-health', 'identities', 'auth-matrix', 'shared-database', 'route-matrix'],
     cluster: ({ neighbours }) => ({ neighbours: neighbours.map(({ name }) => ({ name })) }),

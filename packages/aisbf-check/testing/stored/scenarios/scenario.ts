@@ -10,7 +10,9 @@ import { healthy, stored } from '../records.js';
 /** A test of the diagnosis: a stored or edited run with one root cause, and the finding that is expected for it. */
 export interface Scenario {
   readonly title: string;
-  /** The only expected finding, as `id: factor level, factor level`. */
+  /** The name of the stored record. The default is the healthy lab. */
+  readonly record?: string;
+  /** The only expected finding, as `id: factor level, factor level`. It uses the lab's usual names, even if the record has random ones. */
   readonly says: `${FindingId}: ${string}`;
   readonly attribution?: Finding['attribution'];
   /** The test cases that the finding should explain, but does not. Each is a known defect of the diagnosis. */
@@ -22,6 +24,7 @@ export interface Scenario {
 /** Builds a scenario from an unedited record in `fixtures/corpus`. */
 export const recorded = (name: string, says: Scenario['says'], attribution?: Finding['attribution']): Scenario => ({
   title: name,
+  record: name,
   says,
   ...(attribution && { attribution }),
   run: () => diagnosed(stored(name)),
@@ -55,4 +58,4 @@ export const edited = (
   title: string,
   says: Scenario['says'],
   changes: Changes & Pick<Scenario, 'attribution' | 'unexplained'>,
-): Scenario => ({ title, says, ...pick(changes, ['attribution', 'unexplained']), run: once(() => diagnosedWith(changes)) });
+): Scenario => ({ title, says, ...pick(changes, ['record', 'attribution', 'unexplained']), run: once(() => diagnosedWith(changes)) });

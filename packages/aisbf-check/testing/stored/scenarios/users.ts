@@ -2,6 +2,7 @@ import type { Outcome } from '../../../src/model/observation.js';
 import { answered } from '../../checks/outcomes.js';
 import { AUTHENTICATION_OFF_ON_THIRD, authenticationOffOn, separateSessionSecrets } from '../choices.js';
 import { type Edit, http, httpOf, instead, patched, type Where } from '../edits.js';
+import { namedIn } from '../random-names.js';
 import { both, responding, toCluster, toNodes, unknownToken, withModel } from './parts.js';
 import { edited, type Scenario } from './scenario.js';
 
@@ -41,6 +42,8 @@ const knownUser = answered(403, { error: 'User tokens cannot access global endpo
 const listsNoProvider = (where: Where): Edit =>
   patched(both(where, http({ path: '/api/u/probe/providers' })), () => ({ body: '{"providers":{}}' }));
 const CHANGES = ['node-health', 'identities', 'shared-database', 'revocation', 'config-convergence'];
+
+const laggingNode = namedIn('node-keeps-user-config@aisbf-3', 'aisbf-3');
 
 /** Diagnosis tests for faults of users and tokens. Each has a title, the expected finding, and the edits to a stored run that simulate the fault. */
 export const ofUsers: readonly Scenario[] = [
@@ -85,10 +88,10 @@ export const ofUsers: readonly Scenario[] = [
     checks: CHANGES,
     edits: [neverShows('added', node), stillResponds('added', unknownToken, node)],
   }),
-  edited('a node follows the database from far behind', 'node-shows-changes-late: node xilokimu', {
+  edited('a node follows the database from far behind', 'node-shows-changes-late: node aisbf-3', {
     record: 'node-keeps-user-config@aisbf-3',
     checks: CHANGES,
-    edits: [neverShows('added', 'xilokimu'), stillResponds('added', unknownToken, 'xilokimu')],
+    edits: [neverShows('added', laggingNode), stillResponds('added', unknownToken, laggingNode)],
   }),
   edited("a node lists a user's old configuration", 'node-stale-user-config: node aisbf-3', {
     checks: [...ACCESS, 'same-user-config'],

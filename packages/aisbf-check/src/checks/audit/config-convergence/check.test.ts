@@ -91,10 +91,10 @@ goesRed(configConvergence, [
   {
     fault: 'a node keeps its cached listing despite a reload',
     record: 'node-keeps-user-config@aisbf-3',
-    cell: 'xilokimu/dipemuva/-/-/-',
+    cell: 'aisbf-3/probe/-/-/-',
     code: 'change-not-seen',
     data: { change: 'saved' },
-    stillGreen: ['lokiguha/dipemuva/-/-/-', 'guwebalo/dipemuva/-/-/-'],
+    stillGreen: ['aisbf-1/probe/-/-/-', 'aisbf-2/probe/-/-/-'],
   },
   {
     fault: 'a node keeps listing the removed rotation',
@@ -116,10 +116,10 @@ goesRed(configConvergence, [
   {
     fault: 'a node does not know the token',
     record: 'node-on-sqlite@aisbf-2',
-    cell: 'guwebalo/dipemuva/-/-/-',
+    cell: 'aisbf-2/probe/-/-/-',
     code: 'refused',
     data: { refusal: 'unknown-token' },
-    stillGreen: ['lokiguha/dipemuva/-/-/-', 'xilokimu/dipemuva/-/-/-'],
+    stillGreen: ['aisbf-1/probe/-/-/-', 'aisbf-3/probe/-/-/-'],
   },
   {
     fault: 'a listing with an unexpected body',
@@ -139,9 +139,9 @@ goesRed(configConvergence, [
   {
     fault: 'a node is down',
     record: 'node-down@aisbf-2',
-    cell: 'guwebalo/dipemuva/-/-/-',
+    cell: 'aisbf-2/probe/-/-/-',
     code: 'no-answer',
-    stillGreen: ['lokiguha/dipemuva/-/-/-', 'xilokimu/dipemuva/-/-/-'],
+    stillGreen: ['aisbf-1/probe/-/-/-', 'aisbf-3/probe/-/-/-'],
   },
   {
     fault: 'the first node does not save',
@@ -171,7 +171,7 @@ goesRed(configConvergence, [
     code: 'need-missing',
     edits: [A, B, C].map(refusesLogin),
   },
-  { fault: 'MySQL down', record: 'mysql-down', cell: 'lodibadi/celoxidi/-/-/-', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'MySQL down', record: 'mysql-down', cell: 'aisbf-3/probe/-/-/-', status: 'unknown', code: 'store-unreachable' },
   { fault: 'mutates is not allowed', cell: at(C), status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
 ]);
 

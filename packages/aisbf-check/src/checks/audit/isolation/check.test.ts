@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { baseCluster, context } from '../../../../testing/checks/context.js';
 import { answered } from '../../../../testing/checks/outcomes.js';
 import { type Edit, http, instead, type Where } from '../../../../testing/stored/edits.js';
+import { namedIn } from '../../../../testing/stored/random-names.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { contextOf, type Rerun, rerun } from '../../../../testing/stored/rerun.js';
 import type { Outcome } from '../../../model/observation.js';
@@ -55,10 +56,13 @@ goesRed(isolation, [
   {
     fault: 'a node returns responses to the wrong client',
     record: 'node-mixes-answers@aisbf-3',
-    cell: together('lodibadi'),
+    cell: together('aisbf-3'),
     code: 'anothers-answer',
-    data: { identities: ['kirihava', 'vakirizo', 'hanaguso', 'riperiso'], asked: 'lodibadi' },
-    stillGreen: ['lokilozo', 'wenajece'].map(together),
+    data: {
+      identities: ['admin', 'alice', 'bob', 'ops'].map((id) => namedIn('node-mixes-answers@aisbf-3', id)),
+      asked: namedIn('node-mixes-answers@aisbf-3', 'aisbf-3'),
+    },
+    stillGreen: ['aisbf-1', 'aisbf-2'].map(together),
   },
   ...NODES.map((odd) => ({
     fault: 'alice gets the word of ops',

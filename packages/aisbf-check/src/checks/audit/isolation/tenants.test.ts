@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { answered } from '../../../../testing/checks/outcomes.js';
 import { instead, sql } from '../../../../testing/stored/edits.js';
+import { namedIn } from '../../../../testing/stored/random-names.js';
 import { healthy, stored } from '../../../../testing/stored/records.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { rerun } from '../../../../testing/stored/rerun.js';
@@ -11,8 +12,8 @@ import { routeMatrix } from '../../verify/route-matrix/check.js';
 import { isolation } from './check.js';
 
 const record = 'same-id-two-tenants';
-/** The route of that record whose rotation has the same id as one of the user `zogumugu`. */
-const ROUTE = 'cekixixi';
+/** The route of that record whose rotation has the same id as one of the user alice. */
+const ROUTE = namedIn(record, 'support-private');
 const cell = `-/-/${ROUTE}/-/tenants`;
 
 goesRed(isolation, [
@@ -21,8 +22,8 @@ goesRed(isolation, [
     record,
     cell,
     code: 'anothers-answer',
-    data: { id: 'support-private-rotation', username: 'zogumugu', kind: 'user-rotation' },
-    stillGreen: ['-/-/dirizotu/-/tenants'],
+    data: { id: 'support-private-rotation', username: namedIn(record, 'username-of-alice'), kind: 'user-rotation' },
+    stillGreen: ['-/-/chat-default/-/tenants'],
   },
   {
     fault: 'such a user is not a declared identity',
@@ -33,7 +34,7 @@ goesRed(isolation, [
     edits: [instead(sql(/UNION ALL/), returning([{ username: 'carol', kind: 'rotation' }]))],
   },
   { fault: 'spends is not allowed', record, cell, status: 'not-evaluated', code: 'withheld', cluster: { allow: [] } },
-  { fault: 'MySQL down', record: 'mysql-down', cell: '-/-/nakisona/-/tenants', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'MySQL down', record: 'mysql-down', cell: '-/-/support-private/-/tenants', status: 'unknown', code: 'store-unreachable' },
 ]);
 
 /** A chat over a user's rotation, which reaches no provider as released. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { answered, unanswered } from '../../../../testing/checks/outcomes.js';
 import { type Edit, http, instead, type Where } from '../../../../testing/stored/edits.js';
+import { namedIn } from '../../../../testing/stored/random-names.js';
 import { healthy } from '../../../../testing/stored/records.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { rerun } from '../../../../testing/stored/rerun.js';
@@ -26,7 +27,12 @@ goesRed(privateResponses, [
     record: 'balancer-keeps-responses',
     cell: kept,
     code: 'misdelivered',
-    data: { owner: 'riperiso', readers: ['a client without a token', 'celoxidi'], misdelivered: 2, of: 2 },
+    data: {
+      owner: namedIn('balancer-keeps-responses', 'ops'),
+      readers: ['a client without a token', namedIn('balancer-keeps-responses', 'probe')],
+      misdelivered: 2,
+      of: 2,
+    },
     stillGreen: [concurrent],
   },
   {

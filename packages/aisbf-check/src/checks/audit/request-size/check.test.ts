@@ -84,11 +84,11 @@ goesRed(requestSize, [
   {
     fault: 'a proxy in front of this node has a lower limit',
     record: 'node-limits-request-size@aisbf-1',
-    cell: 'lokilozo/-/-/-/-',
+    cell: 'aisbf-1/-/-/-/-',
     code: 'size-refused',
     data: LIMIT,
   },
-  { fault: 'this node is down', record: 'node-down@aisbf-2', cell: 'guwebalo/-/-/-/-', ...inconclusive('no-node-answered') },
+  { fault: 'this node is down', record: 'node-down@aisbf-2', cell: 'aisbf-2/-/-/-/-', ...inconclusive('no-node-answered') },
 ]);
 
 test('does not repeat a request that got no response', () => {

@@ -12,8 +12,6 @@ const NODES = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
 const cellOf = (node: string): string => `${node}/-/-/-/-`;
 const N = cellOf('aisbf-3');
 const others = ['aisbf-1', 'aisbf-2'].map(cellOf);
-/** The nodes other than `xilokimu`, in the records that have that node. */
-const besideXilokimu = ['lokiguha', 'guwebalo'].map(cellOf);
 
 const KNOWN = answered(403, { error: 'User tokens cannot access global endpoints.' });
 const isSeries: Where = ({ kind }) => kind === 'convergence';
@@ -34,7 +32,7 @@ goesRed(revocation, [
   {
     fault: 'a node caches tokens',
     record: 'node-keeps-tokens@aisbf-2',
-    cell: cellOf('guwebalo'),
+    cell: cellOf('aisbf-2'),
     code: 'change-not-seen',
     data: {
       change: 'switched-off',
@@ -46,7 +44,7 @@ goesRed(revocation, [
         { change: 'deleted', shownMs: null },
       ],
     },
-    stillGreen: ['lokiguha', 'xilokimu'].map(cellOf),
+    stillGreen: ['aisbf-1', 'aisbf-3'].map(cellOf),
   },
   ...NODES.map((odd) => ({
     fault: 'a node still knows a disabled token',
@@ -67,27 +65,27 @@ goesRed(revocation, [
   {
     fault: 'a node uses a copy of the database',
     record: 'node-on-other-database-server@aisbf-3',
-    cell: cellOf('xilokimu'),
+    cell: cellOf('aisbf-3'),
     code: 'change-not-seen',
     data: { change: 'added' },
-    stillGreen: besideXilokimu,
+    stillGreen: others,
   },
   {
     fault: 'authentication is off',
     record: 'node-auth-off@aisbf-3',
-    cell: cellOf('xilokimu'),
+    cell: cellOf('aisbf-3'),
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'authentication-off' },
-    stillGreen: besideXilokimu,
+    stillGreen: others,
   },
   {
     fault: 'a node is down',
     record: 'node-down@aisbf-2',
-    cell: cellOf('guwebalo'),
+    cell: cellOf('aisbf-2'),
     code: 'no-answer',
     data: { class: 'refused' },
-    stillGreen: ['lokiguha', 'xilokimu'].map(cellOf),
+    stillGreen: ['aisbf-1', 'aisbf-3'].map(cellOf),
   },
   {
     fault: 'a node goes down during the test',
@@ -110,8 +108,8 @@ goesRed(revocation, [
     data: { status: 500 },
     edits: missing('aisbf-3', 'added', answered(500, 'Internal Server Error')),
   },
-  { fault: 'MySQL down', record: 'mysql-down', cell: cellOf('lodibadi'), status: 'unknown', code: 'store-unreachable' },
-  { fault: 'MySQL rejects writes', record: 'mysql-read-only', cell: cellOf('lodibadi'), status: 'unknown', code: 'query-failed' },
+  { fault: 'MySQL down', record: 'mysql-down', cell: cellOf('aisbf-3'), status: 'unknown', code: 'store-unreachable' },
+  { fault: 'MySQL rejects writes', record: 'mysql-read-only', cell: cellOf('aisbf-3'), status: 'unknown', code: 'query-failed' },
   { fault: 'mutates is not allowed', cell: N, status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
 ]);
 

@@ -3,6 +3,7 @@ import { alice, baseCluster, context } from '../../../../testing/checks/context.
 import { answered, unanswered } from '../../../../testing/checks/outcomes.js';
 import { twoWorkersEach } from '../../../../testing/stored/choices.js';
 import { type Edit, http, instead, type Where } from '../../../../testing/stored/edits.js';
+import { namedIn } from '../../../../testing/stored/random-names.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { rerun } from '../../../../testing/stored/rerun.js';
 import type { Cluster, RateLimit } from '../../../cluster-file/cluster.js';
@@ -39,7 +40,10 @@ goesRed(spreadLimit, [
       declared: 'cluster',
       counted: 'node',
       refused: 1,
-      byNode: { lokiguha: { refused: 1, of: 301 }, guwebalo: { refused: 0, of: 100 } },
+      byNode: {
+        [namedIn('limit-counted-per-node', 'aisbf-1')]: { refused: 1, of: 301 },
+        [namedIn('limit-counted-per-node', 'aisbf-2')]: { refused: 0, of: 100 },
+      },
     },
   },
   {

@@ -32,10 +32,10 @@ goesRed(streaming, [
   {
     fault: 'the balancer buffers streams',
     record: 'balancer-buffers-streams',
-    cell: '-/riperiso/muwemutu/balancer/-',
+    cell: '-/ops/direct-beta/balancer/-',
     code: 'buffered',
     data: { provider: 'beta', tries: 3, spreadMs: 0, elsewhereMs: 278 },
-    stillGreen: ['lodibadi/riperiso/muwemutu/direct/-', 'wenajece/riperiso/muwemutu/direct/-'],
+    stillGreen: ['aisbf-3/ops/direct-beta/direct/-', 'aisbf-2/ops/direct-beta/direct/-'],
   },
   {
     fault: 'the balancer buffers streams and does not name the upstream',
@@ -47,9 +47,9 @@ goesRed(streaming, [
   {
     fault: 'one node buffers streams',
     record: 'node-buffers-streams@aisbf-2',
-    cell: 'guwebalo/xivakifo/hacecece/direct/-',
+    cell: 'aisbf-2/admin/direct-beta/direct/-',
     code: 'buffered',
-    stillGreen: ['lokiguha/xivakifo/hacecece/direct/-', '-/xivakifo/hacecece/balancer/-'],
+    stillGreen: ['aisbf-1/admin/direct-beta/direct/-', '-/admin/direct-beta/balancer/-'],
   },
   {
     fault: 'streams of a node lack their last chunk and the terminator',
@@ -93,10 +93,10 @@ goesRed(streaming, [
   {
     fault: 'a node does not respond',
     record: 'node-down@aisbf-2',
-    cell: 'guwebalo/xivakifo/hacecece/direct/-',
+    cell: 'aisbf-2/admin/direct-beta/direct/-',
     status: 'not-evaluated',
     code: 'need-missing',
-    stillGreen: ['lokiguha/xivakifo/hacecece/direct/-'],
+    stillGreen: ['aisbf-1/admin/direct-beta/direct/-'],
   },
   {
     fault: 'a stream would put the provider into cooldown on this release',

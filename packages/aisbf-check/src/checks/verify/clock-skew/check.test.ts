@@ -130,7 +130,7 @@ goesRed(clockSkew, [
     cell: '-/-/-/-/redis',
     status: 'unknown',
     code: 'store-unreachable',
-    stillGreen: ['lodiceha/-/-/-/-', '-/-/-/-/mysql'],
+    stillGreen: ['aisbf-1/-/-/-/-', '-/-/-/-/mysql'],
   },
 ]);
 

@@ -51,7 +51,7 @@ goesRed(duplicateChats, [
   {
     fault: 'the balancer sends each chat to two nodes',
     record: 'balancer-repeats-chats',
-    cell: '-/vakirizo/sovajewe/balancer/-',
+    cell: '-/alice/alice-own/balancer/-',
     code: 'executed-twice',
     data: { rows: [2, 2, 2], rowsDirect: 1, provider: 'alice-home' },
   },

@@ -1,5 +1,6 @@
 import { answered } from '../../../../testing/checks/outcomes.js';
 import { http, instead, type Where } from '../../../../testing/stored/edits.js';
+import { namedIn } from '../../../../testing/stored/random-names.js';
 import { healthy } from '../../../../testing/stored/records.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { returning } from '../../../../testing/stored/store-responses.js';
@@ -21,10 +22,10 @@ goesRed(identities, [
   {
     fault: "the address leads to a neighbour's node",
     record: 'node-of-staging@aisbf-2',
-    cell: 'guwebalo/-/-/-/environment',
+    cell: 'aisbf-2/-/-/-/environment',
     code: 'of-neighbour',
     data: { environment: 'staging' },
-    stillGreen: ['lokiguha/-/-/-/environment'],
+    stillGreen: ['aisbf-1/-/-/-/environment'],
   },
   {
     fault: 'a page with 200 for every caller',
@@ -35,22 +36,22 @@ goesRed(identities, [
   {
     fault: 'a node uses SQLite',
     record: 'node-on-sqlite@aisbf-2',
-    cell: 'guwebalo/lofodilo/-/-/accepted',
+    cell: 'aisbf-2/alice/-/-/accepted',
     code: 'refused',
     data: { refusal: 'unknown-token', kind: 'user', status: 403 },
-    stillGreen: ['lokiguha/lofodilo/-/-/accepted', 'guwebalo/gukifowe/-/-/accepted'],
+    stillGreen: ['aisbf-1/alice/-/-/accepted', 'aisbf-2/ops/-/-/accepted'],
   },
   {
     fault: 'scope mcp',
     record: 'token-scope-mcp@alice',
-    cell: 'lokiguha/lofodilo/-/-/accepted',
+    cell: 'aisbf-1/alice/-/-/accepted',
     code: 'refused',
     data: { refusal: 'scope-lacks-api' },
   },
   {
     fault: 'other spelling',
     record: 'username-differs@admin',
-    cell: 'lokiguha/xivakifo/-/-/accepted',
+    cell: 'aisbf-1/admin/-/-/accepted',
     code: 'refused',
     data: { refusal: 'another-users-path' },
   },
@@ -78,9 +79,13 @@ goesRed(identities, [
   {
     fault: "the token is another user's",
     record: 'tokens-exchanged@bob',
-    cell: '-/hanaguso/-/-/row',
+    cell: '-/bob/-/-/row',
     code: 'row-differs',
-    data: { property: 'username', declared: 'hasovape', found: 'bakinaha' },
+    data: {
+      property: 'username',
+      declared: namedIn('tokens-exchanged@bob', 'username-of-bob'),
+      found: namedIn('tokens-exchanged@bob', 'username-of-probe'),
+    },
   },
   {
     fault: 'the token has a narrower scope than declared',
@@ -100,7 +105,7 @@ goesRed(identities, [
   {
     fault: 'MySQL is down, which other checks report',
     record: 'mysql-down',
-    cell: '-/vakirizo/-/-/row',
+    cell: '-/alice/-/-/row',
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'store' },
@@ -108,16 +113,16 @@ goesRed(identities, [
   {
     fault: 'authentication is disabled',
     record: 'node-auth-off@aisbf-3',
-    cell: 'xilokimu/-/-/-/no-token',
+    cell: 'aisbf-3/-/-/-/no-token',
     code: 'let-in',
     data: { status: 200 },
-    stillGreen: ['lokiguha/-/-/-/no-token'],
+    stillGreen: ['aisbf-1/-/-/-/no-token'],
   },
-  { fault: 'authentication is disabled', record: 'node-auth-off@aisbf-3', cell: 'xilokimu/-/-/-/wrong-token', code: 'let-in' },
+  { fault: 'authentication is disabled', record: 'node-auth-off@aisbf-3', cell: 'aisbf-3/-/-/-/wrong-token', code: 'let-in' },
   {
     fault: 'a node has lost its database',
     record: 'mysql-down',
-    cell: 'lodibadi/-/-/-/wrong-token',
+    cell: 'aisbf-3/-/-/-/wrong-token',
     code: 'unexpected-status',
     data: { status: 500, expected: 403 },
   },

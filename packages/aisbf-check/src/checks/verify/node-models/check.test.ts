@@ -13,9 +13,9 @@ goesRed(nodeModels, [
   {
     fault: 'token refused on one node',
     record: 'node-lacks-global-token@aisbf-1',
-    cell: 'lokilozo/-/-/-/models-global',
+    cell: 'aisbf-1/-/-/-/models-global',
     code: 'refused',
-    stillGreen: ['lokilozo/-/-/-/models'],
+    stillGreen: ['aisbf-1/-/-/-/models'],
   },
   {
     fault: 'token refused everywhere',

@@ -1,5 +1,6 @@
 import { answered, unanswered } from '../../../../testing/checks/outcomes.js';
 import { http, instead } from '../../../../testing/stored/edits.js';
+import { namedIn } from '../../../../testing/stored/random-names.js';
 import { healthy } from '../../../../testing/stored/records.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { sameInventory } from './check.js';
@@ -10,15 +11,19 @@ goesRed(sameInventory, [
   {
     fault: 'lacks a rotation',
     record: 'node-lacks-rotation@aisbf-3',
-    cell: 'lodibadi/-/-/-/rotations',
+    cell: 'aisbf-3/-/-/-/rotations',
     code: 'differs',
-    data: { majorityNodes: ['lokilozo', 'wenajece'], nodes: ['lodibadi'], item: 'rotations' },
-    stillGreen: ['lokilozo/-/-/-/rotations', 'lodibadi/-/-/-/providers'],
+    data: {
+      majorityNodes: ['aisbf-1', 'aisbf-2'].map((node) => namedIn('node-lacks-rotation@aisbf-3', node)),
+      nodes: [namedIn('node-lacks-rotation@aisbf-3', 'aisbf-3')],
+      item: 'rotations',
+    },
+    stillGreen: ['aisbf-1/-/-/-/rotations', 'aisbf-3/-/-/-/providers'],
   },
   {
     fault: 'other upstream',
     record: 'node-other-upstream@aisbf-3',
-    cell: 'xilokimu/-/-/-/providers',
+    cell: 'aisbf-3/-/-/-/providers',
     code: 'differs',
     data: { diff: ['~ alpha.endpoint: "http://alpha.internal" -> "http://gamma.internal"'] },
   },
@@ -40,8 +45,8 @@ goesRed(sameInventory, [
   {
     fault: 'down',
     record: 'node-down@aisbf-2',
-    cell: 'guwebalo/-/-/-/rotations',
+    cell: 'aisbf-2/-/-/-/rotations',
     code: 'no-answer',
-    stillGreen: ['lokiguha/-/-/-/rotations'],
+    stillGreen: ['aisbf-1/-/-/-/rotations'],
   },
 ]);

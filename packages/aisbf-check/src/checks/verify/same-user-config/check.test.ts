@@ -40,7 +40,7 @@ goesRed(sameUserConfig, [
   {
     fault: 'token unknown',
     record: 'node-on-sqlite@aisbf-2',
-    cell: 'guwebalo/dipemuva/-/-/providers',
+    cell: 'aisbf-2/probe/-/-/providers',
     code: 'refused',
     data: { refusal: 'unknown-token' },
   },

@@ -15,10 +15,10 @@ goesRed(sameVersion, [
   {
     fault: 'another release than declared',
     record: 'node-other-version@aisbf-3',
-    cell: 'xilokimu/-/-/-/version',
+    cell: 'aisbf-3/-/-/-/version',
     code: 'not-as-declared',
     data: { value: '0.99.84', declared: '0.99.87' },
-    stillGreen: ['lokiguha/-/-/-/version'],
+    stillGreen: ['aisbf-1/-/-/-/version'],
   },
   { fault: 'all nodes agree but differ from the declared release', cell, code: 'not-as-declared', cluster: { release: '0.99.1' } },
   { fault: 'a web page instead of JSON', cell, code: 'garbage', edits: [instead(version('aisbf-2'), answered(200, '<html>'))] },

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { context } from '../../../../testing/checks/context.js';
 import { unanswered } from '../../../../testing/checks/outcomes.js';
 import { type Edit, instead, type Where } from '../../../../testing/stored/edits.js';
+import { namedIn } from '../../../../testing/stored/random-names.js';
 import { stored } from '../../../../testing/stored/records.js';
 import { goesRed, type Red } from '../../../../testing/stored/reds.js';
 import { rerun } from '../../../../testing/stored/rerun.js';
@@ -12,7 +13,7 @@ import { tls } from './check.js';
 
 /** A lab on 2026-12-24 whose nodes use TLS. The certificates of A and B are valid, and that of C expires soon. */
 const record = 'node-certificate-expires-soon@aisbf-3';
-const [A, B, C] = ['lokiguha', 'guwebalo', 'xilokimu'];
+const [A, B, C] = [namedIn(record, 'aisbf-1'), namedIn(record, 'aisbf-2'), namedIn(record, 'aisbf-3')];
 const ended = '2026-12-22T12:00:00.000Z';
 const soon = '2026-12-29T12:00:00.000Z';
 const far = '2028-01-01T00:00:00.000Z';

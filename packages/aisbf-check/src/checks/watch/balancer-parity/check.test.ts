@@ -1,5 +1,6 @@
 import { answered, unanswered } from '../../../../testing/checks/outcomes.js';
 import { http, instead, patched } from '../../../../testing/stored/edits.js';
+import { namedIn } from '../../../../testing/stored/random-names.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { inTurn, lacking, servedBy, unnamed } from '../../../../testing/stored/upstream-names.js';
 import { balancerParity } from './check.js';
@@ -12,10 +13,10 @@ goesRed(balancerParity, [
   {
     fault: 'balancer misses a node',
     record: 'balancer-misses-node@aisbf-3',
-    cell: reach('xilokimu'),
+    cell: reach('aisbf-3'),
     code: 'node-not-reached',
     data: { requests: 44, by: 'header' },
-    stillGreen: [reach('lokiguha'), ANSWERS],
+    stillGreen: [reach('aisbf-1'), ANSWERS],
   },
   {
     fault: 'every response through the balancer is slow',
@@ -32,7 +33,7 @@ goesRed(balancerParity, [
     data: { because: 'node-does-not-answer' },
     edits: [inTurn('aisbf-1', 'aisbf-2'), instead(http({ node: 'aisbf-3' }), unanswered('refused'))],
   },
-  { fault: 'no header declared', record: 'haproxy-tcp', cell: reach('kizojemu'), status: 'not-evaluated', code: 'need-missing' },
+  { fault: 'no header declared', record: 'haproxy-tcp', cell: reach('aisbf-3'), status: 'not-evaluated', code: 'need-missing' },
   { fault: 'header declared, not sent', cell: reach('aisbf-3'), status: 'unknown', code: 'inconclusive', edits: [unnamed] },
   {
     fault: 'unknown upstream',
@@ -62,7 +63,7 @@ goesRed(balancerParity, [
     cell: ANSWERS,
     code: 'balancer-failed',
     data: {
-      byNode: { lokiguha: { failed: 0 }, guwebalo: { failed: 8, of: 8 } },
+      byNode: { [namedIn('node-down@aisbf-2', 'aisbf-1')]: { failed: 0 }, [namedIn('node-down@aisbf-2', 'aisbf-2')]: { failed: 8, of: 8 } },
       period: { every: 3 },
       direct: { failed: 6, of: 18 },
       excess: false,

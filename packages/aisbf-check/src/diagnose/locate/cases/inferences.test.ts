@@ -3,6 +3,7 @@ import { checksNamed } from '../../../../testing/stored/checks-named.js';
 import { diagnosed, diagnosedRerun } from '../../../../testing/stored/diagnosed.js';
 import { instead, type Where } from '../../../../testing/stored/edits.js';
 import { failing } from '../../../../testing/stored/given-results.js';
+import { namedIn } from '../../../../testing/stored/random-names.js';
 import { healthy, stored } from '../../../../testing/stored/records.js';
 import { withResults } from '../../../../testing/stored/with-results.js';
 import type { RunView } from '../../../judge/run-view.js';
@@ -31,7 +32,7 @@ it('infers that a response without a provider name came from the only provider t
 });
 
 it('merges one more failing node into a store that fails directly and on several nodes', () => {
-  const oneMore = failing({ check: 'shared-cache', part: 'write', node: 'xilokimu' }, 'key-nowhere');
+  const oneMore = failing({ check: 'shared-cache', part: 'write', node: namedIn('redis-emptied', 'aisbf-3') }, 'key-nowhere');
   expect(located(withResults(diagnosed(stored('redis-emptied')).view, [oneMore]))).toEqual(['store redis']);
 });
 
