@@ -19,6 +19,7 @@ export type Door =
   /** The server does not look like an AISBF node. */
   | 'no-node';
 
+/** Classifies the reply to the access check. This function and its type keep their names, because releases have exported them. */
 export function doorOf(reply: Reply, releases: readonly Release[]): Door {
   const matchesRecorded = (id: string): boolean => releases.some(({ behaviours }) => behaviours[id] === statusAndBody(reply));
   if (matchesRecorded('health-global')) return 'open';
