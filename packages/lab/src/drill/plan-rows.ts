@@ -35,7 +35,8 @@ interface RowOptions {
 
 /**
  * Lists the rows of a drill: first the routes, then the specs.
- * @example The cluster file has the route `rotation:support`, a chat spec on it, and a spec for `GET /`. Of these 3 rows, the first 2 are drilled.
+ * @example
+ * The cluster file has the route `rotation:support`, a chat spec on it, and a spec for `GET /`. Of these 3 rows, the first 2 are drilled.
  */
 export function planRows(
   lab: LabSpec,

@@ -46,7 +46,8 @@ function timeForApplicationsMs(ledgers: Ledgers, active: ActiveRequest<HttpReque
 /**
  * Estimates how long a read may queue on a healthy node of this cluster: behind 4 requests (`MAX_QUEUED_REQUESTS`) that are as slow as the
  * slowest seen. The other nodes are the measure, so that a slow node does not excuse itself.
- * @example The longest wait on the other nodes was 6 s, so the result is 24 s. If it was under 1 s, the cluster is idle, and the result is 0.
+ * @example
+ * The longest wait on the other nodes was 6 s, so the result is 24 s. If it was under 1 s, the cluster is idle, and the result is 0.
  */
 export function longestQueueMs(ledgers: Ledgers, ledger: Ledger): number {
   const { nodes } = ledgers;
@@ -57,7 +58,8 @@ export function longestQueueMs(ledgers: Ledgers, ledger: Ledger): number {
 
 /**
  * Starts the time-out again at the end of each chat of this run that may have blocked the request, on its node or at its model.
- * @example A read with a time-out of 11 s was sent to `aisbf-1` together with a chat. When the chat completes after 13 s, the read has 11 s left.
+ * @example
+ * A read with a time-out of 11 s was sent to `aisbf-1` together with a chat. When the chat completes after 13 s, the read has 11 s left.
  */
 function extensionBehindOwnChatMs(ledgers: Ledgers, own: ActiveRequest<HttpRequest>, sentMs: number, limitMs: number): number {
   const nowMs = ledgers.clock.now();
@@ -80,7 +82,9 @@ function extensionBehindOwnChatMs(ledgers: Ledgers, own: ActiveRequest<HttpReque
   return remainingMs.reduce((longest, ms) => Math.max(longest, ms), untilRecheckMs);
 }
 
-/** A model may serve one call at a time, whichever node it comes from. A chat that was sent up to 1 s later may still have arrived first. */
+/**
+ * A model may serve one call at a time, whichever node it comes from. A chat that was sent up to 1 s later may still have arrived first.
+ */
 function chatsAheadAtModel(ledgers: Ledgers, request: HttpRequest, sentMs: number): readonly EndedRequest[] {
   if (request.chat === undefined) return [];
   const mayHaveBeenAhead = (other: EndedRequest): boolean => {

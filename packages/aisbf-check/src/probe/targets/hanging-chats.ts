@@ -15,7 +15,8 @@ const FULL_WAIT_SHARE = 0.9;
 
 /**
  * Returns a skipped outcome for a chat or a model listing that would only hang, as those before it did. Both need Redis on the node.
- * @example Redis is unreachable, and a chat on `aisbf-1` took 15 s. Further chats and listings on `aisbf-1` are skipped; `/version` is sent.
+ * @example
+ * Redis is unreachable, and a chat on `aisbf-1` took 15 s. Further chats and listings on `aisbf-1` are skipped; `/version` is sent.
  */
 export function skipIfChatsHang(ledgers: Ledgers, request: HttpRequest): Outcome | undefined {
   const isChatOrListing = request.chat !== undefined || request.needsCache === true;
@@ -68,8 +69,8 @@ export function doAllNodesHang(ledgers: Ledgers): boolean {
 }
 
 /**
- * Returns the chats that have timed out in a row on each node, up to its latest chat. The result is empty unless every node has such a chat.
- * A node that has never responded to anything is ignored.
+ * Returns the chats that have timed out in a row on each node, up to its latest chat. The result is empty unless every node has such a
+ * chat. A node that has never responded to anything is ignored.
  * @example A chat timed out on both `aisbf-1` and `aisbf-2`, so both chats are returned. Once `aisbf-2` completes a chat, none is.
  */
 function chatsHangingOnEveryNode({ hasChatTimedOut, nodes, cluster }: Ledgers): readonly EndedRequest[] {

@@ -31,7 +31,8 @@ type OtherRequest = ActiveRequest & Partial<Pick<EndedRequest, 'endMs' | 'failur
 /**
  * Decides whether other requests of this run may have made a request fail. Call it as soon as the request has ended. It also notes in the
  * ledger when a target times out without our help.
- * @example `GET /` on `aisbf-1` times out while our `GET /api/models` is pending there: true. Beside our `GET /health`, which is cheap: false.
+ * @example
+ * `GET /` on `aisbf-1` times out while our `GET /api/models` is pending there: true. Beside our `GET /health`, which is cheap: false.
  */
 export function hasFailedUnderOwnLoad(ledgers: Ledgers, active: ActiveRequest<HttpRequest>, outcome: Outcome, sentMs: number): boolean {
   const { request } = active;
@@ -64,7 +65,8 @@ function otherRequestsOnSameNode(ledgers: Ledgers, own: ActiveRequest<HttpReques
 
 /**
  * Decides whether the node may have worked on the other request while the failed one waited.
- * @example A read timed out. A pending chat may have been ahead of it. Another read that hangs too was not, because both wait for the same thing.
+ * @example
+ * A read timed out. A pending chat may have been ahead of it. Another read that hangs too was not, because both wait for the same thing.
  */
 function mayHaveBeenAhead(other: OtherRequest, failed: FailedRequest): boolean {
   // For a dropped connection, any request that waited at the same time shows that the node was blocked.

@@ -39,8 +39,8 @@ export class ProviderGuard {
   /**
    * Returns why a chat must not be sent, or undefined if it may be sent.
    * @example
-   * `alpha` has failed on `aisbf-1`, and works on `aisbf-2`. A rotation over `alpha` and `beta` may go to `aisbf-2` if `beta` works there too.
-   * For `aisbf-1` the result is "alpha already failed a chat with status 500 on aisbf-1".
+   * `alpha` has failed on `aisbf-1`, and works on `aisbf-2`. A rotation over `alpha` and `beta` may go to `aisbf-2` if `beta` works there
+   * too. For `aisbf-1` the result is "alpha already failed a chat with status 500 on aisbf-1".
    */
   forbids(request: HttpRequest, targets: readonly string[]): string | undefined {
     const { chat } = request;
@@ -111,9 +111,10 @@ export class ProviderGuard {
 
   /**
    * Decides whether a declared route failed only because an earlier direct chat of this run had raised a member's count. That member's
-   * cooldown then begins at the route's first try, and AISBF spends all further tries on it. A second call skips the member, as the calls of
-   * applications do. Call this before `record`.
-   * @example A direct chat has failed on `alpha`, and `beta` works. The rotation over both fails, and its error counts failures only for `alpha`.
+   * cooldown then begins at the route's first try, and AISBF spends all further tries on it. A second call skips the member, as the calls
+   * of applications do. Call this before `record`.
+   * @example
+   * A direct chat has failed on `alpha`, and `beta` works. The rotation over both fails, and its error counts failures only for `alpha`.
    */
   wasSpoiledByDirectChat(request: HttpRequest, targets: readonly string[], result: ChatResult | undefined): boolean {
     const links = this.#linksOf(request, targets);
@@ -127,7 +128,8 @@ export class ProviderGuard {
   /**
    * Returns the direct chats to send before this chat, so that it is safe. Each sets the count of a working provider to 0, and is returned
    * only once.
-   * @example `alpha` may have rejected 2 chats of a rotation that `beta` then completed. A third such chat first needs a direct chat to `alpha`.
+   * @example
+   * `alpha` may have rejected 2 chats of a rotation that `beta` then completed. A third such chat first needs a direct chat to `alpha`.
    */
   takeResets(request: HttpRequest, targets: readonly string[]): readonly HttpRequest[] {
     const needsReset = (link: ProviderLink): boolean => isWorking(link) && wouldRejectionStartCooldown(link, request);

@@ -123,7 +123,9 @@ export function wouldRejectionStartCooldown({ failures }: ProviderLink, request:
   return mayBeRejected(request, chat) && failures + failuresIfRejected(chat) >= COOLDOWN_FAILURES;
 }
 
-/** A provider that has completed one built-in chat accepts the others too. It may still reject a stream, or a request that the user wrote. */
+/**
+ * A provider that has completed one built-in chat accepts the others too. It may still reject a stream, or a request that the user wrote.
+ */
 function mayBeRejected({ step }: HttpRequest, chat: ChatHarm): boolean {
   const isFromSpec = step !== undefined;
   // A variant replaces the declared route's prompt with a built-in one.

@@ -73,7 +73,9 @@ function readTimeoutMs({ responseTimes }: Ledgers, request: HttpRequest, lowerBo
   );
 }
 
-/** True if MySQL or Redis has timed out and has not responded since. A later response shows that the store or this machine was only slow. */
+/**
+ * True if MySQL or Redis has timed out and has not responded since. A later response shows that the store or this machine was only slow.
+ */
 export function isStoreHanging(ledgers: Ledgers): boolean {
   const isStoreTimeout = ({ failure }: EndedRequest): boolean => failure?.class === 'store-timeout';
   const isResponseOrTimeout = (ended: EndedRequest): boolean => gotResponse(ended) || isStoreTimeout(ended);

@@ -3,9 +3,9 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { SLOW_CHAT_MS } from '../../patterns/standstills.js';
 import type { Ledger, Ledgers } from './ledger.js';
 
-// An AISBF node serves no other request while it waits for some types of provider (docs/internals/aisbf 12.B 11). A side probe shows whether
-// that is happening. It is a `GET /` that is sent beside a slow request. It needs no store and no provider, so it is slow only if the whole
-// node is blocked.
+// An AISBF node serves no other request while it waits for some types of provider (docs/internals/aisbf 12.B 11). A side probe shows
+// whether that is happening. It is a `GET /` that is sent beside a slow request. It needs no store and no provider, so it is slow only if
+// the whole node is blocked.
 
 /**
  * Sends the side probe once the node has a free slot. Resolves to true if the node responded.

@@ -15,7 +15,8 @@ const MIN_RESPONSES_TO_CALL_SLOW = 8;
 
 /**
  * Returns a skipped outcome for a read or chat to a target that is always slow.
- * @example `aisbf-2` took 5 s for each of 8 reads, and `aisbf-1` 20 ms. The next read gets "aisbf-2 takes 5.0 s or more for every response".
+ * @example
+ * `aisbf-2` took 5 s for each of 8 reads, and `aisbf-1` 20 ms. The next read gets "aisbf-2 takes 5.0 s or more for every response".
  */
 export function skipIfSlow(ledgers: Ledgers, request: HttpRequest): Outcome | undefined {
   const ledger = ledgers.of(request);
@@ -34,8 +35,8 @@ function isAlwaysSent({ to, chat, effect, fresh }: HttpRequest): boolean {
 }
 
 /**
- * Decides whether a target is slow by itself, and not because the whole cluster is busy. Its quickest read must take 5 times as long as that
- * of some other target.
+ * Decides whether a target is slow by itself, and not because the whole cluster is busy. Its quickest read must take 5 times as long as
+ * that of some other target.
  * @example The quickest of 8 reads took 5 s on `aisbf-2`. The result is true if that of `aisbf-1` took 20 ms, and false if it took 4 s.
  */
 export function isAlwaysSlow(ledgers: Ledgers, ledger: Ledger): boolean {

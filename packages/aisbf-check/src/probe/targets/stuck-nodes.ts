@@ -10,7 +10,8 @@ import { isStoreHanging } from './shortened-timeouts.js';
 /**
  * Skips a request that would wait for a stuck node, if the cause lies elsewhere: in a store (MySQL or Redis) or in a provider. The time-out
  * of that request would wrongly accuse the node or the balancer.
- * @example Chats over `alpha` timed out on `aisbf-1` and `aisbf-2`, and neither has responded since. A built-in read of `aisbf-1` is skipped.
+ * @example
+ * Chats over `alpha` timed out on `aisbf-1` and `aisbf-2`, and neither has responded since. A built-in read of `aisbf-1` is skipped.
  */
 export function skipIfStuck(ledgers: Ledgers, request: HttpRequest): Outcome | undefined {
   // The user's own specs are always sent, and so is a write, which may be the clean-up of an earlier one.

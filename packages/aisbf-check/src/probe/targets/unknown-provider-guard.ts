@@ -13,7 +13,9 @@ const PROVIDER_FAILURES: ReadonlySet<string> = new Set([
 /** A node or a provider may have caused these failures. `garbage` is a response that fits no expected format. */
 const AMBIGUOUS_FAILURES: ReadonlySet<string> = new Set(['internal-error', 'gateway-error', 'garbage']);
 
-/** After this many ambiguous failures without any completed chat, a provider is suspected, because the nodes have the providers in common. */
+/**
+ * After this many ambiguous failures without any completed chat, a provider is suspected, because the nodes have the providers in common.
+ */
 const MAX_AMBIGUOUS_FAILURES = 2;
 
 interface RouteState {
@@ -27,7 +29,8 @@ const UNTRIED_ROUTE: RouteState = { hasCompletedChat: false, ambiguousFailures: 
 
 /**
  * Protects the providers behind a route (its members) when the run cannot find out which they are. After repeated failures, AISBF disables
- * a provider on all nodes. So one failure of a provider stops the route's chats on every node. If only a node fails, the next node is tried.
+ * a provider on all nodes. So one failure of a provider stops the route's chats on every node. If only a node fails, the next node is
+ * tried.
  */
 export class UnknownProviderGuard {
   readonly #routes = new Map<string, RouteState>();

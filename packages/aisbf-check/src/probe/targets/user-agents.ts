@@ -42,7 +42,8 @@ function controlFor({ kind, key, factors, to, bearer, method, path, chat, effect
 /**
  * Decides whether the User-Agent is why a request is rejected. Every control request with the client's User-Agent must be accepted, and
  * every one with ours must be rejected.
- * @example The five control requests get 200, 200, 403, 403 and 200 from nginx: true. If the first gets 403 too: false, and no more are sent.
+ * @example
+ * The five control requests get 200, 200, 403, 403 and 200 from nginx: true. If the first gets 403 too: false, and no more are sent.
  */
 async function dependsOnUserAgent(control: HttpRequest, send: SendControl): Promise<boolean> {
   for (const userAgent of CONTROL_USER_AGENTS) {
