@@ -19,7 +19,7 @@ const DROPPED_CONNECTION_FINDINGS: readonly string[] = ['node-drops-connections'
 
 const STORE_NAMES: Readonly<Record<string, string>> = { mysql: 'MySQL', redis: 'Redis' };
 
-/** Returns the display name of the finding's component, or undefined if the finding is about every node. */
+/** Returns the display name of the finding's component, or undefined if the finding is about every node. `culprits` are its suspects. */
 function targetName({ culprits: [first] }: Pick<Finding, 'culprits'>): string | undefined {
   if (first === undefined || first.factor === 'everything') return undefined;
   if (first.factor === 'entry') return 'the balancer';

@@ -41,6 +41,10 @@ export const mergeBySource: PassFunction = (view, proposed) => {
   return claims;
 };
 
+/**
+ * A claim is a symptom if the source affected all its evidence. The symptoms are replaced with the best claim that blames the source,
+ * or with a new one if there is none. That claim also takes the affected test cases that no other claim explains.
+ */
 function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Source): readonly Claim[] {
   const affectedCases = view.cells.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
   const casesWithFailedRequest = affectedCases.filter((testCase) => isBasedOnFailureIn(testCase, source));

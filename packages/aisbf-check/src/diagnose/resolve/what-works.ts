@@ -52,7 +52,8 @@ function blameNodesWhereRequestsFail(view: RunView, claims: readonly Claim[], se
   const failures = [...possibleSymptoms.flatMap((claim) => failuresOf(view, claim)), ...failuresUnderDrift(view, setting, driftClaims)];
   const sides = splitNodesByOutcome(view, setting, failures);
   if (sides === undefined) return claims;
-  // Only the node ties a failure to a setting such as the version. If that node is blamed already, it may just as well have two faults.
+  // A setting such as the version is linked to a failure only because both are on the same nodes. That is enough to overrule the majority,
+  // but not to merge the claims against nodes that are blamed already: they may just as well have two separate faults.
   const driftSuspects = driftClaims.flatMap((claim) => suspectsOf(claim, 'node'));
   if (mayAffectAnyRequest(setting) && isSubset(sides.failingNodes, driftSuspects)) return claims;
 

@@ -26,6 +26,15 @@ export interface ComparedCalls {
 
 type ChatFilter = (chat: Exchange) => boolean;
 
+/** What decides whether a call counts as failed or as passed. */
+interface Criteria {
+  /** A route may reach several providers. This is true only if no other provider can have written the response. */
+  readonly isFromProvider: ChatFilter;
+  /** True if the call was too slow or too expensive. */
+  readonly exceedsLimits: ChatFilter;
+  readonly uncachedCompletions: ReadonlySet<Exchange>;
+}
+
 /**
  * Collects the calls that show whether a provider fails only at some suspects, such as one node, or elsewhere too.
  * @param failures the failed test cases for which the suspects are blamed
@@ -43,36 +52,56 @@ export function compareCalls(
     .filter((chat) => reachableProvidersOf(chat).includes(provider))
     .filter((chat) => involvesSuspects(chat) || !isOnBrokenNode(chat));
   const [suspectCalls, otherCalls] = partition(calls, involvesSuspects);
-  // If the balancer does not say which node served a call, that node may have been a suspect.
+  // If the balancer does not say which node served a call, that node may have been a suspect, so the call is no control.
   const controls = otherCalls.filter((chat) => nodeOfChat(chat) !== undefined);
 
-  // A route may reach several providers. Its chat counts only if no other provider can have written the response.
-  const isFromProvider: ChatFilter = (chat) => possibleRespondersOf(view, chat).join() === provider;
-  // If the suspects got errors, errors are what is compared. The provider may be slow or expensive too, but that is a separate fault.
-  const exceedsLimits = suspectCalls.some(isProviderError) ? hasTimedOut : limitFilterFor(failures);
-  const failedAtSuspects = suspectCalls.filter(isFromProvider).filter((chat) => isProviderError(chat) || exceedsLimits(chat));
-
-  const errorsAtSuspects = new Set(failedAtSuspects.filter(isProviderError).map(errorKeyOf));
-  const failsLikeSuspects: ChatFilter = (chat) => {
-    if (!isProviderError(chat)) return isFromProvider(chat) && exceedsLimits(chat);
-    if (errorsAtSuspects.size === 0) return false;
-    if (errorsAtSuspects.has(errorKeyOf(chat))) return true;
-    // Another error also shows that the provider is unreliable, unless the request itself provoked it.
-    return isFromProvider(chat) && !isErrorAboutRequest(chat);
+  const criteria: Criteria = {
+    isFromProvider: (chat) => possibleRespondersOf(view, chat).join() === provider,
+    // If the suspects got errors, only errors and time-outs count. The provider may be slow or expensive too, but that is a separate fault.
+    exceedsLimits: suspectCalls.some(isProviderError) ? hasTimedOut : limitFilterFor(failures),
+    uncachedCompletions: firstCompletionOfEachPrompt(calls),
   };
+  const failedAtSuspects = failuresAmong(suspectCalls, criteria);
 
-  // The response to a repeated prompt may have come from a node's cache, so only the first completion of each prompt counts.
-  const uncached = new Set(uniqBy(calls.filter(isCompleted), ({ request }) => JSON.stringify(request.body)));
-  const passesAmong = (chats: readonly Exchange[]): readonly Exchange[] =>
-    chats.filter((chat) => uncached.has(chat) && isFromProvider(chat)).filter((chat) => !exceedsLimits(chat));
-
-  // AISBF retries a failed call unless it is streamed, so a plain chat may pass although the provider returned the same error.
+  // AISBF retries a failed call unless it is streamed. If only streams failed, a plain chat that passed may have hidden the same error.
   const didOnlyStreamsFail = failedAtSuspects.length > 0 && failedAtSuspects.every(isStreamWithError);
   const comparableControls = didOnlyStreamsFail ? controls.filter(isStream) : controls;
   return {
-    atSuspects: { failed: failedAtSuspects, passed: passesAmong(suspectCalls) },
-    elsewhere: { failed: controls.filter(failsLikeSuspects), passed: passesAmong(comparableControls) },
+    atSuspects: { failed: failedAtSuspects, passed: passesAmong(suspectCalls, criteria) },
+    elsewhere: { failed: similarFailuresAmong(controls, failedAtSuspects, criteria), passed: passesAmong(comparableControls, criteria) },
   };
+}
+
+function failuresAmong(calls: readonly Exchange[], { isFromProvider, exceedsLimits }: Criteria): readonly Exchange[] {
+  return calls.filter(isFromProvider).filter((call) => isProviderError(call) || exceedsLimits(call));
+}
+
+function passesAmong(calls: readonly Exchange[], { isFromProvider, exceedsLimits, uncachedCompletions }: Criteria): readonly Exchange[] {
+  const completed = calls.filter((call) => uncachedCompletions.has(call));
+  return completed.filter((call) => isFromProvider(call) && !exceedsLimits(call));
+}
+
+/** Returns the controls that failed in the same way as the calls at the suspects, and so show that the suspects are not the cause. */
+function similarFailuresAmong(
+  controls: readonly Exchange[],
+  failedAtSuspects: readonly Exchange[],
+  criteria: Criteria,
+): readonly Exchange[] {
+  const errorsAtSuspects = new Set(failedAtSuspects.filter(isProviderError).map(errorKeyOf));
+  return controls.filter((control) => {
+    if (!isProviderError(control)) return criteria.isFromProvider(control) && criteria.exceedsLimits(control);
+    // The control got an error, which is a similar failure only if the suspects got errors too.
+    if (errorsAtSuspects.size === 0) return false;
+    if (errorsAtSuspects.has(errorKeyOf(control))) return true;
+    // A different error also shows that the provider is unreliable, unless the request itself provoked it.
+    return criteria.isFromProvider(control) && !isErrorAboutRequest(control);
+  });
+}
+
+/** The response to a repeated prompt may have come from a node's cache, and then says nothing about the provider. */
+function firstCompletionOfEachPrompt(calls: readonly Exchange[]): ReadonlySet<Exchange> {
+  const completed = calls.filter(isCompleted);
+  return new Set(uniqBy(completed, ({ request }) => JSON.stringify(request.body)));
 }
 
 /**

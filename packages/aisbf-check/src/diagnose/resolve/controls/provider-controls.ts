@@ -32,7 +32,7 @@ export const requireControlsForProviders: PassFunction = (view, proposed) => {
   return claims;
 };
 
-/** The kinds of suspect that make up the path of a chat, each with a function that reads it from the chat. */
+/** The parts of a chat's path, each with a function that reads it: the node, the token (`identity`), and the balancer or not (`entry`). */
 const PATH_READERS: Readonly<Partial<Record<FactorName, (chat: Exchange) => string | undefined>>> = {
   node: nodeOfChat,
   identity: ({ request }) => request.factors.identity,
@@ -65,6 +65,7 @@ function providersBehindAll(view: RunView, failures: readonly JudgedCase[]): rea
   return others.reduce((common, providers) => intersection(common, providers), first);
 }
 
+/** Keeps the claims against the path if the calls support them. Otherwise they go under an existing or a new claim against the provider. */
 function blamePathOrProvider(view: RunView, claims: readonly Claim[], provider: string, pathClaims: readonly Claim[]): readonly Claim[] {
   const failures = pathClaims.flatMap((claim) => failuresOf(view, claim));
   const involvesSuspects = (chat: Exchange): boolean => pathClaims.some((claim) => isOnSuspectedPath(chat, claim));

@@ -65,7 +65,7 @@ function mechanismOf(view: RunView, cause: Claim, effect: Claim, failure: Judged
   if (providerErrors.length === 0) return undefined;
   const hasSameError = (call: Exchange): boolean => errorKeyOf(call) === errorKeyOf(chat);
   if (mayHaveFailedAtProvider(chat) && providerErrors.some(hasSameError)) return 'same-error';
-  // This is the weakest link, so it never overrules a claim that suspects a component of its own.
+  // A missing error message is weak evidence, so it never overrules a claim that suspects a component of its own.
   const blamesNoComponent = effect.finding.culprits.every(({ factor }) => factor === 'spec');
   return blamesNoComponent && mayHideProviderError(chat) ? 'no-reason' : undefined;
 }

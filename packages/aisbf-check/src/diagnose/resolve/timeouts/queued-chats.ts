@@ -35,8 +35,9 @@ function wasQueuedBehind(view: RunView, chat: Exchange, providers: readonly stri
   const timeouts = intersection(requestsToNode, timedOutRequests(view));
   if (!timeouts.includes(chat)) return false;
 
-  const responses = requestsToNode.filter(({ http }) => http !== undefined);
-  const hasRespondedSince = (sinceMs: number): boolean => responses.some(({ toMs }) => sinceMs < toMs && toMs < chat.toMs);
+  // A request was sent at `fromMs`, and ended at `toMs`. It has `http` only if it got a response.
+  const earlierResponses = requestsToNode.filter(({ http, toMs }) => http !== undefined && toMs < chat.toMs);
+  const hasRespondedSince = (sinceMs: number): boolean => earlierResponses.some(({ toMs }) => toMs > sinceMs);
   return timeouts
     .filter(({ request }) => providers.includes(request.factors.provider ?? ''))
     .some((blocker) => blocker.toMs <= chat.fromMs && !hasRespondedSince(blocker.toMs));
