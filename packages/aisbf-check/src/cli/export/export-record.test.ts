@@ -143,7 +143,6 @@ describe('an export of a merged record', () => {
     findings: document.findings.map(({ id, culprits }) => [id, ...culprits.map(({ level }) => level)]),
   });
 
-  // The stored runs come from labs with random names, in which aisbf-2 is `guwebalo` and aisbf-3 is `xilokimu`.
   it.each([
     [
       'shards',
