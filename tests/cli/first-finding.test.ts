@@ -36,7 +36,7 @@ test('--first ends the run at a finding, and its record gives the same findings'
 
 test('a pipe gets an early finding once and the run continues; a finding in the baseline does not end the run', async () => {
   const whole = await run('diagnose', ...FEW, '--record', 'whole.ndjson');
-  expect(whole.stderr.match(/^so far: [^,]*/gm)).toEqual([`so far: ${TITLE}`]);
+  expect(whole.stderr.match(/^so far: .*?(?= \(\d+ of |$)/gm)).toEqual([`so far: ${TITLE}`]);
   expect(whole.stdout).not.toContain('first finding');
   const known = await run('diagnose', ...FEW, '--first', '--baseline', 'whole.ndjson');
   expect(known.exitCode).toBe(0);

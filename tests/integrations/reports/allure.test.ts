@@ -101,7 +101,7 @@ describe('Allure results of a stored run on a faulty cluster', () => {
     expect(finding).toContain('all 13 requests that need the user database fail');
     const command = attached(folder, resultOf('identities/n3/root1/-/-/accepted'), 'repeat it');
     expect(command).toEqual([expect.stringContaining('"Authorization: Bearer $REAL_TOKEN_ROOT1" http://127.0.0.1:17763/')]);
-    const [response] = attached(folder, result, 'GET /health of n3: 403');
+    const [response] = attached(folder, result, 'GET /health on n3: 403');
     expect(JSON.parse(response ?? '')).toMatchObject({ outcome: { kind: 'answered', answer: { status: 403 } } });
   });
 

@@ -18,11 +18,11 @@ export const DECLARATIONS = {
   mysql: declaration('mysql', 'MySQL', 'mysql: { url: "$' + '{MYSQL_URL}" }'),
   writeUrl: declaration(
     'mysql.writeUrl',
-    'account that may write canary rows',
+    'MySQL account that may write test rows',
     'mysql: { url: "$' + '{MYSQL_URL}", writeUrl: "$' + '{MYSQL_WRITE_URL}" }',
   ),
   redis: declaration('redis', 'Redis', 'redis: { url: "$' + '{REDIS_URL}" }'),
-  maxScannedKeys: declaration('limits.maxScannedKeys', 'larger limit of keys', 'limits: { maxScannedKeys: 1000000 }'),
+  maxScannedKeys: declaration('limits.maxScannedKeys', 'higher limit for scanned keys', 'limits: { maxScannedKeys: 1000000 }'),
   entry: declaration('entry', 'balancer', 'entry: { url: "https://ai.example.com" }'),
   upstreamHeader: declaration(
     'entry.upstreamHeader',
@@ -31,12 +31,12 @@ export const DECLARATIONS = {
   ),
   maxBodyBytes: declaration(
     'entry.maxBodyBytes',
-    'largest request body',
+    'maximum request size',
     'entry: { url: "https://ai.example.com", maxBodyBytes: 10000000 }',
   ),
   upstream: declaration(
     'nodes[].upstream',
-    'name of a node in the header of the balancer',
+    'upstream name for a node',
     'nodes: [{ id: node-1, url: "http://10.0.0.11:17765", upstream: "10.0.0.11:17765" }]',
   ),
   routes: declaration('routes', 'route', 'routes: ["autoselect/chat-default"]'),
@@ -49,18 +49,18 @@ export const DECLARATIONS = {
   ),
   dashboard: declaration(
     'identities',
-    'identity of kind dashboard',
+    'dashboard identity',
     'identities: [{ id: desk, kind: dashboard, username: probe, password: "$' + '{DESK_PASSWORD}" }]',
   ),
   directRoute: declaration(
     'routes',
-    'route of a user to a provider of its own',
+    'route from a user to one of their own providers',
     'routes: [{ id: alice-own, model: "user-provider/mine", identities: [alice] }]',
   ),
   // The `isolation` check needs 2 identities that chat at the same time, each with a different provider.
   company: declaration(
     'routes',
-    'pair of identities with direct routes over different providers',
+    'pair of identities with direct routes to different providers',
     'routes: [{ id: gpt, model: "openai/gpt-4o-mini", identities: [ops] }, { id: alice-own, model: "user-provider/mine", identities: [alice] }]',
   ),
   latency: declaration(
@@ -80,7 +80,7 @@ export const DECLARATIONS = {
   ),
   prompt: declaration(
     'routes[].expect.prompt',
-    'prompt of an application',
+    'route with its own prompt',
     'routes: [{ id: chat, model: "autoselect/chat-default", expect: { prompt: "Explain: SELECT name FROM users" } }]',
   ),
   rateLimit: declaration(

@@ -40,7 +40,7 @@ function listNames(names: readonly string[]): string {
 
 function earlyFindingText({ title, severity, evidence }: Finding): string {
   const { failed } = evidence.inside;
-  const counts = failed === 0 ? '' : `, ${failed} of ${plural(evidence.inside.of, 'test')} failed`;
+  const counts = failed === 0 ? '' : ` (${failed} of ${plural(evidence.inside.of, 'test')} failed)`;
   return `so far: ${severity === 'warning' ? 'warning: ' : ''}${title}${counts}`;
 }
 

@@ -89,7 +89,7 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
   },
   *judge({ node = '' }, ctx): Judging<TestResult<ConfigConvergenceKind>> {
     const user = dashboardTestUser(ctx);
-    if (user === undefined) return needMissing('an account', 'no identity of kind dashboard is the account of the dedicated test user');
+    if (user === undefined) return needMissing('an account', 'no dashboard identity belongs to the dedicated test user');
     if (!isEffectAllowed(ctx, 'mutates')) return mutatesNotAllowed('something is saved');
     return (yield* whyNotLogIn(ctx, user.account)) ?? (yield* judgeNode(ctx, user, node));
   },

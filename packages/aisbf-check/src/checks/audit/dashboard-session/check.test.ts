@@ -129,7 +129,7 @@ test('the number of requests grows with the nodes, not with their square', () =>
 
 test('does not apply without an account or with only one node', () => {
   const { dashboards: _, ...without } = context().cluster;
-  expect(dashboardSession.notApplicable({ ...context(), cluster: without })).toMatch(/kind dashboard/);
+  expect(dashboardSession.notApplicable({ ...context(), cluster: without })).toMatch(/no dashboard identity/);
   expect(dashboardSession.notApplicable(context({ nodes: without.nodes.slice(0, 1) }))).toMatch(/two nodes/);
 });
 

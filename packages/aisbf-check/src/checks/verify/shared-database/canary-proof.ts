@@ -44,7 +44,7 @@ function* judgeCanaryProbe(ctx: CheckContext, node: string): Judging<DatabaseRes
   if (steps === undefined) return withoutResponse(probe, outcome);
   if (insertedRowCount(steps) !== 1) {
     const { problems } = steps;
-    const reason = `no canary row could be inserted into the declared database: ${problems.join('; ') || 'it was not there'}`;
+    const reason = `no test row could be inserted into the declared database: ${problems.join('; ') || 'it was not there'}`;
     return unknown('query-failed', reason, [probe.key], { ...decidedBy('canary-row'), problems });
   }
   return yield* judgeTokenResponse(node, canary);
@@ -89,6 +89,6 @@ function judgeUnexpectedResponse(
   if (isAccepted(status)) return authenticationOffResult(node, status, evidence);
   const data = { ...decidedBy('canary-row'), status, expected: 403, ...omitUndefined({ refusal }) };
   // The code `garbage` stands for a malformed response: here the right status with a wrong body.
-  if (status === 403) return fail('garbage', `${node} rejects the canary token with an unexpected message`, evidence, data);
-  return fail('unexpected-status', `${node} returns ${status} for the canary token`, evidence, data);
+  if (status === 403) return fail('garbage', `${node} rejects the test token with an unexpected message`, evidence, data);
+  return fail('unexpected-status', `${node} returns ${status} for the test token`, evidence, data);
 }

@@ -65,9 +65,14 @@ export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthK
   const { writes, denied, forMs } = watch;
   const [firstError] = writes.words;
   if (firstError !== undefined && writes.words.every(isAccountError))
-    return notApplicable('not-permitted', `no canary key, because Redis rejected the account in redis.url: ${firstError}`, evidence, {
-      denied: ['SET'],
-    });
+    return notApplicable(
+      'not-permitted',
+      `no test key was written, because Redis rejected the account in redis.url: ${firstError}`,
+      evidence,
+      {
+        denied: ['SET'],
+      },
+    );
   const refusal = refusalOf(watch);
   if (refusal !== undefined) {
     const data = { ...refusal, tried: writes.tried, refused: writes.refused, forMs };
@@ -77,8 +82,8 @@ export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthK
     return fail('writes-refused', `Redis refuses writes: ${refusal.words}`, evidence, data);
   }
   if (denied.includes('SET'))
-    return notApplicable('not-permitted', 'no canary key: the account in redis.url may not send SET', evidence, { denied });
+    return notApplicable('not-permitted', 'no test key was written: the account in redis.url may not send SET', evidence, { denied });
   if (!isEffectAllowed(ctx, 'mutates')) return mutatesNotAllowed('testing writes to Redis requires a test key');
-  if (writes.tried === 0) return notApplicable('not-permitted', 'the run ended before a canary key was written', evidence, { denied });
+  if (writes.tried === 0) return notApplicable('not-permitted', 'the run ended before a test key was written', evidence, { denied });
   return pass(`Redis accepted ${writes.tried} writes`, evidence, { tried: writes.tried, refused: 0, forMs });
 }
