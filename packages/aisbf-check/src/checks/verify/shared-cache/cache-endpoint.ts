@@ -24,7 +24,7 @@ export interface CacheableCall {
 }
 
 /**
- * Returns the Redis key under which a node should cache the response to this chat.
+ * Returns the Redis key under which a node should cache the response to this chat. The prompt is derived from the fields of `chat`.
  *
  * @example `aisbf:prod:response:endpoint:http://alpha:11434|model:chat-model|msgs:HASH|temp:1.0`
  */
@@ -39,7 +39,7 @@ export const responseKey = (
  * Returns the provider endpoint that this node puts into its response cache keys. Ends the test case if it cannot be read.
  *
  * @example For `alpha/chat-model`, it is the URL that the node lists for `alpha`. For `user-provider:alice-home`, it is read from MySQL.
- * For a rotation or autoselect, it is empty.
+ * For a rotation or autoselect, which chooses among several providers, the key has an empty endpoint.
  */
 export function* cacheKeyEndpoint(ctx: CheckContext, node: string, call: CacheableCall): Judging<Reading<string>> {
   const { model } = call;
@@ -49,12 +49,14 @@ export function* cacheKeyEndpoint(ctx: CheckContext, node: string, call: Cacheab
 }
 
 /**
- * Whether the entry must be found by a scan of Redis, because its key cannot be predicted. Only a global token can read the endpoint of a
- * global provider. Without one, the scan is used for a model that only specs call. Any other such model cannot be tested.
+ * Whether the entry is searched with a scan of Redis, because the cluster file has no global (cluster-wide) token to read the provider's
+ * endpoint with. The scan lets a minimal file, which has only specs (the user's own tests), still test the cache. A model that is listed
+ * under `routes` gets no such fallback: its chat is skipped, and the result asks for a global token.
  */
 export function needsScanForKey(ctx: CheckContext, model: ModelRef): boolean {
   const isEndpointUnreadable = model.kind === 'provider' && globalIdentities(ctx.cluster).length === 0;
-  return isEndpointUnreadable && specRouteTo(ctx, model) !== undefined;
+  const isCalledOnlyBySpecs = specRouteTo(ctx, model) !== undefined;
+  return isEndpointUnreadable && isCalledOnlyBySpecs;
 }
 
 /** Builds the query for the endpoint of a user's provider, which only the database has. The other settings are not read: they include API keys. */

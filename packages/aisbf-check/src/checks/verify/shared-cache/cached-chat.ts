@@ -26,7 +26,6 @@ export interface CachedChat {
   readonly chat: HttpRequest;
   /** The probe that sent the chat, and then read the TTL of each expected key. */
   readonly cacheProbe: BracketRequest;
-  /** The outcome of that probe. */
   readonly outcome: Outcome;
 }
 
@@ -53,10 +52,11 @@ export function* sendChatAndReadCache(ctx: CheckContext, to: Destination, chat: 
     const cacheProbe = cacheProbeFor(to, request, lookups);
     const { outcome } = yield* observe(cacheProbe);
     const sent = { chat: request, cacheProbe, outcome };
+    // The probe failed or was skipped, which another path would not change.
     if (outcome.kind !== 'answered') return sent;
     // The probe has already sent the chat. The runner never sends a request twice, so this call only classifies the recorded response.
-    const meaning = yield* sendAndClassifyChat(request);
-    const isWrongPath = meaning !== undefined && isWrongTarget(meaning);
+    const response = yield* sendAndClassifyChat(request);
+    const isWrongPath = response !== undefined && isWrongTarget(response);
     if (!isWrongPath) return sent;
     firstRejected ??= sent;
   }
@@ -70,6 +70,7 @@ function cacheProbeFor(to: Destination, chat: HttpRequest, lookups: readonly Key
   return bracketRequest({
     title: `response-cache entry of a chat through ${destination}`,
     effect: 'spends',
+    // The diagnosis groups the probe under the node, identity and provider of its chat.
     factors: chat.factors,
     stimuli: [chat],
     after: lookups.map(({ key, until }) => ({ read: redisRequest({ name: 'ttl', key }), until, withinMs: CACHE_WRITE_TIMEOUT_MS })),
@@ -79,10 +80,10 @@ function cacheProbeFor(to: Destination, chat: HttpRequest, lookups: readonly Key
 const lookupOutcome = ({ outcome }: CachedChat, lookupIndex: number): Outcome | undefined =>
   stepResultsOf(outcome)?.after[lookupIndex]?.outcome;
 
-/** Returns the TTL in seconds that Redis reported for one of the keys, or undefined if Redis did not respond. */
+/** Returns the TTL in seconds that Redis reported for the key at this index of `lookups`, or undefined if Redis did not respond. */
 export const ttlOf = (sent: CachedChat, lookupIndex = 0): number | undefined => redisResponseOf(lookupOutcome(sent, lookupIndex))?.ttl;
 
-/** Returns the result for a lookup that gave no TTL. */
+/** Returns the test result that says why a lookup gave no TTL: its recorded error if there is one, and otherwise a general one. */
 export function whyNoTtl(sent: CachedChat, lookupIndex = 0): ProbeResult {
   const command = sent.cacheProbe.after[lookupIndex]?.read;
   const noResponse = command && withoutResponse(command, lookupOutcome(sent, lookupIndex));
@@ -104,7 +105,7 @@ export const RESPONSE_KEY_START = 'endpoint:';
 /** Returns the prefix of a cached response's key: `aisbf:blue:response:` for `aisbf:blue:response:endpoint:URL|model:...`. */
 export const prefixOfResponseKey = (key: string): string => key.split(RESPONSE_KEY_START)[0] ?? '';
 
-/** Returns a provider's endpoint (its URL) as this destination lists it. The URL is part of the cache key. Ends the test case if it is not listed. */
+/** Returns a provider's URL, which is part of the cache key, as this destination lists it. Ends the test case if it is not listed. */
 export function* providerEndpoint(ctx: CheckContext, to: Destination, provider: string): Judging<Reading<string>> {
   const { value, evidence } = yield* fetchEndpoint(ctx, to, 'providers');
   const endpoint = ctx.contract.providersOf(value).get(provider)?.endpoint;

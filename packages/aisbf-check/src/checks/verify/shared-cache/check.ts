@@ -21,7 +21,7 @@ const canTestRead = ({ cluster }: CheckContext): boolean => probedNodes(cluster)
  * Lists the test cases, which are named by their `part`:
  * - `write`, for each node: a chat through the node leaves an entry in the declared Redis.
  * - `read`, for each node: the node serves an entry that another node wrote.
- * - `spec NAME`, for suitable specs: if the cache holds a response to the spec's exact text, that response meets the spec too.
+ * - `spec NAME`, without a node, for a spec (a test that the user wrote): a cached response to its prompt must pass that test too.
  */
 function listTestCases(ctx: CheckContext): readonly TestCase[] {
   const nodeParts = canTestRead(ctx) ? ['write', 'read'] : ['write'];
@@ -38,19 +38,23 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   layer: 'cache',
   severity: 'error',
   version: 1,
+  // Returns why the check does not apply, or undefined if it does.
   notApplicable({ cluster }) {
     const { redis } = cluster;
-    // With the cache in MySQL, the check can still show that no node caches in Redis instead.
+    // The cache in MySQL is never read. But if a Redis is declared too, the check can show that no node caches there by mistake.
     if (isResponseCacheInMysql(cluster))
       return redis === undefined ? 'the response cache is in MySQL, and aisbf-check does not read it there' : undefined;
     if (redis === undefined) return missingSettingReason('redis');
     return redis.responseCache === false ? 'redis.responseCache is false: there is no shared response cache' : undefined;
   },
-  // The test cases of specs have no node. The title holds without their results.
+  // A report shows the check as skipped if a test case has no result. This exempts the test cases of specs, which have no node.
   isBeyondTitle: ({ node }) => node === undefined,
+  // Without `read` test cases, only half of the title is tested. Reports give this reason, whichever condition of `canTestRead` is unmet.
   untested: (ctx) => (canTestRead(ctx) ? undefined : 'reading a shared entry requires a second node'),
+  // The only permission needed is `spends`, which allows chats that cost money.
   needs: () => [['spends']],
   cells: listTestCases,
+  // These two give the most requests that a test case can send, for the run's budget.
   worstCase,
   worstCaseParts,
   *judge({ node = '', part }, ctx) {
@@ -60,7 +64,7 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
     if (isResponseCacheInMysql(ctx.cluster)) return yield* judgeCacheInMysql(ctx, node);
     if (part === 'read') return yield* judgeReadAndFindFaultyNode(ctx, node);
     const write = yield* judgeCacheWrite(ctx, node);
-    // The TTLs of the other nodes' entries may change the result of the write test.
+    // A pass becomes a failure if other nodes keep their entries much longer. A missing entry is excused if it may have expired.
     return yield* judgeLifetime(ctx, node, write.result);
   },
 });

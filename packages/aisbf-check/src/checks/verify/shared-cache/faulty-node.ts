@@ -29,11 +29,12 @@ export function* judgeReadAndFindFaultyNode(ctx: CheckContext, node: string): Ju
   return withData(result, attribution ?? {});
 }
 
-/** The read test runs once for each node. */
+/** Runs the read test once for each node, and shares its result between all callers, even if the test ended early. */
 const readTestOf = sharedAcrossCases(nameAsKey, (ctx, node: string): Judging<CacheResult> => valueOrEarlyResult(judgeRead(ctx, node)));
 
 function* pairOf(ctx: CheckContext, reader: string): Judging<Pair> {
   const result = yield* readTestOf(ctx, reader);
+  // Every hit and every miss names its writer, and no other pair is used.
   return { reader, writer: result.data.writer ?? '', result };
 }
 
@@ -54,8 +55,9 @@ const findFaultyNode = oncePerRun(function* (ctx): Judging<Attribution | undefin
  */
 function nodeCommonToAllMisses(firstMiss: Pair, otherMisses: readonly Pair[]): Attribution | undefined {
   const isInAllOtherMisses = (node: string): boolean => otherMisses.every((miss) => involves(miss, node));
-  const [faultyNode, secondCandidate] = [firstMiss.reader, firstMiss.writer].filter(isInAllOtherMisses);
-  if (faultyNode === undefined || secondCandidate !== undefined) return undefined;
+  const candidates = [firstMiss.reader, firstMiss.writer].filter(isInAllOtherMisses);
+  const faultyNode = candidates.length === 1 ? candidates[0] : undefined;
+  if (faultyNode === undefined) return undefined;
   return { faultyNode, otherPairs: `${faultyNode} is involved in every cache miss; the other nodes share their entries` };
 }
 
@@ -71,10 +73,10 @@ function* isolateWithThirdNode(ctx: CheckContext, miss: Pair, hits: readonly Pai
   const writeTests = yield* judgeCacheWriteOnAllNodes(ctx);
   const thirdNode = hits.find((hit) => !involves(miss, hit.writer))?.writer;
   if (thirdNode === undefined) return undefined;
-  const entry = writeTests.get(thirdNode)?.entry;
-  // A reader that also writes to the wrong place is already reported by its write test.
+  // A write test has an `entry` only if it passed. If that of the reader did not, it already reports the reader's problem.
   const hasReaderWritten = writeTests.get(reader)?.entry !== undefined;
-  if (entry === undefined || !hasReaderWritten) return undefined;
+  const entry = writeTests.get(thirdNode)?.entry;
+  if (!hasReaderWritten || entry === undefined) return undefined;
   const retry: CacheResult = yield* valueOrEarlyResult(judgeRepeatedChat(ctx, { reader, writer: thirdNode, entry }));
   if (isMiss(retry)) return { faultyNode: reader, otherPairs: `${reader} also misses an entry of ${thirdNode} that another node serves` };
   if (retry.status === 'pass') return { faultyNode: writer, otherPairs: `${reader} serves an entry written by ${thirdNode}` };

@@ -16,9 +16,9 @@ export function* judgeCacheInMysql(ctx: CheckContext, node: string): Judging<Cac
   const { code, evidence, data } = write.result;
   if (isInRedis(write))
     return fail('cached-in-redis', `a chat through ${node} is cached in Redis, but the cluster file says MySQL`, evidence);
-  // The scan of Redis either found nothing, or stopped early because Redis has too many keys.
-  const foundNoEntry = code === 'key-nowhere' || data.because === 'sweep-truncated';
-  if (foundNoEntry)
+  // `key-nowhere` means that a full scan of Redis found no entry. A scan that stopped early, at its limit of keys, counts the same here.
+  const wasScanCutShort = data.because === 'sweep-truncated';
+  if (code === 'key-nowhere' || wasScanCutShort)
     return notApplicable('inconclusive', `no entry of a chat through ${node} was found in Redis; the cache in MySQL is not read`, evidence);
   // The chat or Redis failed, and the write test says how.
   return write.result;

@@ -1,17 +1,20 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
 import type { TestResult } from '../../../model/test-result.js';
 
-/** The codes and the data that a result of the check `shared-cache` may have. */
+/**
+ * The codes and the data that a result of the check `shared-cache` may have. Its write test sends a chat through a node and looks for the
+ * cached response (the entry) in Redis. Its read test repeats that chat through another node. A result has only some of the data fields.
+ */
 export interface SharedCacheKind {
   readonly code:
-    | 'cached-in-redis'
-    | 'key-elsewhere'
-    | 'key-nowhere'
+    | 'cached-in-redis' // The cluster file declares the cache to be in MySQL.
+    | 'key-elsewhere' // The entry is in Redis, but under another prefix.
+    | 'key-nowhere' // The entry is not in the declared Redis.
     | 'ttl-missing'
     | 'ttl-too-long'
     | 'ttl-too-short'
     | 'not-served-from-cache'
-    | 'outdated-answer'
+    | 'outdated-answer' // A cached response fails a spec, which is a test that the user wrote.
     | ChatKind['code'];
   readonly data: ChatKind['data'] & {
     /** The TTL of the cache entry and the highest accepted TTL, in seconds. */
@@ -21,7 +24,7 @@ export interface SharedCacheKind {
     readonly usual: number;
     /** False if the entry was under the declared prefix, but not under the expected key. */
     readonly predicted: boolean;
-    /** The `max_tokens` that the node added from its own files. */
+    /** The default `max_tokens` that the node's configuration added to the chat, and so to the key. */
     readonly defaultMaxTokens: number;
     /** The prefix that the entry was found under instead of the declared one. */
     readonly foundUnder: string;

@@ -17,7 +17,7 @@ const MIN_NODES = 3;
 interface Lifetime {
   /** The TTL that Redis reported. */
   readonly remaining: number;
-  /** The highest possible initial TTL. It adds the entry's maximum age, because a slow node responds long after it wrote the entry. */
+  /** The most that the TTL can have been when the entry was written: `remaining` plus the time since its chat was sent. */
   readonly upperBound: number;
 }
 
@@ -26,7 +26,8 @@ interface Lifetime {
  * A missing entry may only have expired. An entry that passed may have a much shorter TTL than those of the other nodes.
  */
 export function* judgeLifetime(ctx: CheckContext, node: string, writeResult: CacheResult): Judging<CacheResult> {
-  if (writeResult.code === 'key-nowhere') return yield* withdrawIfExpired(ctx, node, writeResult);
+  const isEntryMissing = writeResult.code === 'key-nowhere';
+  if (isEntryMissing) return yield* withdrawIfExpired(ctx, node, writeResult);
   const canCompare = writeResult.status === 'pass' && probedNodes(ctx.cluster).length >= MIN_NODES;
   return canCompare ? yield* failIfMuchShorter(ctx, node, writeResult) : writeResult;
 }
@@ -37,14 +38,16 @@ export function* judgeLifetime(ctx: CheckContext, node: string, writeResult: Cac
  * @example Entries live for 5 s. Another check sent the chat, and the entry was looked up 8 s later. The result is not applicable.
  */
 function* withdrawIfExpired(ctx: CheckContext, node: string, failure: CacheResult): Judging<CacheResult> {
+  // `afterAll` waits until the other test cases have sent their probes, and returns all responses.
   const responses = yield* afterAll();
-  // The evidence of this failure begins with the probe that looked the entry up, and then the chat.
+  // The evidence lists the keys of probes: first the one that looked the entry up, and then the chat.
   const [lookup, chat] = failure.evidence.map((key) => responses.get(key));
   if (lookup === undefined || chat === undefined) return failure;
   const ttls = [...longestLifetimeByNode(ctx, responses).values()].map(({ remaining }) => remaining);
+  // If no node has an entry, nothing shows how long entries live.
+  if (ttls.length === 0) return failure;
   const ageAtLookupMs = lookup.atMs - chat.atMs;
-  const mayHaveExpired = ttls.length > 0 && ageAtLookupMs >= 1000 * Math.max(...ttls);
-  if (!mayHaveExpired) return failure;
+  if (ageAtLookupMs < 1000 * Math.max(...ttls)) return failure;
   return notApplicable('inconclusive', `the entry of ${node} expired before it was looked for`, failure.evidence, { because: 'expired' });
 }
 
@@ -62,6 +65,7 @@ function* failIfMuchShorter(ctx: CheckContext, node: string, passed: CacheResult
   // The usual TTL is the longest allowed one. A node whose TTL is too long must not make the others look too short.
   const maxAllowed = ctx.cluster.redis?.maxTtlSeconds ?? 0;
   const usual = Math.max(0, ...otherTtls.filter((otherTtl) => otherTtl <= maxAllowed));
+  // The upper bound is compared, so that an entry which was only read late does not fail its node.
   if (lifetime.upperBound >= TOO_SHORT_RATIO * usual) return passed;
   const ttl = lifetime.remaining;
   const reason = `the entry of a chat through ${node} expires after ${ttl} s, those of other nodes after ${usual} s`;
@@ -72,15 +76,15 @@ const lifetimesAfterAllChats = oncePerRun(function* (ctx) {
   return longestLifetimeByNode(ctx, yield* afterAll());
 });
 
-/** Returns, for each node, the longest TTL that any check has read after a chat that went directly to that node. */
+/** Returns, for each node, the longest TTL that any check has read after a chat to that node that bypassed the balancer. */
 function longestLifetimeByNode(ctx: CheckContext, responses: Responses): ReadonlyMap<string, Lifetime> {
   const prefix = ctx.cluster.redis?.responsePrefix ?? '';
   const lifetimeByNode = new Map<string, Lifetime>();
   for (const observation of responses.all()) {
-    const { node, entry } = observation.question.factors;
-    if (node === undefined || entry !== 'direct') continue;
+    const { node, entry: sentVia } = observation.question.factors;
+    if (node === undefined || sentVia !== 'direct') continue;
     for (const lifetime of lifetimesReadBy(observation, prefix, responses)) {
-      // A missing key has a negative TTL, so it is never kept.
+      // A key that is missing or never expires has a negative TTL, and a failed read has 0. Neither is kept.
       const longestSoFar = lifetimeByNode.get(node)?.remaining ?? 0;
       if (lifetime.remaining > longestSoFar) lifetimeByNode.set(node, lifetime);
     }

@@ -16,10 +16,11 @@ export function* judgeRead(ctx: CheckContext, reader: string): Judging<CacheResu
   const writeTests = yield* judgeCacheWriteOnAllNodes(ctx);
   const otherNodes = nodesAfter(ctx, reader);
   for (const writer of otherNodes) {
+    // A write test has an `entry` only if it passed.
     const entry = writeTests.get(writer)?.entry;
     if (entry !== undefined) return yield* judgeRepeatedChat(ctx, { reader, writer, entry });
   }
-  // If no other node could write because the cluster file lacks a setting, the read test names the same setting.
+  // No other node passed. If all were skipped because the cluster file lacks a setting, the first result names it for the read test too.
   const writeResults = otherNodes.flatMap((writer) => writeTests.get(writer)?.result ?? []);
   const [first] = writeResults;
   if (first !== undefined && writeResults.every(isSkippedForMissingSetting)) return first;

@@ -9,5 +9,6 @@ export function* queryRedis(request: RedisRequest): Judging<RedisResponse> {
   const { outcome } = yield* observe(request);
   const noResponseResult = withoutResponse(request, outcome);
   if (noResponseResult !== undefined) end(noResponseResult);
+  // Redis has responded, so the empty fallback only satisfies the compiler.
   return redisResponseOf(outcome) ?? { kind: 'redis' };
 }

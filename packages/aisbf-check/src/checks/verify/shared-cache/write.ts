@@ -12,9 +12,9 @@ import { type CacheWriteAttempt, sendUntilOneCompletes } from './write-attempt.j
 /** The write test sends a chat through a node, and looks for the cached response in Redis. */
 export interface WriteTest {
   readonly result: CacheResult;
-  /** The entry, which another node should serve. It is set only if the test passed. */
+  /** The chat whose cached response another node should serve. It is set only if the test passed. */
   readonly entry?: CacheWriteAttempt;
-  /** The chats on further routes, which were not needed to get a completion. */
+  /** The routes are tried until a chat completes. These are the chats on the remaining routes. */
   readonly untried: readonly CacheableCall[];
 }
 
@@ -27,11 +27,12 @@ export interface WriteTest {
  */
 export const judgeCacheWrite = sharedAcrossCases(nameAsKey, function* (ctx, node: string): Judging<WriteTest> {
   const first = yield* firstWriteTest(ctx, node);
-  if (first.result.code !== 'key-nowhere') return first;
-  const isRouteCached = yield* hasAnyNodeCachedFirstRoute(ctx);
-  if (isRouteCached) return first;
-  const further = yield* together(first.untried.map((call) => tryWriteTest(ctx, node, [call])));
-  return further.find(isInRedis) ?? first;
+  const isEntryMissing = first.result.code === 'key-nowhere';
+  if (!isEntryMissing) return first;
+  // An entry of another node shows that the route is cached, so this node is at fault.
+  if (yield* hasAnyNodeCachedFirstRoute(ctx)) return first;
+  const onOtherRoutes = yield* together(first.untried.map((call) => runWriteTest(ctx, node, [call])));
+  return onOtherRoutes.find(isInRedis) ?? first;
 });
 
 /** Returns the write test of every node, by the node's id. */
@@ -48,20 +49,20 @@ const FOUND_IN_REDIS: readonly CacheResult['code'][] = ['ok', 'key-elsewhere', '
 export const isInRedis = ({ result }: WriteTest): boolean => FOUND_IN_REDIS.includes(result.code);
 
 /** Tests a node with the first route whose chat completes. It runs once for each node. */
-const firstWriteTest = sharedAcrossCases(nameAsKey, (ctx, node: string) => tryWriteTest(ctx, node, cacheWritingChats(ctx)));
+const firstWriteTest = sharedAcrossCases(nameAsKey, (ctx, node: string) => runWriteTest(ctx, node, cacheWritingChats(ctx)));
 
 const hasAnyNodeCachedFirstRoute = oncePerRun(function* (ctx): Judging<boolean> {
   const tests = yield* together(probedNodes(ctx.cluster).map(({ id }) => firstWriteTest(ctx, id)));
   return tests.some(isInRedis);
 });
 
-/** If the test stops early with `end(result)`, this returns that result. One node's problem must not end the test case of another. */
-function* tryWriteTest(ctx: CheckContext, node: string, calls: readonly CacheableCall[]): Judging<WriteTest> {
-  const test = yield* attempt(runWriteTest(ctx, node, calls));
+/** `end(result)` would stop the test case that called this, which may be that of another node. So it is caught, and becomes the result. */
+function* runWriteTest(ctx: CheckContext, node: string, calls: readonly CacheableCall[]): Judging<WriteTest> {
+  const test = yield* attempt(sendAndJudgeEntry(ctx, node, calls));
   return test.kind === 'value' ? test.value : { result: test.verdict, untried: [] };
 }
 
-function* runWriteTest(ctx: CheckContext, node: string, calls: readonly CacheableCall[]): Judging<WriteTest> {
+function* sendAndJudgeEntry(ctx: CheckContext, node: string, calls: readonly CacheableCall[]): Judging<WriteTest> {
   const { redis } = ctx.cluster;
   if (redis === undefined) end(skippedForMissingSetting('redis', 'no Redis is declared'));
   const entry = yield* sendUntilOneCompletes(ctx, redis, node, calls);

@@ -25,8 +25,8 @@ export interface NodeProviders {
 }
 
 /**
- * Finds out which providers each node would call. A global token can read that from the node's page of provider health. Without one,
- * a user sends chats to the providers that MySQL lists as disabled. A node that shows neither is omitted.
+ * Finds out which providers each node would call. A global token, which belongs to no user, can read that from the node's page of provider
+ * health. Without one, a user sends chats to the providers that MySQL lists as disabled. A node that shows neither is omitted.
  *
  * @example `beta` is disabled, and there is no global token. A chat with `beta/chat-model` completes on `aisbf-3`, and the other nodes
  * refuse it. `callable` is `['beta']` for `aisbf-3`, and empty for the others.
@@ -67,13 +67,13 @@ function* readHealthPage(ctx: CheckContext, node: string): Judging<NodeProviders
 function* tryChats(ctx: CheckContext, node: string, disabled: readonly string[]): Judging<NodeProviders> {
   const identity = userForChats(ctx) ?? end(NOT_SHOWN);
   const nodeModels = yield* listedProviderModels(ctx, node);
-  // The `id` of such a model is its provider.
-  const firstModelOf = (provider: string) => nodeModels.find(({ id }) => id === provider) ?? [];
-  const models = disabled.flatMap(firstModelOf).slice(0, MAX_PROVIDERS_TO_CHAT_WITH);
+  const oneModelEach = disabled.map((provider) => nodeModels.find(({ id: modelsProvider }) => modelsProvider === provider));
+  const models = oneModelEach.filter((model) => model !== undefined).slice(0, MAX_PROVIDERS_TO_CHAT_WITH);
   const callable: string[] = [];
   const evidence: string[] = [];
   for (const model of models) {
     // The runner holds back a chat that could get one of its `providers` disabled. This provider should be disabled anyway, so none is named.
+    // `nth` is only a label. It gives the chat a prompt of its own, so that it shares no response with the chat of another check.
     const request = chatRequest(ctx, { to: toNode(node), identity, model, providers: [], nth: 'disabled' }) ?? end(NOT_SHOWN);
     const { code } = (yield* sendAndClassifyChat(request)) ?? end(NOT_SHOWN);
     // An error of the provider, such as `upstream-failed`, shows a call as well as a completion does.

@@ -27,8 +27,9 @@ export function* proveByCanaryRow(
 ): Judging<DatabaseResult | undefined> {
   const immediateResult = yield* judgeCanaryProbe(ctx, node);
   if (immediateResult?.code !== 'row-not-seen') return immediateResult;
-  // A node that misses the new row may read from a lagging replica. If it misses an existing token too, it is on another database.
+  // A node that misses an existing token too is on another database.
   if (knowsExistingToken === false) return immediateResult;
+  // The node may read from a lagging replica. It passes if it learns of a second new token in time, and otherwise keeps its failure.
   const lateResult = yield* proveByLateRow(ctx, node);
   return lateResult ?? immediateResult;
 }
@@ -41,6 +42,7 @@ function* judgeCanaryProbe(ctx: CheckContext, node: string): Judging<DatabaseRes
   const wasNotSent = outcome.kind === 'withheld';
   if (wasNotSent) return undefined;
   const steps = stepResultsOf(outcome);
+  // The probe as a whole failed, so its steps have no results.
   if (steps === undefined) return withoutResponse(probe, outcome);
   if (insertedRowCount(steps) !== 1) {
     const { problems } = steps;
@@ -73,6 +75,7 @@ function* judgeUnknownToken(
   status: number,
   evidence: readonly string[],
 ): Judging<DatabaseResult | undefined> {
+  // If the final DELETE removed no row, something else deleted it first, possibly before the node looked it up.
   const wasGoneBeforeCleanUp = stepResultsOf(canary.outcome)?.removed === 0;
   if (wasGoneBeforeCleanUp) return canaryVanishedResult(canary.probe.key);
   // Every node rejects the tokens of a deactivated user, so the row proves nothing.
@@ -86,6 +89,7 @@ function judgeUnexpectedResponse(
   { http: { status }, reading: { refusal } }: Answered,
   evidence: readonly string[],
 ): DatabaseResult {
+  // Only a node without authentication accepts a user token on this path.
   if (isAccepted(status)) return authenticationOffResult(node, status, evidence);
   const data = { ...decidedBy('canary-row'), status, expected: 403, ...omitUndefined({ refusal }) };
   // The code `garbage` stands for a malformed response: here the right status with a wrong body.

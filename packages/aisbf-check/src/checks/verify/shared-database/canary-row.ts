@@ -27,17 +27,19 @@ export function settingMissingForCanary(ctx: CheckContext): 'writeUrl' | 'testUs
   return writableUsers(ctx).length === 0 ? 'testUser' : undefined;
 }
 
+/** The permission `mutates` lets the run write test rows. */
 export const mayInsertCanary = (ctx: CheckContext): boolean =>
   isEffectAllowed(ctx, 'mutates') && settingMissingForCanary(ctx) === undefined;
 
 /**
  * Inserts a canary row for the test user, tries its token on every node, and deletes the row. Returns undefined if writes are not allowed
- * or not configured, or if the database lacks that user. There are several users to try only when an old record is replayed.
+ * or not configured, or if the database lacks that user.
  *
- * @example With the test user `probe` and three nodes, one row of `probe` is inserted, and each node gets a `GET /health` with its token.
+ * @example With the test user `probe` and three nodes, one row of `probe` is inserted, and each node gets one request with its token.
  */
 export const insertAndTryCanaryRow = oncePerRun(function* (ctx): Judging<Canary | undefined> {
   if (!mayInsertCanary(ctx)) return undefined;
+  // The list holds only the test user. Older versions of this tool tried every user, and the replay of their runs still does.
   for (const owner of writableUsers(ctx)) {
     const probe = canaryProbe(ctx, owner);
     const { outcome } = yield* observe(probe);
@@ -46,7 +48,7 @@ export const insertAndTryCanaryRow = oncePerRun(function* (ctx): Judging<Canary 
   return undefined;
 });
 
-/** Builds a bracket, which is one probe whose steps run in the order below. Its `stimuli` are the HTTP requests, and `before` precedes them. */
+/** Builds a bracket: one probe that runs the SQL of `setup` and `before`, then the HTTP requests (`stimuli`), and always `teardown`. */
 function canaryProbe(ctx: CheckContext, owner: Identity): BracketRequest {
   const row = canaryTokenStatements(ctx, owner, 'shared-database');
   // The runner generates the token, so that it never enters the record. A request refers to it by name.

@@ -25,7 +25,7 @@ function listTestCases(ctx: CheckContext): readonly TestCase[] {
   const testCases: TestCase[] = probedNodes(ctx.cluster).map((node) => ({ check: CHECK, node: node.id }));
   testCases.push({ check: CHECK, part: 'schema' });
   if (ctx.cluster.mysql?.nodesAccount !== undefined) testCases.push({ check: CHECK, part: 'visible' });
-  // The record of an older version (`legacyStores`) lacks the probes of this test case.
+  // `legacyStores` is set while replaying a run of an older version of this tool, which lacked this test case.
   if (!ctx.legacyStores) testCases.push({ check: CHECK, part: 'disabled-providers' });
   if (testsEntryDashboard(ctx)) testCases.push({ check: CHECK, entry: 'balancer', part: 'dashboard' });
   return testCases;
@@ -34,11 +34,12 @@ function listTestCases(ctx: CheckContext): readonly TestCase[] {
 /**
  * Returns alternative sets of permissions, any one of which lets the check pass.
  *
- * @example With `mysql.writeUrl` and a test user, it returns `[['mutates'], ['spends']]`: the run must insert a row, or make a node write one.
+ * @example With `mysql.writeUrl` and a test user, it returns `[['mutates'], ['spends']]`. The run must be allowed either to insert a row
+ * (`mutates`), or to send a request that makes a node write one (`spends`).
  */
 function neededPermissions(ctx: CheckContext): readonly (readonly Effect[])[] {
   const permissions = permissionsForProof(ctx);
-  // If no permission would let a node pass, none is demanded. The test case `schema` only reads.
+  // If no permission would let a node pass, the one empty set demands none. The test case `schema` then still runs, as it only reads.
   const isProofImpossible = permissions.length === 0 || isAuthenticationOff(ctx.cluster);
   return isProofImpossible ? [[]] : permissions.map((permission) => [permission]);
 }
@@ -52,9 +53,10 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
   version: 2,
   notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? missingSettingReason('mysql') : undefined),
   needs: neededPermissions,
-  // These two test cases only help the diagnosis. The title holds without their results.
+  // A report shows the check as skipped if a test case has no result. This exempts the two that only help the diagnosis.
   isBeyondTitle: ({ part }) => part === 'dashboard' || part === 'disabled-providers',
   cells: listTestCases,
+  // These two give the most requests that a test case can send, for the run's budget.
   worstCase,
   worstCaseParts,
   *judge({ node, part }, ctx) {

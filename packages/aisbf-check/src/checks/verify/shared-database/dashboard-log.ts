@@ -32,7 +32,10 @@ export interface DashboardRequest {
   readonly servedBy?: HttpResponse['servedBy'];
 }
 
-/** A dashboard request leaves a row, so it needs the same permission as a chat. The record of an older version (`legacyStores`) has none. */
+/**
+ * A dashboard request leaves a row, so it needs the same permission as a chat (`spends`). `legacyStores` is set while replaying a run of an
+ * older version of this tool, which sent no such request.
+ */
 export const mayRequestDashboard = (ctx: CheckContext): boolean => ctx.legacyStores === undefined && isEffectAllowed(ctx, 'spends');
 
 const WHY_UNPROVEN = {
@@ -55,7 +58,7 @@ export const proveByDashboardLog = sharedAcrossCases(nameAsKey, function* (ctx, 
   if (state === 'not-logged')
     return fail('usage-not-written', `a request to ${node} left no log row in the declared database`, evidence, data);
   const reason = `no log row proves that ${node} uses the declared database, because ${WHY_UNPROVEN[state]}`;
-  // With a route that leads directly to a provider, a chat could prove it instead.
+  // The result advises a route that leads directly to a provider, whose chat could prove it instead. `visit` records what went wrong.
   return skippedForMissingSetting('directRoute', reason, evidence, { visit: state });
 });
 
@@ -69,6 +72,7 @@ export function* requestDashboard(ctx: CheckContext, to: Destination, label = 0)
   if (requested.state !== 'not-logged') return requested;
   const marker = markerOf(ctx, to, label);
   const lag = yield* possibleLag(ctx, marker);
+  // The server that this tool reads is no lagging replica, so the row is really missing.
   if (lag === undefined) return requested;
   // A replica applies rows in order. Once the row of a later request has arrived, this row has either arrived too, or was never written.
   const laterRequest = yield* waitForLaterRow(ctx, to, marker, lag);
@@ -80,7 +84,7 @@ export function* requestDashboard(ctx: CheckContext, to: Destination, label = 0)
   return { state: rows.length > 0 ? 'logged' : 'not-logged', evidence };
 }
 
-/** Requests a page from a node that is known to log. If no such row arrives either, the replica lags, and the test case for `to` ends. */
+/** Requests a page from a node that is known to log, and waits for its row. Without such a node or row, the test case ends undecided. */
 function* waitForLaterRow(ctx: CheckContext, to: Destination, marker: string, lag: Lag): Judging<DashboardRequest> {
   const loggingNode = yield* findLoggingNode(ctx);
   if (loggingNode !== undefined) {
@@ -107,7 +111,8 @@ function* requestAndWaitForRow(ctx: CheckContext, to: Destination, label: number
   const page = yield* attempt(answered(request));
   if (page.kind === 'ended' || !isVisitResponse(page.value.view)) return { state: 'unserved', evidence: [request.key] };
   const query = logRowQuery(marker);
-  // A bracket is a probe that reads a store around HTTP requests (`stimuli`). This one has none, and only repeats the query until it finds a row.
+  // A bracket is a probe that reads a store around HTTP requests (`stimuli`). This one has none, and only repeats the query until it finds
+  // a row (`key-exists`). Its last poll is then `satisfied`.
   const polling = bracketRequest({
     title: `log row of a dashboard request through ${destinationName(to)}`,
     effect: 'read',
@@ -121,6 +126,7 @@ function* requestAndWaitForRow(ctx: CheckContext, to: Destination, label: number
   if (lastPoll?.outcome.kind === 'answered')
     return { state: lastPoll.satisfied ? 'logged' : 'not-logged', evidence, servedBy: page.value.http.servedBy };
   const failure = withoutResponse(query, lastPoll?.outcome ?? outcome);
+  // An outage ends the test case. Any other failure, such as a missing grant, only means that the log cannot be read.
   if (failure?.code === 'store-unreachable') end({ ...failure, evidence: [polling.key] });
   return { state: 'unreadable', evidence };
 }

@@ -18,7 +18,7 @@ export function disabledProvidersCost(ctx: CheckContext): Cost {
 
 /**
  * Decides whether any node would call a provider that MySQL lists as disabled. The dashboard stores that setting in MySQL, but a node
- * first reads the copy in its `cache`, which never expires.
+ * first reads a copy in its cache, where it is kept for 10 years.
  *
  * @example MySQL lists `beta` as disabled, and `aisbf-3` still reports it as available. The result is `disabled-ignored`, with
  * `ignoredBy: { beta: ['aisbf-3'] }`.
@@ -27,10 +27,11 @@ export function* judgeDisabledProviders(ctx: CheckContext): Judging<DatabaseResu
   const { value: disabled, evidence } = yield* readDisabledProviders(ctx);
   if (disabled.length === 0) return pass('MySQL disables no provider that a node could go on calling', evidence);
   const nodes = yield* readCallableProviders(ctx, disabled);
+  // Nodes that did not show which providers they call are omitted.
   if (nodes.length === 0)
     return notApplicable('inconclusive', 'no node showed whether it calls disabled providers; add a global token', evidence);
-  const stillCalled = disabled.filter((provider) => nodesThatCall(provider, nodes).length > 0);
-  const ignored = yield* keepStillDisabled(ctx, stillCalled);
+  const called = disabled.filter((provider) => nodesThatCall(provider, nodes).length > 0);
+  const ignored = yield* keepStillDisabled(ctx, called);
   if (ignored.length === 0) return pass('no node calls a provider that MySQL lists as disabled', evidence);
   return ignoredProvidersFailure(ignored, nodes, evidence);
 }
@@ -46,7 +47,8 @@ function* keepStillDisabled(ctx: CheckContext, providers: readonly string[]): Ju
 }
 
 /**
- * Ends the test case as not applicable if the rows cannot be read. The test case `schema` reports that error.
+ * Returns the providers that an operator has disabled for all users. If the rows cannot be read, this test case ends as not applicable,
+ * because another one (`schema`) reports that error.
  *
  * @param label makes the query a new probe, because equal probes are sent only once
  */

@@ -13,7 +13,7 @@ const BALANCER = { kind: 'balancer' } as const;
 /** The cluster file declares the balancer as `entry`. */
 export const testsEntryDashboard = (ctx: CheckContext): boolean => ctx.cluster.entry !== undefined && mayRequestDashboard(ctx);
 
-/** In a round robin, one request more than there are nodes reaches an undeclared instance too. */
+/** In a round robin, one request more than there are nodes also reaches an instance that the cluster file lacks. The number is capped. */
 export const balancerRequestCount = ({ cluster }: CheckContext): number => Math.min(MAX_REQUESTS, probedNodes(cluster).length + 1);
 
 /**
@@ -28,10 +28,12 @@ export function* judgeEntryDashboard(ctx: CheckContext): Judging<DatabaseResult>
   const responsesOfOtherChecks = yield* afterAll();
   const isApiSteady = servesApiSteadily(responsesOfOtherChecks);
   const first = yield* requestDashboard(ctx, BALANCER);
+  // The first request shows whether the test is possible at all, so that the others are not sent in vain.
   if (first.state === 'unserved' || first.state === 'unreadable') {
     const reason = 'the balancer serves no dashboard, or its log rows cannot be read';
     return notApplicable('inconclusive', reason, first.evidence, { visit: first.state });
   }
+  // Equal requests are sent only once, so each further one gets a number.
   const labels = range(1, balancerRequestCount(ctx));
   const others = yield* together(labels.map((label) => requestDashboard(ctx, BALANCER, label)));
   const requests = [first, ...others];
@@ -53,6 +55,7 @@ function* judgeUnloggedRequests(
 ): Judging<DatabaseResult> {
   const evidence = unlogged.flatMap((request) => request.evidence);
   const areOnlySomeUnlogged = unlogged.length < requestCount;
+  // If API requests are erratic too, one upstream is faulty as a whole, which is no fault of the dashboard.
   if (areOnlySomeUnlogged && !isApiSteady)
     return notApplicable('inconclusive', 'the balancer has an upstream that treats other requests differently too', evidence);
 
@@ -62,8 +65,10 @@ function* judgeUnloggedRequests(
     return notApplicable('inconclusive', reason, evidence);
   }
 
+  // If the balancer names the upstream in a header, `servedBy` holds that text (`raw`), and the declared `node` that it stands for, if any.
   const upstreams = unlogged.flatMap(({ servedBy }) => servedBy ?? []);
-  // An instance that serves the dashboard alone gets every request. One that gets only some takes turns with the nodes.
+  // If all requests are unlogged, a separate instance serves the dashboard. If only some are, an instance takes turns with the nodes.
+  // The diagnosis recognizes the second case by the presence of `data.upstreams`.
   const hasUndeclaredUpstream = areOnlySomeUnlogged && areNodesRuledOut(upstreams, nodeResults);
   const data = hasUndeclaredUpstream ? { upstreams: countBy(upstreams, ({ raw }) => raw) } : {};
   const reason = `${unlogged.length} of ${requestCount} dashboard requests through the balancer left no log row in the declared database`;
@@ -72,7 +77,7 @@ function* judgeUnloggedRequests(
 
 const isPass = ({ status }: DatabaseResult): boolean => status === 'pass';
 
-/** One node must log a direct request, and none may fail to. A node that is down, or closes its dashboard to this machine, is ignored. */
+/** Whether at least one node logs a direct request, and none fails. A node without a result, such as one that is down, is ignored. */
 function doNodesLog(nodeResults: readonly DatabaseResult[]): boolean {
   const hasFailure = nodeResults.some(({ status }) => status === 'fail');
   return nodeResults.some(isPass) && !hasFailure;

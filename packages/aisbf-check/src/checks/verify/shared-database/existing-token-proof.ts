@@ -44,6 +44,7 @@ function* knowsActiveToken(ctx: CheckContext, node: string): Judging<Reading<boo
   const request = tokenProbe(ctx, toNode(node), asIdentity(user.id));
   const { http, reading } = yield* responseUnlessRateLimited(request);
   const evidence = [request.key, ...databaseEvidence];
+  // The two messages are "User tokens cannot access global endpoints." and "Invalid authentication token".
   if (reading.refusal === 'user-token-on-global-path') return { value: true, evidence };
   if (reading.refusal === 'unknown-token') return { value: false, evidence };
   return end(judgeUnexpectedResponse(node, http.status, evidence));
@@ -73,6 +74,7 @@ const findUserWithActiveToken = oncePerRun(function* (ctx): Judging<Reading<Iden
   const lookups = yield* observeAll(users.map((user) => activeTokenRequest(ctx, user)));
   for (const [index, { question: query, outcome }] of lookups.entries()) {
     const failure = withoutResponse(query, outcome);
+    // An outage or a denied account ends the search. After any other failure, this user counts as not active, and the next is tried.
     const isDatabaseUnavailable = failure?.code === 'store-unreachable' || failure?.code === 'store-access';
     if (isDatabaseUnavailable) end(failure);
     const user = users[index];
@@ -89,6 +91,7 @@ export function activeTokenRequest(ctx: CheckContext, identity: Identity): SqlRe
   return sqlRequest({
     title: `whether the database holds the token of ${identity.id} as active`,
     sql: `SELECT COUNT(*) AS n FROM user_api_tokens t JOIN users u ON u.id = t.user_id WHERE ${condition}`,
+    // The runner fills in the token, so that it never enters the record.
     params: [{ tokenOf: identity.id }],
     factors: { identity: identity.id },
   });

@@ -26,34 +26,32 @@ export function* judgeNode(ctx: CheckContext, node: string): Judging<DatabaseRes
     return notApplicable('inconclusive', `only a user's token shows which database ${node} uses, and ${AUTHENTICATION_OFF}`);
 
   const existingToken = yield* proveByExistingToken(ctx, node);
+  // This is undefined if the node knows the token. Otherwise it is a failure, or the reason why the proof could not run.
   const tokenProblem = existingToken.problem;
 
+  // This is undefined if the run has no canary row. It has the status `unknown` if the proof was tried and is inconclusive.
   const canary = yield* proveByCanaryRow(ctx, node, existingToken.isKnown);
   // A canary row that something else deleted says nothing about the node, and must not hide that the node misses an existing token.
   if (canary?.code === 'row-vanished') return tokenProblem?.code === 'token-unknown' ? tokenProblem : canary;
-  const hasCanaryDecided = canary !== undefined && canary.status !== 'unknown';
-  if (hasCanaryDecided) return withTokenKnowledge(canary, existingToken);
+  const isCanaryFinal = canary !== undefined && canary.status !== 'unknown';
+  if (isCanaryFinal) return withTokenKnowledge(canary, existingToken);
   if (tokenProblem?.status === 'fail') return tokenProblem;
 
-  const writtenRow = lacksCanaryRow(canary) ? yield* proveByWrittenRow(ctx, node) : undefined;
+  const lacksCanaryRow = canary === undefined || MYSQL_ERRORS.includes(canary.code);
+  const writtenRow = lacksCanaryRow ? yield* proveByWrittenRow(ctx, node) : undefined;
   if (canary !== undefined && outweighsWrittenRow(canary, writtenRow)) return canary;
 
-  const results = [writtenRow, canary, tokenProblem].filter((result) => result !== undefined);
-  const best = results.find(isPassOrFailure) ?? results[0];
-  return best === undefined ? unprovenResult(ctx, node) : withTokenKnowledge(best, existingToken);
+  // Only the written row can still pass or fail the node. Without it, the other two results say why their proofs did not decide.
+  const result = writtenRow ?? canary ?? tokenProblem;
+  return result === undefined ? unprovenResult(ctx, node) : withTokenKnowledge(result, existingToken);
 }
 
-const isPassOrFailure = ({ status }: DatabaseResult): boolean => status === 'pass' || status === 'fail';
+/** With these codes, no canary row was inserted: the INSERT failed, MySQL was unreachable, or it denied the account. */
+const MYSQL_ERRORS: readonly DatabaseResult['code'][] = ['query-failed', 'store-unreachable', 'store-access'];
 
 /** Adds whether the node knows an existing token. The diagnosis needs that to tell a copy of the database from an empty SQLite file. */
 const withTokenKnowledge = (result: DatabaseResult, { isKnown }: ExistingTokenProof): DatabaseResult =>
   isKnown === undefined ? result : withData(result, { knowsDeclaredToken: isKnown });
-
-/** Whether there is no canary row to judge by: the run has none, or MySQL failed (`query-failed`, `store-unreachable`, `store-access`). */
-function lacksCanaryRow(canary: DatabaseResult | undefined): boolean {
-  if (canary === undefined) return true;
-  return canary.code === 'query-failed' || canary.code.startsWith('store-');
-}
 
 /** Matches how the MySQL driver reports a dropped connection, such as `read ECONNRESET`. */
 const DROPPED_CONNECTION = /ECONNRESET|Connection lost/;
@@ -75,7 +73,8 @@ function outweighsWrittenRow(canaryError: DatabaseResult, writtenRow: DatabaseRe
 export function permissionsForProof(ctx: CheckContext): readonly Effect[] {
   const permissions: Effect[] = [];
   if (settingMissingForCanary(ctx) === undefined) permissions.push('mutates');
-  // A dashboard request needs no route. But the record of an older version (`legacyStores`) has none, so it needs a chat.
+  // A node writes a row for a dashboard request, which any cluster file allows. Older versions of this tool sent none, so the replay of
+  // their runs (`legacyStores`) needs a route whose chat writes a row.
   const canCauseRow = !ctx.legacyStores || chatThatWritesUsage(ctx) !== undefined;
   if (canCauseRow) permissions.push('spends');
   return permissions;
@@ -86,9 +85,10 @@ function unprovenResult(ctx: CheckContext, node: string): DatabaseResult {
   const reason = `reading alone cannot prove that ${node} uses the declared database`;
   const permissions = permissionsForProof(ctx);
   const missingSetting = settingMissingForCanary(ctx);
+  // If no permission would help, the cluster file must change first.
   if (permissions.length === 0 && missingSetting !== undefined) return skippedForMissingSetting(missingSetting, reason);
   const notGranted = permissions.filter((permission) => !isEffectAllowed(ctx, permission));
-  // Any one of them is enough, so each is a set of its own.
+  // `data.allow` tells the user what to permit, as alternative sets. Any one permission is enough, so each is a set of its own.
   const alternatives = notGranted.map((permission) => [permission]);
   const data = alternatives.length === 0 ? {} : { allow: encodePermissionSets(alternatives) };
   return needMissing(permissions.join(' or '), `${reason}: a copy of it would look the same`, [], data);

@@ -1,7 +1,11 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
 import type { TestResult } from '../../../model/test-result.js';
 
-/** The value that records store for each proof that a node uses the declared database, which is the one in the cluster file. */
+/**
+ * The four proofs that a node uses the declared database, which is the one in the cluster file. The node knows a token that is already
+ * there, or one that the run has just inserted (a canary row). Or it writes a row there, for a chat or for a dashboard request.
+ * The values are the older names under which records store the proofs.
+ */
 const STORED_PROOF_NAMES = {
   'existing-token': 'read',
   'canary-row': 'mutates',
@@ -18,15 +22,15 @@ type Proof = keyof typeof STORED_PROOF_NAMES;
  */
 export const decidedBy = (proof: Proof) => ({ rung: STORED_PROOF_NAMES[proof] });
 
-/** The codes and the data that a result of the check `shared-database` may have. */
+/** The codes and the data that a result of the check `shared-database` may have. A result has only some of the data fields. */
 export interface SharedDatabaseKind {
   readonly code:
-    | 'token-unknown'
-    | 'row-not-seen'
-    | 'row-vanished'
-    | 'usage-not-written'
-    | 'dashboard-elsewhere'
-    | 'disabled-ignored'
+    | 'token-unknown' // The node does not know the existing token.
+    | 'row-not-seen' // The node does not know the canary row.
+    | 'row-vanished' // Something else deleted the canary row.
+    | 'usage-not-written' // A chat or a dashboard request left no row.
+    | 'dashboard-elsewhere' // The dashboard behind the balancer writes to another database.
+    | 'disabled-ignored' // A node would call a disabled provider.
     | 'schema-incomplete'
     | 'schema-visible-twice'
     | ChatKind['code'];
@@ -35,7 +39,7 @@ export interface SharedDatabaseKind {
     readonly rung: (typeof STORED_PROOF_NAMES)[Proof];
     /** Why a dashboard request proved nothing: its log table cannot be read, or no dashboard responded. */
     readonly visit: 'unreadable' | 'unserved';
-    /** For each undeclared upstream of the balancer, how many of its dashboard requests left no log row. It is empty if no header names the upstream. */
+    /** For each undeclared upstream of the balancer, how many dashboard requests left no row. It is empty if no header names upstreams. */
     readonly upstreams: Readonly<Record<string, number>>;
     /** The nodes that would call any disabled provider. */
     readonly faultyNodes: readonly string[];

@@ -20,10 +20,11 @@ export function* proveByLateRow(ctx: CheckContext, node: string): Judging<Databa
   const { outcome } = yield* observe(pollingProbe);
   const insert = polledChangesOf(outcome)?.find(({ name }) => name === 'added');
   const pollsOfNode = insert?.watched.find((polls) => polls.node === node);
-  // `shown` is the first poll at which the node knew the token.
+  // `shown` is the first poll at which the node knew the token. Its response came `cameMs` after the INSERT.
   const shownMs = pollsOfNode?.shown?.cameMs;
   if (shownMs === undefined) return undefined;
   const reason = `${node} sees a new row in the declared database after ${(shownMs / 1000).toFixed(1)} s`;
+  // Any token that the run inserts is a canary row, so this counts as the same proof as the first try.
   return pass(reason, [pollingProbe.key], { ...decidedBy('canary-row'), shownMs });
 }
 
@@ -32,6 +33,7 @@ export function* proveByLateRow(ctx: CheckContext, node: string): Judging<Databa
  * check also disables, enables and deletes the token. Requesting the same changes lets both checks share one probe.
  */
 function tokenChanges(ctx: CheckContext): readonly ChangeName[] {
+  // By default, `revocation` is forbidden in production.
   const mayRevocationRun = whyChangesAreForbidden(ctx) === undefined;
   return mayRevocationRun ? changeNames : ['added'];
 }

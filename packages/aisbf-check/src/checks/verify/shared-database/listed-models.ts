@@ -6,8 +6,8 @@ import type { Judging } from '../../../engine/judging.js';
 export type ProviderModel = Extract<ModelRef, { readonly kind: 'provider' }>;
 
 /**
- * Returns the models of global providers that a node lists, without rotations and autoselects. It reads the public listing, because a
- * user's own listings make the node ignore later changes to that user's configuration.
+ * Returns the models that a node lists as `PROVIDER/MODEL`, without the routes that choose among several models (rotations, autoselects).
+ * It reads the public listing. Reading a user's own listing would make the node cache that user's configuration, and ignore later changes.
  *
  * @example The listed `alpha/chat-model` is returned as `{ kind: 'provider', id: 'alpha', model: 'chat-model' }`.
  */

@@ -15,7 +15,7 @@ import type { CountedChat } from './usage-rows.js';
 /** AISBF lets a user call global providers directly only if the user has the role `admin`. */
 const isAdminUser = ({ kind, role }: Identity): boolean => kind === 'user' && role === 'admin';
 
-/** Returns the first declared chat of an admin user on a global rotation or autoselect. That user may also call the members directly. */
+/** Returns a chat on the first declared rotation or autoselect that is global (no user's own) and has an admin user among its callers. */
 export function userChatOnGlobalRoute(ctx: CheckContext): Chat | undefined {
   for (const route of callableRoutes(ctx)) {
     const model = ctx.contract.parseModel(route.model);
@@ -28,9 +28,9 @@ export function userChatOnGlobalRoute(ctx: CheckContext): Chat | undefined {
 }
 
 /**
- * Sends a chat on a declared rotation or autoselect, and returns a direct chat with the member that served it. The direct chat always
- * writes a usage row, while a rotation writes one only for some types of provider. Returns undefined if the member cannot be identified.
- * Ends the test case if the route's chat cannot be sent.
+ * Sends a chat on a declared rotation or autoselect, and returns an unsent direct chat with the member that served it. That chat always
+ * writes a usage row to MySQL, while a rotation writes one only for some types of provider.
+ * Returns undefined if there is no such route, or the member cannot be identified. Ends the test case if the route's chat cannot be sent.
  *
  * @example The route's response names the model `chat-model`, and the node lists both `alpha/chat-model` and `beta/chat-model`. If the
  * route is known to reach only `beta`, the chat goes to `beta/chat-model`. If its providers are unknown, there is no chat.
@@ -42,8 +42,9 @@ export function* chatWithMember(ctx: CheckContext, node: string): Judging<Counte
   const response = httpResponseOf(yield* observe(request));
   const reportedName = response && reportedUsage(response).model;
   const nodeModels = yield* listedProviderModels(ctx, node);
-  const sameName = nodeModels.filter((model) => hasName(model, reportedName));
-  const member = chooseMember(sameName, request.chat?.providers);
+  const candidates = nodeModels.filter((model) => hasName(model, reportedName));
+  const routeProviders = request.chat?.providers;
+  const member = chooseMember(candidates, routeProviders);
   return member && { identity: routeChat.identity, model: member };
 }
 

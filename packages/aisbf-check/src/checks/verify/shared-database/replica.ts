@@ -25,10 +25,11 @@ const replicaStatusQuery = (label: string): SqlRequest => ({
   ...sqlRequest({ title: 'how far it lags as a replica', sql: 'SHOW REPLICA STATUS', nth: label }),
   // The other columns are not recorded, because they may quote a failed statement, and so a token.
   keptColumns: [...LAG_COLUMNS, DELAY_COLUMN],
+  // A record without this query stays valid, because older versions of this tool did not send it.
   isOptional: true,
 });
 
-/** Unlike SHOW REPLICA STATUS, these need no privilege. MySQL 8 has neither `Slaves_running` nor `gtid_slave_pos`. */
+/** Unlike SHOW REPLICA STATUS, these need no privilege. MySQL 8 lacks the variables `Slaves_running` and `gtid_slave_pos`. */
 const VARIABLE_QUERIES: readonly SqlRequest[] = [
   sqlRequest({ title: 'whether it replicates', sql: "SHOW GLOBAL STATUS WHERE variable_name IN ('Slave_running', 'Slaves_running')" }),
   sqlRequest({
@@ -57,11 +58,12 @@ export interface Lag {
  * @example `Seconds_Behind_Master: 12` gives a lag of 12 s. If the account may not read that, `read_only: ON` gives a lag of unknown length.
  */
 export function* possibleLag(ctx: CheckContext, missingRow: string): Judging<Lag | undefined> {
-  // The record of an older version lacks these queries.
+  // `legacyReads` is set while replaying a run of an older version of this tool, which did not send these queries.
   if (ctx.legacyReads) return undefined;
   const queries = [replicaStatusQuery(missingRow), ...VARIABLE_QUERIES];
   const [status, ...variables] = yield* observeAll(queries);
   const statusRows = sqlResponseOf(status?.outcome)?.rows;
+  // The status query fails if the account lacks the privilege. The variables are the fallback.
   const lag = statusRows === undefined ? lagByVariables(variables) : lagByStatus(statusRows);
   return lag && { ...lag, evidence: queries.map(({ key }) => key) };
 }
@@ -69,8 +71,8 @@ export function* possibleLag(ctx: CheckContext, missingRow: string): Judging<Lag
 /** The status has one row for each source that the server replicates from, and none on a primary. The slowest source counts. */
 function lagByStatus(rows: readonly Row[]): Omit<Lag, 'evidence'> | undefined {
   const lags = rows.map(secondsBehind);
-  const isUpToDate = lags.every((seconds) => seconds === 0);
-  if (isUpToDate) return undefined;
+  const isPrimaryOrUpToDate = lags.every((seconds) => seconds === 0);
+  if (isPrimaryOrUpToDate) return undefined;
   const runningLags = lags.filter((seconds) => seconds !== undefined);
   const isAnyStopped = runningLags.length < lags.length;
   return { isReplica: true, seconds: isAnyStopped ? undefined : Math.max(...runningLags), mayReadStatus: true };
@@ -84,15 +86,19 @@ function secondsBehind(row: Row): number | undefined {
   return Math.max(Number(measured), Number(row[DELAY_COLUMN] ?? 0));
 }
 
+/** A variable that the server lacks counts as off. */
+const OFF_VALUES = ['OFF', '0', undefined];
+
 /** Without the status, a server may lag if it replicates. So may a read-only server, unless it shows that it has never been a replica. */
 function lagByVariables(observations: readonly Observation[]): Omit<Lag, 'evidence'> | undefined {
   function variable(name: string): string | undefined {
     const values = observations.map((observation) => mysqlVariable(observation, name));
     return values.find((value) => value !== undefined);
   }
-  const isOn = (name: string): boolean => !['OFF', '0', undefined].includes(variable(name));
+  const isOn = (name: string): boolean => !OFF_VALUES.includes(variable(name));
   const isReplica = isOn('slave_running') || isOn('slaves_running');
   const isReadOnly = isOn('read_only') || isOn('innodb_read_only');
+  // MariaDB keeps the last replicated transaction in this variable.
   const hasNeverReplicated = variable('gtid_slave_pos') === '';
   const mayBeReplica = isReadOnly && !hasNeverReplicated;
   return isReplica || mayBeReplica ? { isReplica, seconds: undefined, mayReadStatus: false } : undefined;

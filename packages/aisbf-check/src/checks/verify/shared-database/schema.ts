@@ -22,16 +22,17 @@ export const inventoryRequests = (ctx: CheckContext): readonly SqlRequest[] =>
 export function* judgeSchema(ctx: CheckContext): Judging<DatabaseResult> {
   const columnsQuery = columnsRequest(ctx);
   const observations = yield* observeAll([columnsQuery, ...inventoryRequests(ctx)]);
-  // The report is undefined if the columns could not be listed.
+  // This reuses the response to `columnsQuery`. The report is undefined if that query failed, and its `columns` are the missing ones.
   const report = yield* missingColumns(ctx);
   const lacksColumns = report !== undefined && Object.keys(report.columns).length > 0;
   if (lacksColumns) return missingColumnsFailure(report.columns, columnsQuery);
 
   const queryProblems = observations.flatMap((observation) => problemOf(observation) ?? []);
-  // A table is hidden if the account may not read it.
+  // `hidden` lists the tables that the account may not read, each with the test result (`verdict`) that says so.
   const accessProblems = report?.hidden.map((table) => table.verdict) ?? [];
   const problem = worst([...queryProblems, ...accessProblems]);
   if (problem !== undefined) return problem;
+  // A failed `columnsQuery` is normally reported above. This guard keeps a missing report from ever becoming a pass.
   if (report === undefined) return fail('query-failed', 'the columns could not be read', [columnsQuery.key], { query: columnsQuery.sql });
   const evidence = observations.map(({ question }) => question.key);
   return pass('the declared database has all required columns, and its inventory queries succeed', evidence);
@@ -42,7 +43,7 @@ function missingColumnsFailure(missing: MissingColumns['columns'], columnsQuery:
   return fail('schema-incomplete', `the declared database lacks ${descriptions.join('; ')}`, [columnsQuery.key], { missing });
 }
 
-/** A statement with an SQL error is a failure. Any other reason for a missing response, such as a timeout, gets its usual result. */
+/** Returns undefined if the query succeeded. An SQL error is a failure here, while a timeout or an outage is only inconclusive. */
 function problemOf({ question: query, outcome }: Observation): ProbeResult | undefined {
   const isSqlError = outcome.kind === 'unanswered' && outcome.class === 'store-error';
   if (isSqlError && query.kind === 'sql') {

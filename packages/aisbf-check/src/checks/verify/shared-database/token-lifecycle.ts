@@ -9,8 +9,7 @@ import { tokenProbe, toNode } from '../../../engine/probes/http.js';
 import { canaryTokenStatements, type TokenRow } from '../../../engine/probes/token-row.js';
 import { needMissing } from '../../../engine/results.js';
 import { sharedAcrossCases } from '../../../engine/shared.js';
-import type { Outcome } from '../../../model/observation.js';
-import type { Change, ConvergenceRequest, HttpRequest, ResponseCondition, Step } from '../../../model/probe-request.js';
+import type { Change, ConvergenceRequest, HttpRequest, ResponseCondition } from '../../../model/probe-request.js';
 import { isDeactivated } from '../identities/token-owner.js';
 
 /** The polling request uses a path that is closed to user tokens. The node's rejection shows whether it knows the token. */
@@ -26,35 +25,29 @@ const changesAsKey = (names: readonly ChangeName[]): string => names.join();
 
 /**
  * Makes changes to a temporary token of the test user, polls every node after each, and returns the probe that did so. Returns undefined
- * if the database lacks that user. Ends the test case if the user is deactivated. Only an old record has several users to try.
+ * if the database lacks that user. Ends the test case if the user is deactivated.
  *
  * @example For `['added']`, a token of the user `probe` is inserted. Each node is polled with it until its response is no longer
  * `403 "Invalid authentication token"`, by default for at most 5 s. The token is then deleted.
  */
 export const changeTokenAndPollNodes = sharedAcrossCases(changesAsKey, function* (ctx, names): Judging<ConvergenceRequest | undefined> {
+  // The list holds only the test user. Older versions of this tool tried every user, and the replay of their runs still does.
   for (const user of writableUsers(ctx)) {
     const probe = tokenLifecycleProbe(ctx, user, names);
     const { outcome } = yield* observe(probe);
-    if (isUserMissing(outcome)) continue;
-    if (isUnknownToAllNodes(outcome) && (yield* isDeactivated(user)))
+    // The first change is the INSERT. `made` is the statement's outcome, and `watched` has the polls of each node.
+    const insert = polledChangesOf(outcome)?.[0];
+    // The INSERT looks the user up in the table `users`, and adds no row if the user is not there.
+    const isUserMissing = sqlResponseOf(insert?.made)?.affected === 0;
+    if (isUserMissing) continue;
+    // If no poll of any node has shown the token, the user may be the cause, and not the nodes.
+    const isUnknownToAllNodes = insert?.watched.every(({ shown }) => shown === undefined);
+    if (isUnknownToAllNodes && (yield* isDeactivated(user)))
       end(needMissing('an active user', `${user.username} is deactivated, so no node accepts a new token of that user`));
     return probe;
   }
   return undefined;
 });
-
-/** The first change is the INSERT, which looks the user up in the table `users`. It adds no row if the user is not there. */
-function isUserMissing(outcome: Outcome): boolean {
-  const insert = polledChangesOf(outcome)?.[0];
-  return sqlResponseOf(insert?.made)?.affected === 0;
-}
-
-/** Whether no poll of any node showed the inserted token. */
-function isUnknownToAllNodes(outcome: Outcome): boolean {
-  const insert = polledChangesOf(outcome)?.[0];
-  if (insert === undefined) return false;
-  return insert.watched.every(({ shown }) => shown === undefined);
-}
 
 function tokenLifecycleProbe(ctx: CheckContext, user: Identity, names: readonly ChangeName[]): ConvergenceRequest {
   // The row is named after the check `revocation`, whichever check requests it, so that all of them build the same probe.
@@ -74,10 +67,12 @@ function tokenLifecycleProbe(ctx: CheckContext, user: Identity, names: readonly 
 function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
   const makesTokenValid = name === 'added' || name === 'switched-on';
   const [oldState, newState] = makesTokenValid ? [TOKEN_UNKNOWN, TOKEN_KNOWN] : [TOKEN_KNOWN, TOKEN_UNKNOWN];
+  const statements = { added: row.insert, 'switched-off': row.setActive(0), 'switched-on': row.setActive(1), deleted: row.remove };
   return {
     name,
-    make: statementFor(row, name),
+    make: statements[name],
     withinMs: convergenceWindowMs(ctx),
+    // The request `ask` is repeated while the response meets `meanwhile`. The node shows the change if the response then meets `until`.
     watchers: probedNodes(ctx.cluster).map(({ id }) => ({
       node: id,
       ask: pollingRequest(ctx, id, row, name),
@@ -85,11 +80,6 @@ function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
       meanwhile: oldState,
     })),
   };
-}
-
-function statementFor(row: TokenRow, name: ChangeName): Step {
-  const statements = { added: row.insert, 'switched-off': row.setActive(0), 'switched-on': row.setActive(1), deleted: row.remove };
-  return statements[name];
 }
 
 function pollingRequest(ctx: CheckContext, node: string, row: TokenRow, name: ChangeName): HttpRequest {

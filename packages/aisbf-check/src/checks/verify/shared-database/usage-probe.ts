@@ -34,6 +34,7 @@ export function usageProbe(
   node: string,
   { nth = 'usage', withinMs = 5000, countedChat = chatThatWritesUsage(ctx) }: UsageProbeOptions = {},
 ): UsageProbe | undefined {
+  // `spends` is the permission to send chats, which cost money.
   if (countedChat === undefined || !isEffectAllowed(ctx, 'spends')) return undefined;
   const { identity, model } = countedChat;
   const chat = chatRequest(ctx, { to: toNode(node), identity, model, providers: directProvidersOf(model, identity), nth });
@@ -46,6 +47,7 @@ export function usageProbe(
     factors: chat.factors,
     before: [countQuery],
     stimuli: [chat],
+    // The query returns the count in its column `n`.
     after: [{ read: countQuery, until: { kind: 'risen-by', column: 'n', by: 1 }, withinMs }],
   });
   return { chat, countingProbe };

@@ -10,7 +10,7 @@ import { lagResult, possibleLag, rowWaitMs } from './replica.js';
 import { type UsageProbe, usageProbe, usageRowsAdded } from './usage-probe.js';
 import type { CountedChat } from './usage-rows.js';
 
-/** A node writes the usage row before it responds. A row that takes longer than this after the response was delayed, as on a replica. */
+/** A node writes the usage row before it responds. So a row that appears more than this long after the response was delayed on its way. */
 const LATE_ROW_MS = 500;
 
 /**
@@ -25,7 +25,8 @@ export function* proveByUsageRow(ctx: CheckContext, node: string, countedChat?: 
   const usage = usageProbe(ctx, node, { withinMs: rowWaitMs(ctx), countedChat });
   if (usage === undefined) return undefined;
   const { outcome } = yield* observe(usage.countingProbe);
-  if (stepResultsOf(outcome) === undefined) return withoutResponse(usage.countingProbe, outcome);
+  const didProbeRun = stepResultsOf(outcome) !== undefined;
+  if (!didProbeRun) return withoutResponse(usage.countingProbe, outcome);
   const chatProblem = yield* whyChatDidNotComplete(ctx, usage);
   if (chatProblem !== undefined) return chatProblem;
   return yield* judgeAddedRows(ctx, node, usage, outcome);
@@ -33,12 +34,13 @@ export function* proveByUsageRow(ctx: CheckContext, node: string, countedChat?: 
 
 const evidenceOf = ({ chat, countingProbe }: UsageProbe): readonly string[] => [chat.key, countingProbe.key];
 
-/** Only a completed chat must leave a row. A chat that got no response, or was skipped, keeps its own result. Other errors are inconclusive. */
+/** Only a completed chat leaves a row. Returns undefined if the chat completed, and otherwise the result to report. */
 function* whyChatDidNotComplete(ctx: CheckContext, usage: UsageProbe): Judging<DatabaseResult | undefined> {
   // The counting probe has already sent the chat, so this call only judges the recorded response.
   const chatResult = yield* sendAndJudgeChat(ctx, usage.chat);
-  if (chatResult.code === 'no-answer' || chatResult.status === 'not-evaluated') return chatResult;
   if (chatResult.status === 'pass') return undefined;
+  // A chat that got no response, or was skipped, keeps its own result. An error response says nothing about the database.
+  if (chatResult.code === 'no-answer' || chatResult.status === 'not-evaluated') return chatResult;
   const reason = `the chat that should leave a row did not complete: ${chatResult.reason}`;
   return unknown('inconclusive', reason, evidenceOf(usage), { chat: chatResult.code });
 }
@@ -66,7 +68,7 @@ function* judgeAddedRows(ctx: CheckContext, node: string, usage: UsageProbe, out
 
 /** A late row may be that of an earlier chat through another node, so the caller looks for a second proof. */
 function isRowLate(ctx: CheckContext, outcome: Outcome): boolean {
-  // The record of an older version lacks the probes of that second proof.
+  // `legacyReads` is set while replaying a run of an older version of this tool, which never tried that second proof.
   if (ctx.legacyReads) return false;
   const waitedMs = stepResultsOf(outcome)?.after[0]?.waitedMs ?? 0;
   return waitedMs > LATE_ROW_MS;

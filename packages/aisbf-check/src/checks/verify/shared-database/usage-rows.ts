@@ -32,13 +32,14 @@ export const usageCountRequest = ({ identity, model }: CountedChat, nth?: string
   });
 
 /**
- * Chooses the chat whose usage rows are counted, from the declared routes that lead a user directly to a provider. Routes under `routes`
- * are preferred to those that only a spec calls. Among them, a user's own provider is preferred to a global one.
+ * Chooses the chat whose usage rows are counted, from the declared routes that lead a user directly to a provider. A user's own provider
+ * is preferred to a global one.
  *
  * @example Of `alpha/chat-model` as `admin` and `user-provider:alice-home` as `alice`, the second is chosen. A rotation never is.
  */
 export function chatThatWritesUsage(ctx: CheckContext): CountedChat | undefined {
   const candidates = callableRoutes(ctx).flatMap((route) => directUserChatsOn(ctx, route));
+  // `cheapestOf` keeps the routes listed under `routes`, whose chats are sent anyway. Routes that only test specs call are the fallback.
   const chats = cheapestOf(candidates).map(({ chat }) => chat);
   return chats.find(({ model }) => model.kind === 'user-provider') ?? chats[0];
 }
@@ -50,14 +51,15 @@ function directUserChatsOn(ctx: CheckContext, route: Route): readonly { readonly
   return route.identities.flatMap((id) => {
     const identity = callerOf(ctx.cluster, route, id);
     if (identity?.kind !== 'user' || identity.username === undefined) return [];
+    // This AISBF release must have an API path from the user to the model, and be able to serve it.
     const canCallModel = ctx.contract.chatTarget(model, identity) !== undefined && ctx.contract.serves(model, identity);
     return canCallModel ? [{ route, chat: { identity, model } }] : [];
   });
 }
 
 /**
- * Returns the chat for checks that treat a missing usage row as lost. They need `mutates` besides `spends`: only a row that this run inserts
- * (a canary row) proves that a node uses the declared database, and so must log its chats there.
+ * Returns the chat for checks that report a missing usage row as lost, or undefined without both permissions. `spends` allows the chat.
+ * `mutates` allows the test row which proves that a node uses the declared database. Without that proof, the row may just be elsewhere.
  */
 export function chatForUsageCounting(ctx: CheckContext): CountedChat | undefined {
   const isAllowed = isEffectAllowed(ctx, 'spends') && isEffectAllowed(ctx, 'mutates');

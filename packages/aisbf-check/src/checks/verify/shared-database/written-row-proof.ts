@@ -16,6 +16,7 @@ import { proveByUsageRow } from './usage-proof.js';
  * page is requested. Its log row appears in MySQL, and the node passes.
  */
 export function* proveByWrittenRow(ctx: CheckContext, node: string): Judging<DatabaseResult | undefined> {
+  // This is undefined if no route leads directly to a provider, or if chats are not allowed.
   const ofDirectChat = yield* proveByUsageRow(ctx, node);
   if (isFinal(ofDirectChat) || !mayRequestDashboard(ctx)) return ofDirectChat;
 
@@ -23,6 +24,7 @@ export function* proveByWrittenRow(ctx: CheckContext, node: string): Judging<Dat
   // `data.visit` is set only if the dashboard does not respond, or if its log table cannot be read.
   const isDashboardUsable = ofDashboard.data.visit === undefined;
   if (isDashboardUsable) return ofDashboard;
+  // Step 3 only replaces a missing direct route. If there is one, its undecided or late result stands.
   if (ofDirectChat !== undefined) return ofDirectChat;
 
   const ofMemberChat = yield* proveByMemberChat(ctx, node);
@@ -39,6 +41,7 @@ function isFinal(usage: DatabaseResult | undefined): boolean {
 /** Returns undefined unless the chat passes the node, fails it, or shows that this run reads from a lagging replica. */
 function* proveByMemberChat(ctx: CheckContext, node: string): Judging<DatabaseResult | undefined> {
   const chat = yield* attempt(chatWithMember(ctx, node));
+  // The route's chat could not be sent, or its response did not show which model (member) served it.
   if (chat.kind === 'ended' || chat.value === undefined) return undefined;
   const result = yield* proveByUsageRow(ctx, node, chat.value);
   const isDecided = result?.status === 'pass' || result?.status === 'fail';
