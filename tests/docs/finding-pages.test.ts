@@ -4,6 +4,7 @@ import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
 import { catalogue } from '../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
 import { renderTerminal } from '../../packages/aisbf-check/src/report/terminal.js';
 import { assessOnItsDay } from '../../packages/aisbf-check/src/run/assess.js';
+import { withUsualNames } from '../../packages/aisbf-check/testing/stored/random-names.js';
 import { stored } from '../../packages/aisbf-check/testing/stored/records.js';
 
 /** `AISBF_CHECK_WRITE_DOCS=1` puts what the report prints now into the pages, instead of comparing. */
@@ -22,7 +23,7 @@ function printedFinding(id: string, record: string): string {
   const block = blocks.find((text) => text.split('\n').some((line) => line.endsWith(` explain ${id}`)));
   const [printed] = TITLE_AND_EVIDENCE.exec(block ?? '') ?? [];
   if (printed === undefined) throw new Error(`Failed to show ${id}: the report of ${record} lacks it. Please name another record.`);
-  return printed;
+  return withUsualNames(printed);
 }
 
 const pages = catalogue

@@ -15,7 +15,7 @@ const RANDOM_NAMES: ReadonlyMap<string, readonly string[]> = new Map(
     ops: ['gukifowe', 'riperiso'],
     admin: ['xivakifo', 'kirihava'],
     alice: ['lofodilo', 'vakirizo'],
-    bob: ['basolope', 'hanaguso'],
+    bob: ['basolope', 'hanaguso', 'bajevaki'],
     probe: ['dipemuva', 'celoxidi'],
     'username-of-alice': ['zogumugu'],
     'username-of-bob': ['hasovape'],
@@ -44,3 +44,8 @@ export function namedIn(record: string, text: string): string {
   const isInRecord = (name: string): boolean => namesInRecord.has(name);
   return text.replaceAll(NAME, (usual) => RANDOM_NAMES.get(usual)?.find(isInRecord) ?? usual);
 }
+
+const USUAL_NAMES = new Map([...RANDOM_NAMES].flatMap(([usual, names]) => names.map((name) => [name, usual] as const)));
+
+/** Replaces the random names in a text with the lab's usual ones. */
+export const withUsualNames = (text: string): string => text.replaceAll(NAME, (name) => USUAL_NAMES.get(name) ?? name);
