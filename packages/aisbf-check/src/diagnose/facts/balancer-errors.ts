@@ -6,7 +6,7 @@ import { mostFrequentResponse } from './error-responses.js';
 import { exchangesWith } from './exchanges.js';
 import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
 
-/** Returns the responses with which the balancer made these test cases fail. A node's correct responses among their requests are left out. */
+/** Returns the wrong responses that these failed test cases got through the balancer. A test case may cite correct responses too. */
 export function balancerErrorsOf(view: RunView, failures: readonly JudgedCase[]): readonly ExchangeWithResponse[] {
   const requestKeys = new Set(failures.flatMap(({ verdict }) => verdict.evidence));
   const exchanges = exchangesWith(view, 'balancer').filter(({ request }) => requestKeys.has(request.key));
@@ -14,6 +14,7 @@ export function balancerErrorsOf(view: RunView, failures: readonly JudgedCase[])
 }
 
 function isCorrectResponseOfNode({ request, http, reading }: ExchangeWithResponse): boolean {
+  // The balancer wrote this response itself, so it is wrong even with status 200.
   if (reading.isFromGateway) return false;
   // The run sends some chats with an empty body on purpose, and a node is right to reject them.
   const rejectsEmptyChat = isEqual(request.body, {}) && [400, 422].includes(http.status);
@@ -32,7 +33,8 @@ export type BalancerError =
   | 'partly'; // Some requests fail, and nothing distinguishes them from the successful ones.
 
 /**
- * Names the kind of error from the most frequent response. If that says nothing, it goes by `scope`, which tells which requests fail.
+ * Names the kind of error from the most frequent response, or else from `scope`, which tells what sets the failing requests apart.
+ * Returns undefined if no kind fits.
  *
  * @example
  * `503 "no healthy upstream"`, returned at once, is `no-upstream`. `502 "Bad Gateway"` for streamed chats only is `streams`.
@@ -55,28 +57,26 @@ export function classifyBalancerErrors(
 export const classifyNoUpstream = (errors: readonly ExchangeWithResponse[]): 'no-upstream' | 'no-upstream-after-wait' =>
   constantWaitMs(errors) === undefined ? 'no-upstream' : 'no-upstream-after-wait';
 
-/** True if the balancer says that it has no node for the request. No node has received that request. */
-export const saysNoUpstream = ({ reading: { words } }: ExchangeWithResponse): boolean => NO_UPSTREAM.test(words);
+/** True if the balancer says that it has no node for the request, as in "no healthy upstream". */
+export const saysNoUpstream = ({ reading: { words: text } }: ExchangeWithResponse): boolean => NO_UPSTREAM.test(text);
 
-/** A wait that is shorter than this is not taken for a timeout. */
 export const MIN_TIMEOUT_LIKE_WAIT_MS = 100;
 
-/** This many responses are needed to show that the wait is constant. */
-const MIN_WAITS = 3;
+const MIN_RESPONSES_TO_SHOW_CONSTANT_WAIT = 3;
 
 /** The wait counts as constant if its median is at most this many times the shortest wait. */
 const MAX_WAIT_RATIO = 1.5;
 
 /**
  * Returns how long the balancer waits before it reports that it has no node. A constant wait points to a timeout in the balancer.
- * Returns undefined if the wait is short or varies.
+ * Returns undefined if the wait is short, varies, or was seen too rarely.
  *
  * @example
  * Waits of 1001, 1004 and 1030 ms give 1004. Waits of 2, 3 and 5 ms give undefined, and so do waits of 200, 900 and 3000 ms.
  */
 export function constantWaitMs(errors: readonly ExchangeWithResponse[]): number | undefined {
   const waitsMs = errors.filter(saysNoUpstream).map(({ tookMs }) => tookMs);
-  if (waitsMs.length < MIN_WAITS) return undefined;
+  if (waitsMs.length < MIN_RESPONSES_TO_SHOW_CONSTANT_WAIT) return undefined;
   const shortestMs = Math.min(...waitsMs);
   const medianMs = median(waitsMs);
   const isLongEnough = shortestMs >= MIN_TIMEOUT_LIKE_WAIT_MS;
@@ -85,7 +85,7 @@ export function constantWaitMs(errors: readonly ExchangeWithResponse[]): number 
 }
 
 export interface Redirect {
-  /** True if the API has moved to another address. False if all requests lead to one page, such as a login. */
+  /** True if the API has moved to another address. False if the redirect drops the path, as one to a login page does. */
   readonly isMoved: boolean;
   readonly address: string;
 }
@@ -100,11 +100,11 @@ const isRedirect = ({ http: { status } }: ExchangeWithResponse): boolean => stat
  * It leads to `https://sso.example/login?next=1`: the API has not moved, and the address is `https://sso.example/login`.
  */
 export function redirectOf(view: RunView, errors: readonly ExchangeWithResponse[]): Redirect | undefined {
-  // Only a path other than the root shows whether the redirect keeps the path.
+  if (!errors.every(isRedirect)) return undefined;
+  // One redirect stands for all. A request for `/` is the last resort, because it cannot show whether the redirect keeps the path.
   const example = errors.findLast(({ request }) => request.path !== '/') ?? errors[0];
-  if (example === undefined || !errors.every(isRedirect)) return undefined;
-  const location = example.http.headers['location'];
-  if (location === undefined) return undefined;
+  const location = example?.http.headers['location'];
+  if (example === undefined || location === undefined) return undefined;
   const balancerUrl = view.ctx.cluster.entry?.url;
   if (!URL.canParse(location, balancerUrl)) return { isMoved: false, address: location };
   const { origin, pathname } = new URL(location, balancerUrl);

@@ -21,10 +21,9 @@ const MIN_BLOCKING_MS = 2 * SLOW_CHAT_MS;
 /** An HTTP request (`question`) with its outcome and timing. */
 export type HttpObservation = Observation & { readonly question: HttpRequest };
 
-/** A provider with the chats that measure its speed. {@link blockingProviders} returns only those that stalled nodes. */
+/** A provider with the calls that show how long it takes. It is only a candidate until {@link blockingProviders} returns it. */
 export interface BlockingProvider {
   readonly provider: string;
-  /** The unstreamed chats that were addressed directly to this provider. */
   readonly calls: readonly HttpObservation[];
 }
 
@@ -45,14 +44,17 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
   const chatsByProvider = groupedBy(chats, ({ question }) => question.factors.provider);
   const providers = [...chatsByProvider].map(([provider, calls]) => ({ provider, calls }));
   const slowProviders = providers.filter(isAlwaysSlow);
+  const stallingProviders = slowProviders.filter(({ calls }) => didStallNodes(view, calls));
+  // A caller that never got a quick response may be waiting for the lookup of its token, and not for a provider.
   const quickCallers = new Set(sent.filter(isQuick).map(callerOf));
-  const candidates = slowProviders.filter(({ calls }) => stallNodes(view, calls) && hasQuickCaller(calls, quickCallers));
+  const hasQuickCaller = (call: HttpObservation): boolean => quickCallers.has(callerOf(call));
+  const candidates = stallingProviders.filter(({ calls }) => calls.some(hasQuickCaller));
   const blockers = candidates.filter((candidate) => isSlowOnItsOwn(candidate, candidates));
 
-  // If several providers were called and all are slow, they may all be waiting for something that they share.
-  const mayShareCause = providers.length > 1 && slowProviders.length === providers.length;
-  if (mayShareCause && !otherChatsQueuedBehind(blockers, chats)) return [];
-  return blockers;
+  const areAllOfSeveralSlow = providers.length > 1 && slowProviders.length === providers.length;
+  if (!areAllOfSeveralSlow) return blockers;
+  // The providers may all be waiting for something that they share. The blockers are the cause only if they held up the others.
+  return otherChatsQueuedBehind(blockers, chats) ? blockers : [];
 }
 
 /** Returns the chats whose duration shows how long one provider takes. The response cache serves a repeated prompt, so repeats are left out. */
@@ -63,9 +65,10 @@ function chatsThatMeasureProviders(sent: readonly HttpObservation[]): readonly H
 
 /** True for an unstreamed chat with one provider that completed or timed out. */
 function measuresProvider({ question: request, outcome }: HttpObservation): boolean {
-  const isUnstreamedDirectChat = request.chat?.kind === 'direct' && request.chat.stream !== true;
-  const isToOtherEnvironment = request.to.kind === 'neighbour';
-  if (!isUnstreamedDirectChat || isToOtherEnvironment) return false;
+  const namesOneProvider = request.chat?.kind === 'direct';
+  if (!namesOneProvider) return false;
+  const isToOtherCluster = request.to.kind === 'neighbour';
+  if (isToOtherCluster || request.chat?.stream === true) return false;
   if (outcome.kind === 'unanswered') return isTimeout(outcome.class);
   return interpretResponse(request, outcome).meaning.code === 'completed';
 }
@@ -78,12 +81,8 @@ const isQuick = ({ outcome, durationMs }: Observation): boolean => outcome.kind 
 
 const callerOf = ({ question }: Observation): string | undefined => question.factors.identity;
 
-/** A caller that never got a quick response may be waiting for the lookup of its token, and not for a provider. */
-const hasQuickCaller = (calls: readonly HttpObservation[], quickCallers: ReadonlySet<string | undefined>): boolean =>
-  calls.some((call) => quickCallers.has(callerOf(call)));
-
-/** True if the calls went to several nodes, and the node stalled in more of them than it kept responding. */
-function stallNodes(view: RunView, calls: readonly HttpObservation[]): boolean {
+/** True if more of the calls stalled their node than left it responsive. Calls to only one of several nodes may show that node's own fault. */
+function didStallNodes(view: RunView, calls: readonly HttpObservation[]): boolean {
   const mostlyStalled = calls.filter(showsStandstill).length > calls.filter(showsResponsiveNode).length;
   return isOnSeveralNodes(view, calls) && mostlyStalled;
 }
@@ -92,8 +91,8 @@ function stallNodes(view: RunView, calls: readonly HttpObservation[]): boolean {
 function isSlowOnItsOwn(candidate: BlockingProvider, candidates: readonly BlockingProvider[]): boolean {
   const otherCandidates = candidates.filter((other) => other !== candidate);
   const otherCalls = otherCandidates.flatMap(({ calls }) => calls);
-  const mayHaveQueued = (call: HttpObservation): boolean => otherCalls.some((other) => mayOverlapOnNode(call, other));
-  return !candidate.calls.every(mayHaveQueued);
+  const ranAlone = (call: HttpObservation): boolean => !otherCalls.some((other) => mayOverlapOnNode(call, other));
+  return candidate.calls.some(ranAlone);
 }
 
 /** True if there are chats with other providers, and each of them overlapped with a blocker's call and ended at about the same time. */
@@ -120,7 +119,7 @@ export function mayOverlapOnNode(first: HttpObservation, second: HttpObservation
   return mayShareNode && overlapInTime;
 }
 
-/** True if the requests went to at least 2 targets. In a cluster with a single node, 1 target is enough. */
+/** True if the requests went to at least 2 targets, of which the balancer may be one. If the run probed a single node, 1 is enough. */
 export function isOnSeveralNodes(view: RunView, observations: readonly HttpObservation[]): boolean {
   const targets = unique(observations.map(targetNameOf));
   return targets.length > 0 && targets.length >= Math.min(2, probedNodesOf(view).length);

@@ -15,13 +15,13 @@ import { isBlockedByOtherFailure } from './consequences.js';
 import { acceptedIdentities } from './node-states.js';
 
 // The definitions of findings select test cases with these predicates. A test case's `cell` says what it tested: the check, and the node,
-// identity (the caller) and route. `cell.part` tells the different test cases of one check apart.
+// identity (the caller) and route. `cell.part` names one of the things that a check tests, such as `read` or `write` for the cache.
 
 export const hasNode = ({ cell }: JudgedCase): boolean => cell.node !== undefined;
 
 export const isThroughBalancer = ({ cell }: JudgedCase): boolean => cell.entry === 'balancer';
 
-/** True if the requests went to a node's own address. */
+/** True if the requests went to a node's own address. A test case about a node can also go through the balancer. */
 export const isDirect = (testCase: JudgedCase): boolean => hasNode(testCase) && !isThroughBalancer(testCase);
 
 /** True if the caller is a user, whose token is a row in MySQL. */
@@ -30,13 +30,13 @@ export const isUserCase = (view: RunView, { cell }: JudgedCase): boolean => isUs
 /** True if the caller has a global token, which is in each node's own configuration file. */
 export const isGlobalCase = (view: RunView, { cell }: JudgedCase): boolean => identityOf(view, cell.identity)?.kind === 'global';
 
-/** True if the test case checks that a node accepts a declared token. */
+/** True if the test case checks that a node accepts a token from the cluster file. */
 export const isTokenProbe = ({ cell }: JudgedCase): boolean => cell.part === 'accepted';
 
 export const userTokenProbes = (view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] =>
   cases.filter((testCase) => isTokenProbe(testCase) && isUserCase(view, testCase));
 
-/** True for the test case that sums up many reads through the balancer. */
+/** True for the test case that sends many read requests through the balancer, and counts the wrong responses. */
 export const isBalancerReadsCase = ({ cell }: JudgedCase): boolean => cell.part === 'answers';
 
 /** True if the test case checks that the balancer sends requests to a node. */
@@ -57,11 +57,11 @@ export const isUnknownToken = (testCase: JudgedCase): boolean => wasRejectedAs(t
 
 export const isUnknownRoute = (testCase: JudgedCase): boolean => failedWith(testCase, 'route-unknown', 'provider-unknown');
 
-/** True if the test case failed, or another failure kept it from a result. */
+/** A test case is blocked if another failure kept it from passing or failing. */
 export const isFailedOrBlocked = (testCase: JudgedCase): boolean => isFailedCase(testCase) || isBlockedByOtherFailure(testCase);
 
-/** True if some node that checks tokens accepts the identity of the test case. */
+/** True if the caller's token is known to be valid: a node that has authentication enabled accepted it. */
 export const hasAcceptedIdentity = (view: RunView, { cell }: JudgedCase): boolean => acceptedIdentities(view).has(cell.identity ?? '');
 
-/** Returns the provider that the test case calls directly. A chat over a route with several providers has none. */
+/** Returns the provider that a chat names, as the test case or else its result records it. A route with several providers gives none. */
 export const providerOf = (testCase: JudgedCase): string | undefined => testCase.factors.provider ?? dataString(testCase, 'provider');

@@ -13,7 +13,10 @@ import { errorTextOf } from './stated-error.js';
 
 export const memberName = ({ provider, model }: Member): string => `${provider}/${model}`;
 
-/** Returns the members of each rotation that a chat may use, as its node lists them. If the node is unknown, every node's listing counts. */
+/**
+ * Returns each rotation that a chat may use, as a list of its members. They come from the configuration that the chat's node reports,
+ * or from that of every node if the balancer did not say which node it chose.
+ */
 export function rotationsOfChat(view: RunView, chat: Exchange): readonly (readonly Member[])[] {
   const route = view.ctx.contract.parseModel(modelOfChat(chat) ?? '');
   if (route?.kind !== 'rotation' && route?.kind !== 'autoselect') return [];
@@ -27,7 +30,7 @@ export function rotationsOfChat(view: RunView, chat: Exchange): readonly (readon
 
 /**
  * Returns the members that the node must have tried or skipped before it got to the member that responded: those with a higher weight.
- * `mayHaveResponded` tells which members the caller has not ruled out. The result is empty unless a failover is certain.
+ * `mayHaveResponded` selects the members that may have sent the response. The result is empty unless a failover is certain.
  *
  * @example
  * A rotation has alpha with weight 10 and beta with weight 1. If only beta may have responded, the result is alpha.
@@ -35,11 +38,23 @@ export function rotationsOfChat(view: RunView, chat: Exchange): readonly (readon
  */
 export function passedOverMembers(view: RunView, chat: Exchange, mayHaveResponded: (member: Member) => boolean): readonly Member[] {
   const rotations = rotationsOfChat(view, chat);
-  const responders = narrowByReportedModel(rotations.flat().filter(mayHaveResponded), chat);
-  const possibleRotations = rotations.filter((members) => intersection(members, responders).length > 0);
-  const passedOverByRotation = possibleRotations.map((members) => membersPreferredTo(responders, members));
-  const mayBeFirstChoice = passedOverByRotation.some((passedOver) => passedOver.length === 0);
-  return mayBeFirstChoice ? [] : uniqBy(passedOverByRotation.flat(), memberName);
+  const possibleResponders = narrowByReportedModel(rotations.flat().filter(mayHaveResponded), chat);
+  const passedOver: Member[] = [];
+  for (const members of rotations) {
+    const responders = intersection(members, possibleResponders);
+    // The response did not come through this rotation.
+    if (responders.length === 0) continue;
+    const preferred = members.filter((member) => surelyOutweighs(member, responders));
+    // The node's first choice may have responded, so a failover is not certain.
+    if (preferred.length === 0) return [];
+    passedOver.push(...preferred);
+  }
+  return uniqBy(passedOver, memberName);
+}
+
+/** An unknown weight is read so that the answer is no: as 0 for the member, and as infinite for the others. */
+function surelyOutweighs({ weight = 0 }: Member, others: readonly Member[]): boolean {
+  return others.every((other) => weight > (other.weight ?? Number.POSITIVE_INFINITY));
 }
 
 /** Keeps the members whose model the completion names. If it names none of them, all are kept. */
@@ -52,30 +67,26 @@ function narrowByReportedModel(members: readonly Member[], { http }: Exchange): 
   return partialMatches.length > 0 ? partialMatches : members;
 }
 
-/** Returns the members of a rotation that certainly outweigh each of its responders. An unknown weight may be as high or as low as any. */
-function membersPreferredTo(responders: readonly Member[], members: readonly Member[]): readonly Member[] {
-  const responderWeights = intersection(members, responders).map(({ weight }) => weight ?? Number.POSITIVE_INFINITY);
-  const highestWeight = Math.max(...responderWeights);
-  return members.filter(({ weight = 0 }) => weight > highestWeight);
-}
-
 /** Separates the kind of a route from its id, as in `rotation/support` and `rotation:support`. */
 const MODEL_SEPARATOR = /[/:]/;
 
 /**
- * Returns the member of a route that a node says it cannot find. Returns undefined if the node misses the called route itself.
+ * Returns the name of something inside the called route (a rotation, provider or model) that a node says it cannot find.
+ * Returns undefined for any other response, also if the node cannot find the route itself.
  *
  * @example
  * A chat with `autoselect/smart` gets "Rotation coding not found", so the result is `coding`. "Autoselect smart not found" gives undefined.
  */
 export function missingMemberOf(view: RunView, testCase: JudgedCase): string | undefined {
   const chat = decisiveChat(view, testCase);
+  // A provider's own "model not found", which the node passes on, says nothing about the node's configuration.
   if (chat?.reading.author !== 'node') return undefined;
   const calledModel = modelOfChat(chat) ?? '';
   const route = view.ctx.contract.parseModel(calledModel);
-  // A call to a provider, global or a user's, has no members.
+  // The kinds `provider` and `user-provider` call one provider, and have nothing inside them.
   if (route === undefined || route.kind.endsWith('provider')) return undefined;
   const missingName = missingNameIn(errorTextOf(chat));
-  const namesOfRoute: readonly unknown[] = [calledModel, route.id, ...calledModel.split(MODEL_SEPARATOR)];
+  if (missingName === undefined) return undefined;
+  const namesOfRoute = [calledModel, route.id, ...calledModel.split(MODEL_SEPARATOR)];
   return namesOfRoute.includes(missingName) ? undefined : missingName;
 }

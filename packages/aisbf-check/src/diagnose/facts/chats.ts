@@ -7,9 +7,10 @@ import { sentExchanges } from './exchanges.js';
 import { isCompleted } from './provider-calls.js';
 import { errorTextOf } from './stated-error.js';
 
-// A chat is a request for a completion, which a node passes on to an AI provider. An `Exchange` is one request with its response.
+// A chat is a request for a completion, which a node passes on to an AI provider. An `Exchange` is one request with its response (`http`)
+// or else its connection error (`lost`). Its `reading` says which component produced the response (`author`), and what it means.
 
-/** Returns the chats that were sent to this cluster, those of specs included. A `neighbour` belongs to another environment. */
+/** Returns the chats that were sent to this cluster, and not to a `neighbour`, which is another cluster such as staging. */
 export const chatsOf = memoizePerObject((view: RunView): readonly Exchange[] =>
   sentExchanges(view).filter(({ request }) => request.chat !== undefined && request.to.kind !== 'neighbour'),
 );
@@ -25,13 +26,13 @@ export function decisiveChat(view: RunView, { verdict }: JudgedCase): Exchange |
 /** Returns the node that got the chat, or undefined if it went through a balancer that does not name the node. */
 export const nodeOfChat = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
 
-/** Returns the `model` field of the request, such as `rotation/support`. */
 export const modelOfChat = ({ request: { body } }: Exchange): string | undefined =>
   isPlainObject(body) && typeof body['model'] === 'string' ? body['model'] : undefined;
 
-/** Returns the provider that a chat names, or else every provider that its rotation or autoselect may choose. */
+/** Returns the provider that a chat names, or else every provider that its route may choose. The list is empty if they are unknown. */
 export function reachableProvidersOf({ request: { factors, chat } }: Exchange): readonly string[] {
   if (factors.provider !== undefined) return [factors.provider];
+  // A request can record the same list in two places: for the diagnosis, and for the guard against harmful chats.
   return factors.candidates ?? chat?.providers ?? [];
 }
 
@@ -54,11 +55,13 @@ export function isProviderError(chat: Exchange): boolean {
  * True if a node wrote the response itself, although it looks like a provider's. That happens when the node splits a long request into
  * several calls and joins their completions, and when it reports its own rejection in the form of a provider's error (`400: REASON`).
  */
-export const isWrittenByNode = ({ reading: { meaning } }: Exchange): boolean =>
-  meaning.joinedParts !== undefined || isOwnRejection(meaning);
+export function isWrittenByNode({ reading: { meaning } }: Exchange): boolean {
+  const isJoinedFromSeveralCalls = meaning.joinedParts !== undefined;
+  return isJoinedFromSeveralCalls || isOwnRejection(meaning);
+}
 
 /**
- * True unless the chat completed, or is known to have failed before it reached a provider.
+ * True if the chat failed, and a provider cannot be ruled out as the cause.
  *
  * @example
  * It is true for a timeout and for `500 "Error code: 429 - ..."`, and false for `403 "Invalid authentication token"`.
@@ -68,7 +71,9 @@ export function mayHaveFailedAtProvider(chat: Exchange): boolean {
   if (chat.http === undefined) return chat.lost !== 'observer';
   if (isWrittenByNode(chat)) return false;
   if (isProviderError(chat)) return true;
-  return chat.reading.meaning.reachedProvider && !isCompleted(chat);
+  // Other errors leave it open, such as the 504 of a proxy that gave up while the node may have been waiting for a provider.
+  const mayHaveCalledProvider = chat.reading.meaning.reachedProvider;
+  return mayHaveCalledProvider && !isCompleted(chat);
 }
 
 /** Matches the numbers that vary from one occurrence of an error to the next, such as `1767225600` or `1.52`, but no HTTP status. */

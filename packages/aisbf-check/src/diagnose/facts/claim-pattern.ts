@@ -24,7 +24,8 @@ interface ClaimPattern {
 
 /**
  * Decides which failure pattern a claim (a proposed finding) shows. A pattern that the checks themselves report comes first. Otherwise it
- * is read from a series: the requests, in the order of sending, that reached a blamed component or the link between two.
+ * is read from a series: the requests, in the order of sending, that reached one `site`. A site is a component, such as `[aisbf-3]`, or
+ * the link from one to another, such as `[aisbf-3, mysql]`. The result is empty if neither shows a pattern.
  *
  * @example
  * A claim blames aisbf-3, whose failed test cases are all `too-slow`. The pattern is `slow`.
@@ -37,27 +38,29 @@ export function patternOfClaim(view: RunView, claim: Claim): ClaimPattern {
   return series === undefined ? {} : patternReadFromSeries(view, claim, series);
 }
 
-/** Returns the first pattern that a failed test case reports, provided that at least half of them report some pattern. */
+/** If at least half of the failed test cases report a pattern, this returns the first. It does not check that they agree. */
 function patternReportedByChecks(view: RunView, claim: Claim): PatternName | undefined {
-  // `restsOn` holds the test cases that show the cause itself, as opposed to its effects.
+  // `explains` holds the test cases of the cause and of its effects. `restsOn`, if set, narrows them to those of the cause.
   const failures = casesWithIds(view, claim.restsOn ?? claim.explains).filter(isFailedCase);
   const patterns = failures.flatMap((failure) => patternReportedBy(failure) ?? []);
   return patterns.length >= failures.length / 2 ? patterns[0] : undefined;
 }
 
-/** A check also sees timings and contents, so it finds patterns that a series, which knows only whether a request failed, cannot show. */
+/** A check can find a pattern in slow or wrong responses, which do not count as failures in a series. Checks report it in 3 fields. */
 function patternReportedBy(testCase: JudgedCase): PatternName | undefined {
-  const checkPattern = dataString(testCase, 'pattern');
-  if (checkPattern === 'size') return 'by-size';
-  // If a node's worker processes differ only in their errors, the series shows that too.
-  if (checkPattern === 'workers' && dataString(testCase, 'differsIn') !== 'errors') return 'by-worker';
+  // The check of a node's health has its own names. Those that are not translated here, such as `outages`, are left to the series.
+  const healthPattern = dataString(testCase, 'pattern');
+  if (healthPattern === 'size') return 'by-size';
+  // A node's worker processes may differ in their database, their configuration, or their errors. Errors are left to the series too.
+  if (healthPattern === 'workers' && dataString(testCase, 'differsIn') !== 'errors') return 'by-worker';
+  // These two fields hold the name of a pattern as it is: one for a delay, such as `pauses`, and one for failures.
   const reportedName = dataString(testCase, 'delay') ?? dataString(testCase, 'failurePattern');
   const knownName = PATTERN_NAMES.find((name) => name === reportedName);
   if (knownName !== undefined) return knownName;
   return failedWith(testCase, 'too-slow') ? 'slow' : undefined;
 }
 
-/** Chooses among the series that lie at the claim's suspects and hold a failure that the claim explains. */
+/** Chooses among the series that hold a failure which the claim explains, and whose components it blames (its suspects, or `culprits`). */
 function mostRelevantSeries(view: RunView, claim: Claim): RequestSeries | undefined {
   const explainedCases = casesWithIds(view, claim.explains);
   const holdsExplainedFailure = (series: RequestSeries): boolean => explainedCases.some((testCase) => isBasedOnFailureIn(testCase, series));
@@ -65,6 +68,7 @@ function mostRelevantSeries(view: RunView, claim: Claim): RequestSeries | undefi
 
   const blamesWholeCluster = claim.finding.culprits.every(({ factor }) => factor === 'everything');
   if (blamesWholeCluster) {
+    // The cluster as a whole has no series, so the node with the most failures stands in for it.
     const atNodes = allSeries.filter((series) => endsAt(series, 'node'));
     return withMostFailures(atNodes.filter(holdsExplainedFailure));
   }
@@ -83,6 +87,7 @@ const withMostFailures = (candidates: readonly RequestSeries[]): RequestSeries |
 
 const TIME_INDEPENDENT_PATTERNS: readonly PatternName[] = ['always', 'some', 'by-kind', 'by-size'];
 
+/** Fewer failures than this get the name of a pattern, but no line of evidence. */
 const MIN_FAILURES_TO_DESCRIBE = 3;
 
 function patternReadFromSeries(view: RunView, claim: Claim, series: RequestSeries): ClaimPattern {
@@ -94,13 +99,14 @@ function patternReadFromSeries(view: RunView, claim: Claim, series: RequestSerie
   const isMerged = view.record.merged !== undefined;
   if (isMerged && !TIME_INDEPENDENT_PATTERNS.includes(pattern)) return { pattern: 'some' };
   const isWorthDescribing = pattern !== 'always' && failuresIn(series.samples).length >= MIN_FAILURES_TO_DESCRIBE;
-  if (!isWorthDescribing || wouldNameInnocentStore(claim, series)) return { pattern };
+  if (!isWorthDescribing) return { pattern };
+  if (wouldNameInnocentStore(claim, series)) return { pattern };
   return { pattern, fact: describeFailures(series, detected) };
 }
 
 /**
- * The series of a store mixes this tool's own queries with the HTTP requests for which a node must query the store. True if all of the
- * former failed and none of the latter. The two kinds alternate, which would otherwise look like outages of the store.
+ * The series of a store (MySQL or Redis) mixes this tool's own queries with the HTTP requests for which a node must query the store.
+ * True if every own query failed and no HTTP request did. The two kinds alternate, which would otherwise look like outages of the store.
  */
 function failsOnlyForThisTool({ site: [component], samples }: RequestSeries): boolean {
   if (component.kind !== 'store') return false;
@@ -113,6 +119,6 @@ function failsOnlyForThisTool({ site: [component], samples }: RequestSeries): bo
 /** A node's own errors look like failures on its link to a store. A description of that link would name a store that the claim is not about. */
 function wouldNameInnocentStore({ finding: { layer } }: Claim, series: RequestSeries): boolean {
   const isClaimAboutStore = layer === 'database' || layer === 'cache';
-  const isLinkToStore = endsAt(series, 'store') && series.site[0].kind !== 'store';
+  const isLinkToStore = endsAt(series, 'store') && series.site.length === 2;
   return isLinkToStore && !isClaimAboutStore;
 }

@@ -8,10 +8,10 @@ import { type ConfigItem, declaredItems, itemName, itemStateIn, type NodeListing
 
 /** Items that declared routes need, and that one set of nodes lacks while other nodes have them. */
 export interface ConfigGap {
-  /** `isEmpty` is true if one of the `lacking` nodes has the item, but without members. */
+  /** A rotation or autoselect without members counts as lacking too. `isEmpty` is true if that is the case on some node. */
   readonly items: readonly (ConfigItem & { readonly isEmpty: boolean })[];
   readonly lacking: readonly string[];
-  /** The nodes that have the first item. */
+  /** The nodes that have the item, unlike those in `lacking`. A gap of several items keeps this list of its first item only. */
   readonly having: readonly string[];
   /** Ids of the declared routes that need the items. */
   readonly routes: readonly string[];
@@ -26,8 +26,8 @@ interface Absence {
 }
 
 /**
- * Finds the items that declared routes need and only some nodes have. A node that lacks an item is at fault even if most nodes lack it.
- * Items that the same nodes lack form one gap.
+ * Finds the items that declared routes need and only some nodes have. The route needs the item, so the nodes without it are at fault even
+ * if they are the majority. Items that the same nodes lack form one gap.
  *
  * @example
  * A route calls the rotation `support`, whose members are alpha and beta. aisbf-3 lists that rotation, but no provider beta.
@@ -41,6 +41,7 @@ export function configGaps(view: RunView): readonly ConfigGap[] {
   return Object.values(gapsByLackingNodes).flatMap((gapsOfSameNodes) => mergeGaps(gapsOfSameNodes) ?? []);
 }
 
+/** `listings` is the configuration that one node reported through its API. */
 function absencesOn(view: RunView, listings: NodeListings): readonly Absence[] {
   const { node } = listings;
   const absences: Absence[] = [];
@@ -48,7 +49,7 @@ function absencesOn(view: RunView, listings: NodeListings): readonly Absence[] {
     for (const item of itemsNeededFor(listings, calledItem)) {
       const state = itemStateIn(listings, item);
       const isLacking = state === 'missing' || state === 'empty';
-      // A completed chat proves that the route's own item exists. It proves nothing about a member, which the node may have skipped.
+      // Whatever the node lists, a completed chat proves that the called item exists. A member may have been skipped, so it stays unproven.
       const isProvenToExist = item === calledItem && hasCompletedChat(view, node, route);
       if (isLacking && !isProvenToExist) absences.push({ node, route, item, isEmpty: state === 'empty' });
     }
@@ -61,7 +62,8 @@ const hasCompletedChat = (view: RunView, node: string, route: string): boolean =
 
 /** Returns everything that a node needs to serve the item: the item itself and, recursively, the members that this node lists for it. */
 function itemsNeededFor(listings: NodeListings, item: ConfigItem): readonly ConfigItem[] {
-  if (item.kind === 'provider' || itemStateIn(listings, item) !== 'usable') return [item];
+  const hasKnownMembers = item.kind !== 'provider' && itemStateIn(listings, item) === 'usable';
+  if (!hasKnownMembers) return [item];
   if (item.kind === 'rotation') {
     const members = listings.rotations.get(item.id) ?? [];
     return [item, ...members.map(({ provider }): ConfigItem => ({ kind: 'provider', id: provider }))];
@@ -75,8 +77,8 @@ function gapOfItem(view: RunView, absences: readonly Absence[]): ConfigGap | und
   const item = absences[0]?.item;
   if (item === undefined) return undefined;
   const isEmpty = absences.some((absence) => absence.isEmpty);
-  // The state `listed` means that a node names the item, but the run could not read its members. Such a node counts as having the item,
-  // unless the problem is that the item has no members.
+  // `usable` means that a node has the item with its members, and `listed` that it has the item but its members are unknown.
+  // The latter is a contrast to a node that misses the item, but not to one on which the item is empty.
   const statesOfHaving = isEmpty ? ['usable'] : ['usable', 'listed'];
   const listingsWithItem = nodeListings(view).filter((listings) => statesOfHaving.includes(itemStateIn(listings, item)));
   if (listingsWithItem.length === 0) return undefined;

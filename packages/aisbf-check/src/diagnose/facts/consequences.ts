@@ -22,8 +22,14 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 // One fault makes many test cases fail, or keeps them from a result. These functions select such consequences, so that the finding about
 // the fault can explain them too.
 
-/** The run does not send a probe for these reasons if something went wrong earlier. */
-const SKIP_REASONS_AFTER_FAILURE = ['would-trip-cooldown', 'need-missing', 'known-slow', 'waited-too-long', 'not-asked'] as const;
+/** The reasons for not sending a request (code `withheld`) that follow from an earlier problem, and not from a permission or the budget. */
+const SKIP_REASONS_AFTER_FAILURE = [
+  'would-trip-cooldown', // One more failed chat could make the nodes pause the provider.
+  'need-missing', // A prerequisite is missing.
+  'known-slow', // Every earlier response of the target was slow.
+  'waited-too-long', // Earlier requests hung.
+  'not-asked', // The run never requested it.
+] as const;
 
 /**
  * Decides whether a test case is "blocked": another failure kept it from passing or failing.
@@ -34,11 +40,15 @@ const SKIP_REASONS_AFTER_FAILURE = ['would-trip-cooldown', 'need-missing', 'know
  */
 export function isBlockedByOtherFailure(testCase: JudgedCase): boolean {
   const { status } = testCase.verdict;
-  if (status === 'unknown') return hasCode(testCase, 'inconclusive', 'in-cooldown', 'query-failed');
-  if (status !== 'not-evaluated') return false;
-  // The part `reach` tests whether the balancer uses a node. It may lack only the header that names the node, which is no failure.
-  if (hasCode(testCase, 'need-missing')) return testCase.cell.part !== 'reach';
-  return hasCode(testCase, 'withheld') && dataFieldIs(testCase, 'because', ...SKIP_REASONS_AFTER_FAILURE);
+  const ranWithoutResult = status === 'unknown';
+  if (ranWithoutResult) return hasCode(testCase, 'inconclusive', 'in-cooldown', 'query-failed');
+  const wasSkipped = status === 'not-evaluated';
+  if (!wasSkipped) return false;
+  if (hasCode(testCase, 'withheld')) return dataFieldIs(testCase, 'because', ...SKIP_REASONS_AFTER_FAILURE);
+  // A missing prerequisite can also be the code itself. It is taken for the effect of a failure, with one exception: the test of whether
+  // the balancer reaches a node needs a header that names the node, and a healthy balancer may not send one.
+  const testsBalancerReach = testCase.cell.part === 'reach';
+  return hasCode(testCase, 'need-missing') && !testsBalancerReach;
 }
 
 /**
@@ -50,11 +60,10 @@ export function isBlockedByOtherFailure(testCase: JudgedCase): boolean {
 export const isStreamHiddenByDelay = (testCase: JudgedCase, delayMs: number): boolean =>
   failedWith(testCase, 'buffered') && dataNumber(testCase, 'elsewhereMs') <= delayMs;
 
-/** Returns the test cases that are inconclusive because no other node was left to compare with. */
 export const casesWithoutPeerNodes = (view: RunView): readonly JudgedCase[] =>
   view.cells.filter((testCase) => hasCode(testCase, 'inconclusive') && dataString(testCase, 'because') === 'nobody-to-compare-with');
 
-/** Returns the failed and blocked test cases of a node. Test cases of other nodes are included if they had no node left to compare with. */
+/** Returns the failed and blocked test cases of a faulty node, and those of any node that had no other node left to compare with. */
 export function casesAffectedByNode(view: RunView, node: string): readonly JudgedCase[] {
   const reachCases = balancerReachCases(view).filter(({ cell }) => cell.node === node);
   const nodeCases = [...directCasesOn(view, node), ...reachCases];
@@ -62,7 +71,7 @@ export function casesAffectedByNode(view: RunView, node: string): readonly Judge
   return [...failedOrBlocked, ...casesWithoutPeerNodes(view)];
 }
 
-/** Returns the test cases that send the same chat, by route and identity, directly to the node. */
+/** Chats are the same if they have the same route and identity. */
 const sameChatsOn = (view: RunView, node: string, chat: JudgedCase): readonly JudgedCase[] =>
   sameChatOnEachNode(view, chat).filter(({ cell }) => cell.node === node);
 
@@ -81,18 +90,19 @@ export function balancerChatsExplainedBy(
   const isExplained = (chat: JudgedCase): boolean => {
     const servingNode = servingNodeOf(chat);
     if (servingNode === node) return matchesFault(chat) || isBlockedByOtherFailure(chat);
-    // `servedRaw` is the text of the header, which may name a node that the cluster file does not declare.
+    // `servingNode` is set only for a node from the cluster file. `servedRaw` is the text of the header, whichever node it names.
     const wasServedByOtherNode = servingNode !== undefined || dataString(chat, 'servedRaw') !== undefined;
     if (wasServedByOtherNode) return false;
-    // Any node may have served the chat. A blocked chat shows no symptom, so the same chat must also go wrong directly on this node.
+    // No header names a node, so any node may have served the chat.
     if (isFailedCase(chat)) return matchesFault(chat);
+    // A blocked chat has no symptom to match, so the same chat must also go wrong directly on this node.
     return isBlockedByOtherFailure(chat) && sameChatsOn(view, node, chat).some(didNotPass);
   };
   return balancerChats(view).filter(didNotPass).filter(isExplained);
 }
 
 /**
- * Returns a test for chats through the balancer: the same chat must fail directly on this node, with the same code.
+ * Returns a predicate for chats through the balancer: the same chat must fail directly on this node, with the same code.
  * If the node gave no response, any code fits, because the balancer turns that into an error of its own.
  */
 export function failsLikeDirectChatOn(view: RunView, node: string): (chat: JudgedCase) => boolean {
@@ -115,6 +125,7 @@ const FAILURE_RATE_TOLERANCE = 1.5;
 export function balancerReadsExplainedBy(view: RunView, faultyNodes: readonly string[]): readonly JudgedCase[] {
   const reads = balancerReadsCase(view);
   if (reads === undefined || !failedWith(reads, 'balancer-failed')) return [];
+  // These counts cover only the responses whose node is known. If no failure is among them, only the overall rate can be judged.
   const countsByNode = dataObject(reads, 'byNode');
   const nodesWithFailedReads = Object.keys(countsByNode).filter((node) => numberAtKey(countsByNode[node], 'failed') > 0);
   const isExplained =
@@ -124,10 +135,10 @@ export function balancerReadsExplainedBy(view: RunView, faultyNodes: readonly st
   return isExplained ? [reads] : [];
 }
 
-/** True if a faulty node is among the nodes with failed reads, and each of the others also fails when it is called directly. */
+/** True if a faulty node is among the nodes with failed reads, and each of the others has a failure of its own to explain its reads. */
 function explainsNamedNodes(view: RunView, faultyNodes: readonly string[], nodesWithFailedReads: readonly string[]): boolean {
   const otherNodes = nodesWithFailedReads.filter((node) => !faultyNodes.includes(node));
-  const hasFaultyNode = otherNodes.length < nodesWithFailedReads.length;
+  const hasFaultyNode = nodesWithFailedReads.some((node) => faultyNodes.includes(node));
   return hasFaultyNode && otherNodes.every((node) => directCasesOn(view, node).some(isFailedCase));
 }
 

@@ -16,6 +16,7 @@ import { specsOfItems } from '../../specs/consistency-items.js';
 
 // An item is one entry under `consistency:` in the cluster file, such as `{ id: rotations, as: ops, request: GET /api/rotations }`.
 // It sends one request to every node and checks the JSON that comes back, so it has one test case for each node.
+// A test case's `cell` says what it tests. Its field `part` holds the id of the item, or for a spec the spec's name.
 
 const itemIdOf = ({ cell }: JudgedCase): string | undefined => cell.part;
 
@@ -25,30 +26,31 @@ const itemIdOf = ({ cell }: JudgedCase): string | undefined => cell.part;
  */
 export const itemsAsSpecs = memoizePerObject((view: RunView): RunView => {
   const specByItemId = specsOfItems(view.ctx.cluster);
-  const cases = casesOfCheck(view, CONSISTENCY_CHECK).flatMap((testCase) => {
+  const testCases = casesOfCheck(view, CONSISTENCY_CHECK).flatMap((testCase) => {
     const spec = specByItemId.get(itemIdOf(testCase) ?? '');
     return spec === undefined ? [] : [asCaseOfSpec(testCase, spec)];
   });
   const cluster = { ...view.ctx.cluster, specs: [...specByItemId.values()] };
-  return { ...view, cells: cases, ctx: { ...view.ctx, cluster } };
+  return { ...view, cells: testCases, ctx: { ...view.ctx, cluster } };
 });
 
 /** Labels a test case as a spec's would be: with the spec's name, with its caller, and as sent directly to a node and not to the balancer. */
 function asCaseOfSpec(testCase: JudgedCase, spec: Spec): JudgedCase {
+  // An item has one caller at most. `NOBODY` stands for a request without a token.
   const [identity = NOBODY] = spec.identities;
   const caller = identity === NOBODY ? {} : { identity };
   return { ...testCase, cell: { ...testCase.cell, check: SPECS_CHECK, part: spec.name, entry: 'direct', ...caller } };
 }
 
-/** It is false for a result that recorded no status. */
+/** `dataNumber` returns 0 if the result has no status. */
 const has5xxStatus = (testCase: JudgedCase): boolean => dataNumber(testCase, 'status') >= 500;
 
 const casesOfOtherChecks = (view: RunView): readonly JudgedCase[] =>
   view.cells.filter((testCase) => !isOfCheck(testCase, CONSISTENCY_CHECK));
 
 /**
- * Returns the failures of items that pass on no node. Such an item has no control, that is, no passing node that shows that the item
- * itself is right. Its failures are therefore blamed on the item, and not on a component of the cluster.
+ * Returns the failures of items that have no control: no node on which they pass, and which would show that the item itself is right.
+ * These failures are blamed on the item, and not on a component of the cluster.
  *
  * @example
  * An item expects `status: ok`, and all 3 nodes return `status: healthy`. All 3 failures are returned. If aisbf-1 passed, none would be.

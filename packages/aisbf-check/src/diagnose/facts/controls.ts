@@ -1,4 +1,4 @@
-import { interpretResponse, type ResponseReading } from '../../contracts/reading.js';
+import { interpretResponse } from '../../contracts/reading.js';
 import { asksForStream } from '../../contracts/stream-only.js';
 import {
   casesOfCheck,
@@ -19,9 +19,8 @@ import { providerOf } from './case-kinds.js';
 import { alwaysFailingIdentities } from './failing-identities.js';
 
 /**
- * A control is a chat that goes through one node to one provider, with no other provider to fall back on. Like the control in an
- * experiment, it isolates one variable: it shows whether that provider works on that node. In a wider sense, the diagnosis calls any
- * request a control that it compares a failure with, such as the same request on another node.
+ * A control is a chat that is sent to one node and names one provider, so that there is no other provider to fall back on. Like the
+ * control in an experiment, it isolates one variable: it shows whether that provider works on that node.
  *
  * @example
  * { node: 'aisbf-1', provider: 'beta', outcome: 'ok' }
@@ -30,20 +29,16 @@ import { alwaysFailingIdentities } from './failing-identities.js';
 export interface Control {
   readonly node: string;
   readonly provider: string;
-  /**
-   * - `ok`: the chat completed.
-   * - `cooldown`: the node did not call the provider, because it has paused or disabled it.
-   * - an object: the chat failed. `by: 'upstream'` says that a rate limit or a malformed response came from the provider, not the node.
-   */
-  readonly outcome: 'ok' | 'cooldown' | { readonly code: ProviderCode; readonly by?: string };
+  /** `cooldown` means that the node did not call the provider, because it has paused or disabled it. An object is a failure. */
+  readonly outcome: 'ok' | 'cooldown' | { readonly code: ProviderCode };
 }
 
-/** The result codes of a failed chat that its provider may have caused. */
+/** The result codes of a failed chat that may be its provider's doing. Most of them can have other causes too. */
 const PROVIDER_CODES = [
   'upstream-failed',
   'all-providers-failed',
   'internal-error',
-  'gateway-error',
+  'gateway-error', // A proxy in front of the node may give up while the node waits for the provider.
   'unexpected-status',
   'rate-limited',
   'garbage',
@@ -70,44 +65,42 @@ export const targetKey = ({ node, provider }: ControlTarget): string => JSON.str
  * recorded chat with alpha timed out on aisbf-1, which gives the control `{ code: 'no-answer' }`.
  */
 export const providerControlsOf = memoizePerObject((view: RunView): readonly Control[] => {
-  const fromCases = directChats(view).flatMap((chat) => controlFromCase(view, chat) ?? []);
+  const chatsSentToNodes = directChats(view);
+  const fromCases = chatsSentToNodes.flatMap((chat) => controlFromCase(view, chat) ?? []);
   return [...fromCases, ...controlsFromRequests(view, fromCases)];
 });
 
+/** Returns undefined if the test case says nothing about one provider on one node. */
 function controlFromCase(view: RunView, chat: JudgedCase): Control | undefined {
   const { node, identity = '' } = chat.cell;
   const provider = providerOf(chat);
   if (node === undefined || provider === undefined) return undefined;
-  const canFailOver = dataFieldIs(chat, 'kind', 'rotation', 'autoselect');
-  if (canFailOver || alwaysFailingIdentities(view).has(identity)) return undefined;
-  const outcome = outcomeOfCase(chat);
-  return outcome && { node, provider, outcome };
-}
+  // These kinds of route choose among several providers.
+  if (dataFieldIs(chat, 'kind', 'rotation', 'autoselect')) return undefined;
+  if (alwaysFailingIdentities(view).has(identity)) return undefined;
 
-/** Returns undefined if the result says nothing about the provider. */
-function outcomeOfCase(chat: JudgedCase): Control['outcome'] | undefined {
-  if (isPassedCase(chat)) return 'ok';
-  if (hasCode(chat, 'in-cooldown')) return 'cooldown';
+  if (isPassedCase(chat)) return { node, provider, outcome: 'ok' };
+  if (hasCode(chat, 'in-cooldown')) return { node, provider, outcome: 'cooldown' };
   const { code } = chat.verdict;
-  if (!isFailedCase(chat) || !isProviderCode(code)) return undefined;
-  if (failedOutsideProvider(chat)) return undefined;
-  const by = dataString(chat, 'by');
-  return by === undefined ? { code } : { code, by };
+  const mayBeProvidersFailure = isFailedCase(chat) && isProviderCode(code);
+  return mayBeProvidersFailure && !pointsAwayFromProvider(chat) ? { node, provider, outcome: { code } } : undefined;
 }
 
-/** True if the node or a proxy in front of it made the chat fail. */
-function failedOutsideProvider(chat: JudgedCase): boolean {
+/** A control is evidence against a provider, so a provider code is not enough: no detail may point to the node or to a proxy instead. */
+function pointsAwayFromProvider(chat: JudgedCase): boolean {
+  // A proxy's error may follow from a slow provider, but it does not even show that the node got the chat.
   if (hasCode(chat, 'gateway-error') || isNodesOwnError(chat)) return true;
-  // A node reports a provider's failure in a response. A slow provider can cause a timeout, but it cannot break our connection.
+  // A slow provider can cause a timeout, but it cannot break our connection to the node.
   const lostConnection = hasCode(chat, 'no-answer') && !isTimeout(dataString(chat, 'class') ?? '');
-  const hitClientRateLimit = dataString(chat, 'by') === 'client';
-  return lostConnection || hitClientRateLimit;
+  // `by: 'client'` marks the node's own rate limit for its clients, as opposed to a limit of the provider.
+  const hitRateLimitOfNode = dataString(chat, 'by') === 'client';
+  return lostConnection || hitRateLimitOfNode;
 }
 
-/** Returns the controls that recorded requests give for the nodes and providers that `known` does not cover. */
+/** Returns the controls that the recorded requests (`view.seen`) give for the nodes and providers that `known` does not cover. */
 function controlsFromRequests(view: RunView, known: readonly Control[]): readonly Control[] {
   const knownTargets = new Set(known.map(targetKey));
-  // The code `observer-failed` means that the machine that runs this tool failed or was too busy, so its requests prove nothing.
+  // `view.cells` are all test cases. If one has the code `observer-failed`, our own machine failed, so its requests prove nothing.
   const unreliableCases = view.cells.filter((testCase) => hasCode(testCase, 'observer-failed'));
   const unreliableRequestKeys = new Set(unreliableCases.flatMap(({ verdict }) => verdict.evidence));
 
@@ -126,50 +119,51 @@ function controlsFromRequests(view: RunView, known: readonly Control[]): readonl
 /** Returns undefined unless the request is a chat that names one node and one provider. */
 function targetOfRequest({ question: request }: Observation): ControlTarget | undefined {
   if (request.kind !== 'http') return undefined;
-  if (request.chat?.kind !== 'direct' || request.to.kind !== 'node') return undefined;
-  const provider = request.factors.provider ?? request.chat.providers?.[0];
-  return provider === undefined ? undefined : { node: request.to.id, provider };
+  const { chat, to, factors } = request;
+  // A chat of the kind `direct` names its provider, so its list of `providers` has at most that one.
+  if (chat?.kind !== 'direct' || to.kind !== 'node') return undefined;
+  const provider = factors.provider ?? chat.providers?.[0];
+  return provider === undefined ? undefined : { node: to.id, provider };
 }
 
+/** Translates a response into the code that a test case would have. Returns undefined if it says nothing about the provider. */
 function outcomeOfRequest({ question: request, outcome }: Observation): Control['outcome'] | undefined {
   if (outcome.kind === 'unanswered') return isTimeout(outcome.class) ? { code: 'no-answer' } : undefined;
-  const hasHttpResponse = outcome.kind === 'answered' && outcome.answer.kind === 'http';
-  return hasHttpResponse ? outcomeOfResponse(interpretResponse(request, outcome)) : undefined;
-}
-
-/** Returns undefined if the response says nothing about the provider. */
-function outcomeOfResponse({ meaning: { code }, author }: ResponseReading): Control['outcome'] | undefined {
-  switch (code) {
+  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return undefined;
+  const { meaning, author } = interpretResponse(request, outcome);
+  switch (meaning.code) {
     case 'completed':
       return 'ok';
     case 'in-cooldown':
     case 'manually-disabled':
       return 'cooldown';
     case 'upstream-rate-limited':
-      return { code: 'rate-limited', by: 'upstream' };
+      return { code: 'rate-limited' };
     case 'upstream-garbled':
-      return { code: 'garbage', by: 'upstream' };
+      return { code: 'garbage' };
     case 'internal-error':
-      return author === 'provider' ? { code } : undefined;
+      // A node responds so to its own errors too. `author` says where this one came from.
+      return author === 'provider' ? { code: meaning.code } : undefined;
     case 'upstream-failed':
     case 'all-providers-failed':
     case 'garbage':
-      return { code };
+      return { code: meaning.code };
     default:
       return undefined;
   }
 }
 
-/** Some models reject every chat that is not streamed. That is no fault as long as the user's routes and specs only stream from them. */
+/** Some models reject every chat that is not streamed. That is no fault as long as the user only streams from them. */
 function isHarmlessDemandForStream(view: RunView, provider: string, { question: request, outcome }: Observation): boolean {
   if (providersNeededWithoutStream(view).has(provider)) return false;
   return asksForStream(interpretResponse(request, outcome).meaning);
 }
 
-/** Returns the providers that an unstreamed chat of a spec or a declared route may reach. */
+/** Returns the providers that the user's own unstreamed chats may reach. */
 const providersNeededWithoutStream = memoizePerObject(({ seen }: RunView): ReadonlySet<string> => {
   const providers = [...seen.all()].flatMap(({ question: request }) => {
     if (request.kind !== 'http' || request.chat === undefined) return [];
+    // `step` marks a request of a test that the user wrote, and `declared` also the call of a route from the cluster file.
     const isDeclaredByUser = request.step !== undefined || request.chat.declared !== undefined;
     return isDeclaredByUser && !request.chat.stream ? (request.chat.providers ?? []) : [];
   });
@@ -181,10 +175,13 @@ export function wentIntoCooldown(view: RunView, provider: string): boolean {
   return providerControlsOf(view).some((control) => control.provider === provider && control.outcome === 'cooldown');
 }
 
-/** Collects the controls for streamed chats, from the test cases of the check `streaming` that went directly to a node. */
+/**
+ * Collects the controls for streamed chats, from the test cases of the check `streaming` that bypassed the balancer.
+ * Unlike {@link providerControlsOf}, it goes by the result code alone, so an error of the node or of a proxy counts as a failure too.
+ */
 export function streamControlsOf(view: RunView): readonly Control[] {
-  const directStreams = casesOfCheck(view, 'streaming').filter(({ cell }) => cell.entry === 'direct');
-  return directStreams.flatMap((stream): readonly Control[] => {
+  const streamsSentToNodes = casesOfCheck(view, 'streaming').filter(({ cell }) => cell.entry === 'direct');
+  return streamsSentToNodes.flatMap((stream): readonly Control[] => {
     const { node } = stream.cell;
     const provider = providerOf(stream);
     if (node === undefined || provider === undefined) return [];

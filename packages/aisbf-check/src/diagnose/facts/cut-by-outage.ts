@@ -7,18 +7,20 @@ const MIN_OUTAGE_MS = 500;
 
 /**
  * Decides whether a truncated response may be the start of an outage of its node, and no fault of its own. The node must be known to have
- * outages, and must have served no request right after that response.
+ * outages, and must have served no request right after that response. `node` is undefined if the balancer did not name it.
  *
  * @example
- * A stream from aisbf-3 breaks off at 10.0 s, and the node next responds at 13.0 s: true. Had it served a request at 10.1 s: false.
+ * aisbf-3 has outages. Its stream breaks off at 10.0 s, and it next responds at 13.0 s: true. Had it served a request at 10.1 s: false.
  */
-export function isCutByOutage(view: RunView, testCase: JudgedCase, node = ''): boolean {
+export function isCutByOutage(view: RunView, testCase: JudgedCase, node: string | undefined): boolean {
+  if (node === undefined) return false;
   const cutAtMs = decisiveExchange(view, testCase)?.toMs;
-  const caseShowingOutages = directCasesOn(view, node).find((nodeCase) => dataString(nodeCase, 'pattern') === 'outages');
-  if (cutAtMs === undefined || caseShowingOutages === undefined) return false;
-  // The node must stay silent for MIN_OUTAGE_MS, or until one of the requests that show its outages ends, whichever comes first.
-  const laterEndTimesMs = requestEndTimesOf(view, caseShowingOutages).filter((endMs) => endMs >= cutAtMs);
-  const silentUntilMs = Math.min(cutAtMs + MIN_OUTAGE_MS, ...laterEndTimesMs);
+  const outageCase = directCasesOn(view, node).find((nodeCase) => dataString(nodeCase, 'pattern') === 'outages');
+  if (cutAtMs === undefined || outageCase === undefined) return false;
+  // That test case cites the requests that were lost in the outages. A loss after the cut confirms the outage, so the node need only stay
+  // silent until then, and for MIN_OUTAGE_MS at most.
+  const laterLossesMs = requestEndTimesOf(view, outageCase).filter((endMs) => endMs >= cutAtMs);
+  const silentUntilMs = Math.min(cutAtMs + MIN_OUTAGE_MS, ...laterLossesMs);
   const respondedMeanwhile = exchangesWith(view, node).some(({ fromMs, toMs }) => fromMs >= cutAtMs && toMs <= silentUntilMs);
   return !respondedMeanwhile;
 }

@@ -11,13 +11,14 @@ const TRUNCATION_DEFECTS: readonly string[] = ['no-last-chunk', 'no-terminator']
  * Decides whether a test case that failed with a malformed response (`garbage`) got a stream that was merely cut off.
  *
  * @example
- * A stream with one valid event and no `data: [DONE]` was cut off. A stream that ends with an error event was not.
+ * A stream that stops after valid chunks, with no finish reason and no `data: [DONE]`, was cut off.
+ * A stream that ends with an error event was not.
  */
 export function isCutStream(view: RunView, testCase: JudgedCase): boolean {
   if (!failedWith(testCase, 'garbage')) return false;
+  // Only the check `streaming` records the defects of a stream. For a result without them, the response itself is parsed.
   const defects = dataStrings(testCase, 'defects');
   if (defects.length > 0) return defects.every((defect) => TRUNCATION_DEFECTS.includes(defect));
-  // The check recorded no defects, so the response itself is parsed.
   const response = decisiveExchange(view, testCase)?.http;
   if (response === undefined || !isEventStream(response)) return false;
   return endsEarly(response);
@@ -31,7 +32,7 @@ function endsEarly({ body, incomplete }: HttpResponse): boolean {
   const wholeLines = body.slice(0, body.lastIndexOf('\n') + 1);
   const { finished, malformed, error } = readStream(wholeLines);
   if (error !== undefined) return false;
-  const lacksOnlyItsEnd = !finished && malformed === undefined;
-  // `incomplete` means that the HTTP body ended before its announced length.
-  return incomplete === true || lacksOnlyItsEnd;
+  // The HTTP body ended before its announced length, so it was cut off whatever it holds.
+  if (incomplete === true) return true;
+  return !finished && malformed === undefined;
 }

@@ -5,7 +5,8 @@ import { decisiveExchange } from './exchanges.js';
 import { misspeltModelOf } from './logged-model.js';
 
 /**
- * Returns why a node denied the request that decided a test case, or undefined if no node denied it.
+ * Returns why a node denied the request that decided a test case. Returns undefined if the response is no known denial, or came from
+ * a gateway (the balancer or a proxy).
  *
  * @example
  * `402 "Subscription expired"` from a node gives `subscription-expired`. A 403 page of the balancer gives undefined.
@@ -13,7 +14,7 @@ import { misspeltModelOf } from './logged-model.js';
 export function denialOfCase(view: RunView, testCase: JudgedCase): Denial | undefined {
   const exchange = decisiveExchange(view, testCase);
   if (exchange === undefined || exchange.reading.isFromGateway) return undefined;
-  // A node rejects a misspelt model with the same message as a user who lacks the admin role, so that message is no denial here.
+  // A node rejects a misspelt model with the same message as a user who lacks the admin role, so that message is no denial in this case.
   if (misspeltModelOf(view, testCase) !== undefined) return undefined;
   return denialOf(responseView(exchange.http));
 }

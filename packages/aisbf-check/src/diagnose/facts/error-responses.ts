@@ -13,8 +13,7 @@ export interface QuotedResponse {
   readonly body: 'text' | 'empty' | 'binary' | 'compressed';
   /** The shortened message, if the body is text. */
   readonly quotation?: string;
-  /** The `Server` header. */
-  readonly server: string | undefined;
+  readonly server: string | undefined; // The `Server` header.
   /** The header by which a gateway (the balancer or a proxy) asks for a login, such as `WWW-Authenticate: Basic`. */
   readonly challenge: string | undefined;
 }
@@ -28,18 +27,19 @@ export function errorResponsesOf(view: RunView, cases: readonly JudgedCase[]): r
   });
 }
 
-/** A failed rotation and a failed stream can have status 200, and report their error in the body. */
+/** Status 200 can hide an error in the body: `lastError` if all providers of a route failed, and `streamError` if a stream did. */
 function isError({ http, reading: { meaning } }: ExchangeWithResponse): boolean {
   const hasErrorInBody = meaning.lastError !== undefined || meaning.streamError !== undefined;
   return http.status >= 300 || hasErrorInBody;
 }
 
 /**
- * Chooses the response that a finding quotes: the most frequent one, or the earliest in a tie. If most of the errors that give a reason
- * agree on it, only those errors count.
+ * Chooses the response that a finding quotes. If most of the errors that give a reason agree on it, only those errors are considered.
+ * The most frequent response wins, or the first in a tie.
  *
  * @example
- * Of 5 errors, 3 say "Internal Server Error" and 2 say "Too many connections". The second is chosen, with `count: 2`, because it gives a reason.
+ * Of 5 errors of a node, 3 say "Internal Server Error", which gives no reason, and 2 say "Too many connections".
+ * The latter is chosen, with `count: 2`.
  */
 export function mostFrequentResponse(
   exchanges: readonly ExchangeWithResponse[],
@@ -54,7 +54,7 @@ export function mostFrequentResponse(
 const responseKey = ({ status, body, quotation, server }: QuotedResponse): string => JSON.stringify([status, body, quotation, server]);
 
 /** The reason may stand anywhere in an error, so an error is quoted at greater length than a body that is merely unexpected. */
-const MAX_CHARACTERS = { error: 500, body: 160 } as const;
+const MAX_CHARACTERS = { error: 500, other: 160 } as const;
 
 /** UTF-8 decoding replaces invalid bytes with this character. */
 const REPLACEMENT_CHARACTER = '\ufffd';
@@ -71,7 +71,7 @@ function quote(exchange: ExchangeWithResponse): QuotedResponse {
 }
 
 function looksBinary(body: string): boolean {
-  const beginning = body.slice(0, MAX_CHARACTERS.body);
+  const beginning = body.slice(0, MAX_CHARACTERS.other);
   const invalidCharacters = beginning.split(REPLACEMENT_CHARACTER).length - 1;
   // A single one may be a valid character that was cut in two.
   return invalidCharacters > 1;
@@ -79,12 +79,13 @@ function looksBinary(body: string): boolean {
 
 function shortMessageOf(exchange: ExchangeWithResponse): string {
   const text = errorTextOf(exchange);
+  // A node wraps a provider's error in its own, and the innermost message holds the reason.
   if (isError(exchange)) return shortenInMiddle(innermostMessage(text), MAX_CHARACTERS.error);
-  return shortenInMiddle(text, MAX_CHARACTERS.body);
+  return shortenInMiddle(text, MAX_CHARACTERS.other);
 }
 
 function challengeOf({ http: { headers }, reading }: ExchangeWithResponse): string | undefined {
   const name = ['WWW-Authenticate', 'Proxy-Authenticate'].find((header) => header.toLowerCase() in headers);
   if (name === undefined || !reading.isFromGateway) return undefined;
-  return shortenInMiddle(`${name}: ${headers[name.toLowerCase()]}`, MAX_CHARACTERS.body);
+  return shortenInMiddle(`${name}: ${headers[name.toLowerCase()]}`, MAX_CHARACTERS.other);
 }

@@ -12,7 +12,10 @@ import { memoizePerObject } from '../../model/once.js';
 /** Returns every HTTP request that the run sent, whether or not it got a response. */
 export const sentExchanges = memoizePerObject((view: RunView) => httpExchanges(view.seen.all()));
 
-/** Keeps the exchanges whose response can show its author. A response to HEAD cannot, nor can a dashboard page, which looks like a gateway's. */
+/**
+ * Keeps the exchanges that are attributable: they have a response whose author can be recognised. That excludes a response to HEAD, which
+ * has no body, and a page of a node's dashboard, which is HTML like a gateway's error page.
+ */
 function attributableExchanges(observations: Iterable<Observation>): readonly ExchangeWithResponse[] {
   const withResponse = httpExchanges(observations).filter(hasResponse);
   return withResponse.filter(({ request }) => showsAuthor(request));
@@ -35,7 +38,7 @@ export function decisiveExchange(view: RunView, { verdict: { evidence } }: Judge
 
 /**
  * True if gateways produced the deciding responses of these test cases. A gateway's own error must not be blamed on a node, an identity,
- * a route or a provider. Responses of unknown origin are ignored, but at least 1 must be known.
+ * a route or a provider. Test cases without a response or with an unknown author are ignored, but at least 1 must remain.
  *
  * @example
  * It is true for two 502 pages of the balancer and one timeout. It is false if one test case got a node's 500.

@@ -11,11 +11,11 @@ import { sentExchanges } from './exchanges.js';
 export interface ExpectedStatus {
   /** The HTTP status that the request got, or `no response`. */
   readonly result: string;
-  /** How often the same request got that result at this address. */
+  /** How often the same request got that result at this address (a node or the balancer). */
   readonly failures: number;
   /** How often the same request was sent to this address. */
   readonly attempts: number;
-  /** A node to compare with: the same request always got another, healthy status there. */
+  /** A node on which the same request always got another, healthy status, with the first such status. It is undefined if there is none. */
   readonly control: { readonly node: string; readonly status: number } | undefined;
 }
 
@@ -65,10 +65,10 @@ const passedRequestKeys = memoizePerObject((view: RunView) => {
   return new Set(passedCases.map(({ verdict }) => verdict.evidence[0]));
 });
 
-/** Parsing a chat's body with this schema drops the prompt, which differs in every chat. */
+/** Parsing a chat's body with this schema keeps only `model` and `stream`. That drops the prompt, which differs in every chat. */
 const chatWithoutPrompt = z.object({ model: z.unknown().optional(), stream: z.unknown().optional() }).catch({});
 
-/** Returns a key that is equal for the same request to any address. */
+/** Returns a key that is equal for the same request to any address. `bearer` names its token, and `bodyBytes` is its padded size. */
 function requestSignature({ method, path, bearer, chat, body, bodyBytes, headers }: HttpRequest): string {
   const [pathWithoutQuery] = path.split('?');
   const comparableBody = chat === undefined ? body : chatWithoutPrompt.parse(body);

@@ -6,10 +6,13 @@ import type { TestCase } from '../../model/test-case.js';
 // The terms come from the design of experiments. A factor is something that varies between test cases, such as the node. A level is one
 // of its values, such as `aisbf-3`. A suspect is a factor with a level. `testCase.cell` holds the fields that identify a test case.
 
-/** The factors whose failure rates are compared. This order breaks ties between suspects. */
+/**
+ * The factors whose failure rates are compared. This order breaks ties between suspects.
+ * `identity` is the caller, `entry` is the way in (`direct` or `balancer`), and `vantage` is the machine that sent the requests.
+ */
 export const countedFactors = ['node', 'identity', 'route', 'provider', 'entry', 'vantage'] as const satisfies readonly FactorName[];
 
-/** Every test case depends on these factors, so their only level is `ANY_LEVEL`. */
+/** Every test case depends on the stores (MySQL and Redis), the settings and the whole cluster, so their only level is `ANY_LEVEL`. */
 const GLOBAL_FACTORS: readonly FactorName[] = ['store', 'setting', 'everything'];
 
 const ANY_LEVEL = '*';
@@ -32,42 +35,43 @@ export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly str
     case 'vantage':
       return toList(testCase.cell[factor]);
     case 'spec':
-      // The test case of a spec has the spec's name in `part`.
+      // A spec is a test that the user wrote. `part` tells the test cases of one check apart, and here it holds the spec's name.
       return toList(testCase.cell.part);
     case 'provider':
       return providersOf(testCase);
     case 'environment':
       return toList(environmentOf(testCase));
     default:
+      // Only the GLOBAL_FACTORS remain.
       return [ANY_LEVEL];
   }
 }
 
-/** Returns the nodes that the result itself blames. If it blames none, it returns the node that served the test case. */
+/** A test case may run on one node and fail because of another, so a node that its result blames comes before the node that served it. */
 function responsibleNodesOf(testCase: JudgedCase): readonly string[] {
+  // Some checks blame a list of nodes, and others a single one.
   if (hasDataField(testCase, 'faultyNodes')) return dataStrings(testCase, 'faultyNodes');
-  const blamedNode = dataString(testCase, 'faultyNode') ?? onlyNodeOfFailedStep(testCase);
-  return toList(blamedNode ?? servingNodeOf(testCase));
+  const faultyNode = dataString(testCase, 'faultyNode');
+  if (faultyNode !== undefined) return [faultyNode];
+  // A spec records where its step failed. That singles out a node only if it is the one place.
+  const failedOn = dataStrings(testCase, 'failedOn');
+  if (failedOn.length === 1 && failedOn[0] !== 'balancer') return failedOn;
+  return toList(servingNodeOf(testCase));
 }
 
-/** A step of a spec may fail on another node than the one on which the spec began. Returns that node, if there is exactly one. */
-function onlyNodeOfFailedStep(testCase: JudgedCase): string | undefined {
-  const targets = dataStrings(testCase, 'failedOn');
-  if (targets.length !== 1) return undefined;
-  return targets[0] === 'balancer' ? undefined : targets[0];
-}
-
-/** Checks that compare environments, such as staging and production, put the environment's name in `part`. These values are no such name. */
+/** These test cases concern all environments at once: their declared Redis prefixes must not overlap, and no key may have another prefix. */
 const PARTS_ABOUT_ALL_ENVIRONMENTS: readonly (string | undefined)[] = ['declared', 'strays'];
 
+/** An environment is a cluster, such as staging, that shares a store with this one. A test case about one has its name in `part`. */
 function environmentOf(testCase: JudgedCase): string | undefined {
+  const namedByResult = dataString(testCase, 'environment');
+  if (namedByResult !== undefined) return namedByResult;
   const { part } = testCase.cell;
-  const namedByPart = PARTS_ABOUT_ALL_ENVIRONMENTS.includes(part) ? undefined : part;
-  return dataString(testCase, 'environment') ?? namedByPart;
+  return PARTS_ABOUT_ALL_ENVIRONMENTS.includes(part) ? undefined : part;
 }
 
 /**
- * True if the test case involves a suspect of each suspected factor.
+ * True if the test case involves the suspects. Suspects of one factor are alternatives, and every factor must match.
  *
  * @example
  * The suspects are the nodes aisbf-2 and aisbf-3, and the provider beta. A chat with beta on aisbf-3 involves them. One with alpha does not.
@@ -95,7 +99,7 @@ const FIELDS_BY_FACTOR: Readonly<Partial<Record<FactorName, readonly NameField[]
   identity: ['identity'],
   route: ['route'],
   provider: ['route', 'identity'],
-  entry: ['entry', 'node'],
+  entry: ['entry', 'node'], // A chat through the balancer names no node.
   vantage: ['vantage'],
   environment: ['part'],
 };

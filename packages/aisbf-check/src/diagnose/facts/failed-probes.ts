@@ -12,10 +12,12 @@ import { hitCooldown } from './missing-results.js';
  * mentions them in a remark, so that they do not go unnoticed.
  *
  * @example
- * A request to aisbf-2 gets 500, but its test case passes on other evidence. The request is returned, unless a finding blames aisbf-2.
+ * A request to aisbf-2 gets 500, but its test case passes on other evidence. The request is returned if the run has no finding,
+ * and not if a finding blames aisbf-2.
  */
 export function unreportedFailures(view: RunView, diagnosis: Diagnosis): readonly Observation[] {
   if (diagnosis.findings.some(mayExplainAnyFailure)) return [];
+  // This leaves out most requests of the tests that the user wrote, because those may provoke errors on purpose.
   const probes = [...generalEvidenceIn(view.seen).all()];
   const failures = probes.filter((probe) => isFailedProbe(probe) && !failsOnHealthyCluster(view, probe));
   if (failures.length === 0) return [];
@@ -33,9 +35,10 @@ function mayExplainAnyFailure({ severity, culprits: suspects }: Finding): boolea
   return suspects.some(({ factor }) => factor === 'store' || factor === 'everything');
 }
 
-/** True if the probe got no response or a 5xx status, or is a chat that reached a provider and did not complete. */
+/** True if the probe got no response or a 5xx status, or is a chat that may have reached a provider and did not complete. */
 function isFailedProbe({ question: request, outcome }: Observation): boolean {
-  if (outcome.kind !== 'answered') return outcome.kind === 'unanswered';
+  if (outcome.kind === 'withheld') return false; // It was not sent.
+  if (outcome.kind === 'unanswered') return true;
   if (outcome.answer.kind !== 'http' || request.kind !== 'http') return false;
   if (outcome.answer.status >= 500) return true;
   if (request.chat === undefined) return false;
@@ -46,9 +49,10 @@ function isFailedProbe({ question: request, outcome }: Observation): boolean {
 /** The run tests the nodes' MySQL privileges with a write in a read-only transaction. This error is the expected result. */
 const READ_ONLY_TRANSACTION = 'ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION';
 
+/** True for the failures that are normal. An error of MySQL or Redis is recorded as `unanswered`. */
 function failsOnHealthyCluster({ ctx: { contract } }: RunView, { question: request, outcome }: Observation): boolean {
   if (outcome.kind === 'unanswered') {
-    // A store account may lack optional grants. If a denial matters, its test case has no result and reports that itself.
+    // Our account in MySQL or Redis may lack optional permissions. A test case that needs one reports the denial itself.
     const lacksGrant = outcome.class === 'store-denied';
     const isPrivilegeTest = request.kind === 'sql' && outcome.message.includes(READ_ONLY_TRANSACTION);
     return lacksGrant || isPrivilegeTest;
@@ -61,21 +65,26 @@ function failsOnHealthyCluster({ ctx: { contract } }: RunView, { question: reque
 /** True if the report already tells of the test case, or if it passed because its route is declared to return an error. */
 function accountsForItsProbes(view: RunView, { explained }: Diagnosis, testCase: JudgedCase): boolean {
   if (isFailedCase(testCase)) return true;
-  // A provider's cooldown spreads to nodes that no finding names. Such a probe is accounted for only if it involves a suspect.
-  if (explained.has(testCase.id) && !hitCooldown(testCase, view)) return true;
+  // After repeated failures, a node pauses a provider (a cooldown), and the pause spreads to nodes that no finding names. A finding that
+  // explains such a test case need not explain its probes, so they are left to `mayHaveCaused`.
+  const isFullyExplained = explained.has(testCase.id) && !hitCooldown(testCase, view);
+  if (isFullyExplained) return true;
   return isPassedCase(testCase) && expectsErrorStatus(view, testCase.cell.route);
 }
 
 const expectsErrorStatus = ({ ctx }: RunView, route: string | undefined): boolean =>
   ctx.cluster.routes.some(({ id, expect }) => id === route && expect.status !== 200);
 
+/** A suspect is a kind of component (`factor`) with a name. Suspects of other kinds than these, such as a route, account for no probe. */
 function mayHaveCaused({ factor, level: name }: Suspect, { question: request, outcome }: Observation): boolean {
   const { node, identity, provider, candidates: possibleProviders = [], entry } = request.factors;
   const wentThroughBalancer = entry === 'balancer';
   switch (factor) {
     case 'node':
+      // The balancer may have chosen the suspected node.
       return node === name || wentThroughBalancer;
     case 'entry':
+      // This is the balancer itself.
       return wentThroughBalancer;
     case 'provider':
       return provider === name || possibleProviders.includes(name);

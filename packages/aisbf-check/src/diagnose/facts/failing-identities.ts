@@ -13,18 +13,20 @@ import { errorTextOf, quotedStatusIn } from './stated-error.js';
  * Every chat of `ops` fails, with alpha and with beta, and the chats of `admin` with both providers pass. The result is `ops`.
  */
 export const alwaysFailingIdentities = memoizePerObject((view: RunView): ReadonlySet<string> => {
+  // Only the chats that bypassed the balancer, and that either passed or failed, are compared.
   const chats = directChats(view).filter((chat) => isConclusive(chat) && chat.cell.identity !== undefined);
-  const passing = identitiesOf(chats.filter(isPassedCase));
-  const failing = identitiesOf(chats).filter((identity) => !passing.includes(identity));
+  const sometimesPassing = identitiesOf(chats.filter(isPassedCase));
+  const neverPassing = identitiesOf(chats).filter((identity) => !sometimesPassing.includes(identity));
   // Without a passing identity, nothing shows that the identity makes a difference.
-  if (passing.length === 0) return new Set();
-  if (areExplainedByBrokenProviders(view, chatsSentBy(failing, chats), chats)) return new Set();
+  if (sometimesPassing.length === 0) return new Set();
+  if (areExplainedByBrokenProviders(view, chatsSentBy(neverPassing, chats), chats)) return new Set();
 
-  const failingAlone = failing.filter((identity) => reachSeveralProviders(chatsSentBy([identity], chats)));
-  // A node looks up every user in the database, so all users can fail together. It is then enough that they called several providers
-  // between them.
-  const failingUsers = failing.filter((identity) => isUser(view, identity));
-  const someUserPasses = passing.some((identity) => isUser(view, identity));
+  // An identity that called only one provider may just have met a broken one.
+  const failingAlone = neverPassing.filter((identity) => reachSeveralProviders(chatsSentBy([identity], chats)));
+  // A user is an identity whose token is in MySQL, and not in the nodes' files. All users can therefore fail together, and it is then
+  // enough that they called several providers between them.
+  const failingUsers = neverPassing.filter((identity) => isUser(view, identity));
+  const someUserPasses = sometimesPassing.some((identity) => isUser(view, identity));
   const allUsersFail = failingUsers.length > 1 && !someUserPasses;
   const usersFailAsGroup = allUsersFail && reachSeveralProviders(chatsSentBy(failingUsers, chats));
   return new Set(usersFailAsGroup ? [...failingUsers, ...failingAlone] : failingAlone);
@@ -49,12 +51,12 @@ function areExplainedByBrokenProviders(view: RunView, failedChats: readonly Judg
 /** A node returns this message if it cannot connect to the provider. */
 const CONNECTION_ERROR = 'Connection error.';
 
-/** True if the node's error repeats an HTTP status of the provider, or says why the call to the provider failed. */
+/** True if the node passes on a provider's error, and gives the provider's HTTP status or a known cause, such as an exhausted quota. */
 function quotesProviderError(view: RunView, chat: JudgedCase): boolean {
   const exchange = decisiveExchange(view, chat);
   if (exchange?.reading.author !== 'provider') return false;
   const message = errorTextOf(exchange);
-  const quotesStatus = quotedStatusIn(message) > 0;
+  const quotesStatus = quotedStatusIn(message) > 0; // It is 0 if the message has no status.
   const namesCause = classifyError({ text: message }) !== undefined || message === CONNECTION_ERROR;
   return quotesStatus || namesCause;
 }

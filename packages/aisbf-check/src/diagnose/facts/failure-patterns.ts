@@ -45,12 +45,12 @@ export const failedRequestKeysOf = memoizePerObject(({ samples }: RequestSeries)
 export const isBasedOnFailureIn = ({ verdict }: JudgedCase, series: RequestSeries): boolean =>
   verdict.evidence.some((key) => failedRequestKeysOf(series).has(key));
 
-/** The kind of suspect (its `factor`) for each kind of component. */
+/** A suspect has a kind (`factor`) and a name (`level`). Suspects have their own words for the balancer and for a neighbouring cluster. */
 const FACTOR_BY_KIND = { balancer: 'entry', node: 'node', neighbour: 'environment', store: 'store', provider: 'provider' } as const;
 
 /**
- * Returns the components that the failures of a series make suspect. A store at the far end of a link is not one, because it serves the
- * other nodes.
+ * Returns the components that the failures of a series make suspect. A store (MySQL or Redis) at the far end of a link is left out: all
+ * nodes share it, so failures on one node's link point to that node. The store has a series of its own.
  *
  * @example
  * The link `[aisbf-3, beta]` gives the node aisbf-3 and the provider beta. The link `[aisbf-3, mysql]` gives only the node.
@@ -62,8 +62,6 @@ export function suspectsOfSeries({ site: [first, farEnd] }: RequestSeries): read
 
 /** True if the claim (a proposed finding) blames every suspect of the series. */
 export function blamesSuspectsOf({ finding: { culprits: blamed } }: Claim, series: RequestSeries): boolean {
-  return suspectsOfSeries(series).every((suspect) => includesSuspect(blamed, suspect));
+  const isBlamed = ({ factor, level }: Suspect): boolean => blamed.some((other) => other.factor === factor && other.level === level);
+  return suspectsOfSeries(series).every(isBlamed);
 }
-
-const includesSuspect = (suspects: readonly Suspect[], wanted: Suspect): boolean =>
-  suspects.some(({ factor, level }) => factor === wanted.factor && level === wanted.level);

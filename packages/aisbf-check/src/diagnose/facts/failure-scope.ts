@@ -5,7 +5,7 @@ import { pathRoot } from '../../model/path-root.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { decisiveExchange } from './exchanges.js';
 
-/** What separates the failing requests from those that succeed. `chance` means that no property of the requests does. */
+/** What separates the failing requests from those that succeed. `chance` means that no such property was found. */
 export type FailureScope =
   | { readonly by: 'method'; readonly method: string }
   | { readonly by: 'path'; readonly path: string }
@@ -16,8 +16,8 @@ export type FailureScope =
 const MIN_ERRORS = 2;
 
 /**
- * Finds a property that all failing requests have and no other request has: the method, the first 2 segments of the path, or being
- * streamed. `compared` holds the other requests. It may hold the errors too.
+ * Finds a property that all failing requests have and no successful one has: the method, the first 2 segments of the path, or being
+ * streamed or not. The successes are those of `compared` that are not among the `errors`. Returns undefined if there is no such property.
  *
  * @example
  * `GET /api/u/alice/models` and `GET /api/u/bob/models` fail, and `GET /api/v1/models` passes. The scope is `{ by: 'path', path: '/api/u' }`.
@@ -46,7 +46,8 @@ export function scopeOfErrors(
 }
 
 /**
- * Returns what distinguishes the failed chats from those that passed, or undefined if all or none failed.
+ * Returns what distinguishes the failed chats from those that passed. Only chats that got a response count. Returns undefined if all or
+ * none of them failed.
  *
  * @example
  * 2 of 6 equal chats fail. The scope is `{ by: 'chance', failed: 2, of: 6 }`.
