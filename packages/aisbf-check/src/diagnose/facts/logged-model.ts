@@ -13,18 +13,14 @@ export function misspeltModelOf(view: RunView, testCase: JudgedCase): Readonly<R
   const chat = decisiveChat(view, testCase);
   if (chat === undefined) return undefined;
   const sent = modelOfChat(chat) ?? '';
-  if (!loggedModelsOf(view, testCase).includes(sent)) return undefined;
-  if (chat.reading.meaning.code !== 'model-malformed') return undefined;
+  const steps = specOfCase(view, testCase)?.steps ?? [];
+  const isFromLog = steps.some(({ action }) => action.kind === 'chat' && action.isModelLogged && action.model === sent);
+  const wasRejectedAsMalformed = chat.reading.meaning.code === 'model-malformed';
+  if (!isFromLog || !wasRejectedAsMalformed) return undefined;
   // The contract describes this release of AISBF. It parses either spelling, and writes the one that the release accepts.
   const { contract } = view.ctx;
   const model = contract.parseModel(sent);
   if (model === undefined) return undefined;
   const accepted = contract.spellModel(model);
   return accepted === sent ? undefined : { sent, accepted };
-}
-
-function loggedModelsOf(view: RunView, testCase: JudgedCase): readonly string[] {
-  const steps = specOfCase(view, testCase)?.steps ?? [];
-  const chats = steps.flatMap(({ action }) => (action.kind === 'chat' ? [action] : []));
-  return chats.filter((chat) => chat.isModelLogged).map(({ model }) => model);
 }

@@ -9,9 +9,10 @@ import type { Finding, Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 import { isThroughBalancer } from './case-kinds.js';
 
-/** A finding with the ids of the test cases that it is already known to explain. */
 interface ExplainingFinding {
+  /** `culprits` are the suspects that the finding blames, such as `{ factor: 'node', level: 'aisbf-2' }`. */
   readonly finding: Pick<Finding, 'culprits' | 'severity'>;
+  /** The ids of the test cases that the finding is already known to explain. */
   readonly cells: readonly CaseId[];
 }
 
@@ -42,35 +43,40 @@ export function missingResults(view: RunView, findings: readonly ExplainingFindi
 
 const lacksResult = ({ verdict: { status } }: JudgedCase): boolean => status === 'unknown' || status === 'not-evaluated';
 
+/** A probe is a request (`question`) with its `outcome`, which is `withheld` if the run did not send it. */
 const probesOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observation[] =>
   verdict.evidence.flatMap((key) => seen.get(key) ?? []);
 
-/** Returns the reason for each probe of the test case that the run did not send. */
 const skipReasonsOf = (testCase: JudgedCase, view: RunView): readonly string[] =>
   probesOf(testCase, view).flatMap(({ outcome }) => (outcome.kind === 'withheld' ? [outcome.because] : []));
 
-/** These reasons for skipping a probe do not depend on the cluster, so no finding explains them. */
-const TOOL_SKIP_REASONS: readonly unknown[] = [
+/** These reasons for a missing result do not depend on the cluster, so no finding explains them. */
+const UNRELATED_REASONS: readonly unknown[] = [
+  // The run ended early, or had used up its budget.
   'interrupted',
   'budget',
+  // The request was not permitted, or not safe.
   'effect-not-allowed',
   'in-production',
   'would-freeze-config',
   'endpoint-may-harm',
+  // An expectation of a user's test could not be evaluated.
   'not-in-response',
   'slow-pattern',
+  // A simulated provider or node could not serve the request.
   'unscripted',
   'fake-node',
 ];
 
 /** True if the test case lacks a result because of the run, its permissions, the cluster file or the machine that runs this tool. */
 export function isUnrelatedToCluster(testCase: JudgedCase, view: RunView): boolean {
-  const reason = testCase.verdict.data['because'];
   const lacksSettingOrAccess = isSkippedForMissingSetting(testCase.verdict) || hasCode(testCase, 'store-access');
-  if (lacksSettingOrAccess || TOOL_SKIP_REASONS.includes(reason)) return true;
+  if (lacksSettingOrAccess) return true;
+  const reasonOfResult = testCase.verdict.data['because'];
+  if (UNRELATED_REASONS.includes(reasonOfResult)) return true;
   // The code `observer-failed` blames this machine. If it was only busy, a finding may still be the real cause.
-  if (hasCode(testCase, 'observer-failed')) return reason !== 'busy';
-  return skipReasonsOf(testCase, view).some((skipReason) => TOOL_SKIP_REASONS.includes(skipReason));
+  if (hasCode(testCase, 'observer-failed')) return reasonOfResult !== 'busy';
+  return skipReasonsOf(testCase, view).some((reasonOfProbe) => UNRELATED_REASONS.includes(reasonOfProbe));
 }
 
 /** True if the probe was not sent, got no response, or got an HTTP response other than a node's complete success. */
@@ -93,7 +99,7 @@ function targetOf({ question: request }: Observation): string {
   return request.to.kind === 'node' ? `${NODE_PREFIX}${request.to.id}` : request.to.kind;
 }
 
-/** Returns the provider that the test case calls, or else every provider that its route may reach. */
+/** Returns the provider that the test case calls, or else all that its route may reach. Some results name them only in `verdict`. */
 function possibleProvidersOf({ factors, verdict }: JudgedCase): readonly string[] {
   const provider = factors.provider ?? verdict.factors?.provider;
   if (provider !== undefined) return [provider];
@@ -106,7 +112,10 @@ const TRACEABLE_FACTORS: readonly Suspect['factor'][] = ['node', 'entry', 'provi
 /** What a finding is known to break. */
 interface Impact {
   readonly traceableSuspects: readonly Suspect[];
-  /** If the finding has other suspects, such as MySQL, they are taken to break every target at which one of its probes failed. */
+  /**
+   * Stands in for the suspects that are not traceable, and is empty without such suspects. If a finding blames MySQL, and its probes
+   * failed on aisbf-1, then MySQL is taken to break every probe to aisbf-1, and to the balancer in front of it.
+   */
   readonly brokenTargets: ReadonlySet<string>;
   /** The checks in which the finding explains a test case that did not pass. */
   readonly failingChecks: ReadonlySet<string>;
@@ -115,33 +124,26 @@ interface Impact {
 function impactOf({ finding: { culprits: suspects }, cells: caseIds }: ExplainingFinding, view: RunView): Impact {
   const explainedCases = casesWithIds(view, caseIds);
   const traceableSuspects = suspects.filter(({ factor }) => TRACEABLE_FACTORS.includes(factor));
-  const hasOtherSuspects = traceableSuspects.length < suspects.length;
+  const areAllTraceable = traceableSuspects.length === suspects.length;
+  const failedProbes = areAllTraceable ? [] : explainedCases.flatMap((testCase) => failedProbesOf(testCase, view));
+  const targets = failedProbes.map(targetOf);
+  const includesNode = targets.some((target) => target.startsWith(NODE_PREFIX));
   return {
     traceableSuspects,
-    brokenTargets: new Set(hasOtherSuspects ? failedTargetsOf(explainedCases, view) : []),
+    brokenTargets: new Set(includesNode ? [...targets, 'balancer'] : targets),
     failingChecks: new Set(explainedCases.filter(didNotPass).map(({ cell }) => cell.check)),
   };
-}
-
-/** Returns the targets of the failed probes. The balancer counts too if a node behind it does. */
-function failedTargetsOf(cases: readonly JudgedCase[], view: RunView): readonly string[] {
-  const targets = cases.flatMap((testCase) => failedProbesOf(testCase, view)).map(targetOf);
-  const hasNode = targets.some((target) => target.startsWith(NODE_PREFIX));
-  return hasNode ? [...targets, 'balancer'] : targets;
 }
 
 /** True if a probe of the test case failed at something that a finding breaks, or if the test case needed results that a finding took away. */
 function isHitByAny(impacts: readonly Impact[], testCase: JudgedCase, view: RunView): boolean {
   const failedProbes = failedProbesOf(testCase, view);
-  if (failedProbes.length === 0) {
-    const hasFailureInSameCheck = impacts.some(({ failingChecks }) => failingChecks.has(testCase.cell.check));
-    return needsOtherResults(testCase) && hasFailureInSameCheck;
-  }
-  return impacts.some((impact) => failedProbes.some((probe) => hitsProbe(impact, testCase, probe)));
+  if (failedProbes.length > 0) return impacts.some((impact) => failedProbes.some((probe) => hitsProbe(impact, testCase, probe)));
+  // Its own probes worked. It may still lack a prerequisite or a comparison, because other test cases of its check went wrong.
+  const neededOtherResults =
+    hasCode(testCase, 'need-missing') || dataFieldIs(testCase, 'because', 'nobody-to-compare-with', 'nothing-to-compare-with');
+  return neededOtherResults && impacts.some(({ failingChecks }) => failingChecks.has(testCase.cell.check));
 }
-
-const needsOtherResults = (testCase: JudgedCase): boolean =>
-  hasCode(testCase, 'need-missing') || dataFieldIs(testCase, 'because', 'nobody-to-compare-with', 'nothing-to-compare-with');
 
 function hitsProbe({ brokenTargets, traceableSuspects }: Impact, testCase: JudgedCase, probe: Observation): boolean {
   if (brokenTargets.has(targetOf(probe))) return true;
@@ -153,7 +155,7 @@ function isInvolvedIn({ factor, level: name }: Suspect, testCase: JudgedCase, pr
   switch (factor) {
     case 'node':
       return mayHaveReachedNode(probe, name);
-    case 'entry':
+    case 'entry': // A suspect of this kind is the balancer.
       return targetOf(probe) === 'balancer';
     case 'provider':
       return possibleProvidersOf(testCase).includes(name) || provider === name;
@@ -193,6 +195,7 @@ function stoppedToProtectProviders(
   explained: readonly JudgedCase[],
   view: RunView,
 ): readonly JudgedCase[] {
+  // A test case that was skipped (`withheld`) is itself an effect, and no cause.
   const causes = explained
     .filter((testCase) => !hasCode(testCase, 'withheld'))
     .map((cause) => ({ cause, providers: providersCalledBy(cause, view) }))
@@ -206,10 +209,12 @@ function stoppedToProtectProviders(
 }
 
 function wasSkippedOrInCooldown(testCase: JudgedCase, view: RunView): boolean {
-  if (hasCode(testCase, 'withheld') || hitCooldown(testCase, view)) return true;
-  return skipReasonsOf(testCase, view).includes('would-trip-cooldown');
+  const wasSkipped = hasCode(testCase, 'withheld');
+  const skippedProbeToAvoidCooldown = skipReasonsOf(testCase, view).includes('would-trip-cooldown');
+  return wasSkipped || skippedProbeToAvoidCooldown || hitCooldown(testCase, view);
 }
 
+/** Returns the providers of the test case itself, and those that its failed probes may reach. */
 const providersCalledBy = (testCase: JudgedCase, view: RunView): readonly string[] => [
   ...possibleProvidersOf(testCase),
   ...failedProbesOf(testCase, view).flatMap(({ question }) => question.factors.candidates ?? []),
@@ -220,7 +225,7 @@ function canStop(cause: JudgedCase, testCase: JudgedCase): boolean {
   // Nodes share their cooldowns, so a provider's errors through one node stop its chats on all nodes.
   const isProviderError = isFailedCase(cause) && cause.basis?.author === 'provider';
   if (isProviderError) return true;
-  // Any other problem explains no cooldown. It explains only that the run skipped chats that may go to the same node.
+  // Any other problem does not explain the result `in-cooldown`. It stops only the test cases that may go to the same node.
   if (hasCode(testCase, 'in-cooldown')) return false;
   const mayUseAnyNode = isThroughBalancer(cause) || isThroughBalancer(testCase);
   return mayUseAnyNode || cause.cell.node === testCase.cell.node;

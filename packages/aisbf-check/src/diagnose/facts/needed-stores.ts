@@ -1,7 +1,6 @@
 import { isUser, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathOf } from '../../model/path.js';
-import type { ProbeRequest } from '../../model/probe-request.js';
 
 /** The stores that all nodes share. */
 export type StoreName = 'mysql' | 'redis';
@@ -22,19 +21,13 @@ export const STORE_OF_CHECK: ReadonlyMap<string, StoreName> = new Map([
 ]);
 
 export interface NeededStores {
-  /** The stores that the check tests, or that its probes use. */
+  /** The store that the check tests, and those that the requests use whoever the caller is, as a login uses MySQL. */
   readonly byCheck: readonly string[];
-  /** The stores in which the node looks up the token. */
+  /** MySQL if the caller is a user, whom the node must look up there. Otherwise it is empty. */
   readonly byToken: readonly string[];
 }
 
 export type StoresOf = (testCase: JudgedCase) => NeededStores;
-
-/** Returns the stores among the components that a request passes through. */
-function storesOnPathOf(request: ProbeRequest): readonly string[] {
-  const stores = pathOf(request).filter(({ kind }) => kind === 'store');
-  return stores.map(({ id }) => id);
-}
 
 /** True if the identity or dashboard account with this id is a user. Users are rows of the database. */
 function isInDatabase(view: RunView, id: string | undefined): boolean {
@@ -50,12 +43,14 @@ function isInDatabase(view: RunView, id: string | undefined): boolean {
  * the node's own files.
  *
  * @example
- * A test case of `shared-cache` that the user alice sends has `{ byCheck: ['redis'], byToken: ['mysql'] }`.
+ * The test that a node accepts the token of the user alice has `{ byCheck: [], byToken: ['mysql'] }`.
+ * A test case of `redis-health` has `{ byCheck: ['redis'], byToken: [] }`.
  */
 export function neededStores(view: RunView, { cell, verdict }: JudgedCase): NeededStores {
   const testedStore = STORE_OF_CHECK.get(cell.check);
   const requests = verdict.evidence.flatMap((requestKey) => view.seen.get(requestKey)?.question ?? []);
-  const probedStores = requests.flatMap(storesOnPathOf);
+  const componentsOnPath = requests.flatMap((request) => pathOf(request));
+  const probedStores = componentsOnPath.filter(({ kind }) => kind === 'store').map(({ id }) => id);
   return {
     byCheck: unique(testedStore === undefined ? probedStores : [testedStore, ...probedStores]),
     byToken: isInDatabase(view, cell.identity) ? ['mysql'] : [],

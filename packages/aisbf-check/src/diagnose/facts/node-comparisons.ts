@@ -20,7 +20,7 @@ import { areNodeSpecificFailures } from './partial-failures.js';
 // Most test cases run once directly on each node, and some also through the balancer. Comparing those results shows whether a failure
 // belongs to one node, to the balancer or to the whole cluster.
 
-/** Returns a key that is equal for the same test case on any node, and through the balancer. */
+/** The key is equal for the same test case on any node, and through the balancer. `part` tells the tests of one check apart. */
 const keyWithoutNode = ({ cell: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
 
 const directCasesByKey = memoizePerObject((view: RunView) => groupedBy(view.cells.filter(isDirect), keyWithoutNode));
@@ -44,7 +44,7 @@ export function passesOnEveryNode(view: RunView, testCase: JudgedCase): boolean 
   return onNodes.length > 0 && onNodes.every(isPassedCase);
 }
 
-/** True if the test case passes on more than half of the nodes. Unreachable nodes do not count, nor do nodes that accept any token. */
+/** True if a test of a token passes on more than half of the nodes. Nodes that are unreachable or accept any token do not count. */
 export function passesOnMostNodes(view: RunView, testCase: JudgedCase): boolean {
   const countedCases = sameCaseOnEachNode(view, testCase).filter((onNode) => isOnTokenCheckingNode(view, onNode));
   return countedCases.filter(isPassedCase).length > countedCases.length / 2;
@@ -75,17 +75,18 @@ export function chatPassesDirectly(view: RunView, chat: JudgedCase): boolean {
   return onNodes.some(isPassedCase) && !onNodes.some(isFailedCase);
 }
 
-/** True if the chat passes directly on some node, and no node fails it with the same code. Nodes may fail it in other ways. */
+/** Like {@link chatPassesDirectly}, but a node may fail the chat with another code. This suffices once the balancer is known to fail. */
 export function chatPassesOrFailsDifferentlyOnNodes(view: RunView, chat: JudgedCase): boolean {
   const onNodes = sameChatOnEachNode(view, chat);
   return onNodes.some(isPassedCase) && !onNodes.some((onNode) => failsWithSameCode(onNode, chat));
 }
 
 /**
- * True if every working node has one of these failures. In a cluster of several nodes, at least 2 must be working.
+ * True if every working node has one of these failures. A node is working unless it never responds or completes no chat.
  *
  * @example
- * aisbf-2 is down, and the failures are on aisbf-1 and aisbf-3. That is true. With aisbf-3 down too, one failing node would prove nothing.
+ * aisbf-2 is down, and the failures are on aisbf-1 and aisbf-3: true. With aisbf-3 down too it is false, because the failures of aisbf-1
+ * may be its own. A single working node suffices only if the run probed no other.
  */
 export function areOnEveryWorkingNode(view: RunView, failures: readonly JudgedCase[]): boolean {
   const nodes = probedNodesOf(view);
@@ -100,7 +101,7 @@ export function areOnEveryWorkingNode(view: RunView, failures: readonly JudgedCa
 export const areSpecificToNode = (view: RunView, failures: readonly JudgedCase[]): boolean =>
   probedNodesOf(view).length > 1 && areNodeSpecificFailures(view, failures);
 
-/** True if the test cases reached more than one provider. Only test cases with exactly one possible provider count. */
+/** True if the test cases reached more than one provider. A route that may choose among several proves nothing, and is ignored. */
 export function spanSeveralProviders(cases: readonly JudgedCase[]): boolean {
   const certainProviders = cases.map(providersOf).filter((providers) => providers.length === 1);
   return unique(certainProviders.flat()).length > 1;

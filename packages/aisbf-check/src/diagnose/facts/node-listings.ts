@@ -18,23 +18,26 @@ export interface ConfigItem {
   readonly id: string;
 }
 
-/** The configuration that one node showed in its responses. If the node did not serve a listing, that listing is empty here. */
+/** Whether a rotation or an autoselect has members. */
+type RouteState = 'usable' | 'empty' | 'unknown';
+
+/** The configuration that one node showed in its responses. */
 export interface NodeListings {
   readonly node: string;
   /** The ids that the node lists at `GET /`. Undefined if the node did not serve that page. */
   readonly ids: Readonly<Record<ConfigItem['kind'], readonly string[]>> | undefined;
-  /** The members of each rotation, from `GET /api/rotations`. */
+  /** The members of each rotation, from `GET /api/rotations`. It is empty if the node did not serve that page. */
   readonly rotations: ReturnType<Contract['rotationsOf']>;
-  /** The rotations of each autoselect, from `GET /api/autoselect`. */
+  /** The rotations of each autoselect, from `GET /api/autoselect`. It is empty if the node did not serve that page. */
   readonly autoselects: ReturnType<Contract['autoselectsOf']>;
-  /** Maps the {@link itemName} of each rotation and autoselect to whether it lacks members. The value is undefined if that is unknown. */
-  readonly isEmpty: ReadonlyMap<string, boolean | undefined>;
+  /** The state of each of those rotations and autoselects, by its {@link itemName}. */
+  readonly routeStates: ReadonlyMap<string, RouteState>;
 }
 
 export const itemName = ({ kind, id }: ConfigItem): string => `${kind} ${id}`;
 
 /**
- * Returns the item that each route of the cluster file calls. Routes to a user's own items are left out, because those are in MySQL.
+ * Returns the item that each route of the cluster file calls. A user's own items, which are in MySQL, have other kinds and are left out.
  *
  * @example
  * A route with `model: rotation/support` calls `{ kind: 'rotation', id: 'support' }`.
@@ -67,54 +70,40 @@ function listingsOfNode(view: RunView, node: string): NodeListings {
   const rotations = contract.rotationsOf(rotationsJson);
   const autoselects = contract.autoselectsOf(jsonFrom(view, node, contract.endpoints.autoselects.path));
 
-  const isEmptyByRotation = emptinessOfRotations(view, node, rotations);
-  const isEmptyByAutoselect = emptinessOfAutoselects(autoselects, isEmptyByRotation, { areRotationsKnown: rotationsJson !== undefined });
-  const isEmpty = new Map<string, boolean | undefined>();
-  for (const [id, value] of isEmptyByRotation) isEmpty.set(itemName({ kind: 'rotation', id }), value);
-  for (const [id, value] of isEmptyByAutoselect) isEmpty.set(itemName({ kind: 'autoselect', id }), value);
-  return { node, ids, rotations, autoselects, isEmpty };
-}
-
-/** Maps each id to whether that item lacks members. The value is undefined if that is unknown. */
-type Emptiness = ReadonlyMap<string, boolean | undefined>;
-
-function emptinessOfRotations(view: RunView, node: string, rotations: NodeListings['rotations']): Emptiness {
   const withoutListedMembers = rotationsListedEmpty(rotations);
-  const isEmpty = (id: string): boolean | undefined => (withoutListedMembers.includes(id) ? isReallyEmpty(view, node, id) : false);
-  return new Map([...rotations.keys()].map((id) => [id, isEmpty(id)]));
+  const rotationStates = new Map<string, RouteState>();
+  for (const id of rotations.keys()) {
+    rotationStates.set(id, withoutListedMembers.includes(id) ? stateOfRotationListedEmpty(view, node, id) : 'usable');
+  }
+
+  // An autoselect is empty if all its rotations are. It is unknown if that depends on an unknown rotation, or on the missing listing.
+  const rotationsThatAre = (...states: readonly RouteState[]): readonly string[] =>
+    [...rotationStates].filter(([, state]) => states.includes(state)).map(([id]) => id);
+  const surelyEmpty = emptyAutoselects(autoselects, rotationsThatAre('empty'));
+  const possiblyEmpty = emptyAutoselects(autoselects, rotationsThatAre('empty', 'unknown'));
+  const stateOfAutoselect = (id: string): RouteState => {
+    if (surelyEmpty.includes(id)) return 'empty';
+    return possiblyEmpty.includes(id) || rotationsJson === undefined ? 'unknown' : 'usable';
+  };
+
+  const routeStates = new Map<string, RouteState>();
+  for (const [id, state] of rotationStates) routeStates.set(itemName({ kind: 'rotation', id }), state);
+  for (const id of autoselects.keys()) routeStates.set(itemName({ kind: 'autoselect', id }), stateOfAutoselect(id));
+  return { node, ids, rotations, autoselects, routeStates };
 }
 
 /**
  * Decides whether a rotation that is listed without members really has none: the listing omits members that name no model.
- * The rotation's own configuration decides. If the run did not read that, the chats over the rotation do. Undefined means unknown.
+ * The rotation's own configuration decides. If the run did not read that, the chats over the rotation do.
  */
-function isReallyEmpty(view: RunView, node: string, rotation: string): boolean | undefined {
-  const byConfiguration = hasNoProviders(jsonFrom(view, node, rotationPath(rotation)));
-  if (byConfiguration !== undefined) return byConfiguration;
+function stateOfRotationListedEmpty(view: RunView, node: string, rotation: string): RouteState {
+  const isConfiguredEmpty = hasNoProviders(jsonFrom(view, node, rotationPath(rotation)));
+  if (isConfiguredEmpty !== undefined) return isConfiguredEmpty ? 'empty' : 'usable';
   const callers = declaredItems(view).filter(({ item }) => item.kind === 'rotation' && item.id === rotation);
   const routes = callers.map(({ route }) => route);
   const chats = directChatsOn(view, node).filter((chat) => routes.includes(chat.cell.route ?? ''));
-  if (chats.some(isPassedCase)) return false;
-  return chats.some((chat) => failedWith(chat, 'all-providers-failed')) ? true : undefined;
-}
-
-/** An autoselect is empty if all its rotations are. If that depends on a rotation whose state is unknown, its own state is unknown too. */
-function emptinessOfAutoselects(
-  autoselects: NodeListings['autoselects'],
-  isEmptyByRotation: Emptiness,
-  { areRotationsKnown }: { readonly areRotationsKnown: boolean },
-): Emptiness {
-  const rotationIds = [...isEmptyByRotation.keys()];
-  const surelyEmptyRotations = rotationIds.filter((id) => isEmptyByRotation.get(id) === true);
-  const possiblyEmptyRotations = rotationIds.filter((id) => isEmptyByRotation.get(id) !== false);
-  const surelyEmpty = emptyAutoselects(autoselects, surelyEmptyRotations);
-  const possiblyEmpty = emptyAutoselects(autoselects, possiblyEmptyRotations);
-  const isEmpty = (id: string): boolean | undefined => {
-    if (surelyEmpty.includes(id)) return true;
-    const isUnknown = possiblyEmpty.includes(id) || !areRotationsKnown;
-    return isUnknown ? undefined : false;
-  };
-  return new Map([...autoselects.keys()].map((id) => [id, isEmpty(id)]));
+  if (chats.some(isPassedCase)) return 'usable';
+  return chats.some((chat) => failedWith(chat, 'all-providers-failed')) ? 'empty' : 'unknown';
 }
 
 /**
@@ -126,8 +115,8 @@ function emptinessOfAutoselects(
  * - `unknown`: the node did not serve `GET /`
  */
 export function itemStateIn(listings: NodeListings, item: ConfigItem): 'usable' | 'listed' | 'empty' | 'missing' | 'unknown' {
-  const isEmpty = listings.isEmpty.get(itemName(item));
-  if (isEmpty !== undefined) return isEmpty ? 'empty' : 'usable';
+  const routeState = listings.routeStates.get(itemName(item));
+  if (routeState === 'usable' || routeState === 'empty') return routeState;
   if (listings.ids === undefined) return 'unknown';
   if (!listings.ids[item.kind].includes(item.id)) return 'missing';
   return item.kind === 'provider' ? 'usable' : 'listed';

@@ -29,10 +29,11 @@ export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean 
 
 /**
  * Returns the pattern of the failures on the test case's node, such as `always`, `outages` or `stopped` (it worked, and then failed to the end).
+ * The pattern covers all requests that reached the node, through the balancer too. But their successes must not hide that the node has
+ * stopped at its own address, so that is tested first. The result is undefined if no request failed.
  *
  * @example
- * aisbf-3 refuses every connection to its own address from the middle of the run on. Its pattern is `stopped`, even if the balancer still
- * reaches it.
+ * aisbf-3 refuses every connection to its own address from the middle of the run on, while the balancer still reaches it: `stopped`.
  */
 export function nodePatternOf(view: RunView, testCase: JudgedCase): PatternName | undefined {
   if (isOnOneOf(nodesStoppedAtOwnAddress(view), testCase)) return 'stopped';

@@ -18,7 +18,10 @@ import { nodesFailingEveryChat } from './nodes-failing-chats.js';
 
 const nodesOf = (cases: readonly JudgedCase[]): ReadonlySet<string> => new Set(cases.flatMap(({ cell }) => cell.node ?? []));
 
-/** True if the test case shows whether a node responds. A TLS test case counts only if it found a bad certificate, which prevents responses. */
+/**
+ * True if the test case shows whether a node responds to requests. The check `tls` only opens a connection, so its test cases count only
+ * if they found a bad certificate, which prevents responses.
+ */
 export const showsWhetherNodeResponds = (testCase: JudgedCase): boolean =>
   !isOfCheck(testCase, 'tls') || failedWith(testCase, 'certificate-expired', 'certificate-wrong-name', 'certificate-untrusted');
 
@@ -45,11 +48,11 @@ export const brokenNodes = memoizePerObject(
   (view: RunView): ReadonlySet<string> => new Set([...unreachableNodes(view), ...nodesFailingEveryChat(view)]),
 );
 
-/** True if the node accepted the connection and the request, but did not respond in time. */
+/** True if the node accepted the request, but did not respond in time. `class` says why a response is missing, such as `reset`. */
 export const timedOut = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'no-answer') && isTimeout(dataString(testCase, 'class') ?? '');
 
-/** True if one of these test cases opened new connections to its node, and passed. */
+/** True if these test cases include a passed test of new connections to a node. */
 export const acceptsConnections = (cases: readonly JudgedCase[]): boolean =>
   cases.some((testCase) => testCase.cell.part === 'connections' && isPassedCase(testCase));
 
@@ -63,13 +66,16 @@ export const nodesWithoutAuth = memoizePerObject(
   (view: RunView): ReadonlySet<string> => nodesOf([...acceptedWithoutValidToken(view), ...confirmedReportsOfDisabledAuth(view)]),
 );
 
+/** The code `let-in` means that a node served a caller that it should have rejected. */
 const wasWronglyAccepted = (testCase: JudgedCase): boolean => failedWith(testCase, 'let-in');
 
+/** `evidence` has the key of each request, which begins with its method and path. */
 const requestsHealth = ({ verdict }: JudgedCase): boolean => verdict.evidence.some((key) => key.startsWith('GET /health '));
 
 /** Returns the test cases in which a node served a request that had no token, or a wrong one. */
 function acceptedWithoutValidToken(view: RunView): readonly JudgedCase[] {
   const authCases = [...casesOfCheck(view, 'identities'), ...casesOfCheck(view, 'auth-matrix')];
+  // An identity is a declared caller with a token. The test cases that name none include those that send no token or a made-up one.
   const withoutValidToken = authCases.filter(({ cell }) => cell.identity === undefined);
   // A proxy or a patch may leave `/health` open while everything else needs a token, so it counts only if nothing else was tested.
   const onOtherPaths = withoutValidToken.filter((testCase) => !requestsHealth(testCase));
@@ -79,7 +85,8 @@ function acceptedWithoutValidToken(view: RunView): readonly JudgedCase[] {
 
 /**
  * Returns the test cases in which a node says that its authentication is off, if that node also accepted a caller that it should reject.
- * This second proof is needed because requests without a valid token are sent last, so a run may lack them.
+ * That caller may have a valid token, such as a user on an admin's path. This second way to find such nodes is needed because requests
+ * without a valid token are sent last, so a run may lack them.
  */
 function confirmedReportsOfDisabledAuth(view: RunView): readonly JudgedCase[] {
   const reports = tokenAcceptanceCases(view).filter((testCase) => dataString(testCase, 'refusal') === 'authentication-off');
@@ -104,7 +111,7 @@ export const acceptedIdentities = memoizePerObject((view: RunView): ReadonlySet<
  * Finds the nodes that do not use the shared MySQL database: they miss a row or a token that it holds, or write no usage rows to it.
  *
  * @example
- * aisbf-2 has fallen back to SQLite, and rejects a user's token that MySQL holds as unknown. The result is aisbf-2.
+ * MySQL holds the token of alice, but aisbf-2 has fallen back to SQLite and does not know it. The result is aisbf-2.
  */
 export const nodesOnOtherDatabase = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const cases = casesOfCheck(view, 'shared-database');

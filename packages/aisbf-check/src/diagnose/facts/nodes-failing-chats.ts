@@ -44,9 +44,8 @@ function failsEveryChat(view: RunView, node: string): boolean {
   return controlChatsBlameNode(view, node) || routeChatsBlameNode(view, routeChats);
 }
 
-/** `failingProviders` counts the providers that fail on the node and work on another node. */
-const rulesOutProviders = (failingProviders: number, areAllInternalErrors: boolean): boolean =>
-  failingProviders >= (areAllInternalErrors ? 1 : 2);
+const rulesOutProviders = (providersWorkingElsewhere: number, areAllInternalErrors: boolean): boolean =>
+  providersWorkingElsewhere >= (areAllInternalErrors ? 1 : 2);
 
 /** Decides from the test cases of the routes that the user declared. */
 function routeChatsBlameNode(view: RunView, routeChats: readonly JudgedCase[]): boolean {
@@ -63,8 +62,8 @@ export function countProviders(chats: readonly JudgedCase[]): number {
 }
 
 /**
- * Decides from the control chats, which call one provider directly. They have no test cases. If they fail, the run does not send the
- * chats of the declared routes to that node, so they may be the only evidence.
+ * Decides from the control chats: the recorded chats that call one provider, with no other to fall back on. The run sends some before the
+ * chats of the declared routes, and skips the latter if they fail. They may thus be the only evidence, although they have no test case.
  */
 function controlChatsBlameNode(view: RunView, node: string): boolean {
   if (chatsSentTo(view, node).some(hasCompleted)) return false;
@@ -74,22 +73,21 @@ function controlChatsBlameNode(view: RunView, node: string): boolean {
   return rulesOutProviders(providers.size, areAllInternalErrors);
 }
 
-/** Returns the chats that failed on this node, and that called one provider directly which completed a chat on some node. */
+/** Returns the control chats that failed on this node, although their provider completed a chat on some node. */
 export function failedControlChats(view: RunView, node: string): readonly Exchange[] {
-  // If test cases on this node got no response either, they describe that problem better, so chats without a response are left to them.
   const casesGotNoResponse = directCasesOn(view, node).some((testCase) => failedWith(testCase, 'no-answer'));
-  const hasFailed = (chat: Exchange): boolean => {
-    if (chat.lost === undefined) return hasBrokenResponse(chat);
-    // The error `observer` means that the machine that runs this tool failed to send the request.
-    return !casesGotNoResponse && chat.lost !== 'observer';
+  const countsAsFailure = ({ lost: connectionError, reading }: Exchange): boolean => {
+    if (connectionError === undefined) {
+      // Here, unlike among the test cases of routes, a response that a proxy in front of the node wrote does not count, whatever its code.
+      return !reading.isFromGateway && BROKEN_CHAT_CODES.some((code) => code === reading.meaning.code);
+    }
+    // The machine that runs this tool failed to send the request.
+    if (connectionError === 'observer') return false;
+    // If test cases on this node got no response either, they describe that problem better, so it is left to them.
+    return !casesGotNoResponse;
   };
-  const failures = chatsSentTo(view, node).filter(hasFailed);
+  const failures = chatsSentTo(view, node).filter(countsAsFailure);
   return failures.filter(({ request }) => workingProviders(view).has(request.factors.provider ?? ''));
-}
-
-function hasBrokenResponse({ reading }: Exchange): boolean {
-  if (reading.isFromGateway) return false;
-  return BROKEN_CHAT_CODES.some((code) => code === reading.meaning.code);
 }
 
 const hasCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';

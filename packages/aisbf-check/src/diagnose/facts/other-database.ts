@@ -13,10 +13,11 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { hasNode, isUnknownToken, isUserCase } from './case-kinds.js';
 import { isBlockedByOtherFailure } from './consequences.js';
-import { nodesOnOtherDatabase, nodesWithAuthSignal } from './node-states.js';
+import { isOnTokenCheckingNode } from './node-of-case.js';
+import { nodesOnOtherDatabase } from './node-states.js';
 
-// Users and their tokens are rows in the shared MySQL database. A node that uses another database, such as a local SQLite file, does not
-// know them. Global tokens are in the node's own files, and keep working.
+// Users and their tokens are rows in the shared MySQL database. A node may use another database: a local SQLite file, which does not have
+// them, or a read-only replica. Global tokens are in the node's own files, and keep working.
 
 /** These checks compare a node with the shared database, or change that database and wait for the node to follow. */
 const SHARED_DATABASE_CHECKS: readonly CheckId[] = ['shared-database', 'migration-level', 'revocation', 'config-convergence'];
@@ -34,7 +35,7 @@ export function isEffectOfOtherDatabase(view: RunView, testCase: JudgedCase): bo
   return isSentAsUser(view, testCase) && isBlockedByOtherFailure(testCase);
 }
 
-/** True if a node rejected a user's token because it does not know it. Some results record the `kind` of token themselves. */
+/** True if a node rejected a user's token because it does not know it. Some results record in `kind` that the token is a user's. */
 export function isUserTokenUnknown(view: RunView, testCase: JudgedCase): boolean {
   if (!isUnknownToken(testCase)) return false;
   return isSentAsUser(view, testCase) || dataString(testCase, 'kind') === 'user';
@@ -42,10 +43,12 @@ export function isUserTokenUnknown(view: RunView, testCase: JudgedCase): boolean
 
 function isSentAsUser(view: RunView, testCase: JudgedCase): boolean {
   const { identity, part } = testCase.cell;
-  if (identity !== undefined || !isOfCheck(testCase, 'consistency')) return isUser(view, identity);
-  // A test case of the check `consistency` has no identity. It names an entry of the cluster file in `part`, whose `as` is the caller.
-  const entry = view.ctx.cluster.consistency.find(({ id }) => id === part);
-  return isUser(view, entry?.as);
+  if (identity === undefined && isOfCheck(testCase, 'consistency')) {
+    // Such a test case has the id of an entry of the cluster file in `part`. The entry names its caller in `as`.
+    const entry = view.ctx.cluster.consistency.find(({ id }) => id === part);
+    return isUser(view, entry?.as);
+  }
+  return isUser(view, identity);
 }
 
 /** True if the test case is inconclusive because it needed a chat, and the node rejected that chat's token. */
@@ -63,13 +66,12 @@ function isFailedOrBlockedLogin(testCase: JudgedCase): boolean {
  * database. One user may just have a wrong token, so at least 2 are needed. The set is empty otherwise.
  *
  * @example
- * All 3 nodes reject the tokens of both alice and admin as unknown, and the run had no access to MySQL. The 6 test cases are returned.
+ * All 3 nodes reject the tokens of the users alice and bob as unknown, and the run had no access to MySQL. The 6 test cases are returned.
  */
 export const probesIfAllUsersUnknown = memoizePerObject((view: RunView): ReadonlySet<JudgedCase> => {
   if (isDatabaseOfNodesKnown(view)) return new Set();
-  const tokenCheckingNodes = new Set(nodesWithAuthSignal(view));
   const userTokenCases = tokenAcceptanceCases(view).filter((testCase) => isUserCase(view, testCase));
-  const cases = userTokenCases.filter(({ cell }) => tokenCheckingNodes.has(cell.node ?? ''));
+  const cases = userTokenCases.filter((testCase) => isOnTokenCheckingNode(view, testCase));
   const hasSeveralUsers = new Set(cases.map(({ cell }) => cell.identity)).size > 1;
   return new Set(hasSeveralUsers && cases.every(isUnknownToken) ? cases : []);
 });

@@ -8,15 +8,15 @@ import { chatsOf, isProviderError, nodeOfChat, reachableProvidersOf } from './ch
 import { isCompleted } from './provider-calls.js';
 import { neverCompletes } from './responding-providers.js';
 
-// After 2 failed calls to a provider on one node, AISBF stops calling that provider on all nodes for a while: a cooldown. That also hits
-// real applications, so the report must say if this run's own chats started one.
+// After 2 failed chats with a provider on one node, AISBF stops calling that provider on all nodes for a while: a cooldown. That also hits
+// real applications, so the report must say if this run's own chats started one. A chat calls its provider directly, or calls a rotation,
+// which fails over from one provider to the next. Times are in milliseconds since the run began; a chat lasts from `fromMs` to `toMs`.
 
 /** A cooldown that a chat of this run started. */
 export interface OwnCooldown {
   readonly provider: string;
   /** The node of that chat. It is undefined if the chat went through a balancer that did not name the node. */
   readonly node: string | undefined;
-  /** In milliseconds since the run began. */
   readonly fromMs: number;
   readonly endMs: number;
   /** False if no node said how long it lasts, so that `endMs` assumes the default. */
@@ -40,6 +40,7 @@ function cooldownOf(view: RunView, provider: string): OwnCooldown | undefined {
   const chats = chatsOf(view).filter((chat) => reachableProvidersOf(chat).includes(provider));
   const start = chatThatStartedCooldown(view, provider, chats);
   if (start === undefined) return undefined;
+  // Several responses may state the end. The first is taken.
   const [statedEndMs] = chats.flatMap((chat) => statedEndMsIn(provider, chat) ?? []);
   const endMs = statedEndMs ?? start.toMs + 1000 * DEFAULT_COOLDOWN_SECONDS;
   return { provider, node: nodeOfChat(start), fromMs: start.fromMs, endMs, isEndStated: statedEndMs !== undefined };
@@ -56,6 +57,7 @@ function chatThatStartedCooldown(view: RunView, provider: string, chats: readonl
 
 /** Returns the first failed call that is known to start a cooldown: it is the second on its node, or its response announces the cooldown. */
 function certainStart(view: RunView, provider: string, chats: readonly Exchange[]): Exchange | undefined {
+  // A call that a failover hid can be the second failure. The first must be visible in a response.
   const failures = chats.filter((chat) => isFailureAt(provider, chat));
   const failovers = chats.filter((chat) => isCertainFailoverFrom(view, provider, chat));
   // A node counts no failures against a provider that a user has configured.
@@ -69,19 +71,23 @@ function certainStart(view: RunView, provider: string, chats: readonly Exchange[
   return firstToEnd([...failures, ...failovers].filter(startsCooldown));
 }
 
-/** A node has refused the provider, so there is a cooldown. Returns the chat before that refusal that most likely started it, if any did. */
+/**
+ * A node has refused the provider, so there is a cooldown, but no chat is known to have started it. Returns the most likely of the earlier
+ * chats, or undefined if the cooldown is probably not the run's own.
+ */
 function likelyStart(provider: string, earlierChats: readonly Exchange[], refusal: Exchange): Exchange | undefined {
   const firstFailure = firstToEnd(earlierChats.filter((chat) => isFailureAt(provider, chat)));
   if (firstFailure !== undefined) return firstFailure;
 
-  // No chat shows a failure, but the chat of a user's spec may hide one behind a failover. That counts only if the provider had worked
-  // earlier in the run. Otherwise the failover may be the effect of a cooldown that an application started.
+  // No chat shows a failure, but a `step` of a test that the user wrote may hide one behind a failover. That counts only if the provider
+  // had worked earlier in the run. Otherwise the failover may be the effect of a cooldown that an application started.
   const firstSuccess = firstToEnd(earlierChats.filter((chat) => callsDirectly(provider, chat) && isCompleted(chat)));
   if (firstSuccess === undefined) return undefined;
-  const specChats = earlierChats.filter(({ request }) => request.step !== undefined);
-  const candidates = specChats.filter((chat) => mayBeFailoverFrom(provider, chat) && endsBefore(firstSuccess, chat));
-  const lastOnRefusingNode = candidates.findLast((chat) => nodeOfChat(chat) === nodeOfChat(refusal));
-  return lastOnRefusingNode ?? firstToEnd(candidates);
+  const chatsOfSteps = earlierChats.filter(({ request }) => request.step !== undefined);
+  const failovers = chatsOfSteps.filter((chat) => mayBeFailoverFrom(provider, chat) && endsBefore(firstSuccess, chat));
+  // The choice among them is a guess: the last on the node that refused, or else the earliest on any node.
+  const lastOnRefusingNode = failovers.findLast((chat) => nodeOfChat(chat) === nodeOfChat(refusal));
+  return lastOnRefusingNode ?? firstToEnd(failovers);
 }
 
 const firstToEnd = (chats: readonly Exchange[]): Exchange | undefined => minBy(chats, ({ toMs }) => toMs);
@@ -103,7 +109,7 @@ function isFailureAt(provider: string, chat: Exchange): boolean {
   // The error of a rotation lists the providers against which the node has counted failures.
   if (countedProviders.includes(provider)) return true;
   if (!callsDirectly(provider, chat) || isCooldownRefusalOf(provider, chat)) return false;
-  // A node takes a completion without text for a success.
+  // A completion without text (`isEmpty`) is the provider's error too, but the node takes it for a success.
   return isProviderError(chat) && !isEmpty;
 }
 
@@ -116,8 +122,9 @@ function mayBeFailoverFrom(provider: string, chat: Exchange): boolean {
 /** True if the route prefers this provider, which completes no chat. The node must then have tried it first, and failed over. */
 function isCertainFailoverFrom(view: RunView, provider: string, chat: Exchange): boolean {
   if (!mayBeFailoverFrom(provider, chat) || !neverCompletes(view, provider)) return false;
-  const triedFirst = passedOverMembers(view, chat, (member) => member.provider !== provider);
-  return triedFirst.some((member) => member.provider === provider);
+  // Another provider must have responded. The node passed over the members of the route that have a higher weight than that one.
+  const passedOver = passedOverMembers(view, chat, (member) => member.provider !== provider);
+  return passedOver.some((member) => member.provider === provider);
 }
 
 /** Matches the remaining seconds in `for another 299s` and in `Rate limited (cooldown: 299s remaining, failures: 5)`. */

@@ -28,8 +28,11 @@ export function areNodeSpecificFailures(view: RunView, failures: readonly Judged
   const providersHang = failures.length > 0 && failures.every((failure) => providerTimesOutElsewhereToo(view, failure));
   if (providersHang) return false;
   const failedChats = failures.filter(isChat);
-  if (failedChats.length === 0) return true;
-  if (mayFailOnOtherNodesToo(view, failedChats)) return false;
+  // Callers pass failures of one kind on one node, so the first chat can stand for all.
+  const [sample] = failedChats;
+  const involvesNoProvider = sample === undefined;
+  if (involvesNoProvider) return true;
+  if (!areOtherNodesUnaffected(view, failedChats, sample)) return false;
 
   // The chats fail only on this node. If they are just those of one provider among several, that provider may still be the cause.
   const alsoFailsWithoutProvider = failures.length > failedChats.length;
@@ -47,37 +50,42 @@ function providerTimesOutElsewhereToo(view: RunView, failure: JudgedCase): boole
   return chatsOnOtherNodes.some((chat) => failsWithSameCode(chat, failure) && sharesProvider(chat));
 }
 
-/** True if another node fails these chats in the same way, or if the run cannot rule that out. The first chat stands for the kind of failure. */
-function mayFailOnOtherNodesToo(view: RunView, failedChats: readonly JudgedCase[]): boolean {
-  const [example] = failedChats;
-  if (example === undefined) return false;
-  const otherNodes = probedNodesOf(view).filter((node) => node !== example.cell.node && !brokenNodes(view).has(node));
-  // A node that fails in this way for every kind of request is useless for the comparison.
-  const comparableNodes = new Set(otherNodes.filter((node) => !failsRegardlessOfRequest(view, node, example)));
+/**
+ * Decides whether the other nodes are free of the failure that these chats have on one node. `sample` is one of the chats.
+ *
+ * @example
+ * A chat gets no response on aisbf-3. aisbf-2 also loses requests for `/health`, so its chats prove nothing. The result is true only if
+ * the chat passes on aisbf-1. If no other node lost such requests, it would be enough that none fails the chat in the same way.
+ */
+function areOtherNodesUnaffected(view: RunView, failedChats: readonly JudgedCase[], sample: JudgedCase): boolean {
+  // A broken node never responds or completes no chat. It has a fault of its own, and is treated as absent.
+  const peers = probedNodesOf(view).filter((node) => node !== sample.cell.node && !brokenNodes(view).has(node));
+  const comparablePeers = peers.filter((node) => !failsRegardlessOfRequest(view, node, sample));
   const sameChats = failedChats.flatMap((chat) => sameChatOnEachNode(view, chat));
-  const comparableChats = sameChats.filter(({ cell }) => comparableNodes.has(cell.node ?? ''));
-  if (comparableChats.some((chat) => failsWithSameCode(chat, example))) return true;
-  // If some nodes were left out, the failure may be cluster-wide. Only a chat that passes on a comparable node disproves that.
-  const someNodeWasLeftOut = comparableNodes.size < otherNodes.length;
-  return someNodeWasLeftOut && !comparableChats.some(isPassedCase);
+  const chatsOnComparablePeers = sameChats.filter(({ cell }) => comparablePeers.includes(cell.node ?? ''));
+  if (chatsOnComparablePeers.some((chat) => failsWithSameCode(chat, sample))) return false;
+  if (comparablePeers.length === peers.length) return true;
+  // Some peer has the same symptom whatever the request is, so it may be cluster-wide. Only a chat that passes disproves that.
+  return chatsOnComparablePeers.some(isPassedCase);
 }
 
 /**
- * True if the node fails in the same way as `example` whatever the request is, so that no provider can be the cause.
+ * True if the node has the same kind of failure as `sample` for a reason that no provider can cause.
  *
  * @example
- * The example is a chat that got no response. If `/health` on this node got no response either, the result is true.
+ * The sample is a chat that got no response. If `/health` on this node got no response either, the result is true.
  */
-export function failsRegardlessOfRequest(view: RunView, node: string, example: JudgedCase): boolean {
+export function failsRegardlessOfRequest(view: RunView, node: string, sample: JudgedCase): boolean {
   const nodeCases = directCasesOn(view, node);
-  if (isClientRateLimited(example)) return nodeCases.some(isClientRateLimited);
-  const sameFailures = nodeCases.filter((testCase) => failsWithSameCode(testCase, example));
+  // A client rate limit counts a caller's requests before they reach a route, so even a single such rejection involves no provider.
+  if (isClientRateLimited(sample)) return nodeCases.some(isClientRateLimited);
+  const sameFailures = nodeCases.filter((testCase) => failsWithSameCode(testCase, sample));
   if (sameFailures.length === 0) return false;
-  const failsWithoutProvider = !sameFailures.every(isChat);
+  const failsWithoutProvider = sameFailures.some((failure) => !isChat(failure));
   if (failsWithoutProvider) return true;
-  // Only chats fail. If they are too slow, the node is slow as a whole unless some chat on it met its latency limit.
+  // Only chats fail, which a provider can cause. The exception is slowness: if no chat meets its latency limit, the node as a whole is slow.
   const meetsSomeLatencyLimit = nodeCases.some((testCase) => isOfCheck(testCase, 'latency') && isPassedCase(testCase));
-  return failedWith(example, 'too-slow') && !meetsSomeLatencyLimit;
+  return failedWith(sample, 'too-slow') && !meetsSomeLatencyLimit;
 }
 
 /** True if the node or a proxy in front of it, as opposed to a provider, rate-limited the client. */

@@ -24,7 +24,7 @@ export const providerStatusOf = ({ reading }: Exchange): number => quotedStatusI
 function isDirectCall(call: ExchangeWithResponse): boolean {
   const { chat } = call.request;
   if (chat?.kind !== 'direct') return false;
-  return chat.stream === undefined || providerStatusOf(call) > 0;
+  return !chat.stream || providerStatusOf(call) > 0;
 }
 
 const callsByProvider = memoizePerObject((view: RunView) => {
@@ -33,7 +33,7 @@ const callsByProvider = memoizePerObject((view: RunView) => {
   return groupedBy(exchanges.filter(isDirectCall), (call) => call.request.factors.provider);
 });
 
-/** Returns the chats that were addressed to this provider, and got a response from a node that is not broken itself. */
+/** Returns the chats that were addressed to this provider, and got a response. A node that is to blame for all its chats is left out. */
 export const directCallsToProvider = (view: RunView, provider: string): readonly ExchangeWithResponse[] =>
   callsByProvider(view).get(provider) ?? [];
 
@@ -47,7 +47,6 @@ export function commonStatusOf(failures: readonly Exchange[]): number | undefine
   return status !== 0 && others.length === 0 ? status : undefined;
 }
 
-/** Retrying does not help with these errors. */
 const PERMANENT_CAUSES = ['quota', 'model', 'not-found', 'credentials', 'forbidden', 'bad-request', 'too-large', 'content-policy'] as const;
 
 /**

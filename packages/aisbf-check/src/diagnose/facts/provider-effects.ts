@@ -14,7 +14,7 @@ export function casesExplainedByProvider(view: RunView, provider: string, onlyOn
   return view.cells.filter((testCase) => {
     if (onlyOnNode !== undefined && wasServedByOtherNode(testCase, onlyOnNode)) return false;
     const providers = providersOf(testCase);
-    if (providers.length === 0) return isStoreCaseWithoutChat(testCase, onlyOnNode);
+    if (providers.length === 0) return isStoreCaseThatLostItsChat(testCase, onlyOnNode);
     return providers.includes(provider) && mayBeProvidersFault(testCase);
   });
 }
@@ -25,8 +25,9 @@ function wasServedByOtherNode(testCase: JudgedCase, node: string): boolean {
 }
 
 function mayBeProvidersFault(testCase: JudgedCase): boolean {
+  // A test case that did not fail counts only if a failure kept it from a result.
   if (!isFailedCase(testCase)) return isBlockedByOtherFailure(testCase) || neededChatFailed(testCase);
-  // `by: 'client'` means that the node limited the rate of this tool's requests.
+  // A provider can cause a rate limit, among other codes. But `by: 'client'` marks the node's own limit on this tool's requests.
   const hitClientRateLimit = dataString(testCase, 'by') === 'client';
   return isProviderCode(testCase.verdict.code) && !hitClientRateLimit;
 }
@@ -39,13 +40,13 @@ function neededChatFailed(testCase: JudgedCase): boolean {
 }
 
 /**
- * The checks of the cache and the database watch what a completed chat writes there, and their test cases may name no provider.
- * True if that chat failed, or was skipped so that the node would not pause the provider (a cooldown).
+ * The checks of the cache and the database watch what a completed chat writes there. True if that chat failed, or was skipped so that the
+ * node would not pause the provider (a cooldown). Such a test case may name no provider, so any failing provider is taken to explain it.
  */
-function isStoreCaseWithoutChat(testCase: JudgedCase, onlyOnNode: string | undefined): boolean {
+function isStoreCaseThatLostItsChat(testCase: JudgedCase, onlyOnNode: string | undefined): boolean {
   const chatWasSkipped = testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
-  if (!neededChatFailed(testCase) && !chatWasSkipped) return false;
+  const lostItsChat = chatWasSkipped || neededChatFailed(testCase);
   // The test cases of `prefix-isolation` belong to no node, so only a provider that fails on every node explains them.
-  if (isOfCheck(testCase, 'prefix-isolation')) return onlyOnNode === undefined;
-  return isOfCheck(testCase, 'shared-cache', 'shared-database');
+  if (isOfCheck(testCase, 'prefix-isolation')) return lostItsChat && onlyOnNode === undefined;
+  return lostItsChat && isOfCheck(testCase, 'shared-cache', 'shared-database');
 }

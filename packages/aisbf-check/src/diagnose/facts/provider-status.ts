@@ -8,12 +8,13 @@ export interface ProviderStatus {
   readonly failing: readonly string[];
   /** The nodes on which a chat with the provider completed. */
   readonly working: readonly string[];
-  /** The nodes that did not call the provider, because it was in cooldown or disabled. */
+  /** The nodes that did not call the provider, because it was in cooldown or disabled. They may be in the other lists too. */
   readonly cooling: readonly string[];
   /** The result code of each failed chat on the `failing` nodes. */
   readonly codes: readonly ProviderCode[];
 }
 
+/** The outcome of a control is `ok`, `cooldown`, or an object that describes a failure. */
 const failureCodeOf = ({ outcome }: Control): ProviderCode | undefined => (typeof outcome === 'object' ? outcome.code : undefined);
 
 const isFailure = (control: Control): boolean => failureCodeOf(control) !== undefined;
@@ -56,6 +57,7 @@ interface SeparatedControls {
  * In `reachability`, beta is `ok` on aisbf-1 and still times out on aisbf-3.
  */
 export function separateOverpriced(controls: readonly Control[]): SeparatedControls {
+  // A target is one provider on one node.
   const overpricedTargets = new Set(controls.filter(isOverpriced).map(targetKey));
   const failuresElsewhere = controls.filter((control) => isFailure(control) && !overpricedTargets.has(targetKey(control)));
   const providersFailingElsewhere = new Set(failuresElsewhere.map(({ provider }) => provider));

@@ -9,8 +9,9 @@ const MIN_REPEATS = 8;
 const isRejected = ({ reading }: ExchangeWithResponse): boolean => reading.refusal === 'unknown-token';
 
 /**
- * A node rejects users' tokens as unknown in only some requests. Decides whether the path determines which: a request that is rejected
- * once is rejected every time. That rules out one faulty worker process, because identical requests would then get different responses.
+ * When a node rejects users' tokens as unknown in only some requests, either the path or the worker process makes the difference.
+ * True if it is the path: each request that was rejected once was rejected every time, and one of them was repeated often enough.
+ * With one faulty worker process, identical requests would get different responses.
  *
  * @example
  * aisbf-3 rejects all 8 of alice's requests for one path, and accepts all for another: true. If it accepted 1 of the 8: false.

@@ -8,11 +8,11 @@ import { commonPermanentCause, isCompleted } from './provider-calls.js';
 // A chat over a rotation may be served by any of several providers, and the response often does not say by which. The direct chats of a
 // run, which each call one provider, show how each provider behaves. That narrows down who wrote a response.
 
-/** How one provider behaved in its direct chats. */
+/** How one provider behaved in its direct chats. It is undefined for a provider that got none. */
 interface ProviderBehaviour {
   /** The {@link errorKeyOf} of each error that it returned. */
   readonly errors: ReadonlySet<string>;
-  /** No chat completed, and that was not merely because nodes rejected the caller each time. */
+  /** No chat completed, although a node accepted the caller of at least one. */
   readonly neverCompletes: boolean;
   /** It completed unstreamed chats, and each of those completions names it. */
   readonly alwaysNamesItself: boolean;
@@ -44,7 +44,8 @@ export const neverCompletes = (view: RunView, provider: string): boolean =>
  * Returns those of the candidates that may have written the response to a chat. A provider that the response names is returned alone.
  *
  * @example
- * A rotation over alpha and beta returns a completion that names no provider. Every direct chat with alpha failed, so the result is beta.
+ * Every direct chat with alpha failed, and those with beta completed without naming it. A rotation over both returns a completion that
+ * names no provider, so the result is beta.
  * The same rotation returns "Error code: 401", as the direct chats with alpha did. The result is alpha.
  */
 export function possibleRespondersOf(view: RunView, chat: Exchange, candidates = reachableProvidersOf(chat)): readonly string[] {
@@ -53,7 +54,7 @@ export function possibleRespondersOf(view: RunView, chat: Exchange, candidates =
   const mayHaveWritten = isCompleted(chat) ? mayHaveWrittenCompletion : mayHaveWrittenError;
   const fitting = candidates.filter((provider) => mayHaveWritten(behaviourByProvider(view).get(provider), chat));
   if (fitting.length > 0) return fitting;
-  // The error of a failed rotation lists the providers against which the node has counted failures.
+  // No candidate fits. The error of a failed rotation may list the providers that the node saw fail. Otherwise it may have been any.
   return countedProviders ?? candidates;
 }
 
@@ -65,7 +66,7 @@ function mayHaveWrittenCompletion(behaviour: ProviderBehaviour | undefined, chat
   return !wouldBeNamed && !behaviour.neverCompletes;
 }
 
-/** The provider must have returned the same error to a direct chat. */
+/** Unlike a completion, an error needs positive evidence: the provider must have returned the same error to a direct chat. */
 function mayHaveWrittenError(behaviour: ProviderBehaviour | undefined, chat: Exchange): boolean {
   if (behaviour === undefined || !isProviderError(chat)) return false;
   return behaviour.errors.has(errorKeyOf(chat));
@@ -75,11 +76,12 @@ function mayHaveWrittenError(behaviour: ProviderBehaviour | undefined, chat: Exc
 const SETTING_ERRORS: readonly ReturnType<typeof commonPermanentCause>[] = ['model', 'not-found', 'credentials'];
 
 /**
- * Decides whether a wrong setting, which all these errors name, is ruled out as their cause. A wrong setting would fail every equal
- * chat, so it is ruled out if one of the `controls` (the chats to compare with) is equal and completed.
+ * Errors may all blame the same setting of a provider, such as its key. But a wrong setting would fail every equal chat. So it is ruled
+ * out if one of the `controls` (the chats to compare with) completed, and equals a chat that the provider itself rejected.
+ * The result is false for errors that blame no setting.
  *
  * @example
- * A chat with `beta/model` gets "Error code: 401", but another unstreamed chat with `beta/model` completes. The key of beta is not wrong.
+ * A chat with `beta/model` gets "Error code: 401", but the same chat completes at another time. The key of beta is not wrong: true.
  */
 export function isRuledOutByControl(view: RunView, errors: readonly Exchange[], controls = chatsOf(view)): boolean {
   if (!SETTING_ERRORS.includes(commonPermanentCause(errors))) return false;

@@ -1,12 +1,13 @@
 import { httpResponseOf, responseView } from '../../contracts/http-response.js';
-import { dataFieldIs, dataStrings, directChats, failedWith, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
+import { dataFieldIs, dataStrings, directChats, failsWith, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 
 // A rotation is a route with several providers, which fails over from one to the next. An autoselect chooses among rotations.
 // These functions decide how much a failing provider matters. `broken` always holds the providers that are known to fail.
+// They judge by `directChats`: the chats of every route that were sent to a node's own address, and not through the balancer.
 
-/** Returns the routes of the cluster file that call the provider directly, so that no other provider can take over. */
+/** Returns the routes of the cluster file that name the provider itself, so that no other provider can take over. */
 export function routesCallingDirectly({ ctx: { cluster, contract } }: RunView, provider: string): readonly string[] {
   const routes = cluster.routes.filter(({ model }) => {
     const target = contract.parseModel(model);
@@ -16,14 +17,17 @@ export function routesCallingDirectly({ ctx: { cluster, contract } }: RunView, p
   return routes.map(({ id }) => id);
 }
 
-/** Returns the providers that may write the response to a chat. A provider that only makes the choice for an autoselect is not one. */
+/**
+ * Returns the providers that may write the response to a chat. `providersOf` also has the provider that only makes the choice for an
+ * autoselect, so it is used only if the result records no `responders`.
+ */
 function respondersOf(chat: JudgedCase): readonly string[] {
   const responders = dataStrings(chat, 'responders');
   return responders.length > 0 ? responders : providersOf(chat);
 }
 
-const hasWorkingAlternative = (providers: readonly string[], failing: string, broken: ReadonlySet<string>): boolean =>
-  providers.some((provider) => provider !== failing && !broken.has(provider));
+const hasWorkingAlternative = (providers: readonly string[], provider: string, broken: ReadonlySet<string>): boolean =>
+  providers.some((other) => other !== provider && !broken.has(other));
 
 /**
  * Decides whether the routes of the cluster file keep working without the provider. Every route that may reach it must have another
@@ -51,7 +55,8 @@ export function routesWithoutProvider(view: RunView, broken: ReadonlySet<string>
 
 /**
  * Decides whether failover hides the provider's outage: it is in at least one rotation, each of its rotations has another working
- * provider, and no chat over them failed for lack of one. Rotations that no route of the cluster file calls count too.
+ * provider, and no chat over them failed for lack of one. Unlike {@link routesSurviveWithout}, this covers all rotations of the nodes,
+ * also those that no route of the cluster file calls.
  *
  * @example
  * Alpha is down. Its rotations are `support` (alpha, beta) and `batch` (alpha alone). It is not covered, because of `batch`.
@@ -60,6 +65,7 @@ export function isCoveredByRotations(view: RunView, provider: string, broken: Re
   const rotations = providersOfEachRotation(view).filter((providers) => providers.includes(provider));
   if (rotations.length === 0) return false;
   const chats = chatsWithFailover(view).filter((chat) => candidatesOf(chat).includes(provider));
+  const mayLackWorkingProvider = failsWith('all-providers-failed', 'upstream-failed', 'internal-error', 'gateway-error');
   if (chats.some(mayLackWorkingProvider)) return false;
   return rotations.every((providers) => hasWorkingAlternative(providers, provider, broken));
 }
@@ -67,11 +73,8 @@ export function isCoveredByRotations(view: RunView, provider: string, broken: Re
 const chatsWithFailover = (view: RunView): readonly JudgedCase[] =>
   directChats(view).filter((chat) => dataFieldIs(chat, 'kind', 'rotation', 'autoselect'));
 
-/** Returns the providers among which the route of a chat chooses. */
+/** Returns all providers that the rotation or autoselect of a chat may reach. */
 const candidatesOf = (chat: JudgedCase): readonly string[] => chat.factors.candidates ?? dataStrings(chat, 'candidates');
-
-const mayLackWorkingProvider = (chat: JudgedCase): boolean =>
-  failedWith(chat, 'all-providers-failed', 'upstream-failed', 'internal-error', 'gateway-error');
 
 /** Takes the rotations from the nodes' responses to `GET /api/rotations`, or else from the chats. A rotation may appear several times. */
 function providersOfEachRotation(view: RunView): readonly (readonly string[])[] {

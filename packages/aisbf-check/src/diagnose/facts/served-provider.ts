@@ -7,7 +7,8 @@ import type { JudgedCase } from '../../judge/run-view.js';
 const hasCompleted = (testCase: JudgedCase): boolean => dataString(testCase, 'meaning') === 'completed';
 
 /**
- * Returns the providers that can be relied on to name themselves: some completion names them, and none that is certainly theirs fails to.
+ * Returns the providers that can be relied on to name themselves: some completion names them, and so does every completion of a route that
+ * has no other provider.
  *
  * @example
  * The completions of alpha all name it. Beta is named once, but a direct chat with beta completes without a name. The result is alpha.
@@ -18,7 +19,6 @@ export function selfIdentifyingProviders(cases: readonly JudgedCase[]): Readonly
   for (const testCase of completions) {
     const [provider, ...alternatives] = providersOf(testCase);
     const isOnlyCandidate = provider !== undefined && alternatives.length === 0;
-    // Only this provider can have served the chat. If the completion has no name, the provider does not always identify itself.
     if (isOnlyCandidate && dataString(testCase, 'servedProvider') === undefined) selfIdentifying.delete(provider);
   }
   return selfIdentifying;

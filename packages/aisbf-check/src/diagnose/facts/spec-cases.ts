@@ -6,7 +6,7 @@ import { specOf } from '../../specs/spec-of.js';
 import { decisiveChat, isWrittenByNode } from './chats.js';
 
 // A spec is a test that the user wrote in YAML, with one or more steps. It has a test case for each node, or the balancer, on which it
-// begins. All those test cases belong to the check `specs`, and have the spec's name in `cell.part`.
+// begins. Such a test case has `specs` in `cell.check`, the spec's name in `cell.part`, and an id that begins with `specs/`.
 
 export const specOfCase = ({ ctx }: RunView, { cell }: JudgedCase): Spec | undefined => specOf(ctx.cluster, cell);
 
@@ -22,11 +22,12 @@ export const casesBySpec = memoizePerObject((view: RunView) => groupedBy(specCas
  */
 export const isCallOfSpec = ({ id, cell }: JudgedCase): boolean => cell.check !== SPECS_CHECK && id.startsWith(`${SPECS_CHECK}/`);
 
-/** True if a failed test case got an error or a late response, as opposed to a well-formed response with the wrong content. */
+/** For a failed test case only: true if it got an error or a late response, and false for a well-formed response with the wrong content. */
 export const hasError = (testCase: JudgedCase): boolean => !hasCode(testCase, 'unmet-expectation', 'differs');
 
 /** Returns the nodes on which the failed step ran. The list is empty for a store, and for a balancer that does not name the node. */
 export function nodesOfFailedStep(testCase: JudgedCase): readonly string[] {
+  // `failedOn` lists where the step failed: ids of nodes, or `balancer`.
   const chosenByBalancer = dataString(testCase, 'servedNode');
   const nodes = dataStrings(testCase, 'failedOn').map((target) => (target === 'balancer' ? chosenByBalancer : target));
   return nodes.filter((node) => node !== undefined);
@@ -49,7 +50,7 @@ export function mayBeCausedByNodes(testCase: JudgedCase, nodes: readonly string[
 export const isOnUnknownNode = (testCase: JudgedCase): boolean =>
   testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === undefined;
 
-/** True if the chat that decided the test case got a response that looks like a provider's, but that the node wrote itself. */
+/** True if the node wrote the deciding chat's response itself, although it looks like a provider's, as when it joins several completions. */
 export function isResponseWrittenByNode(view: RunView, testCase: JudgedCase): boolean {
   const chat = decisiveChat(view, testCase);
   return chat !== undefined && isWrittenByNode(chat);

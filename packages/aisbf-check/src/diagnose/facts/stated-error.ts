@@ -28,13 +28,13 @@ export function errorFieldsInText(text: string): ErrorFields {
   return { text, status: quotedStatusIn(text), codes, param: quotedField(text, 'param'), ...storeReplyIn(text) };
 }
 
-/** Extracts those fields from a response. */
+/** Extracts the same fields from a whole response. */
 export function errorFieldsOf(exchange: Exchange): ErrorFields {
   const { http, reading } = exchange;
   // Some providers send their error object with status 200, and the node passes it on unchanged.
   const errorInSuccess = http?.status === 200 ? providerErrorIn(responseView(http).json) : undefined;
   const fields = errorInSuccess ?? errorFieldsInText(errorTextOf(exchange));
-  // A gateway (the balancer or a proxy) chooses its status itself, so that status says something about the error.
+  // A gateway (the balancer or a proxy) quotes nobody, so its own status is the one to classify.
   return reading.isFromGateway ? { ...fields, status: reading.status } : fields;
 }
 
@@ -42,7 +42,7 @@ export function errorFieldsOf(exchange: Exchange): ErrorFields {
  * What a response says about the reason of a failure. It is a class of error, or else:
  * - `unknown`: it gives a reason that has no class
  * - `vague`: it gives none
- * - `no-error`: it is a page or a regular rejection of a node, which the finding interprets itself
+ * - `no-error`: it quotes no error, as with a page that has status 200, or a node's 403 for an unknown token
  */
 type Reason = QuotedErrorClass | 'unknown' | 'vague' | 'no-error';
 
@@ -70,7 +70,7 @@ function isVague({ reading: { meaning } }: Exchange, message: string): boolean {
 }
 
 function isErrorOfGateway({ http, reading: { status = 0 } }: Exchange): boolean {
-  // A node's response looks like a gateway's once it is cut off.
+  // A node's response that was cut off is mistaken for a gateway's, so it does not count.
   const isCutOff = http?.incomplete === true;
   return status >= 300 && !isCutOff;
 }
@@ -85,14 +85,14 @@ function isErrorReportedByNode({ reading: { status = 0, author, meaning } }: Exc
 
 /**
  * Returns the class that more than half of the errors have, together with those errors. Vague errors are not counted.
- * Returns undefined if no class has a majority.
+ * Returns undefined if no class has a majority. Responses of the kind `no-error` are counted, so they can prevent one, but are no class.
  *
  * @example
  * Of 5 errors, 3 say "Internal Server Error" and 2 say "Too many connections". The result is `connection-limit`, with those 2 errors.
  */
-export function majorityErrorClass<Error extends Exchange>(
-  errors: readonly Error[],
-): { readonly id: QuotedErrorClass | 'unknown'; readonly errors: readonly Error[] } | undefined {
+export function majorityErrorClass<Failure extends Exchange>(
+  errors: readonly Failure[],
+): { readonly id: QuotedErrorClass | 'unknown'; readonly errors: readonly Failure[] } | undefined {
   const reasons = errors.map(reasonOf);
   const countedReasons = reasons.filter((reason) => reason !== 'vague');
   const countOf = (wanted: Reason): number => countedReasons.filter((reason) => reason === wanted).length;

@@ -7,10 +7,11 @@ import { isOnNodesOrOnNone, isSlowOrTimedOut } from './store-effects.js';
 
 /**
  * Returns the test cases that were slow or got no response because nodes wait for a shared store (MySQL or Redis) that hangs.
+ * If every node is delayed, all delays count. Otherwise only those of chats do, and only on nodes that pass `/health`.
  *
  * @example
- * All 3 nodes serve some requests, but their chats time out, and so does `/health` on aisbf-2. All these timeouts are returned.
- * If aisbf-3 had no delay, only those of the chats on aisbf-1 would be.
+ * Chats time out on all 3 nodes, and `/health` also does once on aisbf-2. All these timeouts are returned.
+ * If aisbf-3 had no delay, aisbf-2 would be left out for failing `/health`, and only the chats on aisbf-1 would be returned.
  */
 export function casesDelayedByStore(view: RunView): readonly JudgedCase[] {
   // A gateway or the balancer reports an error when it gives up waiting for a node.
@@ -26,7 +27,7 @@ export function casesDelayedByStore(view: RunView): readonly JudgedCase[] {
   return delayed.filter((testCase) => isChat(testCase) && isOnNodesOrOnNone(healthy, testCase));
 }
 
-/** Returns the delayed test cases. If a chat is among them, it adds those that another failure or a hanging chat kept from a result. */
+/** Returns the delayed test cases. If a chat is among them, it adds the blocked ones: those that another failure kept from a result. */
 export function casesDelayedOrBlockedByStore(view: RunView): readonly JudgedCase[] {
   const delayed = casesDelayedByStore(view);
   if (!delayed.some(isChat)) return delayed;
@@ -35,7 +36,6 @@ export function casesDelayedOrBlockedByStore(view: RunView): readonly JudgedCase
   return [...delayed, ...blocked];
 }
 
-/** Returns the nodes that pass `/health`. */
 function healthyNodes(view: RunView): ReadonlySet<string | undefined> {
   const passedHealthCases = healthCases(view).filter(isPassedCase);
   return new Set(passedHealthCases.map(({ cell }) => cell.node));
@@ -43,7 +43,7 @@ function healthyNodes(view: RunView): ReadonlySet<string | undefined> {
 
 /**
  * Returns the nodes whose delays a hanging store can explain. If no node is healthy, the store may have silenced them all.
- * Otherwise a node that never responded has a problem of its own, and is left out.
+ * Otherwise a node that stopped responding altogether has a problem of its own, and is left out.
  */
 const nodesStoreMayAffect = memoizePerObject((view: RunView): ReadonlySet<string | undefined> => {
   if (healthyNodes(view).size === 0) return new Set(probedNodesOf(view));
@@ -52,6 +52,7 @@ const nodesStoreMayAffect = memoizePerObject((view: RunView): ReadonlySet<string
 });
 
 function casesStoreMayAffect(view: RunView): readonly JudgedCase[] {
+  // `slowSpecs` are the user's own tests that were too slow. The diagnosis keeps them apart from the other test cases.
   const { cells: cases, slowSpecs = [] } = view;
   return [...cases, ...slowSpecs].filter((testCase) => isOnNodesOrOnNone(nodesStoreMayAffect(view), testCase));
 }

@@ -25,6 +25,7 @@ export const isSlowOrTimedOut = (testCase: JudgedCase): boolean => timedOut(test
 
 const has5xxStatus = (testCase: JudgedCase): boolean => dataNumber(testCase, 'status') >= 500;
 
+/** The code `internal-error` is a node's own error. It counts with any status, because a stream reports it after status 200. */
 export function isServerError(testCase: JudgedCase): boolean {
   if (failedWith(testCase, 'internal-error')) return true;
   return failedWith(testCase, 'unexpected-status') && has5xxStatus(testCase);
@@ -37,6 +38,7 @@ export const failsOrHangs = (testCase: JudgedCase): boolean =>
 export const isOnNodesOrOnNone = (nodes: ReadonlySet<string | undefined>, { cell: { node } }: JudgedCase): boolean =>
   node === undefined || nodes.has(node);
 
+/** These checks test how the nodes use the database, whoever the caller is. */
 const DATABASE_CHECKS: readonly CheckId[] = [
   'shared-database',
   'revocation',
@@ -45,10 +47,10 @@ const DATABASE_CHECKS: readonly CheckId[] = [
   'dashboard-session',
 ];
 
-/** True if the node must read its database for this test case. */
 function needsDatabase(view: RunView, testCase: JudgedCase): boolean {
   if (isOfCheck(testCase, ...DATABASE_CHECKS)) return true;
   // A node finds only global tokens in its own file. It looks up any other token in the database, be it a user's or a wrong one.
+  // `part` names the test within its check. The tests with a made-up token have no identity, and names that begin with `wrong-token`.
   const { identity, part = '' } = testCase.cell;
   const sendsWrongToken = identity === undefined && part.startsWith('wrong-token');
   return isUser(view, identity) || sendsWrongToken;
@@ -77,6 +79,7 @@ export function effectsOfFailedDbLookups(view: RunView): readonly JudgedCase[] {
   return [
     ...lookups,
     ...view.cells.filter((testCase) => isBlockedByOtherFailure(testCase) || waitedForDatabase(testCase)),
+    // These had no working node to compare with, went through the balancer to an affected node, or needed its cache entry.
     ...casesWithoutPeerNodes(view),
     ...balancerReadsExplainedBy(view, affectedNodes),
     ...cacheReadsDependingOn(view, affectedNodes),
@@ -84,7 +87,10 @@ export function effectsOfFailedDbLookups(view: RunView): readonly JudgedCase[] {
   ];
 }
 
-/** Returns the failed and blocked test cases of users, if none passed. Without MySQL, only requests with a user's token get HTTP 500. */
+/**
+ * Without MySQL, a node cannot look up any user's token. So if no test case of a user passed, this returns those that got a node's error,
+ * an unexpected status or no response, and the blocked ones. Otherwise it returns none.
+ */
 export function userCasesIfNonePassed(view: RunView): readonly JudgedCase[] {
   // The part `row` reads a user's row directly from MySQL, so it is no evidence about the nodes.
   const userCases = view.cells.filter(({ cell }) => isUser(view, cell.identity) && cell.part !== 'row');
@@ -94,15 +100,15 @@ export function userCasesIfNonePassed(view: RunView): readonly JudgedCase[] {
   );
 }
 
-const failedWith5xx = (testCase: JudgedCase): boolean =>
-  failedWith(testCase, 'internal-error', 'unexpected-status') && has5xxStatus(testCase);
-
-/** True if the test case needs MySQL, and gets a 5xx status on every node that it ran on. */
+/**
+ * True if the test case gets a server error with a 5xx status on every node that it ran on, and depends on MySQL in any way: its check
+ * tests MySQL, one of its requests uses it, or its caller is a user.
+ */
 export function isErrorOfEveryNode(view: RunView, testCase: JudgedCase): boolean {
+  const failedWith5xx = (onNode: JudgedCase): boolean => isServerError(onNode) && has5xxStatus(onNode);
   if (testCase.cell.node === undefined || !failedWith5xx(testCase)) return false;
   const { byCheck, byToken } = neededStores(view, testCase);
-  const needsMysql = byCheck.includes('mysql') || byToken.includes('mysql');
-  if (!needsMysql) return false;
+  if (![...byCheck, ...byToken].includes('mysql')) return false;
   const idOnEachNode = probedNodesOf(view).map((node) => caseId({ ...testCase.cell, node }));
   return casesWithIds(view, idOnEachNode).every(failedWith5xx);
 }
@@ -121,6 +127,7 @@ export function unresponsiveStoreOf(testCase: JudgedCase): string | undefined {
   // The name of the failed setting, such as `mysql.url`, is more reliable than the check: a check of Redis may read MySQL first.
   const setting = dataString(testCase, 'setting');
   if (setting !== undefined) return setting.split('.')[0];
+  // The check `clock-skew` names the store whose clock it reads in `part`.
   const testsRedis = isOfCheck(testCase, ...REDIS_CHECKS) || testCase.cell.part === 'redis';
   return testsRedis ? 'redis' : 'mysql';
 }

@@ -20,10 +20,11 @@ import { requestSeriesOfComponent } from './failure-patterns.js';
 // This tool also connects to the two stores that the nodes share, MySQL and Redis. If that fails, the result records the store's `message`,
 // and the `setting` of the cluster file that holds the store's URL, such as `redis.url`.
 
+/** A result without a `setting` is taken to be about MySQL. */
 export const storeNameOf = (testCase: JudgedCase): 'Redis' | 'MySQL' =>
   dataString(testCase, 'setting')?.startsWith('redis') === true ? 'Redis' : 'MySQL';
 
-/** True if the store rejected the account from the cluster file, or denied it a permission. Any `classes` narrow down the error. */
+/** True if the store rejected the account from the cluster file, or denied it a permission. If `classes` are given, the error must be of one of them. */
 export function isAccessError(testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean {
   if (!hasCode(testCase, 'store-access')) return false;
   return classes.length === 0 || hasErrorClass(testCase, ...classes);
@@ -36,9 +37,11 @@ export const storeErrorMatches = (testCase: JudgedCase, pattern: RegExp): boolea
 /** True for an error that only Redis in cluster mode returns, such as `MOVED` or `CROSSSLOT`. */
 export const isRedisClusterError = (testCase: JudgedCase): boolean => knownStoreError(messageOf(testCase))?.id === 'redis-cluster';
 
-/** For an error of MySQL, `basis.status` holds the server's error number. */
-export const isAccountLocked = (testCase: JudgedCase): boolean =>
-  classifyError({ store: 'mysql', text: messageOf(testCase), errorNumber: testCase.basis?.status }) === 'account-locked';
+export function isAccountLocked(testCase: JudgedCase): boolean {
+  // `basis` describes the response that decided the result. If MySQL sent it, its `status` is MySQL's error number.
+  const errorNumber = testCase.basis?.status;
+  return classifyError({ store: 'mysql', text: messageOf(testCase), errorNumber }) === 'account-locked';
+}
 
 export const isMissingInSchema = (testCase: JudgedCase): boolean => isMissingTableOrColumnError(dataString(testCase, 'message'));
 
@@ -64,7 +67,7 @@ export const isMysqlIntermittent = memoizePerObject((view: RunView): boolean => 
   const requestsNeedingMysql = requestSeriesOfComponent(view, 'store', 'mysql')?.samples ?? [];
   const attemptsByRequest = groupedBy(requestsNeedingMysql, ({ exchange }) => {
     if (exchange?.request.method !== 'GET') return undefined;
-    // The factors include the node and the caller.
+    // `factors` has the node and the caller, so the same path on another node is another request.
     return JSON.stringify([exchange.request.path, exchange.request.factors]);
   });
   const recoveredRequests = [...attemptsByRequest.values()].filter(passesAfterFailing);
