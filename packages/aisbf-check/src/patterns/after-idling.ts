@@ -8,7 +8,7 @@ export const MIN_FAILURES_AFTER_IDLING = 3;
 const MIN_IDLE_MS = 100;
 /** At least this share of the requests that follow a long idle time must fail. */
 const MIN_FAILURE_SHARE = 0.5;
-/** A lag says how many positions back the previous request on the same connection is. It is unknown, so several lags are tried. */
+/** With 2 connections that are used in turn, a request follows the one 2 positions earlier: a lag of 2. The real lag is unknown. */
 const COMMON_LAGS = [1, 2, 3];
 
 /** Returns the idle time before each request: the time since the end of the request `lag` positions earlier, or 0 if there is none. */
@@ -26,9 +26,10 @@ export function idleTimes(samples: readonly Sample[], lag = 1): readonly number[
  */
 export const detectFailuresAfterIdling: PatternDetector = (samples) => {
   if (failuresIn(samples).length < MIN_FAILURES_AFTER_IDLING) return undefined;
-  // A balancer uses its upstream nodes in turn, with one connection each. So the number of upstreams is tried as a lag too.
+  // A balancer uses its nodes (`upstream`) in turn, with one connection each. So the number of nodes is tried as a lag too.
   const upstreamCount = new Set(samples.map(({ upstream }) => upstream)).size;
   const lags = [...COMMON_LAGS, upstreamCount];
+  // Each threshold gives the idle time from which requests fail (`limit`), and the failure rate from there on.
   const thresholds = lags.flatMap((lag) => findFailureThreshold(samples, idleTimes(samples, lag)) ?? []);
   const plausible = thresholds.filter(({ limit, failureRate }) => limit >= MIN_IDLE_MS && failureRate >= MIN_FAILURE_SHARE);
   const best = minBy(plausible, ({ logPValue }) => logPValue);

@@ -2,12 +2,13 @@ import { minBy } from 'es-toolkit';
 import { type Fit, failuresIn, type PatternDetector, type Sample } from './sample.js';
 import { NEARLY_ALL, scoreFailureSplit } from './split.js';
 
-/** If only a part of the requests of that kind fails, the pattern is `some`, but its description still names the kind. */
+/** Tests whether the failures are limited to this kind. The more kinds are tested, the more likely one fits by chance. */
 function fitOfKind(samples: readonly Sample[], kind: string, testedKindCount: number): Fit | undefined {
   const split = scoreFailureSplit(samples, (sample) => sample.kinds.includes(kind), testedKindCount);
   if (split === undefined) return undefined;
   const { failureRate, logPValue } = split;
   if (failureRate >= NEARLY_ALL) return { pattern: 'by-kind', detail: `specifically the ${kind}`, logPValue };
+  // Many requests of this kind succeed, so it gets the catch-all pattern `some`. The description still names the kind.
   return { pattern: 'some', detail: `specifically ${Math.round(100 * failureRate)} % of the ${kind}`, logPValue };
 }
 

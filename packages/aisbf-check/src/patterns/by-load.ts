@@ -44,13 +44,14 @@ function inFlightCounts(samples: readonly Sample[]): readonly number[] {
 const MIN_FAILURES = 3;
 
 /**
- * Detects requests that fail while many others are under way, as at a limit on connections or workers.
+ * Detects requests that fail while many others are under way, as at a limit on connections or workers. Of two measures of the load, it
+ * takes the one that is less likely to fit the failures by chance.
  *
  * @example In each burst of 8 requests, 4 succeed and the other 4 fail. Single requests always succeed. The limit is 4.
  */
 export const detectFailuresByLoad: PatternDetector = (samples) => {
   if (failuresIn(samples).length < MIN_FAILURES) return undefined;
-  // The count in flight is exact only if requests arrive in the order in which they were sent, so the count of overlaps is tried too.
+  // The requests of a burst may arrive in another order than they were sent. The count of overlaps does not depend on that order.
   const measuresOfLoad = [inFlightCounts(samples), overlapCounts(samples)];
   const thresholds = measuresOfLoad.flatMap((loads) => findFailureThreshold(samples, loads) ?? []);
   const best = minBy(thresholds, ({ logPValue }) => logPValue);

@@ -14,7 +14,7 @@ const MAX_MISS_SHARE = 0.35;
 const RATES = Array.from({ length: 185 }, (_, step) => 0.05 * 1.05 ** step);
 /** The burst sizes to try, as shares of the requests that were accepted before the first rejection. */
 const BURST_SHARES = [1, 0.9, 0.8, 0.65, 0.5, 0.3];
-/** This is the logarithm of the p-value 1, which means that nothing speaks for the pattern. */
+/** A p-value is the probability that random failures would fit as well. This is the logarithm of 1, so the caller drops such a fit. */
 const NO_EVIDENCE = 0;
 
 /** Simulates a token bucket of this size and rate, and counts the requests whose outcome it predicts wrongly. */
@@ -40,7 +40,6 @@ function countMisses(samples: readonly Sample[], burst: number, perSecond: numbe
   return misses;
 }
 
-/** Counts the rejected or the accepted requests, whichever are fewer. */
 function countRarerOutcome(samples: readonly Sample[]): number {
   const failures = failuresIn(samples).length;
   return Math.min(failures, samples.length - failures);
@@ -61,6 +60,8 @@ function logPValueOfBestBucket(samples: readonly Sample[], acceptedAtFirst: numb
 }
 
 const WINDOW_MS = 2000;
+/** One outage during a burst also follows many recent requests. So the failures must form this many streaks, with successes between. */
+const MIN_STREAKS = 4;
 
 /** Returns, for each request, how many requests were sent in the window before it. */
 function recentRequestCounts(samples: readonly Sample[]): readonly number[] {
@@ -72,12 +73,9 @@ function recentRequestCounts(samples: readonly Sample[]): readonly number[] {
   });
 }
 
-/**
- * Tests whether the failures follow many recent requests. One outage during a burst would fit that too, so they must come in several
- * streaks.
- */
+/** Tests whether the requests that fail are those with many others in the 2 s before them. */
 function logPValueOfBusyWindow(samples: readonly Sample[]): number {
-  if (countFailureStreaks(samples) < MIN_OF_EACH_OUTCOME) return NO_EVIDENCE;
+  if (countFailureStreaks(samples) < MIN_STREAKS) return NO_EVIDENCE;
   return findFailureThreshold(samples, recentRequestCounts(samples))?.logPValue ?? NO_EVIDENCE;
 }
 
@@ -88,7 +86,7 @@ function logPValueOfBusyWindow(samples: readonly Sample[]): number {
  */
 export const detectFailuresByRate: PatternDetector = (samples) => {
   if (countRarerOutcome(samples) < MIN_OF_EACH_OUTCOME) return undefined;
-  // A rate limit accepts the first requests, and accepts more after a while.
+  // A rate limit accepts the first requests, and accepts more after a while. The index of the first failure is the count before it.
   const acceptedAtFirst = samples.findIndex(({ failed }) => failed);
   const recovers = samples.slice(acceptedAtFirst).some(({ failed }) => !failed);
   if (acceptedAtFirst === 0 || !recovers) return undefined;

@@ -15,5 +15,5 @@ export const detectFailuresBySize: PatternDetector = (samples) => {
   if (threshold === undefined) return undefined;
   const { limit, failureRate } = threshold;
   if (limit < MIN_BYTES || failureRate < NEARLY_ALL) return undefined;
-  return { ...threshold, pattern: 'by-size', detail: `specifically those with a body of at least ${threshold.limit} bytes` };
+  return { ...threshold, pattern: 'by-size', detail: `specifically those with a body of at least ${limit} bytes` };
 };

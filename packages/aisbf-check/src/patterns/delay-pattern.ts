@@ -15,10 +15,10 @@ export interface Delay extends DetectedPattern {
 function detectSlowness(
   pattern: Delay['pattern'],
   samples: readonly Sample[],
-  controlSpans: readonly TimeSpan[],
+  peerSpans: readonly TimeSpan[],
   qualifier = '',
 ): Delay | undefined {
-  const slowness = detectConstantSlowness(samples, controlSpans);
+  const slowness = detectConstantSlowness(samples, peerSpans);
   if (slowness === undefined) return undefined;
   const { quickest, of, ms, othersMs } = slowness;
   return {
@@ -29,11 +29,11 @@ function detectSlowness(
   };
 }
 
-/** Detects that the component is mostly fast, but clearly more often late than the others. */
-function detectPauses(samples: readonly Sample[], controlSpans: readonly TimeSpan[]): Delay | undefined {
-  const { late, pauseCount, longestMs, controlPauseCount, standsOut } = pausesOf(samples, controlSpans);
+/** Detects that the component is mostly fast, but pauses clearly more often than its peers do (`controlPauseCount`). */
+function detectPauses(samples: readonly Sample[], peerSpans: readonly TimeSpan[]): Delay | undefined {
+  const { late, pauseCount, longestMs, controlPauseCount, standsOut } = pausesOf(samples, peerSpans);
   if (!standsOut) return undefined;
-  // Pauses need fast responses between them, at least one for each. Otherwise the component may simply be slow.
+  // For each pause, one response must be more than twice as fast as every late one. Otherwise the component may simply be slow.
   const shortestLateMs = Math.min(...late.map(spanLengthMs));
   const fastResponses = samples.filter((sample) => spanLengthMs(sample) < shortestLateMs / 2);
   if (fastResponses.length < pauseCount) return undefined;
@@ -44,15 +44,15 @@ function detectPauses(samples: readonly Sample[], controlSpans: readonly TimeSpa
 /**
  * Decides whether a component is always slow, slow to connect, or pauses at times. Returns undefined if it does not stand out.
  *
- * @param controlSpans the time spans of the same requests to other components at the same time
+ * @param peerSpans when the same requests to other components, such as the other nodes, began and ended
  * @example Other nodes respond in 10 ms. A node that takes 600 ms for all 20 requests is `slow`. If it does so only on new connections,
  * it is `slow-to-connect`, and if for every fifth request, it has `pauses`.
  */
-export function delayPatternOf(samples: readonly Sample[], controlSpans: readonly TimeSpan[]): Delay | undefined {
+export function delayPatternOf(samples: readonly Sample[], peerSpans: readonly TimeSpan[]): Delay | undefined {
   const onNewConnections = samples.filter(({ isNewConnection }) => isNewConnection);
   return (
-    detectSlowness('slow', samples, controlSpans) ??
-    detectSlowness('slow-to-connect', onNewConnections, controlSpans, ' on new connections') ??
-    detectPauses(samples, controlSpans)
+    detectSlowness('slow', samples, peerSpans) ??
+    detectSlowness('slow-to-connect', onNewConnections, peerSpans, ' on new connections') ??
+    detectPauses(samples, peerSpans)
   );
 }

@@ -6,7 +6,7 @@ import { binomialCoefficient } from './statistics.js';
 export interface Period {
   readonly every: number;
   readonly first: number;
-  /** The p-value: an upper bound for the probability that as many random failures would form any such period. */
+  /** The p-value: the probability that as many random failures would form some period. */
   readonly chance: number;
 }
 
@@ -24,7 +24,9 @@ const countPositions = (total: number, every: number, firstIndex: number): numbe
 function countPeriodsOfSize(total: number, size: number): number {
   let count = 0;
   for (let every = 2; every <= total; every += 1) {
-    for (let first = 0; first < every; first += 1) if (countPositions(total, every, first) === size) count += 1;
+    for (let firstIndex = 0; firstIndex < every; firstIndex += 1) {
+      if (countPositions(total, every, firstIndex) === size) count += 1;
+    }
   }
   return count;
 }
@@ -41,17 +43,16 @@ function countPeriodsOfSize(total: number, size: number): number {
 export function periodOf(failed: readonly boolean[]): Period | undefined {
   const indexes = failed.flatMap((isFailure, index) => (isFailure ? [index] : []));
   if (indexes.length < MIN_FAILURES) return undefined;
-  const [first = 0, second = 0] = indexes;
-  const every = second - first;
+  const [firstIndex = 0, secondIndex = 0] = indexes;
+  const every = secondIndex - firstIndex;
   // Failures in a row are an outage, and no period.
   if (every === 1) return undefined;
-  const isEvenlySpaced = indexes.every((index, nth) => index === first + nth * every);
-  const beginsInFirstPeriod = first < every;
-  const continuesToTheEnd = countPositions(failed.length, every, first) === indexes.length;
-  const coversWholeSequence = beginsInFirstPeriod && continuesToTheEnd;
-  if (!isEvenlySpaced || !coversWholeSequence) return undefined;
+  const isEvenlySpaced = indexes.every((index, nth) => index === firstIndex + nth * every);
+  const beginsLate = firstIndex >= every;
+  const endsEarly = indexes.length !== countPositions(failed.length, every, firstIndex);
+  if (!isEvenlySpaced || beginsLate || endsEarly) return undefined;
   const chance = countPeriodsOfSize(failed.length, indexes.length) / binomialCoefficient(failed.length, indexes.length);
-  return chance <= MAX_P_VALUE ? { every, first: first + 1, chance } : undefined;
+  return chance <= MAX_P_VALUE ? { every, first: firstIndex + 1, chance } : undefined;
 }
 
 /** Times are rounded to milliseconds, so an overlap of this length is ignored. */
@@ -63,8 +64,8 @@ function isStillRunningAtStartOf(earlier: Sample | undefined, later: Sample | un
 }
 
 /**
- * Returns the sequences of requests that were sent one after the other. Overlapping requests are dropped, because their order of arrival is
- * unknown.
+ * Cuts the requests, which are in the order of sending, into sequences in which each had ended before the next began. A request that
+ * overlaps another is dropped and ends the sequence, because their order of arrival is unknown.
  */
 function sequencesIn(samples: readonly Sample[]): readonly (readonly Sample[])[] {
   const sequences: Sample[][] = [[]];

@@ -15,7 +15,7 @@ const OUTLIER_FACTOR = 10;
 type SampleFilter = (sample: Sample) => boolean;
 
 const anyRequest: SampleFilter = () => true;
-const goesStraightToNode: SampleFilter = ({ exchange }) => exchange?.request.to.kind === 'node';
+const bypassesBalancer: SampleFilter = ({ exchange }) => exchange?.request.to.kind === 'node';
 const isChat: SampleFilter = ({ exchange }) => exchange?.request.chat !== undefined;
 
 function countFailures(seriesList: readonly RequestSeries[], isCounted: SampleFilter): number {
@@ -54,9 +54,10 @@ function outliersAmong(peers: readonly RequestSeries[], isCounted: SampleFilter)
 /** Decides whether the balancer's failures begin on its link to one node, at the balancer itself, or at neither. */
 function originsAtBalancer(allSeries: readonly RequestSeries[]): readonly RequestSeries[] {
   // If a node also fails without the balancer, the balancer may only be passing that on.
-  if (countFailures(seriesAt(allSeries, 'node'), goesStraightToNode) > 0) return [];
+  if (countFailures(seriesAt(allSeries, 'node'), bypassesBalancer) > 0) return [];
   const balancer = seriesAt(allSeries, 'balancer');
   const balancerFailures = countFailures(balancer, anyRequest);
+  // A link is blamed only if it has every failure of the balancer. Being an outlier adds that it has enough failures, and a healthy peer.
   const outlierLinks = outliersAmong(seriesAt(allSeries, 'balancer,node'), anyRequest);
   const linksWithAllFailures = outlierLinks.filter((link) => countFailures([link], anyRequest) === balancerFailures);
   if (linksWithAllFailures.length > 0) return linksWithAllFailures;
@@ -73,10 +74,10 @@ function originsAtBalancer(allSeries: readonly RequestSeries[]): readonly Reques
 export function failureOriginsIn(allSeries: readonly RequestSeries[]): readonly RequestSeries[] {
   const [failingStores, healthyStores] = partition(seriesAt(allSeries, 'store'), failsOwnCommands);
   // Chats do not count against a node, because their provider may be at fault.
-  const failingNodes = outliersAmong(seriesAt(allSeries, 'node'), (sample) => goesStraightToNode(sample) && !isChat(sample));
-  // The link from a node to MySQL is a suspect only if MySQL and the nodes themselves are healthy.
+  const failingNodes = outliersAmong(seriesAt(allSeries, 'node'), (sample) => bypassesBalancer(sample) && !isChat(sample));
+  // The link from a node to MySQL is a suspect only if both ends are healthy. There is no series for the link from a node to Redis.
   const isMysqlHealthy = healthyStores.some(({ site }) => site[0].id === 'mysql');
   const areBothEndsHealthy = isMysqlHealthy && failingNodes.length === 0;
-  const failingStoreLinks = areBothEndsHealthy ? outliersAmong(seriesAt(allSeries, 'node,store'), goesStraightToNode) : [];
+  const failingStoreLinks = areBothEndsHealthy ? outliersAmong(seriesAt(allSeries, 'node,store'), bypassesBalancer) : [];
   return [...failingStores, ...failingNodes, ...failingStoreLinks, ...originsAtBalancer(allSeries)];
 }

@@ -36,11 +36,15 @@ export const NO_UPSTREAM = /no healthy upstream|No server is available|no availa
 const NOT_RUNNING = /no response \(refused\)|ECONNREFUSED|LOADING|shutdown in progress/;
 
 /**
- * A component that is down fails whatever it is sent. So only these patterns can describe it, and a fit with size or load is a coincidence.
+ * A component that is down fails whatever it is sent, so a fit with size or load is a coincidence. `every-nth` remains possible, because a
+ * balancer may send every n-th request to the node that is down.
  */
 const PATTERNS_OF_DOWN_COMPONENT: readonly PatternName[] = ['stopped', 'outages', 'every-nth'];
 
-/** These patterns say that the component worked at some times and failed at others. */
+/**
+ * These patterns say that the component worked at some times and failed at others. The order of the requests can imitate that: if all
+ * chats fail and a run sends its chats last, the component only seems to have stopped.
+ */
 const PATTERNS_OF_CHANGE_OVER_TIME: readonly PatternName[] = ['stopped', 'outages', 'after-idling'];
 
 function mostErrorsMatch(failures: readonly Sample[], error: RegExp): boolean {
@@ -48,15 +52,15 @@ function mostErrorsMatch(failures: readonly Sample[], error: RegExp): boolean {
   return matching.length > failures.length / 2;
 }
 
-/** Two requests are of the same kind if they are in the same groups, such as `POST requests`, and are the same type of chat, if any. */
-function kindKeyOf({ exchange, kinds }: Sample): string {
+/** Requests are alike if they have the same `kinds`, such as `POST requests`. Chats must also agree in their routing and in streaming. */
+function keyOfAlikeRequests({ exchange, kinds }: Sample): string {
   const chat = exchange?.request.chat;
   return `${kinds.join()} ${chat?.kind} ${chat?.stream}`;
 }
 
-function sameKindBothFailsAndPasses(samples: readonly Sample[]): boolean {
-  const failedKinds = new Set(failuresIn(samples).map(kindKeyOf));
-  return samples.some((sample) => !sample.failed && failedKinds.has(kindKeyOf(sample)));
+function alikeRequestsFailAndPass(samples: readonly Sample[]): boolean {
+  const failedKeys = new Set(failuresIn(samples).map(keyOfAlikeRequests));
+  return samples.some((sample) => !sample.failed && failedKeys.has(keyOfAlikeRequests(sample)));
 }
 
 /** Returns the significant pattern with the lowest p-value, which is the one that is least likely to be chance. */
@@ -80,17 +84,16 @@ export function failurePatternOf(samples: readonly Sample[]): DetectedPattern | 
   if (stated !== undefined) return stated.detected;
 
   const wasDown = mostErrorsMatch(failures, NO_UPSTREAM) || mostErrorsMatch(failures, NOT_RUNNING);
-  // A run sends its kinds of request in a fixed order. If all chats fail and chats come last, the component only seems to have stopped.
-  // So a change over time needs other evidence: errors which say that it was down, or one kind of request that both failed and passed.
-  const changedOverTime = wasDown || sameKindBothFailsAndPasses(samples);
+  const changedOverTime = wasDown || alikeRequestsFailAndPass(samples);
   const isPossible = (pattern: PatternName): boolean => {
     if (wasDown) return PATTERNS_OF_DOWN_COMPONENT.includes(pattern);
-    return changedOverTime || !PATTERNS_OF_CHANGE_OVER_TIME.includes(pattern);
+    return PATTERNS_OF_CHANGE_OVER_TIME.includes(pattern) ? changedOverTime : true;
   };
   const best = mostConvincingPattern(samples, isPossible);
   if (best !== undefined) return best;
-  if (!changedOverTime) return { pattern: 'some', detail: 'and no request of the same kind passed' };
 
-  // A component that never recovered has stopped, even if too few requests failed to be significant. Otherwise it fails intermittently.
+  // No pattern is significant, which leaves the catch-all pattern `some`.
+  if (!changedOverTime) return { pattern: 'some', detail: 'and no request of the same kind passed' };
+  // The exception is a component that never recovered. It has stopped, even if too few requests failed for that to be significant.
   return detectPermanentStop(samples) ?? { pattern: 'some', detail: 'with no pattern in time, size, load or kind of request' };
 }

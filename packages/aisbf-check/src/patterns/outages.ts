@@ -57,16 +57,20 @@ const MIN_STREAK_LENGTH = 2;
 export const detectOutages: PatternDetector = (samples) => {
   const failures = failuresIn(samples).length;
   const streaks = countFailureStreaks(samples);
+  const averageStreakLength = failures / streaks;
+  if (averageStreakLength < MIN_STREAK_LENGTH) return undefined;
   // A random failure begins a streak if it comes first or follows a success, which has the probability gaps / requests.
   const streaksIfRandom = (failures * countGaps(samples)) / samples.length;
-  const areStreaksShort = failures < MIN_STREAK_LENGTH * streaks;
   const looksRandom = streaks > streaksIfRandom / 2;
-  if (areStreaksShort || looksRandom) return undefined;
+  if (looksRandom) return undefined;
   const outageCount = countOutages(samples);
   const countText = outageCount === 1 ? 'one outage' : `${outageCount} outages`;
   const detail = streaks === 1 ? 'all in a row' : `in ${countText}`;
   return { pattern: 'outages', detail, logPValue: logPValueOfStreaks(samples) };
 };
+
+/** If no request follows them, this many failures may be a moment's trouble at the very end of the run. */
+const MAX_STRAY_FAILURES = 2;
 
 /**
  * Detects a component that failed at some moment and never recovered: after the first failure had ended, every new request failed too.
@@ -77,11 +81,10 @@ export const detectPermanentStop: PatternDetector = (samples) => {
   const failures = failuresIn(samples);
   const firstFailureEndMs = Math.min(...failures.map(({ toMs }) => toMs));
   const laterSamples = samples.filter(({ fromMs }) => fromMs >= firstFailureEndMs);
-  // If no request followed, one or two failures may be a moment's trouble at the very end of the run.
-  const hasTooLittleEvidence = laterSamples.length === 0 && failures.length <= MIN_STREAK_LENGTH;
+  const hasTooLittleEvidence = laterSamples.length === 0 && failures.length <= MAX_STRAY_FAILURES;
   const hasRecovered = laterSamples.some(({ failed }) => !failed);
   if (hasTooLittleEvidence || hasRecovered) return undefined;
-  // Concurrent requests can put a success between the failures. If one comes just before the last request, the outage may not have lasted.
+  // A success that was in flight with the first failure is no recovery. But in `..xx.x`, only one failure follows it, which is too few.
   const nextToLastSucceeded = samples.at(-2)?.failed === false;
   if (failures.length > 1 && nextToLastSucceeded) return undefined;
   const lastSuccessEndMs = samples.findLast(({ failed }) => !failed)?.toMs ?? 0;

@@ -1,6 +1,8 @@
 import { countSeparateIncidents, spanLengthMs, type TimeSpan } from './time-spans.js';
 
-/** A response that takes this long counts as a pause. Clients notice such a delay, and a healthy process never causes it. */
+// A pause is a moment in which one component, such as a node, is late while its peers, the other components of its kind, respond quickly.
+
+/** By default, a response that takes this long is late. Clients notice such a delay. */
 export const PAUSE_MS = 500;
 
 /** A component needs at least this many separate pauses to stand out. */
@@ -8,14 +10,13 @@ const MIN_PAUSES = 4;
 /** A component needs this many more pauses for each pause of its peers. */
 const PAUSES_PER_PEER_PAUSE = 3;
 
-/** Describes how often one component, such as a node, paused while its peers kept responding. */
 export interface Pauses<T extends TimeSpan> {
   /** Responses that were late while another component responded in time. */
   readonly late: readonly T[];
   /** The number of separate pauses. Late responses that overlap count as one. */
   readonly pauseCount: number;
   readonly longestMs: number;
-  /** The number of times that other components paused while this component responded in time. */
+  /** The number of times that the peers (the control group) paused while this component responded in time. */
   readonly controlPauseCount: number;
   /** True if the component pauses clearly more often than its peers. */
   readonly standsOut: boolean;
@@ -24,13 +25,13 @@ export interface Pauses<T extends TimeSpan> {
 /** Requests that are sent together may start up to this long after each other. */
 const SLACK_MS = 50;
 
-/** Whether `inner` began no earlier than `outer`, give or take the slack, and ended clearly before `outer`. */
-const isWithin = (inner: TimeSpan, outer: TimeSpan): boolean =>
-  inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
-
-/** True if a peer responded while this request was waiting, and took at most half as long. */
+/** True if a request to a peer began and ended while this request was waiting, and took at most half as long. */
 function hasFastPeerMeanwhile(span: TimeSpan, peerSpans: readonly TimeSpan[]): boolean {
-  return peerSpans.some((peerSpan) => isWithin(peerSpan, span) && 2 * spanLengthMs(peerSpan) <= spanLengthMs(span));
+  return peerSpans.some((peer) => {
+    const beganNoEarlier = peer.fromMs >= span.fromMs - SLACK_MS;
+    const endedClearlyEarlier = peer.toMs <= span.toMs - SLACK_MS;
+    return beganNoEarlier && endedClearlyEarlier && 2 * spanLengthMs(peer) <= spanLengthMs(span);
+  });
 }
 
 /**
@@ -49,7 +50,8 @@ function countOwnPauses(late: readonly TimeSpan[], spans: readonly TimeSpan[], l
   };
   // Late responses with no timely one between them have the same number of timely ones before them. So each distinct number is a streak.
   const lateStreakCount = new Set(late.map(countTimelyBefore)).size;
-  return Math.min(countSeparateIncidents(late), lateStreakCount);
+  const nonOverlappingCount = countSeparateIncidents(late);
+  return Math.min(nonOverlappingCount, lateStreakCount);
 }
 
 /** Counts the pauses that the peers had without this component. */

@@ -17,7 +17,7 @@ export interface Sample extends TimeSpan {
   /** The size of the request body. */
   readonly bytes?: number;
   readonly isNewConnection?: boolean;
-  /** The node to which the balancer sent the request. */
+  /** The node to which the balancer sent the request, as a header of the response names it. */
   readonly upstream?: string | undefined;
   /** The HTTP request with its response. It is absent for commands to MySQL and Redis. */
   readonly exchange?: Exchange;
@@ -68,6 +68,7 @@ export function sampleOf(exchange: Exchange, failed: boolean): Sample {
     failed,
     kinds: kindsOf(request),
     ...(failed ? { errorText: describeFailure(exchange) } : {}),
+    // `bodyBytes` is set if the body is padded to that size.
     bytes: request.bodyBytes ?? JSON.stringify(request.body ?? '').length,
     isNewConnection: request.fresh === true,
     upstream: http?.servedBy?.raw,

@@ -8,6 +8,9 @@ import type { HttpRequest } from '../model/probe-request.js';
 import { type Sample, sampleOf } from './sample.js';
 import { storeSamples } from './store-samples.js';
 
+// An exchange is an HTTP request with its response. `lost` says why it got none. `reading` interprets the response: its `author` is the
+// component that produced it, and a gateway is the balancer or another proxy.
+
 /** Where requests can fail: at a component, or on the link between two. A link lists the calling component first. */
 export type Site = readonly [Component] | readonly [Component, Component];
 
@@ -25,17 +28,15 @@ interface SiteSample {
 const BALANCER: Component = { kind: 'balancer', id: 'balancer' };
 const MYSQL: Component = { kind: 'store', id: 'mysql' };
 
-/** True if an exchange reveals nothing about the cluster. `lost` says why it has no response. */
+/** True if the machine that runs this tool (`observer`), its outgoing proxy or its limit on the size of a response ended the exchange. */
 export function isUninformative({ lost }: Exchange): boolean {
-  // The fault lies with the machine that runs this tool (`observer`), with its outgoing proxy, or with its limit on the size of a response.
-  const failedOnOurSide = lost === 'observer' || lost === 'proxy';
-  return failedOnOurSide || lost === 'too-large';
+  return lost === 'observer' || lost === 'proxy' || lost === 'too-large';
 }
 
-/** True if a node must query MySQL for the request's token. It does so for every token but the global ones in its configuration file. */
+/** True if a node is known to query MySQL for the request's token. It needs no query for a global token, which is in its configuration. */
 export function needsTokenLookup({ bearer }: HttpRequest, { identities }: Cluster): boolean {
   if (bearer.kind === 'identity') return identities.some(({ id, kind }) => id === bearer.id && kind === 'user');
-  // These two are a token that the run has created for itself, and one that is wrong on purpose.
+  // An `ephemeral` token is a row that the run has inserted for itself, and a `wrong` one is made up.
   return bearer.kind === 'ephemeral' || bearer.kind === 'wrong';
 }
 
@@ -58,7 +59,6 @@ function failsBeforeHandling(exchange: Exchange): boolean {
 
 const isInternalError = ({ reading }: Exchange): boolean => reading.status === 500 && ['node', 'store'].includes(reading.author);
 
-/** True if no byte of a response arrived in time. A chat that hangs is put down to its provider, and any other request to MySQL. */
 const hangs = ({ lost }: Exchange): boolean => lost === 'headers-timeout';
 
 /** A component that a node called in order to handle a request. */
@@ -72,10 +72,12 @@ interface Dependency {
 /** Returns the node's look-up of the token in MySQL, if the request needed one and got that far. */
 function tokenLookupOf(exchange: Exchange, cluster: Cluster): Dependency | undefined {
   if (!needsTokenLookup(exchange.request, cluster)) return undefined;
+  const lookup = { component: MYSQL, kinds: ['reads'] };
   const isChat = exchange.request.chat !== undefined;
-  const mayHaveReachedMysql = hangs(exchange) ? !isChat : !failsBeforeHandling(exchange);
-  if (!mayHaveReachedMysql) return undefined;
-  return { component: MYSQL, failed: hangs(exchange) || isInternalError(exchange), kinds: ['reads'] };
+  // A chat that hangs is put down to its provider, and any other request that hangs to MySQL.
+  if (hangs(exchange)) return isChat ? undefined : { ...lookup, failed: true };
+  if (failsBeforeHandling(exchange)) return undefined;
+  return { ...lookup, failed: isInternalError(exchange) };
 }
 
 /** Returns the node's call of a provider, if the request is a chat that names its provider (`direct`) and got that far. */
@@ -86,14 +88,16 @@ function providerCallOf(exchange: Exchange): Dependency | undefined {
   const isStream = request.chat?.stream === true;
   const isStalledStream = isStream && lost === 'body-timeout';
   const waitsForProvider = hangs(exchange) || isStalledStream;
-  if (!waitsForProvider && reading.author !== 'provider') return undefined;
+  const reachedProvider = waitsForProvider || reading.author === 'provider';
+  if (!reachedProvider) return undefined;
   const failed = reading.meaning.code !== 'completed';
   return { component: { kind: 'provider', id: providerId }, failed, kinds: isStream ? ['streams'] : [] };
 }
 
 /** A call counts both for the dependency and for the node's link to it, because either may be at fault. */
 function samplesOfDependency(exchange: Exchange, node: Component, { component, failed, kinds }: Dependency): readonly SiteSample[] {
-  const { key, fromMs, toMs, errorText = '' } = sampleOf(exchange, failed || failsBeforeHandling(exchange));
+  const hasErrorText = failed || failsBeforeHandling(exchange);
+  const { key, fromMs, toMs, errorText = '' } = sampleOf(exchange, hasErrorText);
   const sample = { key, fromMs, toMs, failed, errorText, exchange, kinds };
   return [
     { site: [component], sample },
@@ -114,6 +118,7 @@ function isAttributable(exchange: Exchange): boolean {
 function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSample[] {
   if (!isAttributable(exchange)) return [];
   const { request, path } = exchange;
+  // A request that no node handled counts as failed at each site from the balancer to the node.
   const clientSample = sampleOf(exchange, failsBeforeHandling(exchange));
   const node = path.find(({ kind }) => kind === 'node');
   // The balancer did not say which node it chose, so nothing is known about the sites behind it.
@@ -123,7 +128,7 @@ function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSampl
   const balancerSamples = balancerSites.map((site) => ({ site, sample: clientSample }));
   // An internal error counts against the node only if MySQL cannot have caused it.
   const isNodeError = isInternalError(exchange) && !needsTokenLookup(request, cluster);
-  const nodeSample = isNodeError ? sampleOf(exchange, isNodeError) : clientSample;
+  const nodeSample = isNodeError ? sampleOf(exchange, true) : clientSample;
   const dependencies = compact([tokenLookupOf(exchange, cluster), providerCallOf(exchange)]);
   const dependencySamples = dependencies.flatMap((dependency) => samplesOfDependency(exchange, node, dependency));
   return [...balancerSamples, { site: [node], sample: nodeSample }, ...dependencySamples];

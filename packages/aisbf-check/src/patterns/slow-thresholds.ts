@@ -6,14 +6,11 @@ export const SLOW_THRESHOLDS_MS = {
   response: 200,
   /** A login takes several round trips and some computing, which alone takes 200 ms on a busy machine. */
   mysqlLogin: 350,
-  /**
-   * When a chat has taken this long, a trivial request is sent to the same node. If that request is equally slow, the whole node is
-   * blocked.
-   */
+  /** A request that takes this long may be blocking its node, or waiting for a blocked one. Chats are the usual cause. */
   chat: 1000,
   /** A response this slow is blamed on its component, even if the machine that runs this tool was busy. */
   responseOnBusyMachine: 1000,
-  /** A response that is so slow that the run may stop probing its target. */
+  /** If all responses of a target take this long, the run may stop probing it. */
   stalledResponse: 2000,
 } as const;
 
@@ -23,7 +20,7 @@ export type SlowThreshold = keyof typeof SLOW_THRESHOLDS_MS;
 const MIN_SLOWDOWN_FACTOR = 5;
 
 /**
- * The one definition of "slow": a duration reaches its threshold, and is several times that of comparable components.
+ * Decides whether a duration reaches the named threshold, and is at least `factor` times that of comparable components.
  *
  * @param othersMs how long comparable components took; with the default of 0 only the threshold counts
  * @example A `response` of 300 ms is slow if the others take 20 ms, but not if they take 100 ms. One of 150 ms is never slow.

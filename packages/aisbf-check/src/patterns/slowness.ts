@@ -5,14 +5,14 @@ import { overlapsOrJustPrecedes, spanLengthMs, type TimeSpan } from './time-span
 export const MIN_SLOW_RESPONSES = 6;
 
 /**
- * On a node that is busy with the chats of applications, about every second request has to wait. Such a node is called slow only after this
- * many slow responses in a row, which chance gives once in a million tries (0.5 to the power of 20).
+ * Callers demand this many slow responses instead if the node is busy with the chats of applications. About every second request has to
+ * wait there, so chance makes 20 in a row wait once in a million tries.
  */
 export const MIN_WAITS_IF_BUSY = 20;
 
 /** The evidence that a component is slow for every request. */
 export interface Slowness<T extends TimeSpan> {
-  /** The component's quickest responses. There are enough of them that a single pause of this machine cannot have delayed them all. */
+  /** The `minResponses` quickest responses of the component. Even these were slow. */
   readonly quickest: readonly T[];
   /** The total number of the component's responses. */
   readonly of: number;
@@ -23,8 +23,8 @@ export interface Slowness<T extends TimeSpan> {
 }
 
 export interface SlownessLimits {
-  /** The minimum number of responses that is needed for a result. */
   readonly minResponses?: number;
+  /** Names the duration from which a response is slow. The default, `response`, is 200 ms. */
   readonly threshold?: SlowThreshold;
 }
 
@@ -46,7 +46,8 @@ export function detectConstantSlowness<T extends TimeSpan>(
   if (responses.length < minResponses) return undefined;
   const quickest = quickestFirst(responses).slice(0, minResponses);
   const ms = Math.round(Math.min(...quickest.map(spanLengthMs)));
-  if (!isSlow(ms, threshold)) return undefined;
+  const reachesThreshold = isSlow(ms, threshold);
+  if (!reachesThreshold) return undefined;
   const isFromSameTime = (other: TimeSpan): boolean => {
     return responses.some((response) => overlapsOrJustPrecedes(response, other));
   };
@@ -54,5 +55,6 @@ export function detectConstantSlowness<T extends TimeSpan>(
   // Without another component to compare with, the delay may be that of this machine.
   if (quickestOther === undefined) return undefined;
   const othersMs = Math.round(spanLengthMs(quickestOther));
-  return isSlow(ms, threshold, othersMs) ? { quickest, of: responses.length, ms, othersMs } : undefined;
+  const isManyTimesSlower = isSlow(ms, threshold, othersMs);
+  return isManyTimesSlower ? { quickest, of: responses.length, ms, othersMs } : undefined;
 }

@@ -23,7 +23,8 @@ export interface Split {
  * The p-value is an estimate from above for that of Fisher's exact test, with a Bonferroni correction.
  *
  * @param propertyCount how many properties the caller tests. The more properties are tested, the more likely one fits by chance.
- * @example All 3 writes among 10 requests fail, and nothing else does. Only 1 of the 120 ways to place 3 failures fits so well: p = 1/120.
+ * @example All 3 writes among 10 requests fail, and nothing else does. Only 1 of the 120 ways to place 3 failures fits so well. So p is
+ * 1/120 if one property is tested, and 2/120 if two are.
  */
 export function scoreFailureSplit(
   samples: readonly Sample[],
@@ -35,6 +36,7 @@ export function scoreFailureSplit(
   const failures = failuresIn(samples).length;
   const explained = failuresIn(withProperty).length;
   const unexplained = failures - explained;
+  // A property explains nothing if no failure has it, or if every request has it.
   if (explained === 0 || countWithout === 0) return undefined;
   const maxUnexplained = Math.min(MAX_UNEXPLAINED_SHARE * failures, MAX_FAILURE_RATE_WITHOUT_PROPERTY * countWithout);
   if (unexplained > maxUnexplained) return undefined;
@@ -65,7 +67,7 @@ interface Threshold extends Split {
 export function findFailureThreshold(samples: readonly Sample[], values: readonly number[]): Threshold | undefined {
   const valuesOfFailures = values.filter((_, index) => samples[index]?.failed);
   const lowestFirst = valuesOfFailures.toSorted((a, b) => a - b);
-  // A few failures may stay unexplained below the threshold, so each of the lowest failing values could be it.
+  // A tenth of the failures may lie below the threshold. So with 20 failures, it is one of their 3 lowest values.
   const candidateCount = Math.floor(1 + MAX_UNEXPLAINED_SHARE * lowestFirst.length);
   const thresholds: Threshold[] = [];
   for (const limit of new Set(lowestFirst.slice(0, candidateCount))) {

@@ -7,7 +7,12 @@ import { isSlow, SLOW_THRESHOLDS_MS } from './slow-thresholds.js';
 // `GET /` to the same node. If that has to wait too, the whole node is blocked, which is called a standstill. If it is served at once, only
 // the chat's provider is slow.
 
+/** A chat gets its side probe after this time, which is 1 s. A side probe that waits as long is slow. */
 export const SLOW_CHAT_MS = SLOW_THRESHOLDS_MS.chat;
+/** Without Redis, an AISBF node takes longer than this for every chat. A slow model may too, so this alone proves nothing. */
+export const STALLED_CHAT_MS = 10_000;
+/** On a healthy node, a read waits behind at most this many requests of other clients. */
+export const MAX_QUEUED_REQUESTS = 4;
 
 const LOGIN_PATH = /\/login(\?|$)/;
 /** Matches `/api/v1/models` and `/api/v1/providers/health`. A path that ends in `/none/models` only tests a token, and lists nothing. */
@@ -21,9 +26,6 @@ export function isExpensive(request: ProbeRequest): boolean {
   return expensivePath.test(request.path);
 }
 
-/** On a healthy node, a read waits behind at most this many requests of other clients. */
-export const MAX_QUEUED_REQUESTS = 4;
-
 /**
  * Decides whether the node of a slow chat was blocked as a whole.
  *
@@ -31,9 +33,9 @@ export const MAX_QUEUED_REQUESTS = 4;
  */
 export function showsStandstill({ sideProbe }: Observation): boolean {
   if (sideProbe === undefined) return false;
-  // Beside a request through the balancer, all nodes are probed and `silentNodes` is set. Which of them has the chat is not known.
-  const isNodeKnown = sideProbe.silentNodes === undefined;
-  return isNodeKnown && isSlow(sideProbe.waitedMs, 'chat');
+  // Only a request through the balancer has `silentNodes`. All nodes are probed then, because it is unknown which one has the request.
+  const wentThroughBalancer = sideProbe.silentNodes !== undefined;
+  return !wentThroughBalancer && isSlow(sideProbe.waitedMs, 'chat');
 }
 
 /** The chat must go on for this long after its side probe was sent. Otherwise the node may have responded only because the chat ended. */
@@ -48,14 +50,18 @@ export function showsResponsiveNode({ sideProbe, atMs, durationMs }: Observation
 
 /** True if more than one node had a standstill, which no fault of a single node explains. */
 export function severalNodesStoodStill(observations: readonly Observation[]): boolean {
-  const blockedNodes = observations.filter(showsStandstill).map(({ question: chat }) => chat.factors.node);
+  const blockingChats = observations.filter(showsStandstill).map(({ question }) => question);
+  const blockedNodes = blockingChats.map(({ factors }) => factors.node);
   return new Set(blockedNodes).size > 1;
 }
 
-/** True for the standard chat of a built-in check to one provider. A stream, a variant or the step of a spec may be slow by its content. */
+/** True for the usual short chat of a built-in check. A stream, or a chat with another prompt, may be slow because of its content. */
 function isStandardChat({ chat, step }: HttpRequest): boolean {
-  if (chat?.kind !== 'direct' || step !== undefined) return false;
-  return chat.stream === undefined && chat.variant === undefined;
+  const namesOneProvider = chat?.kind === 'direct';
+  const isFromUserSpec = step !== undefined;
+  if (!namesOneProvider || isFromUserSpec) return false;
+  const hasUsualPrompt = chat.variant === undefined;
+  return hasUsualPrompt && chat.stream === undefined;
 }
 
 const completedOnNode = ({ request, http }: Exchange): boolean => request.to.kind === 'node' && http?.status === 200;
@@ -70,6 +76,3 @@ export function chatsIfAllAreSlow(exchanges: readonly Exchange[]): readonly Exch
   const areAllSlow = chats.every(({ tookMs }) => isSlow(tookMs, 'chat'));
   return areAllSlow ? chats.toSorted((a, b) => a.tookMs - b.tookMs) : [];
 }
-
-/** Without Redis, an AISBF node takes longer than this for every chat. A slow model may too, so this alone proves nothing. */
-export const STALLED_CHAT_MS = 10_000;

@@ -1,13 +1,15 @@
 import type { ErrorClass, Observation, Outcome, StoreWatch } from '../model/observation.js';
-import type { ReadRequest } from '../model/probe-request.js';
+import type { RedisRequest, SqlRequest } from '../model/probe-request.js';
 import type { Sample } from './sample.js';
 import { isRefusedOnPurpose, type ProbeStep, stepsOf } from './store-steps.js';
 
 // A sample says when one request ran and whether it failed, which is what the search for a pattern of failures needs. This file makes
 // samples of the commands that this tool sends to the stores, MySQL and Redis. They come from two sources:
-// - the probes of checks, each of which is recorded as an observation
-// - the Redis watch, which sends small commands in the background of the whole run, and reports them all in one response
+// - the probes of checks, each of which is recorded as an observation. In Redis, these never write.
+// - the Redis watch, which pings, reads and writes in the background of the whole run. The probe `watch` starts it, and the probe `watched`
+//   fetches its report.
 
+type StoreCommand = SqlRequest | RedisRequest;
 type StoreSample = Sample & { readonly store: 'mysql' | 'redis' };
 
 /**
@@ -26,25 +28,27 @@ export function storeSamples(observations: readonly Observation[]): readonly Sto
 /** These errors are caused by the account in the cluster file or by this machine (`observer`), and not by the store. */
 const CLIENT_SIDE_ERRORS: readonly ErrorClass[] = ['store-rejected', 'store-denied', 'store-tls', 'store-unknown-database', 'observer'];
 
-/**
- * Decides whether a command says something about the health of its store. It was not sent (`withheld`), failed (`unanswered`) or succeeded.
- */
-function showsHealthOfStore(command: ReadRequest, outcome: Outcome): boolean {
-  if (outcome.kind === 'withheld') return false;
-  if (outcome.kind === 'unanswered') return !CLIENT_SIDE_ERRORS.includes(outcome.class) && !isRefusedOnPurpose(command, outcome);
-  // A request that only starts the watch or fetches its report is no success of Redis. The watch's own commands are counted instead.
-  const onlyControlsWatch = command.kind === 'redis' && command.op.name.startsWith('watch');
+function showsHealthOfStore(command: StoreCommand, outcome: Outcome): boolean {
+  const wasNotSent = outcome.kind === 'withheld';
+  if (wasNotSent) return false;
+  if (outcome.kind === 'unanswered') {
+    const isOwnFault = CLIENT_SIDE_ERRORS.includes(outcome.class) || isRefusedOnPurpose(command, outcome);
+    return !isOwnFault;
+  }
+  // Starting the watch or fetching its report is no success of Redis. The watch's own commands are counted instead.
+  const onlyControlsWatch = command.kind === 'redis' && ['watch', 'watched'].includes(command.op.name);
   return !onlyControlsWatch;
 }
 
 const SHOW_STATEMENT = /^\s*SHOW/;
 const SELECT_STATEMENT = /^\s*SELECT/;
 
-/** Says whether a command reads or writes data. A command that only asks about the server, such as `SHOW` or `TIME`, does neither. */
-function kindsOf(command: ReadRequest): readonly string[] {
+/** Returns `reads` or `writes`, so that a pattern such as "only writes fail" can be found. `SHOW` and `TIME` are neither. */
+function kindsOf(command: StoreCommand): readonly string[] {
   if (command.kind === 'redis') {
-    const touchesNoData = command.op.name === 'time' || command.op.name === 'watch';
-    return touchesNoData ? [] : ['reads'];
+    // The two probes of the watch get here only if they failed. A failed start is neither kind, and a failed report counts as a read.
+    const isNeither = command.op.name === 'time' || command.op.name === 'watch';
+    return isNeither ? [] : ['reads'];
   }
   if (SHOW_STATEMENT.test(command.sql)) return [];
   return SELECT_STATEMENT.test(command.sql) ? ['reads'] : ['writes'];
@@ -77,11 +81,10 @@ export function watchIn({ outcome }: Observation): StoreWatch | undefined {
   return outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
 }
 
-/** The watch does not keep an error for each command. So all its failures get the first error of a connection, or else that of a write. */
-function errorTextOfWatch(watch: StoreWatch): string {
-  const [connectionError] = watch.lost.words;
-  const [writeError] = watch.writes.words;
-  return `"${connectionError ?? writeError ?? 'no reply'}"`;
+/** The watch keeps error messages (`words`), but not for each command. So all its failures get the same text. */
+function errorTextOfWatch({ lost: lostConnections, writes }: StoreWatch): string {
+  const message = lostConnections.words[0] ?? writes.words[0] ?? 'no reply';
+  return `"${message}"`;
 }
 
 function samplesOfWatch(report: Observation): readonly StoreSample[] {
@@ -90,6 +93,7 @@ function samplesOfWatch(report: Observation): readonly StoreSample[] {
   // The watch counts time from its own start, and samples from the start of the run. It had run for `forMs` when its report arrived.
   const watchStartMs = report.atMs + report.durationMs - watch.forMs;
   const errorText = errorTextOfWatch(watch);
+  // `looks` lists the first commands of the watch. The report has it only if a command failed or was slow.
   const commands = watch.looks ?? [];
   return commands.map(([sentMs, tookMs, kind, failed]) => {
     const fromMs = watchStartMs + sentMs;

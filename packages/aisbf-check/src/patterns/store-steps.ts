@@ -6,13 +6,14 @@ import type { BracketRequest, ConvergenceRequest, ProbeRequest, ReadRequest } fr
 
 /** One request of a probe, with its own outcome. */
 export interface ProbeStep {
+  /** It is undefined if the probe has no such request, as when it inserts no test row. */
   readonly request: ProbeRequest | undefined;
   readonly outcome: Outcome;
   /** True if the step ran at the very end of its probe. */
   readonly isAtEnd?: true;
 }
 
-/** A `convergence` probe makes changes, and waits until every node shows each. Its steps are the requests that make those changes. */
+/** A `convergence` probe makes changes, and waits until every node shows each. A step is the request `make`, with the outcome `made`. */
 function stepsOfConvergence({ changes }: ConvergenceRequest, outcome: Outcome): readonly ProbeStep[] {
   const response = outcome.kind === 'answered' ? outcome.answer : undefined;
   // If the probe failed as a whole, that failure is put down to its first change.
@@ -22,7 +23,7 @@ function stepsOfConvergence({ changes }: ConvergenceRequest, outcome: Outcome): 
 
 /** A `bracket` probe inserts test rows (`setup`), sends requests to nodes, and then reads a store (`after`) to see their effect. */
 function stepsOfBracket({ setup, after }: BracketRequest, outcome: Outcome): readonly ProbeStep[] {
-  // The outcome of the whole probe stands for that of its first insert.
+  // The inserts have no outcomes of their own, so that of the whole probe is put down to the first.
   const firstInsert = { request: setup[0], outcome };
   const response = outcome.kind === 'answered' ? outcome.answer : undefined;
   if (response?.kind !== 'bracket') return [firstInsert];
@@ -45,7 +46,7 @@ export function stepsOf({ question: probe, outcome }: Observation): readonly Pro
 
 const MYSQL_WRITE_IN_READ_ONLY_SESSION = 1792;
 
-/** True if MySQL rejected a write that was sent as a read. This tool sends reads in a read-only session, which is meant to do that. */
+/** True if a statement was declared as a read but tried to write. This tool's read-only session is meant to reject it, so MySQL is fine. */
 export function isRefusedOnPurpose(request: ReadRequest, outcome: Outcome): boolean {
   const wasRejectedAsWrite = outcome.kind === 'unanswered' && outcome.errorNumber === MYSQL_WRITE_IN_READ_ONLY_SESSION;
   return wasRejectedAsWrite && request.effect === 'read';
