@@ -10,9 +10,10 @@ import { gotResponse, type Ledger, type Ledgers } from './ledger.js';
 import { type SendSideProbe, showsBlockedNode } from './side-probe.js';
 
 // Lets a node catch up after an expensive request of ours: a chat, a model listing or a login, which can block its only event loop.
-// A node can be behind for two reasons. The requests of applications have piled up behind ours, or the node is still working on a request
-// that we gave up, which makes it "stuck". The run polls such a node with `GET /` (a side probe) before it sends more.
-// A ledger is the run's log of its requests to one target.
+// A node can be behind for two reasons:
+// - It is "stuck": it is still working on a request that we, or a gateway, stopped waiting for.
+// - Our request has completed, but the requests of applications have piled up behind it.
+// The run polls such a node with `GET /` (a side probe) before it sends more. A ledger is the run's log of its requests to one target.
 
 /** A node alternates between the requests in its queue, so one quick response may have slipped in between them. */
 const QUICK_RESPONSES_IN_ROW = 2;
@@ -20,28 +21,30 @@ const QUICK_RESPONSES_IN_ROW = 2;
 /**
  * Decides whether a request that has just ended leaves its node behind, and if so notes that in the node's ledger. Call this before the
  * request is recorded there. The wait for the node lasts at most as long again as the request took.
- * @example A chat completed on `aisbf-1` after 6 s. The next chat waits until that node responds quickly twice in a row, or for 6 s.
+ * @example `aisbf-1` was quick, and then took 6 s for a chat. The next chat waits until it responds quickly twice in a row, or for 6 s.
  */
 export function noteBacklog(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest, outcome: Outcome, tookMs: number): void {
   const goesToOtherCluster = request.to.kind === 'neighbour';
   if (!isExpensive(request) || goesToOtherCluster) return;
   const isAbandoned = wasGivenUp(request, outcome);
-  // A request that was given up counts from 1 s, and any other from 2 s.
+  // An abandoned request counts from 1 s (the threshold `chat`), and any other from 2 s.
   const tookLong = isSlow(tookMs, isAbandoned ? 'chat' : 'stalledResponse');
   if (!tookLong) return;
   const untilMs = ledgers.clock.now() + tookMs;
   for (const node of possibleTargetsOf(request, ledgers.cluster)) {
     const ledger = ledgers.of(node);
-    // Waiting does not help a node that was unresponsive or slow even before this request.
+    // The wait ends when a stuck node responds at all, or when another responds quickly. It is futile if the node did not do so before.
     const mayCatchUp = isAbandoned ? hasRespondedToLastRequest(ledger) : hasBeenQuickSinceLastFailure(ledger);
     if (!mayCatchUp) continue;
     ledger.stuckOn = isAbandoned ? request : undefined;
+    // The first request that has to wait starts the polling, and all others share it.
     ledger.backlog = once(() => pollUntilCaughtUp(ledgers, send, ledger, untilMs));
   }
 }
 
 const hasRespondedToLastRequest = ({ ended }: Ledger): boolean => ended.at(-1)?.status !== undefined;
 
+/** True if some response since the last failure took less than 1 s. */
 function hasBeenQuickSinceLastFailure({ ended }: Ledger): boolean {
   const sinceLastFailure = takeRightWhile(ended, gotResponse);
   return sinceLastFailure.some(({ waitedMs }) => !isSlow(waitedMs, 'responseOnBusyMachine'));
@@ -53,18 +56,16 @@ function hasBeenQuickSinceLastFailure({ ended }: Ledger): boolean {
  * @example After a completed chat of 6 s on `aisbf-1`, `GET /version` goes there at once, and the next chat waits.
  */
 export async function waitForBacklog(ledgers: Ledgers, request: HttpRequest): Promise<void> {
-  // The user may have asked for more concurrency than the default. And the time limit of a spec's later step is already running.
-  const isUrgent = allowsOverlap(ledgers) || request.step?.isFollowUp === true;
+  // Applications get no precedence if the user has asked for more concurrency, or if the time limit of a user's spec is already running.
+  const continuesSpec = request.step?.isFollowUp === true;
+  const isUrgent = allowsOverlap(ledgers) || continuesSpec;
   const letsApplicationsPass = isExpensive(request) && !isUrgent;
   const awaitedNodes = ledgers.sharingNodeWith(request).filter(({ stuckOn }) => stuckOn !== undefined || letsApplicationsPass);
   const backlogs = awaitedNodes.flatMap(({ backlog }) => backlog ?? []);
   if (backlogs.length > 0) await Promise.all(backlogs.map((wait) => wait()));
 }
 
-/**
- * Polls a node until it has caught up. A stuck node has caught up once it no longer blocks a side probe. Any other node must respond
- * quickly twice in a row, and is not polled again if it does not respond at all.
- */
+/** Polls a node until it has caught up, or until `untilMs`. */
 async function pollUntilCaughtUp({ clock }: Ledgers, send: SendSideProbe, node: Ledger, untilMs: number): Promise<void> {
   const wasStuck = node.stuckOn !== undefined;
   let quickResponses = 0;
@@ -73,8 +74,9 @@ async function pollUntilCaughtUp({ clock }: Ledgers, send: SendSideProbe, node: 
     const hasResponded = await send(node.name);
     const waitedMs = clock.now() - sentMs;
     if (!showsBlockedNode(hasResponded, waitedMs)) node.stuckOn = undefined;
-    if (wasStuck && node.stuckOn === undefined) return;
-    if (!wasStuck && !hasResponded) return;
+    // A stuck node need only get free, however slowly it responds. Any other node is not polled again once it fails to respond.
+    const stopsEarly = wasStuck ? node.stuckOn === undefined : !hasResponded;
+    if (stopsEarly) return;
     quickResponses = isSlow(waitedMs, 'response') ? 0 : quickResponses + 1;
   }
 }

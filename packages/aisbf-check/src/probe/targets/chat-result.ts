@@ -20,9 +20,9 @@ export interface ChatResponse {
   readonly late?: boolean;
   /** True if the first member of a rotation failed, and another one responded. */
   readonly failedOver?: boolean;
-  /** The error of a failed rotation gives each member's failure count. These members have a count above 0. */
+  /** The error of a failed rotation gives the node's failure count for each member. These members have a count above 0. */
   readonly countedProviders?: readonly string[];
-  /** That error gives a count of 0 for these members. */
+  /** The same error gives a count of 0 for these members, so the node holds nothing against them. */
   readonly uncountedProviders?: readonly string[];
   /** True if the provider rejected a chat that was not streamed, and said that its model only streams. */
   readonly needsStream?: boolean;
@@ -42,7 +42,7 @@ export const NEVER_SENT: ReadonlySet<ErrorClass> = new Set([
 ]);
 
 /**
- * Returns the result of a chat, or undefined if the run skipped the chat.
+ * Returns the result of a chat, or undefined if the run did not send it (`withheld`).
  * @param late true if the caller measured that the chat exceeded its latency limit
  * @example
  * A rotation fails, and its error counts 2 failures for `alpha` and 0 for `beta`.
@@ -54,6 +54,7 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
   const { status, meaning } = interpretResponse(request, outcome);
   // Only the reply of a store has no HTTP status, and a chat never gets one.
   if (status === undefined) return undefined;
+  // `failedProviders` are all members that a rotation's error lists, whatever their count.
   const { failedProviders, countedProviders } = meaning;
   const needsStream = request.chat?.stream !== true && asksForStream(meaning);
   return {

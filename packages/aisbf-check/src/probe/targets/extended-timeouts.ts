@@ -6,7 +6,8 @@ import { mayShareProvider } from '../scheduler/node-turns.js';
 import { type ActiveRequest, type EndedRequest, gotResponse, hasTimedOut, isChat, type Ledger, type Ledgers } from './ledger.js';
 
 // Extends the time-out of a request that may only be waiting in a queue. An AISBF node may serve nothing else during a chat, so a read can
-// wait for many seconds on a healthy node. A ledger is the run's log of its requests to one target. `limitMs` is the request's time-out.
+// wait for many seconds on a healthy node. A ledger is the run's log of its requests to one target. The parameter `limitMs` is the time-out
+// that was reached: that for the headers, or that for the whole request. A request's own `limitMs` is always that for the headers.
 
 /** A request behind a pending chat checks this often whether that chat has ended. */
 const RECHECK_MS = 500;
@@ -18,7 +19,7 @@ const RECHECK_MS = 500;
 export function extensionMs(ledgers: Ledgers, active: ActiveRequest<HttpRequest>, sentMs: number, limitMs: number): number {
   const { request } = active;
   const behindOwnChatMs = extensionBehindOwnChatMs(ledgers, active, sentMs, limitMs);
-  // Only a read with the default time-out also gets time for the chats of applications.
+  // A request that is no chat also gets time for the chats of applications, unless the user has chosen its time-out.
   if (request.chat !== undefined || hasUserSetTimeout(ledgers, request)) return behindOwnChatMs;
   // The time-out of the read begins after the queue, but a read never gets more time than a chat.
   const allowedMs = Math.min(DEFAULT_CHAT_TIMEOUT_MS, timeForApplicationsMs(ledgers, active) + limitMs);
@@ -35,8 +36,8 @@ function hasUserSetTimeout({ cluster }: Ledgers, request: HttpRequest): boolean 
 function timeForApplicationsMs(ledgers: Ledgers, active: ActiveRequest<HttpRequest>): number {
   const { limits, allow } = ledgers.cluster;
   const ledger = ledgers.of(active.request);
-  // Before the run has seen any slow response, an application's long chat looks like a hang. A run that goes on to observe its nodes can
-  // tell the two apart later. So it allows a second time-out period, until the target has really timed out once.
+  // Before the run has seen any slow response, an application's long chat looks like a hang. A run that may send paid chats (`spends`)
+  // observes its nodes for `observeMs`, and can tell the two apart later. So it doubles the time-out, until the target has timed out once.
   const observesNodes = allow.includes('spends') && limits.observeMs > 0;
   const getsSecondPeriod = observesNodes && !hasTimedOut(ledger);
   const secondPeriodMs = getsSecondPeriod ? (active.limitMs ?? 0) : 0;
@@ -45,7 +46,7 @@ function timeForApplicationsMs(ledgers: Ledgers, active: ActiveRequest<HttpReque
 
 /**
  * Estimates how long a read may queue on a healthy node of this cluster: behind 4 requests (`MAX_QUEUED_REQUESTS`) that are as slow as the
- * slowest seen. The other nodes are the measure, so that a slow node does not excuse itself.
+ * slowest seen. If there are other nodes, they are the measure, so that a slow node does not excuse itself.
  * @example
  * The longest wait on the other nodes was 6 s, so the result is 24 s. If it was under 1 s, the cluster is idle, and the result is 0.
  */
@@ -63,31 +64,30 @@ export function longestQueueMs(ledgers: Ledgers, ledger: Ledger): number {
  */
 function extensionBehindOwnChatMs(ledgers: Ledgers, own: ActiveRequest<HttpRequest>, sentMs: number, limitMs: number): number {
   const nowMs = ledgers.clock.now();
-  const mayHaveBlockedNode = (other: ActiveRequest): boolean => {
+  const isChatThatMayBlock = (other: ActiveRequest): boolean => {
     if (!isChat(other) || other.sentMs === undefined) return false;
-    const isOldEnough = nowMs - other.sentMs >= SLOW_CHAT_MS;
+    const wasSentLongAgo = nowMs - other.sentMs >= SLOW_CHAT_MS;
     const wasSentBeforeTimeout = other.sentMs < sentMs + limitMs;
-    return isOldEnough && wasSentBeforeTimeout;
+    return wasSentLongAgo && wasSentBeforeTimeout;
   };
   const sameNode = ledgers.sharingNodeWith(own.request);
 
-  // Only a pending chat with a longer time-out counts. With equal ones, requests to a hanging node would extend each other forever.
-  const active = sameNode.flatMap((ledger) => [...ledger.active]);
-  const longerLived = active.filter((other) => other !== own && (other.limitMs ?? 0) > limitMs);
-  const untilRecheckMs = longerLived.some(mayHaveBlockedNode) ? RECHECK_MS : 0;
+  // A pending chat counts only if it has a longer time-out. With equal ones, requests to a hanging node would extend each other forever.
+  const pending = sameNode.flatMap((ledger) => [...ledger.active]);
+  const withLongerTimeout = pending.filter((other) => other !== own && (other.limitMs ?? 0) > limitMs);
+  const behindPendingMs = withLongerTimeout.some(isChatThatMayBlock) ? RECHECK_MS : 0;
 
-  const aheadOnNode = sameNode.flatMap(slowResponsesOf).filter(mayHaveBlockedNode);
-  const endedChatsAhead = [...aheadOnNode, ...chatsAheadAtModel(ledgers, own.request, sentMs)];
-  const remainingMs = endedChatsAhead.map(({ endMs }) => endMs + limitMs - nowMs);
-  return remainingMs.reduce((longest, ms) => Math.max(longest, ms), untilRecheckMs);
+  const endedOnNode = sameNode.flatMap(slowResponsesOf).filter(isChatThatMayBlock);
+  const endedAhead = [...endedOnNode, ...chatsAheadAtModel(ledgers, own.request, sentMs)];
+  const behindEndedMs = endedAhead.map(({ endMs }) => endMs + limitMs - nowMs);
+  return behindEndedMs.reduce((longest, ms) => Math.max(longest, ms), behindPendingMs);
 }
 
-/**
- * A model may serve one call at a time, whichever node it comes from. A chat that was sent up to 1 s later may still have arrived first.
- */
+/** Returns the ended chats that this chat may have waited for, because a model may serve one call at a time, from whichever node. */
 function chatsAheadAtModel(ledgers: Ledgers, request: HttpRequest, sentMs: number): readonly EndedRequest[] {
   if (request.chat === undefined) return [];
   const mayHaveBeenAhead = (other: EndedRequest): boolean => {
+    // A chat that was sent up to 1 s later may have overtaken this one.
     const mayHaveArrivedFirst = other.sentMs < sentMs + SLOW_CHAT_MS;
     const mayCallSameModel = other.request.kind === 'http' && mayShareProvider(other.request, request);
     return mayHaveArrivedFirst && mayCallSameModel;

@@ -2,13 +2,13 @@ import { isSubset, takeRightWhile, uniq } from 'es-toolkit';
 import { chatTimeouts } from '../../cluster-file/timeouts.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Outcome } from '../../model/observation.js';
-import type { HttpRequest } from '../../model/probe-request.js';
+import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 import { STALLED_CHAT_MS } from '../../patterns/standstills.js';
 import { withheldOutcome } from '../scheduler/permissions.js';
 import { chatOf, type EndedRequest, gotResponse, isChat, isTimedOut, type Ledger, type Ledgers } from './ledger.js';
 
 // Stops sending chats once it is clear that they will hang, because each further one would cost a whole time-out (60 s by default).
-// A ledger is the run's log of its requests to one target.
+// A ledger is the run's log of its requests to one target. A direct chat names one provider, and a rotation tries several.
 
 /** A chat that waited this share of its time-out has waited in full, because a timer may fire a little early. */
 const FULL_WAIT_SHARE = 0.9;
@@ -19,10 +19,10 @@ const FULL_WAIT_SHARE = 0.9;
  * Redis is unreachable, and a chat on `aisbf-1` took 15 s. Further chats and listings on `aisbf-1` are skipped; `/version` is sent.
  */
 export function skipIfChatsHang(ledgers: Ledgers, request: HttpRequest): Outcome | undefined {
-  const isChatOrListing = request.chat !== undefined || request.needsCache === true;
+  const isChatOrListing = request.chat !== undefined || isListing(request);
   const goesToOtherCluster = request.to.kind === 'neighbour';
   if (!isChatOrListing || goesToOtherCluster) return undefined;
-  // An outage drill allows harm, and sends such chats on purpose to learn how long they hang.
+  // A user allows `harm` for an outage drill, which sends such chats on purpose to learn how long they hang.
   if (ledgers.cluster.allow.includes('harm')) return undefined;
   const reachesNoProvider = request.chat?.providers?.length === 0;
   if (reachesNoProvider) return undefined;
@@ -32,6 +32,9 @@ export function skipIfChatsHang(ledgers: Ledgers, request: HttpRequest): Outcome
   }
   return wouldHang(ledgers, request) ? withheldOutcome('waited-too-long', 'a chat has already hung on every node') : undefined;
 }
+
+/** `needsCache` marks the listings that a node can only serve with Redis. */
+const isListing = (request: ProbeRequest): boolean => request.kind === 'http' && request.needsCache === true;
 
 /** While Redis is unreachable, returns a node that may serve this request and has already hung for lack of Redis. */
 function nodeWaitingForRedis(ledgers: Ledgers, request: HttpRequest): Ledger | undefined {
@@ -44,20 +47,20 @@ function hasLastChatOrListingHung(node: Ledger): boolean {
   // Without Redis, AISBF still completes a chat, but takes 10 s or more (`STALLED_CHAT_MS`).
   const hasChatHung = lastChat !== undefined && (lastChat.waitedMs >= STALLED_CHAT_MS || isTimedOut(lastChat));
   if (hasChatHung) return true;
-  const lastListing = node.ended.findLast(({ request }) => request.kind === 'http' && request.needsCache === true);
+  const lastListing = node.ended.findLast(({ request }) => isListing(request));
   return lastListing !== undefined && isTimedOut(lastListing);
 }
 
 /**
- * Decides whether a request would hang, given that chats have hung on every node. If particular providers may be the cause, a chat that can
- * reach another provider is still sent, because its result tells whether they are.
+ * A request would hang only if chats have hung on every node. If particular providers may be the cause, a chat that can reach another
+ * provider is still sent, because its result tells whether they are.
  * @example Direct chats over `alpha` timed out on every node. A rotation over only `alpha` would hang; one over `alpha` and `beta` is sent.
  */
 function wouldHang(ledgers: Ledgers, { chat }: HttpRequest): boolean {
   const hungChats = chatsHangingOnEveryNode(ledgers);
   if (hungChats.length === 0) return false;
-  const suspects = suspectedProviders(ledgers, hungChats);
-  if (suspects === undefined) return true;
+  const suspects = suspectsOf(ledgers, hungChats);
+  if (suspects === 'all-nodes') return true;
   // `isSubset` takes the larger set first: every provider of this chat must be a suspect.
   return chat?.providers !== undefined && isSubset(suspects, chat.providers);
 }
@@ -65,7 +68,7 @@ function wouldHang(ledgers: Ledgers, { chat }: HttpRequest): boolean {
 /** True if chats hang on every node, and no particular provider can be the cause. */
 export function doAllNodesHang(ledgers: Ledgers): boolean {
   const hungChats = chatsHangingOnEveryNode(ledgers);
-  return hungChats.length > 0 && suspectedProviders(ledgers, hungChats) === undefined;
+  return hungChats.length > 0 && suspectsOf(ledgers, hungChats) === 'all-nodes';
 }
 
 /**
@@ -76,30 +79,29 @@ export function doAllNodesHang(ledgers: Ledgers): boolean {
 function chatsHangingOnEveryNode({ hasChatTimedOut, nodes, cluster }: Ledgers): readonly EndedRequest[] {
   if (!hasChatTimedOut) return [];
   const respondingNodes = nodes.filter(({ ended }) => ended.some(gotResponse));
-  const timeoutsByNode = respondingNodes.map((node) => takeRightWhile(chatsIfAnyTrouble(node), isUnexcusedTimeout));
-  // A route or spec may set a short time-out that a healthy model misses. So each node needs a chat that waited the general time-out.
+  // This includes the time-outs that a user's route or spec has set, which `isTimedOut` would partly leave out.
+  const hasHung = ({ mayBeOwnFault, failure }: EndedRequest): boolean => !mayBeOwnFault && isTimeout(failure?.class ?? '');
+  const timeoutsByNode = respondingNodes.map((node) => takeRightWhile(chatsIfAnyTrouble(node), hasHung));
+  // Such a time-out may be so short that a healthy model misses it. So each node also needs a chat that waited the general time-out.
   const fullWaitMs = FULL_WAIT_SHARE * chatTimeouts(cluster.limits, []).headersTimeoutMs.ms;
   const waitedInFull = ({ waitedMs }: EndedRequest): boolean => waitedMs >= fullWaitMs;
   return timeoutsByNode.every((chats) => chats.some(waitedInFull)) ? timeoutsByNode.flat() : [];
 }
 
 /**
- * Returns the providers of the hung chats if these providers may be the cause. Returns undefined if the nodes seem to hang on any chat.
- * @example Only direct chats over `alpha` hung: `['alpha']`. Chats over `alpha` and over `beta` hung, and no chat has completed: undefined.
+ * Decides whether the providers of the hung chats are suspected, or the nodes themselves.
+ * @example Only direct chats over `alpha` hung: `['alpha']`. Those over `beta` hung too, and no chat has completed: `all-nodes`.
  */
-function suspectedProviders({ nodes }: Ledgers, hungChats: readonly EndedRequest[]): readonly string[] | undefined {
-  // Only a direct chat names the provider that it waited for.
+function suspectsOf({ nodes }: Ledgers, hungChats: readonly EndedRequest[]): readonly string[] | 'all-nodes' {
+  // Only a direct chat tells which provider it waited for.
   const areAllDirect = hungChats.every(({ request }) => chatOf(request)?.kind === 'direct');
-  if (!areAllDirect) return undefined;
+  if (!areAllDirect) return 'all-nodes';
   const providers = uniq(hungChats.flatMap(({ request }) => chatOf(request)?.providers ?? []));
-  const hasAnyChatCompleted = nodes.some(({ ended }) => ended.some(isCompletedChat));
-  return providers.length === 1 || hasAnyChatCompleted ? providers : undefined;
+  if (providers.length === 1) return providers;
+  // Several providers are suspected only if the nodes have shown that they can complete a chat at all.
+  const isCompletedChat = (ended: EndedRequest): boolean => isChat(ended) && ended.status === 200;
+  return nodes.some(({ ended }) => ended.some(isCompletedChat)) ? providers : 'all-nodes';
 }
-
-const isCompletedChat = (ended: EndedRequest): boolean => isChat(ended) && ended.status === 200;
-
-/** Unlike `isTimedOut`, this includes the time-outs that specs set for themselves. */
-const isUnexcusedTimeout = ({ mayBeOwnFault, failure }: EndedRequest): boolean => !mayBeOwnFault && isTimeout(failure?.class ?? '');
 
 /** Returns the chats of a node. If nothing on the node has failed or been slow, no chat can have hung, so the search is saved. */
 const chatsIfAnyTrouble = ({ ended, failedOrSlow }: Ledger): readonly EndedRequest[] =>

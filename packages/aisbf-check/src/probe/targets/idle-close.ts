@@ -10,13 +10,15 @@ import { gotResponse, type Ledgers } from './ledger.js';
  * @example After 20 responses, the balancer closes a reused connection 3 ms after a request was sent on it: true. The second time: false.
  */
 export function mayBeIdleClose(ledgers: Ledgers, request: HttpRequest, outcome: Outcome, sentMs: number): boolean {
-  const mayReuseBalancerConnection = request.to.kind === 'balancer' && request.fresh !== true;
+  const usesNewConnection = request.fresh === true;
+  const mayReuseBalancerConnection = request.to.kind === 'balancer' && !usesNewConnection;
   if (!mayReuseBalancerConnection || !wasConnectionDropped(outcome)) return false;
-  // The race ends a request at once (here: within a second), and before any part of the response.
+  // The race ends a request within a second (`SLOW_CHAT_MS`), and before any part of the response.
   const hadResponseBegun = outcome.kind === 'unanswered' && outcome.partial !== undefined;
   const waitedMs = ledgers.clock.now() - sentMs;
   if (hadResponseBegun || waitedMs > SLOW_CHAT_MS) return false;
   // The race is rare in a healthy cluster, so it explains only the first failure of a balancer that has responded before.
+  // The ledger is the run's log of its earlier requests to the balancer.
   const { ended, failedOrSlow } = ledgers.of(request);
   const isFirstFailure = failedOrSlow.every(gotResponse);
   return ended.length > 0 && isFirstFailure;

@@ -1,7 +1,7 @@
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import type { Waiting } from '../interim.js';
-import { chatOf, type EndedRequest, isChat, type Ledger, type Ledgers } from './ledger.js';
+import { chatOf, isChat, type Ledger, type Ledgers } from './ledger.js';
 import { isOverdue } from './shortened-timeouts.js';
 
 // Queries about the requests that have been sent and have no response yet. A ledger is the run's log of its requests to one target.
@@ -11,8 +11,8 @@ const LONG_WAIT_MS = 500;
 
 type InFlightRequest = readonly [request: ProbeRequest, sentMs: number];
 
-/** This request fetches the results of a background poll of Redis. It only sleeps until the poll ends, and waits for no response. */
-const isRedisWatch = (request: ProbeRequest): boolean => request.kind === 'redis' && request.op.name === 'watched';
+/** The operation `watched` sleeps while this tool polls Redis in the background, and then reports. So its duration says nothing. */
+const awaitsRedisPoll = (request: ProbeRequest): boolean => request.kind === 'redis' && request.op.name === 'watched';
 
 function inFlightTo({ active }: Ledger): readonly InFlightRequest[] {
   return [...active].flatMap(({ request, sentMs }): readonly InFlightRequest[] => (sentMs === undefined ? [] : [[request, sentMs]]));
@@ -41,21 +41,20 @@ export function safeToPauseAfterMs(ledgers: Ledgers, request: ProbeRequest): num
   const chat = chatOf(request);
   // A stream is timed chunk by chunk, so a pause is never safe.
   if (chat?.stream) return Number.POSITIVE_INFINITY;
-  // Any other chat is timed until its latency limit has passed, or to its end if it has no limit.
+  // Any other chat is late anyway once its latency limit has passed. Without a limit, its whole duration matters.
   if (chat !== undefined) return chat.lateAfterMs ?? Number.POSITIVE_INFINITY;
-  const lastRead = ledgers.of(request).ended.findLast(isTimedRead);
+  if (awaitsRedisPoll(request)) return 0;
+  const lastRead = ledgers.of(request).ended.findLast((ended) => !isChat(ended) && !awaitsRedisPoll(ended.request));
   const isTargetAlreadySlow = isSlow(lastRead?.waitedMs ?? 0, 'response');
-  return isRedisWatch(request) || isTargetAlreadySlow ? 0 : LONG_WAIT_MS;
+  return isTargetAlreadySlow ? 0 : LONG_WAIT_MS;
 }
-
-const isTimedRead = (ended: EndedRequest): boolean => !isChat(ended) && !isRedisWatch(ended.request);
 
 /**
  * Tells whether the run only waits for slow requests (`long`) or still makes progress (`flowing`). It is undefined if nothing is awaited.
  * @example Two requests have waited 600 ms and 900 ms: `long`. With a third that has waited 20 ms: `flowing`.
  */
 export function waitingStateOf(requests: readonly InFlightRequest[], nowMs: number): Waiting | undefined {
-  const awaited = requests.filter(([request]) => !isRedisWatch(request));
+  const awaited = requests.filter(([request]) => !awaitsRedisPoll(request));
   if (awaited.length === 0) return undefined;
   const haveAllWaitedLong = awaited.every(([, sentMs]) => nowMs - sentMs >= LONG_WAIT_MS);
   return haveAllWaitedLong ? 'long' : 'flowing';
@@ -69,7 +68,7 @@ export function overdueTargets(ledgers: Ledgers): readonly Ledger[] {
   return ledgers.all.filter((ledger) => ledger.active.size > 0 && inFlightTo(ledger).some(seemsToHang));
 }
 
-/** Returns the targets that are receiving requests in a fixed order (`inTurn`). Any other request would disturb that order. */
+/** Returns the targets that are receiving requests strictly one after the other (`inTurn`). Any other request would disturb that order. */
 export function orderedTargets(ledgers: Ledgers): readonly Ledger[] {
   const isOrdered = ([request]: InFlightRequest): boolean => request.kind === 'http' && request.inTurn === true;
   return ledgers.all.filter((ledger) => inFlightTo(ledger).some(isOrdered));

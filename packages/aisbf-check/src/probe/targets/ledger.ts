@@ -12,15 +12,16 @@ import { ResponseTimes } from './response-times.js';
 // when to send a request, how long to wait for it, and when to give up on a target. Times are milliseconds since the run began.
 //
 // A chat, a model listing or a login is "expensive": it can block the only event loop of a node for seconds. Other requests are "cheap".
+// A spec is a test that the user wrote, and only its requests have a `step`.
 
 export type Failure = Extract<Outcome, { kind: 'unanswered' }>;
 
 /** A request that the scheduler has admitted to its target. It is in flight, or about to be sent. */
 export interface ActiveRequest<T extends ProbeRequest = ProbeRequest> {
   readonly request: T;
-  /** True if requests that would queue behind this one on its node are held back until it ends. */
+  /** True if the scheduler holds back the requests that would queue behind this one on its node, until it ends. */
   readonly isExclusive?: boolean;
-  /** True if all other requests to its node are held back, even if the user allows more concurrency. */
+  /** This is stricter: all other requests to its node are held back, even if the user allows more concurrency. */
   readonly isAlone?: boolean;
   /** True if the request is cheap and hangs, so other requests no longer wait for it. */
   isOverdue?: true;
@@ -40,7 +41,7 @@ export interface EndedRequest {
   readonly status: number | undefined;
   /** The time until the headers of the response, or until the failure. */
   readonly waitedMs: number;
-  /** The time of the last response from any target before this request ended, or `sentMs` if that is later. */
+  /** From this time until `endMs`, no target responded to anything. It is never before `sentMs`. */
   readonly silentSinceMs: number;
   /** The share of the wait, from 0 to 1, in which this process was not waiting for a CPU. It is 1 for a quick response. */
   readonly unstarvedShare: number;
@@ -67,7 +68,7 @@ export interface Ledger {
   stuckOn?: HttpRequest | undefined;
   /** Resolves when the node has served the requests that piled up behind our last long request. */
   backlog?: () => Promise<void>;
-  /** The pending `GET /` that tests this node while requests hang at the balancer. It resolves to true if it timed out. */
+  /** The pending `GET /` that tests this node while requests hang at the balancer. It resolves to true if the node is blocked. */
   sideProbe?: Promise<boolean> | undefined;
 }
 
@@ -105,6 +106,7 @@ function isNormalWait({ request, status, isLate }: EndedRequest): boolean {
   if (request.kind !== 'http' || status === undefined) return false;
   if (status >= 500 || isLate) return false;
   if (isExpensive(request)) return status === 200;
+  // It is unknown what the request of a spec needs. `health` marks `/health`.
   const isFromSpec = request.step !== undefined;
   const needsNoDatabase = request.bearer.kind === 'none' || request.health === true;
   return !isFromSpec && needsNoDatabase;
@@ -126,7 +128,7 @@ export class Ledgers {
   readonly needsModelAlone = new Map<string, boolean>();
   /** The kinds of chat of which at least one has ended. */
   readonly endedChatKinds = new Set<string>();
-  /** The keys of the requests that the user's specs and routes need. */
+  /** The keys of the requests that are needed to test the user's specs and routes. */
   readonly specProbes = new Set<string>();
 
   constructor(
@@ -172,12 +174,11 @@ export class Ledgers {
     const http = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
     const failure = outcome.kind === 'unanswered' ? outcome : undefined;
     const waitedMs = http?.headersMs ?? endMs - sentMs;
-    // Only requests to nodes and to the balancer have a destination. The slow reply of a store does not count here.
-    const tookLong = 'to' in request && isSlow(waitedMs, 'chat');
-    const wasSlow = tookLong || isLate;
+    // Only requests to nodes and to the balancer have a destination (`to`). The slow reply of a store does not count here.
+    const tookSecondOrMore = 'to' in request && isSlow(waitedMs, 'chat');
     // A gateway's 502 is a response, but it is kept with the failures if this run may have caused it.
     const hasFailed = failure !== undefined || mayBeOwnFault;
-    const isFailedOrSlow = hasFailed || wasSlow;
+    const isFailedOrSlow = hasFailed || tookSecondOrMore || isLate;
     const ended: EndedRequest = {
       request,
       sentMs,

@@ -11,8 +11,10 @@ import type { ActiveRequest, EndedRequest, Ledgers } from './ledger.js';
 
 /** Another request explains a long wait only if both were in flight together for more than this time, which is 1 s. */
 const MIN_OVERLAP_MS = SLOW_CHAT_MS;
-/** A wait below 2 s is too short to demand that overlap. Any overlap will do then, even one that is rounded to 0 ms. */
-const SHORT_WAIT = { belowMs: 2 * MIN_OVERLAP_MS, minOverlapMs: -1 } as const;
+/** A wait below this is too short to demand that overlap. */
+const SHORT_WAIT_MS = 2 * MIN_OVERLAP_MS;
+/** Times are rounded, so two requests that seem less than this apart may have overlapped. */
+const ROUNDING_MS = 1;
 /** With these statuses, a gateway says that it has stopped waiting for the node. */
 const GATEWAY_GAVE_UP: ReadonlySet<number | undefined> = new Set([502, 504]);
 
@@ -42,10 +44,10 @@ export function hasFailedUnderOwnLoad(ledgers: Ledgers, active: ActiveRequest<Ht
   const others = otherRequestsOnSameNode(ledgers, active);
   const wasDelayedByUs = others.some((other) => mayHaveBeenAhead(other, failed) && hasOverlappedEnough(other, failed));
   if (how === 'closed') return wasDelayedByUs;
-  // A target that has once timed out by itself is unhealthy, so our load excuses none of its later time-outs.
+  // The request has timed out. A target that has once done so without our load is unhealthy, so none of its later time-outs is excused.
   const ledger = ledgers.of(request);
   if (!wasDelayedByUs) ledger.hasFailedAlone = true;
-  return wasDelayedByUs && ledger.hasFailedAlone !== true;
+  return ledger.hasFailedAlone !== true;
 }
 
 function failureThatLoadCanCause(request: HttpRequest, outcome: Outcome): FailedRequest['how'] | undefined {
@@ -73,12 +75,13 @@ function mayHaveBeenAhead(other: OtherRequest, failed: FailedRequest): boolean {
   if (failed.how === 'closed') return true;
   const gotResponse = other.endMs !== undefined && other.failure === undefined;
   const wasServed = gotResponse && !GATEWAY_GAVE_UP.has(other.status);
+  // The node spent time on a slow request that it served.
   if (wasServed) return true;
   // The other request is still pending, or has failed too. It can have blocked the node only if it is expensive.
   if (!isExpensive(other.request)) return false;
-  // Among chats that hang together, the first has waited for none of the others.
-  const wasSentEarlier = other.sentMs !== undefined && other.sentMs < failed.sentMs;
-  return failed.request.chat === undefined || wasSentEarlier;
+  if (failed.request.chat === undefined) return true;
+  // For a chat, the other must have been sent earlier. Otherwise chats that hang together would all excuse each other.
+  return other.sentMs !== undefined && other.sentMs < failed.sentMs;
 }
 
 /**
@@ -91,8 +94,9 @@ function hasOverlappedEnough(other: OtherRequest, { request, sentMs, endMs, how 
   const isChatTimeout = request.chat !== undefined && how === 'timed-out';
   const examinedFromMs = isChatTimeout ? (sentMs + endMs) / 2 : sentMs;
   const overlapMs = (other.endMs ?? endMs) - Math.max(other.sentMs, examinedFromMs);
-  const wasShortWait = how !== 'closed' && endMs - sentMs < SHORT_WAIT.belowMs;
-  return overlapMs > (wasShortWait ? SHORT_WAIT.minOverlapMs : MIN_OVERLAP_MS);
+  // A dropped connection always needs the full overlap, because only a node that was blocked for a while explains it.
+  const isAnyOverlapEnough = how !== 'closed' && endMs - sentMs < SHORT_WAIT_MS;
+  return overlapMs > (isAnyOverlapEnough ? -ROUNDING_MS : MIN_OVERLAP_MS);
 }
 
 /**
@@ -103,7 +107,7 @@ function hasOverlappedEnough(other: OtherRequest, { request, sentMs, endMs, how 
 export function hasWaitedAtModel(ledgers: Ledgers, request: HttpRequest, sentMs: number): boolean {
   const wasAhead = (other: EndedRequest): boolean => {
     if (other.request.kind !== 'http' || other.failure !== undefined) return false;
-    // If the other chat was late without an excuse, the model is too slow even for one call.
+    // If the other chat exceeded its limit without waiting for one of ours, the model is too slow even for one call.
     const showsSlowModel = other.isLate && !other.mayBeOwnFault;
     if (showsSlowModel) return false;
     const hasOverlapped = other.endMs > sentMs + MIN_OVERLAP_MS;

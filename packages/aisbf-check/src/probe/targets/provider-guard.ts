@@ -28,7 +28,10 @@ export class ProviderGuard {
   readonly #unknownProviders = new UnknownProviderGuard();
   /** The links on which a chat completed after its latency limit. */
   readonly #lateChats = new LateChats();
-  /** The target that first got each declared route (`rotation/support`), and each call of a route (`spec greets as admin`). */
+  /**
+   * The target that first got each declared route, such as `rotation/support`, and each call. A call is one test of a route, such as
+   * `spec greets as admin`, and has the same name on all targets.
+   */
   readonly #firstTargets = new Map<string, string>();
   /** The declared routes that have failed, each with the target on which it failed (`routeOnTarget`). */
   readonly #failedRoutes = new Set<string>();
@@ -71,53 +74,50 @@ export class ProviderGuard {
     if (declared === undefined || !isDeclaredRouteCall(request)) return false;
     const hasRouteFailedHere = this.#failedRoutes.has(routeOnTarget(declared.route, request));
     if (hasRouteFailedHere) return false;
-    const hasSaferTarget = riskyLinks.some(({ provider }) => this.#worksWellOnSomeNode(provider));
+    const hasSaferTarget = riskyLinks.some(({ provider }) => this.#worksInTimeOnSomeNode(provider));
     if (hasSaferTarget) return false;
-    const haveAllFailedEarlier = links.every(({ lastFailure }) => lastFailure?.kind === 'earlier-run');
-    if (haveAllFailedEarlier) return false;
+    // The nodes may still hold the count of an earlier run, and this run must not add to it.
+    const haveAllFailedInEarlierRun = links.every(({ lastFailure }) => lastFailure?.kind === 'earlier-run');
+    if (haveAllFailedInEarlierRun) return false;
     // A node serves nothing else while it waits for a slow member. So such a route gets one call in all, and not one for each spec.
-    const hasSlowMember = riskyLinks.some((link) => this.#isSlow(link));
+    const hasSlowMember = riskyLinks.some(({ name, lastFailure }) => lastFailure?.kind === 'time-out' || this.#lateChats.has(name));
     const wasRouteCalled = this.#firstTargets.has(declared.route);
     if (hasSlowMember && wasRouteCalled) return false;
     const firstTargetOfCall = this.#firstTargets.get(declared.call);
     return firstTargetOfCall === undefined || firstTargetOfCall === destinationName(request.to);
   }
 
-  #worksWellOnSomeNode(provider: string): boolean {
+  /** Another cluster is no safer target, because a chat there does not test this cluster's route. */
+  #worksInTimeOnSomeNode(provider: string): boolean {
     const linksInCluster = this.#linksTo(provider).filter(({ target }) => !this.#neighbours.has(target));
     return linksInCluster.some((link) => isWorking(link) && !this.#lateChats.has(link.name));
   }
 
-  #isSlow({ name, lastFailure }: ProviderLink): boolean {
-    return lastFailure?.kind === 'time-out' || this.#lateChats.has(name);
-  }
-
   /**
-   * Decides whether a chat that timed out may be sent again. The first attempt may yet fail at its provider, so each provider must be known
-   * to work. A stream is not repeated, because one failed stream starts a cooldown.
+   * Decides whether a chat whose response was lost may be sent again. The first attempt may yet fail at its provider, so each provider must
+   * be known to work. A stream is not repeated, because one failed stream starts a cooldown.
    * @example A direct chat over `alpha` is repeated if `alpha` has completed a chat on `aisbf-2`, and is failing or late on no node.
    */
   allowsRepeat({ chat }: HttpRequest): boolean {
     if (this.harmAllowed) return true;
     if (chat?.providers === undefined || chat.stream === true) return false;
-    return chat.providers.every((provider) => this.#worksWithoutTrouble(provider));
-  }
-
-  #worksWithoutTrouble(provider: string): boolean {
-    const links = this.#linksTo(provider);
-    const hasTrouble = ({ name, lastFailure }: ProviderLink): boolean => lastFailure !== undefined || this.#lateChats.has(name);
-    return links.some(isWorking) && !links.some(hasTrouble);
+    const isFailingOrLate = ({ name, lastFailure }: ProviderLink): boolean => lastFailure !== undefined || this.#lateChats.has(name);
+    return chat.providers.every((provider) => {
+      const links = this.#linksTo(provider);
+      return links.some(isWorking) && !links.some(isFailingOrLate);
+    });
   }
 
   /**
-   * Decides whether a declared route failed only because an earlier direct chat of this run had raised a member's count. That member's
-   * cooldown then begins at the route's first try, and AISBF spends all further tries on it. A second call skips the member, as the calls
-   * of applications do. Call this before `record`.
+   * Decides whether a declared route failed only because of this run, and so deserves a second call. Call this before `record`.
+   * If our direct chat has raised a broken member's count, the route's first try starts its cooldown, and AISBF wastes all further tries
+   * on that member. A second call skips it, as the calls of applications do.
    * @example
    * A direct chat has failed on `alpha`, and `beta` works. The rotation over both fails, and its error counts failures only for `alpha`.
    */
   wasSpoiledByDirectChat(request: HttpRequest, targets: readonly string[], result: ChatResult | undefined): boolean {
     const links = this.#linksOf(request, targets);
+    // `countedProviders` are the members for which the route's error gives a count above 0.
     const failedNow = result?.kind === 'response' ? (result.countedProviders ?? []) : [];
     if (!isDeclaredRouteCall(request) || failedNow.length === 0) return false;
     const failedBefore = links.filter(({ lastFailure }) => lastFailure?.kind === 'error').map(({ provider }) => provider);
@@ -139,7 +139,7 @@ export class ProviderGuard {
     return resetChats;
   }
 
-  /** Takes over a failure from an earlier run, so that this run does not add a second one. */
+  /** Takes over a failure from an earlier run, and assumes the highest count for it, so that this run does not add a second failure. */
   failedEarlier({ node, provider }: FailedCall): void {
     const link = this.#link(provider, node);
     link.failures = COOLDOWN_FAILURES;
@@ -180,13 +180,14 @@ export class ProviderGuard {
     this.#recordLateness(links, request, result);
     // Only a direct chat on a known node shows that a provider works. A route may have failed over to another provider.
     if (chat.kind !== 'direct' || targets.length > 1) return;
+    // A response that is neither a failure of the provider nor a completion is the node's refusal, such as one for a missing permission.
     for (const link of links) {
       if (isCompletion(result)) this.#recordSuccess(link, isLateCompletion(result));
       else if (result.kind === 'response') link.directChat ??= 'refused';
     }
   }
 
-  /** The runner repeats a late chat once. If that repeat is in time, the late chat was chance and is forgotten. */
+  /** The runner repeats a late chat once, with the first one's key in `confirms`. If the repeat is in time, the late chat is forgotten. */
   #recordLateness(links: readonly ProviderLink[], request: HttpRequest, result: ChatResult): void {
     const repeatedKey = request.chat?.confirms;
     if (isLateCompletion(result)) {
@@ -207,15 +208,16 @@ export class ProviderGuard {
 
   /**
    * Counts the rejections that a completed route may have hidden. A node counts a member's rejection even if the next member responds.
-   * @example `beta` completed a rotation that may have tried `alpha` first. The count of `beta` drops to 0, and that of `alpha` rises.
+   * @example `beta` completed a rotation (`answeredBy`), which may have tried `alpha` first (`passedOver`). The count of `alpha` rises,
+   * and that of `beta` drops to 0 if it is known to work.
    */
   recordFailover(request: HttpRequest, { node, answeredBy, passedOver }: Failover): void {
     if (answeredBy !== undefined) {
       const link = this.#link(answeredBy, node);
       if (isWorking(link)) link.failures = 0;
     }
-    // If it is unknown which member responded, another may have failed so badly that its cooldown has begun. A count just below the limit
-    // makes the reset chat due at once, and that chat reveals a cooldown. Doing so on the first target of each declared call is enough.
+    // If it is unknown which member responded, one that was passed over may even be in cooldown by now. Its reset chat would reveal that.
+    // So its count is raised to just below the limit, which makes the reset chat due. Doing so once for each declared call is enough.
     const needsResetAtOnce = answeredBy === undefined && this.#isFirstTargetOfCall(request);
     for (const { provider, failures, reset } of passedOver) {
       const link = this.#link(provider, node);
@@ -257,7 +259,7 @@ function countFailure(links: readonly ProviderLink[], chat: ChatHarm, result: Ch
   }
 }
 
-/** The balancer made this error itself. It counts against no provider, because each provider of the chat has completed a direct chat. */
+/** The balancer's own error counts against no provider. As a rule, the guard allows a chat through it only if its providers work. */
 function isBalancerError({ to }: HttpRequest, result: ChatResult): boolean {
   const isGatewayError = result.kind === 'response' && result.code === 'gateway-error';
   return to.kind === 'balancer' && isGatewayError;

@@ -60,7 +60,7 @@ export const isWorking = (link: ProviderLink): boolean => link.directChat === 'c
 /** True for the call of a route that the user named in the cluster file or in a spec. Applications make such calls too. */
 export const isDeclaredRouteCall = ({ chat }: HttpRequest): boolean => chat?.declared !== undefined && chat.kind !== 'direct';
 
-/** True for a direct chat that goes straight to a node and is not streamed. Its failure belongs to one link, and counts only 2. */
+/** True for a direct chat that goes straight to a node and is not streamed. Its failure raises the count of one link, and only by 2. */
 function isPlainDirectChat({ to, chat }: HttpRequest): boolean {
   if (to.kind === 'balancer' || chat?.kind !== 'direct') return false;
   return chat.stream !== true;
@@ -76,10 +76,12 @@ function isPlainDirectChat({ to, chat }: HttpRequest): boolean {
 export function riskOf(link: ProviderLink, request: HttpRequest, lateChats: LateChats): string | undefined {
   const { provider, target, lastFailure } = link;
   const isPlain = isPlainDirectChat(request);
+  // Lateness is considered only if the link has no failure. A failure is judged below.
   const isTooSlow = lastFailure === undefined && !lateChats.allows(link.name, request, isPlain);
   if (isTooSlow) return `${provider} already completed a chat too late on ${target}`;
 
-  const canAffordFailure = isPlain && link.failures + failuresIfBroken({ kind: 'direct' }) < COOLDOWN_FAILURES;
+  const countIfItFails = link.failures + failuresIfBroken({ kind: 'direct' });
+  const canAffordFailure = isPlain && countIfItFails < COOLDOWN_FAILURES;
   if (canAffordFailure) return undefined;
 
   if (lastFailure !== undefined) {
@@ -92,7 +94,7 @@ export function riskOf(link: ProviderLink, request: HttpRequest, lateChats: Late
     return isCountTooHigh ? `${provider} may have rejected the last chats on ${target}` : undefined;
   }
 
-  // A route may have the API key or the user role that the direct chat lacked. Then only the route can show that the provider works.
+  // The provider is untested here. If the node refused the direct chat, a route may have the API key or the user role that it lacked.
   const isOnlyTestableByRoute = link.directChat === 'refused' && isDeclaredRouteCall(request);
   if (isOnlyTestableByRoute) return undefined;
   return `${provider} has not completed a direct chat on ${target}, and one failure of this chat could put it into cooldown`;
@@ -109,6 +111,7 @@ function isHarmlessAfter(failure: LinkFailure, provider: string, request: HttpRe
   if (failure.kind === 'needs-stream') return request.chat?.stream === true;
   // For a provider that a user has added to their own account, a node starts the count at 0 on each request. Only a stream reaches 3 alone.
   const isUserProviderError = failure.kind === 'error' && isUserProviderName(provider);
+  // The body is read, because specs do not set `chat.stream` for such a provider.
   const isStream = isPlainObject(request.body) && request.body['stream'] === true;
   return isUserProviderError && !isStream;
 }
@@ -119,7 +122,8 @@ function isHarmlessAfter(failure: LinkFailure, provider: string, request: HttpRe
  */
 export function wouldRejectionStartCooldown({ failures }: ProviderLink, request: HttpRequest): boolean {
   const { chat } = request;
-  if (chat === undefined || failures === 0) return false;
+  const hasEarlierRejections = failures !== 0;
+  if (chat === undefined || !hasEarlierRejections) return false;
   return mayBeRejected(request, chat) && failures + failuresIfRejected(chat) >= COOLDOWN_FAILURES;
 }
 
@@ -128,8 +132,7 @@ export function wouldRejectionStartCooldown({ failures }: ProviderLink, request:
  */
 function mayBeRejected({ step }: HttpRequest, chat: ChatHarm): boolean {
   const isFromSpec = step !== undefined;
-  // A variant replaces the declared route's prompt with a built-in one.
-  const isAsDeclared = chat.declared !== undefined && chat.variant === undefined;
-  const isWrittenByUser = isFromSpec || isAsDeclared;
-  return chat.stream === true || isWrittenByUser;
+  // A route that the user declared may have its own prompt, unless a built-in one (`variant`) replaces it.
+  const mayHaveUserPrompt = chat.declared !== undefined && chat.variant === undefined;
+  return chat.stream === true || isFromSpec || mayHaveUserPrompt;
 }

@@ -6,7 +6,7 @@ const FIRST_GAP_MS = 50;
 const MAX_GAP_MS = 12_800;
 /** A gap above this is only a pause in which a limit can reset, and not a pace to keep. */
 const SLOWEST_STEADY_GAP_MS = 1_600;
-/** Each accepted request shortens the gap by 15%. */
+/** An accepted request shortens the gap by 15%. */
 const GAP_FACTOR_AFTER_SUCCESS = 0.85;
 /** Pacing ends this long after the first rejection, which covers 2 windows of a per-minute limit. */
 const MAX_PACING_MS = 130_000;
@@ -61,6 +61,7 @@ export class RateLimitPace {
     // Requests that were in flight together count as one rejection.
     const wasSentAtCurrentPace = sentMs > this.#lastSlowdownMs;
     if (wasSentAtCurrentPace) this.#slowDown(nowMs);
+    // The gap shrinks again only after a 429. After a 503 it does not, and for a tight limit it is fixed.
     this.#maySpeedUp = isCertain && !this.#isTight;
     const waitMs = Math.max(this.#gapMs, retryAfterMs);
     this.#nextSlotMs = Math.max(this.#nextSlotMs, nowMs + waitMs);
@@ -81,8 +82,8 @@ export class RateLimitPace {
    */
   #isPacingFutile({ isCertain, retryAfterMs = 0 }: LimitResponse): boolean {
     const isOutOfTime = this.#nextSlotMs > this.#untilMs;
-    const isNoRateLimit = !isCertain && this.#gapMs > SLOWEST_STEADY_GAP_MS;
-    if (isOutOfTime || isNoRateLimit) return true;
+    const is503DespiteSlowPace = !isCertain && this.#gapMs > SLOWEST_STEADY_GAP_MS;
+    if (isOutOfTime || is503DespiteSlowPace) return true;
     if (!this.#isTight) return false;
     return this.#slowdowns > TIGHT_LIMIT.maxSlowdowns || retryAfterMs > TIGHT_LIMIT.maxRetryAfterMs;
   }

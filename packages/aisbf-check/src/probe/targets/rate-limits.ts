@@ -8,11 +8,12 @@ import { RateLimitPace } from './rate-limit-pace.js';
 /** A gateway (the balancer, or a proxy in front of a node) limits all our requests together. Its key is the target, such as `aisbf-1`. */
 const gatewayLimitKey = ({ to }: HttpRequest): string => destinationName(to);
 
-/** A node limits each token separately. Its key is the target with the caller, such as `aisbf-1 alice`. */
+/** A node limits each token separately. Its key is the target with the token's owner or else its kind: `aisbf-1 alice`, `aisbf-1 wrong`. */
 const nodeLimitKey = ({ to, factors, bearer }: HttpRequest): string => `${destinationName(to)} ${factors.identity ?? bearer.kind}`;
 
 /** Slows the run down for each rate limit that it has hit. Requests are not paced until a limit has rejected one. */
 export class RateLimits {
+  /** How many requests each limit has accepted. The count at its first rejection shows how large a burst it allows. */
   readonly #acceptedByLimit = new Map<string, number>();
   readonly #pacesByLimit = new Map<string, RateLimitPace>();
 

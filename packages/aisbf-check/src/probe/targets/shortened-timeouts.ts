@@ -4,9 +4,12 @@ import { ALL_CHATS, ALL_READS, endpointOf } from './response-times.js';
 
 // Shortens time-outs once a target has timed out. Otherwise one hanging node of 3 behind a balancer would cost the full time-out on every
 // third request. `safeTimeoutMs` gives 10 times the slowest response so far, or undefined until 5 responses are known.
-// A ledger is the run's log of its requests to one target.
+// A ledger is the run's log of its requests to one target. A request belongs to a built-in check, or it is a `step` of a user's spec.
 
-/** The lower bounds of shortened time-outs. They keep a short pause of a node, the balancer or this machine from causing a time-out. */
+/**
+ * The lower bounds of shortened time-outs. They keep a short pause of a node, the balancer or this machine from causing a time-out.
+ * An endpoint is unknown if it has too few responses of its own, so that those of all reads must stand in.
+ */
 const MIN_TIMEOUT_MS = { usual: 2_000, unknownEndpoint: 5_000 } as const;
 /** After this many time-outs a target is known to be unhealthy, so the lower bounds are halved. */
 const MANY_TIMEOUTS = 4;
@@ -26,8 +29,8 @@ export function shortenedTimeoutMs(ledgers: Ledgers, request: HttpRequest): numb
   if (timeouts === 0 && !hasHangingStore) return undefined;
   const lowerBoundFactor = timeouts >= MANY_TIMEOUTS ? 0.5 : 1;
   if (request.chat === undefined) return readTimeoutMs(ledgers, request, lowerBoundFactor);
-  const hasChatFailedHere = failures.some(isBuiltInChat);
-  if (hasChatFailedHere) return ledgers.responseTimes.safeTimeoutMs(ALL_CHATS, MIN_TIMEOUT_MS.usual * lowerBoundFactor);
+  const hasBuiltInChatFailed = failures.some(isBuiltInChat);
+  if (hasBuiltInChatFailed) return ledgers.responseTimes.safeTimeoutMs(ALL_CHATS, MIN_TIMEOUT_MS.usual * lowerBoundFactor);
   return timeoutBeforeAnyChatFailedMs(ledgers, request.chat, hasHangingStore);
 }
 
@@ -41,7 +44,7 @@ function isProtectedSpecStep({ step }: HttpRequest, failures: readonly EndedRequ
   return step.timeoutMs !== undefined || !hasStepFailedHere;
 }
 
-/** A chat may time out because of its provider. So the time-outs of built-in chats do not count for a read. */
+/** For a chat, all time-outs count. For a read, those of built-in chats do not, because their provider may be the cause. */
 function countRelevantTimeouts(request: HttpRequest, failures: readonly EndedRequest[]): number {
   const timeouts = failures.filter(isTimedOut);
   if (request.chat !== undefined) return timeouts.length;
@@ -78,9 +81,9 @@ function readTimeoutMs({ responseTimes }: Ledgers, request: HttpRequest, lowerBo
  */
 export function isStoreHanging(ledgers: Ledgers): boolean {
   const isStoreTimeout = ({ failure }: EndedRequest): boolean => failure?.class === 'store-timeout';
-  const isResponseOrTimeout = (ended: EndedRequest): boolean => gotResponse(ended) || isStoreTimeout(ended);
   return ['sql', 'redis'].some((store) => {
-    const latest = ledgers.of(store).ended.findLast(isResponseOrTimeout);
+    // Other failures, such as a refused connection, neither begin nor end a hang.
+    const latest = ledgers.of(store).ended.findLast((ended) => gotResponse(ended) || isStoreTimeout(ended));
     return latest !== undefined && isStoreTimeout(latest);
   });
 }

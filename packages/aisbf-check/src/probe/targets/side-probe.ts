@@ -5,7 +5,7 @@ import type { Ledger, Ledgers } from './ledger.js';
 
 // An AISBF node serves no other request while it waits for some types of provider (docs/internals/aisbf 12.B 11). A side probe shows
 // whether that is happening. It is a `GET /` that is sent beside a slow request. It needs no store and no provider, so it is slow only if
-// the whole node is blocked.
+// the whole node is blocked. A ledger is the run's log of its requests to one target.
 
 /**
  * Sends the side probe once the node has a free slot. Resolves to true if the node responded.
@@ -16,7 +16,7 @@ export type SendSideProbe = (node: string, confirmStart?: () => boolean) => Prom
 /** Call this when the slow request has ended. It returns the timing of the side probe, or undefined if there is none to report. */
 type StopSideProbe = () => SideProbe | undefined;
 
-/** A request through the balancer hangs after this time. It is about half the default time-out, which leaves the rest to the side probe. */
+/** A request through the balancer counts as hanging after this time. That leaves about half of its default time-out to the side probes. */
 const HANGING_MS = 5000;
 
 /** A side probe that fails within a second (`SLOW_CHAT_MS`) met a node that is down. One that fails later has waited for a blocked node. */
@@ -34,6 +34,7 @@ export function startSideProbe(ledgers: Ledgers, send: SendSideProbe, request: H
  */
 function probeBesideChat({ clock }: Ledgers, send: SendSideProbe, { to }: HttpRequest): StopSideProbe {
   let hasChatEnded = false;
+  // This is undefined while there is nothing to report. It has no `waitedMs` while the side probe is in flight.
   let probe: { readonly atMs: number; readonly waitedMs?: number } | undefined;
   const confirmStart = (): boolean => {
     if (hasChatEnded) return false;
@@ -41,18 +42,18 @@ function probeBesideChat({ clock }: Ledgers, send: SendSideProbe, { to }: HttpRe
     return true;
   };
   const timer = setTimeout(async () => {
+    // The node of another cluster is not probed.
     if (to.kind !== 'node') return;
     const hasResponded = await send(to.id, confirmStart);
     if (probe === undefined) return;
     const waitedMs = clock.now() - probe.atMs;
-    const isMeaningful = hasResponded || showsBlockedNode(hasResponded, waitedMs);
-    probe = isMeaningful ? { ...probe, waitedMs } : undefined;
+    const isNodeDown = !hasResponded && !showsBlockedNode(hasResponded, waitedMs);
+    probe = isNodeDown ? undefined : { ...probe, waitedMs };
   }, SLOW_CHAT_MS);
   return () => {
     clearTimeout(timer);
     hasChatEnded = true;
     if (probe === undefined) return undefined;
-    // If the side probe is still pending, its wait so far is reported.
     return { atMs: probe.atMs, waitedMs: probe.waitedMs ?? clock.now() - probe.atMs };
   };
 }

@@ -29,14 +29,13 @@ export function skipIfSlow(ledgers: Ledgers, request: HttpRequest): Outcome | un
 function isAlwaysSent({ to, chat, effect, fresh }: HttpRequest): boolean {
   // A write may be the clean-up of an earlier one.
   const isWrite = chat === undefined && effect !== 'read';
-  // Requests on new connections sample which nodes the balancer uses, and a smaller sample could miss a node.
+  // Requests on new connections (`fresh`) sample which nodes the balancer uses, and a smaller sample could miss a node.
   const samplesBalancer = to.kind === 'balancer' && fresh === true;
   return isWrite || samplesBalancer;
 }
 
 /**
- * Decides whether a target is slow by itself, and not because the whole cluster is busy. Its quickest read must take 5 times as long as
- * that of some other target.
+ * Decides whether a target is slow by itself, and not because the whole cluster is busy.
  * @example The quickest of 8 reads took 5 s on `aisbf-2`. The result is true if that of `aisbf-1` took 20 ms, and false if it took 4 s.
  */
 export function isAlwaysSlow(ledgers: Ledgers, ledger: Ledger): boolean {
@@ -45,17 +44,16 @@ export function isAlwaysSlow(ledgers: Ledgers, ledger: Ledger): boolean {
   if (mayHaveQueued(ledgers, ledger, quickestMs)) return false;
   const isMuchQuicker = (other: Ledger): boolean => {
     const otherMs = quickestReadMs(other);
+    // With `otherMs`, `isSlow` also demands 5 times that duration.
     return otherMs !== undefined && isSlow(quickestMs, 'stalledResponse', otherMs);
   };
   return ledgers.all.some(isMuchQuicker);
 }
 
-/**
- * On a busy cluster, a whole burst of reads may wait in one queue behind the chats of applications. That explains the slow reads if such a
- * queue can be as long as their wait, unless the target was slow on 20 separate occasions (`MIN_WAITS_IF_BUSY`).
- */
+/** On a busy cluster, reads may be slow only because they queue behind the chats of applications. */
 function mayHaveQueued(ledgers: Ledgers, ledger: Ledger, quickestMs: number): boolean {
   if (quickestMs > longestQueueMs(ledgers, ledger)) return false;
+  // Reads that overlap wait in one queue, and count once. Meeting a queue on 20 separate occasions (`MIN_WAITS_IF_BUSY`) is no chance.
   const reads = ledger.ended.filter(isComparableRead);
   const waits = reads.map(({ sentMs, endMs }) => ({ fromMs: sentMs, toMs: endMs }));
   return countSeparateIncidents(waits) < MIN_WAITS_IF_BUSY;
@@ -77,7 +75,8 @@ function quickestReadMs({ ended }: Ledger): number | undefined {
 /** True for an HTTP response from this cluster that a healthy target gives at once. */
 function isComparableRead({ request, status }: EndedRequest): boolean {
   if (request.kind !== 'http' || status === undefined) return false;
-  if (request.to.kind === 'neighbour') return false;
+  const goesToOtherCluster = request.to.kind === 'neighbour';
+  if (goesToOtherCluster) return false;
   // A chat waits for its model, and the step of a user's spec may request anything.
   if (request.chat !== undefined || request.step !== undefined) return false;
   // On a new connection, connecting alone may be slow.

@@ -14,10 +14,11 @@ import { isStoreHanging } from './shortened-timeouts.js';
  * Chats over `alpha` timed out on `aisbf-1` and `aisbf-2`, and neither has responded since. A built-in read of `aisbf-1` is skipped.
  */
 export function skipIfStuck(ledgers: Ledgers, request: HttpRequest): Outcome | undefined {
-  // The user's own specs are always sent, and so is a write, which may be the clean-up of an earlier one.
+  // The steps of the user's own tests (specs) are always sent, and so is a write, which may be the clean-up of an earlier one.
   const isFromSpec = request.step !== undefined;
   const isWrite = request.chat === undefined && request.effect !== 'read';
   if (isFromSpec || isWrite) return undefined;
+  // A hanging store explains the time-outs of the nodes, whether or not they are known to be stuck.
   const hasBalancerLostMostNodes = request.to.kind === 'balancer' && haveMostNodesJustTimedOut(ledgers);
   if (hasBalancerLostMostNodes && isStoreHanging(ledgers)) {
     return withheldOutcome('waited-too-long', 'a store hangs, and most nodes behind the balancer have stopped responding');
@@ -26,7 +27,6 @@ export function skipIfStuck(ledgers: Ledgers, request: HttpRequest): Outcome | u
   return stuckNode && withheldOutcome('waited-too-long', `${stuckNode.name} is still busy with a request that this run abandoned`);
 }
 
-/** True if the last request to more than half of the nodes timed out. */
 function haveMostNodesJustTimedOut({ nodes, cluster }: Ledgers): boolean {
   const lastRequests = nodes.flatMap(({ ended }) => ended.at(-1) ?? []);
   return lastRequests.filter(isTimedOut).length > cluster.nodes.length / 2;
@@ -34,6 +34,7 @@ function haveMostNodesJustTimedOut({ nodes, cluster }: Ledgers): boolean {
 
 /** A store is the likely cause if it hangs for this tool too. A provider is the likely cause if another node is stuck on it too. */
 function isStuckOnDependency(ledgers: Ledgers, node: Ledger): boolean {
+  // `stuckOn` is the request that the run gave up.
   if (node.stuckOn === undefined) return false;
   if (isStoreHanging(ledgers)) return true;
   const otherNodes = ledgers.nodes.filter((other) => other !== node);

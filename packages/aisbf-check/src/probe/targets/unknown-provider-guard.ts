@@ -13,9 +13,7 @@ const PROVIDER_FAILURES: ReadonlySet<string> = new Set([
 /** A node or a provider may have caused these failures. `garbage` is a response that fits no expected format. */
 const AMBIGUOUS_FAILURES: ReadonlySet<string> = new Set(['internal-error', 'gateway-error', 'garbage']);
 
-/**
- * After this many ambiguous failures without any completed chat, a provider is suspected, because the nodes have the providers in common.
- */
+/** Each node gets the chat in turn. If this many fail and none completes it, the providers are suspected, which all nodes share. */
 const MAX_AMBIGUOUS_FAILURES = 2;
 
 interface RouteState {
@@ -53,7 +51,8 @@ export class UnknownProviderGuard {
 
 /**
  * Decides whether the result of a chat stops its route.
- * @example One `upstream-failed` stops it. One `internal-error` does not, but a time-out after that does. A refused connection never does.
+ * @example One `upstream-failed` stops it, and a refused connection never does. One `internal-error` does not, but a time-out after that
+ * does, unless the route has completed a chat.
  */
 function stateAfter(state: RouteState, result: ChatResult): RouteState {
   if (result.kind === 'unanswered') {
@@ -61,12 +60,14 @@ function stateAfter(state: RouteState, result: ChatResult): RouteState {
     return stateAfterAmbiguousFailure(state, `no response (${failureText(result.class)})`);
   }
   if (result.code === 'completed') {
+    // `failedOver` means that one member failed, and another completed the chat.
     if (result.failedOver === true) return { ...state, stopReason: 'an earlier response says that one of them failed' };
     return { ...state, hasCompletedChat: true };
   }
   const failure = `${failureText(result.code)}, HTTP ${result.status}`;
   if (PROVIDER_FAILURES.has(result.code)) return { ...state, stopReason: `one of them already failed: ${failure}` };
   if (AMBIGUOUS_FAILURES.has(result.code)) return stateAfterAmbiguousFailure(state, failure);
+  // Any other response, such as the rejection of a token, does not count against the providers.
   return state;
 }
 

@@ -8,7 +8,7 @@ import { countsAgainstTarget, type EndedRequest, type Failure, gotResponse, isTi
 // A circuit breaker: the run stops calling a node or balancer that does not respond, so that it need not wait for every time-out.
 // A ledger is the run's log of its requests to one target.
 
-/** One of these errors is enough to give up on a target that never responded. A refused connection is not, because trying costs no time. */
+/** One of these errors is enough to give up on a target that never responded. A refused connection is not, because trying is quick. */
 const UNREACHABLE: ReadonlySet<ErrorClass | undefined> = new Set(['connect-timeout', 'unreachable', 'proxy'] as const);
 /** A target that never responded is given up after this many time-outs, or after `limits.perNode` (its concurrency) if that is more. */
 const MIN_TIMEOUTS_TO_GIVE_UP = 3;
@@ -21,24 +21,26 @@ const MIN_TIMEOUTS_OF_NODE_ITSELF = 2;
  * Decides whether the run has given up on the target. If so, it returns an earlier failure, to report instead of sending the request.
  * @example
  * `aisbf-2` has never responded, and `limits.perNode` is 4. It is given up after 4 time-outs, or after one `connect-timeout`.
- * If it had responded before, it would take 12 time-outs in a row.
+ * If it had responded before, it would take 12 time-outs in a row, 2 of them of requests that need only the node.
  */
 export function knownFailure(ledgers: Ledgers, request: HttpRequest | TlsRequest): Outcome | undefined {
   const { cluster } = ledgers;
   const ledger = ledgers.of(request);
-  if (ledger.failedOrSlow.every(gotResponse)) return undefined;
+  const hasNeverFailed = ledger.failedOrSlow.every(gotResponse);
+  if (hasNeverFailed) return undefined;
+  // This leaves out the failures that the run itself may have caused.
   const history = ledger.ended.filter(countsAgainstTarget);
-  const failure = decisiveFailure(history, cluster);
-  if (failure === undefined) return undefined;
   const hasNeverResponded = !history.some(gotResponse);
   // A balancer that has once responded is never given up, because some of its nodes may still respond.
   const hasNodeStopped = ledger.isNode && hasStoppedResponding(history, cluster);
-  if (!hasNeverResponded && !hasNodeStopped) return undefined;
+  const isSilent = hasNeverResponded || hasNodeStopped;
+  const failure = isSilent ? decisiveFailure(history, cluster) : undefined;
+  if (failure === undefined) return undefined;
   // The error of this tool's own HTTP proxy already says what is unreachable and what to do.
   return failure.class === 'proxy' ? failure : { ...failure, message: `${failure.message} (known unreachable, not probed again)` };
 }
 
-/** Returns the first failure that shows the target to be unreachable, or else the time-out with which it reached the maximum. */
+/** Returns the failure with which a silent target is given up, or undefined if it has not failed often enough yet. */
 function decisiveFailure(history: readonly EndedRequest[], { limits }: Cluster): Failure | undefined {
   const unreachable = history.find(({ failure }) => UNREACHABLE.has(failure?.class));
   if (unreachable !== undefined) return unreachable.failure;
@@ -65,5 +67,6 @@ function needsOnlyNode(request: ProbeRequest, cluster: Cluster): boolean {
   if (request.step !== undefined) return false;
   const hasDashboardSession = request.jar !== undefined;
   const needsMysql = hasDashboardSession || needsTokenLookup(request, cluster);
-  return !needsMysql && request.needsCache !== true;
+  const needsRedis = request.needsCache === true;
+  return !needsMysql && !needsRedis;
 }

@@ -31,7 +31,7 @@ function isRejectedByFirewall(request: HttpRequest, outcome: Outcome): boolean {
 /** Returns the target, method and start of the path, such as `aisbf-1 GET /api/u`. Firewall rules often apply only to such a scope. */
 const scopeOf = ({ to, method, path }: HttpRequest): string => `${destinationName(to)} ${method} ${pathRoot(path)}`;
 
-/** Returns a copy of a read or chat that has no side effect, or undefined for a write. A chat with an empty body reaches no provider. */
+/** Returns a harmless copy of a read or chat, on a new connection (`fresh`). A write has none. An empty chat reaches no provider. */
 function controlFor({ kind, key, factors, to, bearer, method, path, chat, effect }: HttpRequest): HttpRequest | undefined {
   const isWrite = chat === undefined && effect !== 'read';
   if (isWrite) return undefined;
@@ -81,9 +81,12 @@ export class UserAgents {
     if (wasDropped && request.to.kind !== 'balancer') this.#hasNodeDroppedConnection = true;
     const scope = scopeOf(request);
     if (this.#acceptingScopes.has(scope)) return false;
-    // A balancer may reject a request by closing the connection (nginx: 444). If nodes close connections too, the cause is the network or a
-    // ban. Only a read is suspected, because a dropped write or chat may have taken effect, and must not be sent again.
-    if (wasDropped) return !this.#hasNodeDroppedConnection && request.effect === 'read';
+    if (wasDropped) {
+      // A balancer may reject a request by closing the connection (nginx: 444). If a node has done so too, it is the network or a ban.
+      if (this.#hasNodeDroppedConnection) return false;
+      // A dropped write or chat may have taken effect, and must not be sent again.
+      return request.effect === 'read';
+    }
     if (isRejectedByFirewall(request, outcome)) return true;
     if (outcome.kind === 'answered') this.#acceptingScopes.add(scope);
     return false;

@@ -59,8 +59,8 @@ export class LoadMonitor {
   }
 
   /**
-   * Counts lost connections, and failures of the observer such as running out of file descriptors. Only a failure of the observer causes a
-   * retry, so each earlier attempt counts as one.
+   * Counts lost connections, and failures of the observer such as running out of file descriptors.
+   * @param attempt counts from 1. A request is retried only after a failure of the observer, so each earlier attempt was one.
    */
   record(outcome: Outcome, attempt: number): void {
     this.#observerFailures += attempt - 1;
@@ -80,9 +80,8 @@ export class LoadMonitor {
    * @example In the last 10 s, the process waited 9 s for a CPU. That is at least 80% (`STARVED_WAITING_SHARE`), so the result is true.
    */
   wasStarvedFor(durationMs: number): boolean {
-    const unstarvedMs = this.unstarvedMsSince(this.now() - durationMs);
-    const unstarvedMsIfStarved = (1 - STARVED_WAITING_SHARE) * durationMs;
-    return unstarvedMs <= unstarvedMsIfStarved;
+    const maxUnstarvedMs = (1 - STARVED_WAITING_SHARE) * durationMs;
+    return this.unstarvedMsSince(this.now() - durationMs) <= maxUnstarvedMs;
   }
 
   #readCurrentSlice(): { readonly times: SystemTimes; readonly slice: Slice } {
@@ -124,6 +123,7 @@ export class LoadMonitor {
   health(): ObserverHealth {
     const [load] = loadavg();
     const { user, system } = process.cpuUsage(this.#startCpuUsage);
+    // The start of the current slice is the end of the last closed one.
     const { cpuWaitMs, ticks } = this.#sliceStartTimes;
     const start = this.#startTimes;
     // Windows always reports a load average of 0.
