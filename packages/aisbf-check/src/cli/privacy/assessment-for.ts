@@ -4,12 +4,13 @@ import { shareableAssessment } from './shareable-assessment.js';
 
 /**
  * Decides what an output may show of a run. Files and the terminal get everything. Another service, such as Slack or a trace collector,
- * gets no prompts and no answers, unless the cluster file says `shareChatTexts: true`.
+ * gets neither the prompts that users wrote nor the answers to them, unless the cluster file says `shareChatTexts: true`.
  * @example
  * assessmentFor({ file: 'report.html' }, run) // the run itself
- * assessmentFor({ url: 'https://reports.example' }, run) // the same findings, with `[text removed]` in place of each answer
+ * assessmentFor({ url: 'https://reports.example' }, run) // the same findings, with placeholders for those prompts and answers
  */
 export function assessmentFor(to: Destination, assessment: Assessment): Assessment {
+  // The destination `service` stands for a reporter that delivers its report by itself.
   const isUrl = typeof to === 'object' && 'url' in to;
   const isOtherService = to === 'service' || isUrl;
   const mayShareTexts = assessment.view.ctx.cluster.shareChatTexts === true;

@@ -10,7 +10,7 @@ export function mapTexts(value: unknown, mapText: (text: string, key: string) =>
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, mapTexts(item, mapText, name)]));
 }
 
-/** Returns the strings of a JSON value, at any depth. With `keys`, it returns only those under a property with one of these names. */
+/** Returns the strings of a JSON value, at any depth. With `keys`, it returns only those whose nearest property has one of these names. */
 export function textsIn(value: unknown, keys?: ReadonlySet<string>): readonly string[] {
   const texts: string[] = [];
   mapTexts(value, (text, key) => {

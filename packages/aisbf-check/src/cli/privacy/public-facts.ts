@@ -65,12 +65,13 @@ function namesInCluster(cluster: Cluster): readonly string[] {
   const { name, environment, nodes, identities, routes, neighbours, dashboards = [], specs = [] } = cluster;
   const ids = [...nodes, ...identities, ...routes, ...dashboards].map(({ id }) => id);
   const usernames = [...identities, ...dashboards].flatMap(({ username }) => username ?? []);
+  // A neighbour is another environment, such as `staging`, that uses the same MySQL or Redis.
   const neighbourNames = neighbours.map((neighbour) => neighbour.name);
   const models = routes.flatMap(({ model }) => spellingsOf(model));
   return [name, environment, 'balancer', ...ids, ...usernames, ...neighbourNames, ...models, ...specs.flatMap(namesInSpec)];
 }
 
-/** Returns the id and the text of a completed chat. Either of them identifies the reply if another request receives it too. */
+/** Returns the id and the text of a completed chat's reply, unless they are empty. Either shows that another chat got the same reply. */
 function replyIdentifiers({ question: request, outcome }: Observation): readonly string[] {
   if (request.kind !== 'http' || request.chat === undefined) return [];
   const { code, completionId, text } = interpretResponse(request, outcome).meaning;
@@ -96,22 +97,21 @@ function bodyOfGet(observation: Observation): string | undefined {
   return request.kind === 'http' && request.method === 'GET' ? httpResponseOf(observation)?.body : undefined;
 }
 
-function createPrivacyTest(clusters: readonly Cluster[], observations: readonly Observation[]): PublicFacts['isPrivate'] {
-  const isWrittenByUser = ({ question }: Observation): boolean => clusters.some((cluster) => isUsersRequest(question, cluster));
-  const privateReplies = new Set(observations.filter(isWrittenByUser).flatMap(replyIdentifiers));
-  // A faulty cache or balancer may return the reply to a user's chat to a built-in chat.
-  const gotPrivateReply = (observation: Observation): boolean => replyIdentifiers(observation).some((id) => privateReplies.has(id));
-  return (observation) => isWrittenByUser(observation) || gotPrivateReply(observation);
-}
-
 export function publicFactsOf(record: RunRecord): PublicFacts {
+  // A record may have been merged from several runs, each with its own cluster file.
   const runs = record.merged?.parts ?? [record];
   const clusters = runs.map(({ started }) => started.cluster);
   const observations = runs.flatMap((run) => run.observations);
-  const isPrivate = createPrivacyTest(clusters, observations);
+
+  // An observation is one request (`question`) with its outcome.
+  const isWrittenByUser = ({ question }: Observation): boolean => clusters.some((cluster) => isUsersRequest(question, cluster));
+  const privateReplies = new Set(observations.filter(isWrittenByUser).flatMap(replyIdentifiers));
+  // A faulty cache or balancer may answer a built-in chat with a reply that was meant for a user's chat.
+  const gotPrivateReply = (observation: Observation): boolean => replyIdentifiers(observation).some((id) => privateReplies.has(id));
+  const isPrivate = (observation: Observation): boolean => isWrittenByUser(observation) || gotPrivateReply(observation);
   const builtIn = observations.filter((observation) => !isPrivate(observation));
 
-  // The factors of a request name its node, identity, route and providers.
+  // `factors` holds the names of a request's node, identity, route and providers.
   const calledNames = observations.flatMap(({ question }) => textsIn(question.factors));
   const names = new Set([...clusters.flatMap(namesInCluster), ...calledNames]);
   // The responses to built-in GET requests include the lists of providers and models.

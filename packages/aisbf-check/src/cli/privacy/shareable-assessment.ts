@@ -14,14 +14,17 @@ import { shareableFinding } from './shareable-finding.js';
 import { shareableRecord } from './shareable-record.js';
 import { shareableCase } from './shareable-result.js';
 
-/** A record that was merged from several runs adds this to a key that more than one of them has, as in `KEY (part 2)`. */
+// A run is first judged, which gives each test case (`cells`) a result, and then diagnosed, which gives the findings.
+
+/** If merged runs got different responses to one request, the key of the later one ends with this, as in `KEY (part 2)`. */
 const PART_SUFFIX = / \(part \d+\)$/;
 
-/** The key of a request may hold its private path. This returns a function that finds the key of that request in the shareable record. */
+/** Results cite requests by key, and a key changes if it holds a private path. The returned function turns an old key into the new one. */
 function createKeyTranslator(original: RunView, rejudged: RunView, facts: PublicFacts): (key: string) => string {
+  // Both records list the same requests (`question`) in the same order.
   const pairs = zip(original.record.observations, rejudged.record.observations);
   const shareableKeys = new Map(pairs.map(([before, after]) => [before.question.key, after.question.key]));
-  // A request that was never sent is in neither record, so it gets a number.
+  // A key that the record lacks may be private too, so a number replaces it.
   return (key) => shareableKeys.get(key.replace(PART_SUFFIX, '')) ?? `#${facts.numberOf(key)}`;
 }
 
@@ -34,10 +37,11 @@ function withOriginalResults<View extends RunView>(original: RunView, rejudged: 
   const run = { view: rejudged, facts, keyOf: createKeyTranslator(original, rejudged, facts) };
   const rejudgedCases = new Map(rejudged.cells.map((testCase) => [testCase.id, testCase]));
   const cells = original.cells.map((testCase) => shareableCase(testCase, rejudgedCases.get(testCase.id), run));
+  // The prompts of routes were still needed for judging, so they are removed only now.
   const cluster = withoutRoutePrompts(ctx.cluster);
   const view = { ...rejudged, record: { ...record, started: { ...record.started, cluster } }, ctx: { ...ctx, cluster }, cells };
   if (vantages === undefined) return view;
-  // A cluster that was probed from several machines has one more view for each machine.
+  // If several machines probed the cluster, `vantages` has a view for each of them.
   const pairs = zip(original.vantages ?? [], vantages);
   return { ...view, vantages: pairs.map(([before, after]) => withOriginalResults(before, after, facts)) };
 }
@@ -47,12 +51,14 @@ function diagnoseWithoutTexts(original: Assessment, facts: PublicFacts): Assessm
   const { record, checks = [] } = original.view;
   const rejudged = { ...judgeRecord(shareableRecord(record, facts), checks, contractOf), checks };
   const view = withOriginalResults(original.view, rejudged, facts);
+  // Where the assessment has `assessAgain`, that repeats its options, such as the date and the baseline.
   return original.assessAgain?.(view) ?? assessView(view, { now: new Date(record.started.at) });
 }
 
 /** Builds an assessment with the findings, verdict and exit code of the original, in the words of the second diagnosis. */
 function withOriginalFindings(original: Assessment, shareable: Assessment, facts: PublicFacts): Assessment {
   const { view } = shareable;
+  // These hold only the ids of test cases and fixed codes, so they are safe.
   const { explained = new Set(), standings = new Map() } = original;
   // Reports compare findings by identity, so each finding is reworded only once.
   const reword = memoizePerObject((finding: Finding) => shareableFinding(finding, { original, shareable, facts }));
@@ -60,8 +66,9 @@ function withOriginalFindings(original: Assessment, shareable: Assessment, facts
   const causes = new Map([...original.causes].map(([caseId, findingsOfCase]) => [caseId, findingsOfCase.map(reword)]));
   const assessment = { view, causes, explained, standings, document: { ...shareable.document, findings } };
 
-  // The document is built again, because its other parts, such as the list of specs, quote the findings.
+  // The document is the summary that `--json` prints. It is built again, because parts such as its list of specs quote the findings.
   const causeList = [...causes].flatMap(([caseId, findingsOfCase]) => findingsOfCase.map((finding) => ({ finding, cells: [caseId] })));
+  // A settlement says which tests and findings fail the run.
   const settlement = { ...settleAssessment(assessment, {}), exitCode: original.document.exitCode };
   const options = { checks: view.checks ?? [], record: original.document.record, comparison: shareable.document.comparison };
   const document = buildDocument(view, { findings, explained, causes: causeList }, options, settlement);
@@ -73,7 +80,7 @@ const hasUsersRequests = ({ specs, routes }: Cluster): boolean =>
 
 /**
  * Returns the form of a run that another service may get: the same results, findings and verdict, without the users' prompts and answers.
- * No sentence is searched for private texts. All sentences are written again from a record that lacks those texts, so none can quote them.
+ * It does not search sentences for private texts. It writes them again from a record that lacks those texts.
  * @example
  * A spec that got the answer `No, Erika` still fails, with `expected the content to contain "30 days", got [text removed] (...)`.
  */

@@ -18,7 +18,7 @@ const FINISH_REASONS = ['stop', 'length', 'max_tokens', 'tool_calls', 'function_
 /** A node begins the id of a completion that it builds itself with one of these words. */
 const ID_PREFIXES = ['ollama', 'google', 'anthropic', 'claude', 'kiro', 'codex', 'chunked', 'error'];
 /** Captures `quick` in `All providers in rotation 'quick' failed`. */
-const QUOTED_NAME = /'([^']*)'/;
+const ROTATION_NAME = /'([^']*)'/;
 
 /** The chunk of a stream has its message under `delta`. */
 const messageField = (http: HttpResponse): string => (isEventStream(http) ? 'delta' : 'message');
@@ -34,9 +34,9 @@ function shareableId({ completionId: id }: ChatMeaning, facts: PublicFacts): str
 function shareableMessage(http: HttpResponse, { code, text }: ChatMeaning, facts: PublicFacts) {
   const { toolCalls } = completionDetails(http);
   const calls = toolCalls.map((_, index) => ({ index, id: `call-${index}`, function: { name: TEXT_REMOVED, arguments: '{}' } }));
-  // A completed reply with neither text nor tool calls consists of reasoning or a refusal. It must not look empty.
-  const isCompletedWithoutCalls = code === 'completed' && calls.length === 0;
-  const needsPlaceholder = Boolean(text) || isCompletedWithoutCalls;
+  // A valid reply may have neither text nor tool calls, for example only reasoning. Without a placeholder, it would look like a fault.
+  const isValidWithoutCalls = code === 'completed' && calls.length === 0;
+  const needsPlaceholder = Boolean(text) || isValidWithoutCalls;
   return {
     role: 'assistant',
     content: needsPlaceholder ? `[text ${facts.numberOf(text ?? '')} removed]` : '',
@@ -68,60 +68,59 @@ function shareableCompletion(http: HttpResponse, meaning: ChatMeaning, facts: Pu
   };
 }
 
-/** True if the node called a provider of the rotation, and false if it skipped them all, as it does with disabled ones. */
-function calledAnyProvider({ failedProviders, skippedProviders, reachedProvider }: ChatMeaning): boolean {
-  if (failedProviders !== undefined) return true;
-  return skippedProviders === undefined && reachedProvider;
-}
-
 /**
  * A rotation is a route over several providers. If none of them answers, a node returns a completion whose text is an error report.
+ * This writes such a report again. The diagnosis reads only whether a count is above 0, so every such count becomes 1.
  * @example
  * All providers in rotation 'quick' failed after 1 attempts.
  * • alpha: failures: 1
  */
-function shareableRotationFailure(http: HttpResponse, meaning: ChatMeaning, facts: PublicFacts) {
-  const { failedProviders, skippedProviders, countedProviders = [], lastError } = meaning;
-  const rotation = nameOrRemoved(QUOTED_NAME.exec(meaning.detail)?.[1] ?? '', facts);
-  const wasCalled = calledAnyProvider(meaning);
-  const lines = [`All providers in rotation '${rotation}' failed${wasCalled ? ' after 1 attempts' : ''}.`];
-  const providers = failedProviders ?? skippedProviders ?? [];
-  for (const provider of providers.filter(facts.isName)) {
-    // `countedProviders` are those for which the original report has a failure count.
-    lines.push(`• ${provider}: ${countedProviders.includes(provider) ? 'failures: 1' : TEXT_REMOVED}`);
+function shareableRotationFailure(http: HttpResponse, reading: ResponseReading, facts: PublicFacts) {
+  const { failedProviders, skippedProviders, countedProviders = [], reachedProvider, lastError, detail: headline } = reading.meaning;
+  // The report lists the providers either as failed, after attempts, or as skipped, without any. It may also have no list at all.
+  const listedProviders = failedProviders ?? skippedProviders;
+  const hadAttempts = listedProviders === undefined ? reachedProvider : failedProviders !== undefined;
+  const rotation = nameOrRemoved(ROTATION_NAME.exec(headline)?.[1] ?? '', facts);
+  const lines = [`All providers in rotation '${rotation}' failed${hadAttempts ? ' after 1 attempts' : ''}.`];
+  for (const provider of listedProviders?.filter(facts.isName) ?? []) {
+    const hasFailureCount = countedProviders.includes(provider);
+    lines.push(`• ${provider}: ${hasFailureCount ? 'failures: 1' : TEXT_REMOVED}`);
   }
-  if (lastError !== undefined) lines.push('**Last error:**', shareableError(errorTextIn({ meaning, words: '' }), facts));
+  if (lastError !== undefined) lines.push('**Last error:**', shareableError(errorTextIn(reading), facts));
   return {
     id: 'error-rotation',
     object: isEventStream(http) ? 'chat.completion.chunk' : 'chat.completion',
     choices: [{ index: 0, [messageField(http)]: { content: lines.join('\n') }, finish_reason: 'stop' }],
     aisbf_error: true,
     rotation_id: TEXT_REMOVED,
-    attempted_count: wasCalled ? 1 : 0,
+    attempted_count: hadAttempts ? 1 : 0,
     error_details: [],
   };
 }
 
-/** Writes an error under the same property as the original. Any other JSON object becomes `{}`, and any other body gives undefined. */
+/** Writes an error in the same JSON form as the original. An object without an error becomes `{}`. Any other body gives undefined. */
 function shareableErrorJson(http: HttpResponse, reading: ResponseReading, facts: PublicFacts): object | undefined {
-  // A refusal is a fixed sentence of a node, such as `Invalid authentication token`. The diagnosis needs its exact words.
-  const error = reading.refusal === undefined ? shareableError(errorTextIn(reading), facts) : reading.words;
+  const { refusal, words: originalMessage } = reading;
+  // A node refuses a caller with a fixed sentence, such as `Invalid authentication token`, which the diagnosis needs unchanged.
+  const error = refusal === undefined ? shareableError(errorTextIn(reading), facts) : originalMessage;
   if (reading.meaning.streamError !== undefined) return { error };
   const { json } = responseView(http);
   if (!isPlainObject(json)) return undefined;
+  // A provider's error object may come with status 200. A node's own errors, under `detail` or `error`, have an error status.
   if (providerErrorIn(json) !== undefined) return { error: { message: error } };
   if (http.status < 400) return {};
   if ('detail' in json) return { detail: error };
   return typeof json['error'] === 'string' ? { error } : {};
 }
 
-/** Returns undefined if the response has none of the JSON forms that a node uses. */
+/** Chooses the JSON form of the new body. It returns undefined for a body such as a web page or plain text. */
 function shareableJson(http: HttpResponse, reading: ResponseReading, facts: PublicFacts): object | undefined {
-  const { meaning } = reading;
-  const hasText = meaning.text !== undefined;
-  if (hasText && meaning.code === 'all-providers-failed') return shareableRotationFailure(http, meaning, facts);
-  const isCompletion = hasText && meaning.code === 'completed';
-  if (isCompletion || meaning.isEmpty) return shareableCompletion(http, meaning, facts);
+  const { code, text, isEmpty } = reading.meaning;
+  // Only a chat completion has `text`. An HTTP error or a list of embeddings has none, although it may have one of these codes too.
+  if (text !== undefined && code === 'all-providers-failed') return shareableRotationFailure(http, reading, facts);
+  const isValidCompletion = text !== undefined && code === 'completed';
+  // An empty completion counts as a fault. It keeps its form, so that the diagnosis sees the same fault.
+  if (isValidCompletion || isEmpty) return shareableCompletion(http, reading.meaning, facts);
   return shareableErrorJson(http, reading, facts);
 }
 
@@ -135,8 +134,9 @@ export function shareableBody(request: ProbeRequest, http: HttpResponse, facts: 
   const reading = interpretResponse(request, { kind: 'answered', answer: http });
   const json = shareableJson(http, reading, facts);
   if (json === undefined) {
-    const isErrorOfNode = http.status >= 400 && !reading.isFromGateway;
-    return isErrorOfNode ? shareableError(reading.words, facts) : TEXT_REMOVED;
+    const { words: bodyAsPlainText, isFromGateway: isFromBalancerOrProxy } = reading;
+    const isErrorOfNode = http.status >= 400 && !isFromBalancerOrProxy;
+    return isErrorOfNode ? shareableError(bodyAsPlainText, facts) : TEXT_REMOVED;
   }
   return isEventStream(http) ? `data: ${JSON.stringify(json)}\n\ndata: [DONE]\n\n` : JSON.stringify(json);
 }

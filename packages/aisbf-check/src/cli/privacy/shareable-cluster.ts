@@ -7,6 +7,8 @@ import { forService } from './fields/rules.js';
 import type { PublicFacts } from './public-facts.js';
 import { REMOVED_PART, shareableChat, shareablePath } from './shareable-request.js';
 
+// A spec is a test that a user wrote. `forService` copies the fields that its table marks as safe, and takes replacements for the others.
+
 /** A warning about a line of a spec may quote a request or a response, so it gets a fixed message. */
 export const shareableWarning = (warning: SpecWarning): SpecWarning => ({
   ...warning,
@@ -14,9 +16,9 @@ export const shareableWarning = (warning: SpecWarning): SpecWarning => ({
 });
 
 /** A position in a spec file holds the text of its line, which may be a prompt. */
-const withoutText = (at: SourceLocation): SourceLocation => ({ ...at, text: '' });
+const withoutLineText = (at: SourceLocation): SourceLocation => ({ ...at, text: '' });
 
-const withoutLineText = <T extends { readonly at: SourceLocation }>(part: T): T => ({ ...part, at: withoutText(part.at) });
+const withBarePosition = <T extends { readonly at: SourceLocation }>(part: T): T => ({ ...part, at: withoutLineText(part.at) });
 
 /**
  * Replaces what a step of a spec sends with a numbered placeholder. Equal steps get equal numbers, so that the diagnosis can still tell
@@ -29,8 +31,10 @@ function shareableAction(action: Action, facts: PublicFacts): Action {
   switch (action.kind) {
     case 'chat':
       return {
+        // Besides the model, these are only flags.
         ...pick(action, ['kind', 'model', 'allowsCache', 'forceStream', 'isModelLogged']),
         fields: shareableChat(action.fields, facts),
+        // Only a chat that the spec wrote as a curl command has a path and headers.
         ...(action.path !== undefined && { path: shareablePath(action.path, facts), headers }),
       };
     case 'request':
@@ -45,23 +49,23 @@ function shareableAction(action: Action, facts: PublicFacts): Action {
 function shareableStep(step: SpecStep, facts: PublicFacts): SpecStep {
   return forService(step, SPEC_STEP_FIELDS, {
     action: shareableAction(step.action, facts),
-    expect: step.expect.map(withoutLineText),
-    captures: step.captures.map(withoutLineText),
-    at: withoutText(step.at),
+    expect: step.expect.map(withBarePosition),
+    captures: step.captures.map(withBarePosition),
+    at: withoutLineText(step.at),
   });
 }
 
 function shareableSpec(spec: Spec, facts: PublicFacts): Spec {
   return forService(spec, SPEC_FIELDS, {
-    at: withoutText(spec.at),
+    at: withoutLineText(spec.at),
     steps: spec.steps.map((step) => shareableStep(step, facts)),
     cleanup: spec.cleanup.map((step) => shareableStep(step, facts)),
     warnings: spec.warnings?.map(shareableWarning),
   });
 }
 
-/** A short form says where a route or a `consistency` item, and each of its keys, stands in the cluster file. */
-const shareableShortForm = (form: ShortForm): ShortForm => ({ ...withoutLineText(form), keys: mapValues(form.keys, withoutText) });
+/** A short form is an entry of the cluster file that abbreviates a spec, such as a route. `keys` has the positions of its expectations. */
+const shareableShortForm = (form: ShortForm): ShortForm => ({ ...withBarePosition(form), keys: mapValues(form.keys, withoutLineText) });
 
 /**
  * Returns the cluster without the requests of its specs, for another service such as Slack. The routes keep their prompts for now, because

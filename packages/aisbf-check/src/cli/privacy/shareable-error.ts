@@ -11,7 +11,7 @@ const FIXED_BEGINNINGS = [
   /^Provider '(?<name>[^']+)' is (?:manually disabled|temporarily unavailable|(?:in failure cooldown|disabled by a usage limit) for another \d{1,6}s)/d,
   // Rotation quick not found
   /^(?:400: )?(?:User )?(?:rotation|autoselect|provider|model) '?(?<name>[^']+?)'? not found(?:\. Available autoselect:)?/di,
-  // The following sentences have no variable part.
+  // Whole messages without a variable part, and then beginnings without one.
   /^(?:Internal Server Error|Connection error\.|Provider temporarily unavailable|All autoselect models failed|API key required|Not found)$/i,
   /^(?:No valid JSON objects found in response$|Model must be in format |(?:rotation )?delegation (?:loop|depth limit))/i,
   // An HTTP status: `503: `
@@ -22,9 +22,6 @@ const FIXED_BEGINNINGS = [
   /^\d{4} \((?:\d\d|HY|XA)[\dS]\d\d\): /,
 ];
 
-const matchFixedBeginning = (text: string): RegExpExecArray | undefined =>
-  FIXED_BEGINNINGS.map((pattern) => pattern.exec(text)).find((match) => match !== null);
-
 /** Returns the matched beginning. The route or provider in it stays only if its name is public. */
 function withoutPrivateName(match: RegExpExecArray, facts: PublicFacts): string {
   const [beginning] = match;
@@ -34,7 +31,10 @@ function withoutPrivateName(match: RegExpExecArray, facts: PublicFacts): string 
   return beginning.slice(0, start) + nameOrRemoved(beginning.slice(start, end), facts) + beginning.slice(end);
 }
 
-/** Words the status and the kind of an error as a node quotes a provider's error, so that the diagnosis can read both again. */
+/**
+ * Replaces a message by the provider's status that it quotes and by its kind, as far as it has them. The result imitates the way in which
+ * a node quotes a provider, so that the diagnosis can read both again.
+ */
 function describeKind(text: string): string {
   const fields = errorFieldsInText(text);
   const status = fields.status ? `Error code: ${fields.status} - ` : '';
@@ -45,14 +45,14 @@ function describeKind(text: string): string {
 
 /**
  * Decides what another service may get of an error message, which may quote a private request: its fixed beginning and its kind.
- * A message that a built-in request received too stays whole, because it cannot come from a user's request.
+ * A message stays whole if one of this tool's own requests received it too, because it then cannot come from a user's request.
  * @example
  * `Provider 'Erika' not found` becomes `Provider '[text removed]' not found`.
- * `Error code: 400 - {'message': 'No, Erika'}` becomes `Error code: 400 - [text removed]`.
+ * `Error code: 400 - {'message': 'No, Erika'}` becomes `Error code: 400 - {'message': '[text removed]', 'code': 'kind: bad-request'}`.
  */
 export function shareableError(text: string, facts: PublicFacts): string {
   if (text === '' || facts.wasReceived(text)) return text;
-  const match = matchFixedBeginning(text);
+  const match = FIXED_BEGINNINGS.map((pattern) => pattern.exec(text)).find((found) => found !== null);
   if (match === undefined) return describeKind(text);
   const beginning = withoutPrivateName(match, facts);
   const isWholeText = match[0] === text;

@@ -10,13 +10,16 @@ import { nameOrRemoved, type PublicFacts } from './public-facts.js';
 
 const MAX_EVIDENCE_LINES = 3;
 
+// A finding is a diagnosed problem. `Diagnoses` holds the `original` diagnosis of the run, and a second, `shareable` one, which never saw
+// the users' prompts and answers.
+
 /** The name of a provider or route may have been read from a private response, so it stays only if it is known from elsewhere. */
 function shareableSuspect({ factor, level: name }: Suspect, facts: PublicFacts): Suspect {
   const mayComeFromResponse = factor === 'provider' || factor === 'route';
   return { factor, level: mayComeFromResponse ? nameOrRemoved(name, facts) : name };
 }
 
-/** A fingerprint identifies a finding by its id and suspects. This captures `alpha` in `provider-down: provider alpha`. */
+/** Captures `alpha` in the fingerprint `provider-down: node n1,provider alpha`. A fingerprint identifies a finding across runs. */
 const PROVIDER_OR_ROUTE = /(?:: |,)(?:provider|route) ([^,]+)/g;
 
 function hasOnlyPublicNames(fingerprint: string, facts: PublicFacts): boolean {
@@ -24,7 +27,7 @@ function hasOnlyPublicNames(fingerprint: string, facts: PublicFacts): boolean {
   return names.every(facts.isName);
 }
 
-/** Returns the reasons, without private texts, why the test cases that a finding explains did not pass. */
+/** Returns the shareable reasons why the test cases (`cells`) that a finding explains did not pass. */
 function reasonsOfExplainedCases(finding: Finding, { original, shareable }: Diagnoses): readonly string[] {
   const explainedCases = shareable.view.cells.filter(({ id }) => original.causes.get(id)?.includes(finding));
   const reasons = explainedCases.filter(didNotPass).map(({ verdict }) => verdict.reason);
@@ -32,9 +35,8 @@ function reasonsOfExplainedCases(finding: Finding, { original, shareable }: Diag
 }
 
 /**
- * Returns the form of a finding that another service may get. It has the original suspects, severity and counts, but none of the original
- * sentences. Those come from the same finding in the second diagnosis, which never saw the users' prompts and answers. If that diagnosis
- * lacks the finding, they come from the finding's templates and from its test cases.
+ * Returns the form of a finding that another service, such as Slack, may get. It keeps the original suspects, severity and counts. Its
+ * sentences come from the same finding in the second diagnosis or, if that lacks it, from its templates and its test cases.
  * @example A finding that quotes the answer `No, Erika` keeps its title `Spec "refund" fails`. Its evidence says `[text removed]`.
  */
 export function shareableFinding(finding: Finding, diagnoses: Diagnoses): Finding {
@@ -44,20 +46,26 @@ export function shareableFinding(finding: Finding, diagnoses: Diagnoses): Findin
   const shareableSuspects = (list: readonly Suspect[]) => list.map((suspect) => shareableSuspect(suspect, facts));
   const suspects = shareableSuspects(finding.culprits);
   const { title, firstCheck, likely } = shareableTexts(finding, suspects, rediagnosed, diagnoses);
-  const evidenceLines = rediagnosed?.evidence ?? { facts: reasonsOfExplainedCases(finding, diagnoses) };
+  // `Evidence.facts` is a list of sentences. `inside` and `outside` count the failed test cases with and without the suspects.
+  const evidence = rediagnosed?.evidence ?? { facts: reasonsOfExplainedCases(finding, diagnoses) };
   const originalCounts = pick(finding.evidence, ['inside', 'outside']);
-  const [spec] = finding.specs ?? [];
+  // The fallback command repeats the diagnosis, and is limited to the first spec if the finding explains any.
+  const [firstSpec] = finding.specs ?? [];
+  const nextCommand = rediagnosed?.next ?? rerunDiagnoseCommand(shareable.view, firstSpec === undefined ? {} : { spec: firstSpec });
   return forService(finding, FINDING_FIELDS, {
+    // `about` is a part of this finding's fingerprint, and `replaces` lists the fingerprints of the findings that were merged into it.
     about: hasOnlyPublicNames(fingerprint, facts) ? finding.about : undefined,
     replaces: finding.replaces?.filter((replaced) => hasOnlyPublicNames(replaced, facts)),
     culprits: suspects,
+    // These are other sets of suspects that would explain the failures too.
     rivals: finding.rivals.map(shareableSuspects),
     title,
     firstCheck,
     likely,
+    // The suggested lines for the cluster file and the unmet expectations are left out if the second diagnosis lacks the finding.
     acceptLines: rediagnosed?.acceptLines,
     unmet: rediagnosed?.unmet,
-    evidence: { ...evidenceLines, ...originalCounts },
-    next: rediagnosed?.next ?? rerunDiagnoseCommand(shareable.view, spec === undefined ? {} : { spec }),
+    evidence: { ...evidence, ...originalCounts },
+    next: nextCommand,
   });
 }

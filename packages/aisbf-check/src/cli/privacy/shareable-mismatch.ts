@@ -13,7 +13,7 @@ import { evaluateStatus } from '../../specs/expect/status.js';
 import { missingResponse } from '../../specs/missing-response.js';
 import { TEXT_REMOVED } from './public-facts.js';
 
-// The observations in this file come from the shareable record, from which the users' prompts and answers have already been removed.
+// An observation is one request (`question`) with its outcome. Those in this file have already lost the users' prompts and answers.
 
 /**
  * Describes a response by its status and sizes, in place of its text.
@@ -44,8 +44,8 @@ type IsFailedLine = (part: { readonly at: SourceLocation }) => boolean;
 /** The lines of a step that can fail: its expectations, and its captures, which read a value from the response. */
 const conditionsOf = ({ expect, captures }: SpecStep) => [...expect, ...captures];
 
-/** Words a failure that needs no text of the response: none arrived, or it has the wrong status. Any other failure gives undefined. */
-function missingOrWrongStatus(
+/** Describes a step whose response is missing, incomplete or of the wrong status. Any other failure gives undefined. */
+function describeBadResponse(
   ctx: CheckContext,
   step: SpecStep,
   observation: Observation,
@@ -56,11 +56,13 @@ function missingOrWrongStatus(
   const exchange = exchangeOf(observation.question, observation);
   if (!hasResponse(exchange)) return undefined;
   const wrongStatus = evaluateStatus(step, exchange);
+  // This evaluates the step anew, so it counts only if it blames the line at which the test really failed.
   return wrongStatus !== undefined && isFailedLine(wrongStatus) ? wrongStatus.mismatch : undefined;
 }
 
 /**
- * Words what a failed spec expected and what it got, without quoting the response. The expectation comes from the line that failed.
+ * Describes what a failed spec (a user's test) expected and what it got, without quoting the response. The result's `data` has the
+ * position of the line that failed, and the expectation comes from that line.
  * @param observation the request and response that decided the result
  * @example expected `the content to contain "30 days"`, received `[text removed] (status 200, 412 bytes, finish reason stop)`
  */
@@ -69,10 +71,11 @@ export function shareableMismatch(ctx: CheckContext, spec: Spec, { data }: TestR
   const steps = [...spec.steps, ...spec.cleanup];
   const failedStep = steps.find((step) => isFailedLine(step) || conditionsOf(step).some(isFailedLine));
   if (failedStep !== undefined && observation !== undefined) {
-    const failure = missingOrWrongStatus(ctx, failedStep, observation, isFailedLine);
+    const failure = describeBadResponse(ctx, failedStep, observation, isFailedLine);
     if (failure !== undefined) return failure;
   }
   const failedCondition = steps.flatMap(conditionsOf).find(isFailedLine);
+  // If no condition is at that position, the step as a whole failed.
   const expected = failedCondition === undefined ? 'a usable response' : conditionText(failedCondition);
   // A result has `ms` if a time limit was missed, as in `expected a response within 500 ms, got it after 730 ms`.
   const { ms } = data;

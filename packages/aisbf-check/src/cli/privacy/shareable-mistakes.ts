@@ -1,13 +1,16 @@
 import { ClusterFileError, describeProblems, type Problem } from '../../cluster-file/problem.js';
 import { messageOf } from '../../record/record-error.js';
 
-/** These keys of a spec say who runs it, where and when, or what it expects. Any other key, such as `chat`, may hold a customer's data. */
+/** These keys of a spec (a user's test) say who runs it, where and when, or what it expects. Others, such as `chat`, may be private. */
 const KEYS_OUTSIDE_REQUEST = [
   ...['name', 'as', 'on', 'passes', 'tags', 'severity', 'skip', 'survives'],
   ...['expect', 'capture', 'within', 'timeoutMs', 'effect', 'cache'],
 ];
 
-/** Matches the part of a path that leads to a spec or to one of its steps, such as `specs[0].steps[1].` or `[0].`. */
+/**
+ * Matches the leading segments of a path, up to the keys of a spec or step. Each is one of the 4 names, an index, or both, and then a dot.
+ * @example `specs[0].steps[1].` in `specs[0].steps[1].chat.model`, or `[0].` in `[0].chat`, if the spec file is a plain list
+ */
 const PATH_TO_SPEC_OR_STEP = /^(?:(?:specs|defaults|steps|cleanup)?(?:\[\d+\])?\.)*/;
 /** A key ends where `.KEY` or `[INDEX]` begins. */
 const END_OF_KEY = /[.[]/;
@@ -19,7 +22,7 @@ const IN_INLINE_SPEC = /^specs\[\d+\]\./;
  * @example It is true for a mistake at `specs[0].chat.messages`, and false for one at `specs[0].expect.status` or `nodes[1].url`.
  */
 function mayQuoteRequest({ file, path }: Problem): boolean {
-  // A problem names its file only if that is a spec file, and not the cluster file.
+  // A problem has a `file` only if it lies in a spec file, and not in the cluster file.
   const isInSpec = file !== undefined || IN_INLINE_SPEC.test(path);
   const [keyInSpec = ''] = path.replace(PATH_TO_SPEC_OR_STEP, '').split(END_OF_KEY);
   return isInSpec && !KEYS_OUTSIDE_REQUEST.includes(keyInSpec);
@@ -40,6 +43,6 @@ const withPositionOnly = (problem: Problem): Problem => ({
 export function shareableMistakes(error: unknown): string {
   if (!(error instanceof ClusterFileError) || !error.problems.some(mayQuoteRequest)) return messageOf(error);
   const problems = error.problems.map((problem) => (mayQuoteRequest(problem) ? withPositionOnly(problem) : problem));
-  // The message begins with `Failed to read the specs of FILE`, and points to `aisbf-check explain specs`.
+  // `name` and `page` complete the sentences `Failed to read the specs of FILE` and `aisbf-check explain specs describes every key`.
   return describeProblems({ file: error.file, name: 'specs of', page: 'specs' }, problems);
 }

@@ -12,16 +12,20 @@ import { shareableCluster } from './shareable-cluster.js';
 import { shareableRequest } from './shareable-request.js';
 import { shareableOutcome } from './shareable-response.js';
 
-/** A probe that a user wrote loses its content. A built-in probe stays, except for the users' chats within it. */
+// `forService` applies the rules of a table to the fields of an object. The `withKnown…` functions and `withoutUnknownFields` remove only
+// the fields that no table lists, which a later version of this tool may have recorded.
+
+/** A probe (request) that a user wrote loses its content. One that this tool wrote stays, except for the users' chats within it. */
 function shareableProbe(probe: ProbeRequest, cluster: Cluster, facts: PublicFacts): ProbeRequest {
   if (isUsersRequest(probe, cluster)) return shareableRequest(probe, facts);
   if (probe.kind !== 'bracket') return withKnownProbeFields(probe);
   // A bracket reads a store before and after some HTTP requests, its `stimuli`. One of those may be a chat with the prompt of a route.
   const stimuli = probe.stimuli.map((request) => shareableProbe(request, cluster, facts));
+  // All stimuli are HTTP requests, so the filter only narrows the type.
   return withKnownProbeFields({ ...probe, stimuli: stimuli.filter((request) => request.kind === 'http') });
 }
 
-/** An observation is one probe (`question`) with its outcome. The outcome of a private one loses its texts. */
+/** An observation is one probe (`question`) with its outcome. The outcome loses its texts if it may quote a user's probe. */
 function shareableObservation(observation: Observation, cluster: Cluster, facts: PublicFacts): Observation {
   const question = shareableProbe(observation.question, cluster, facts);
   if (facts.isPrivate(observation)) {
@@ -32,7 +36,7 @@ function shareableObservation(observation: Observation, cluster: Cluster, facts:
 }
 
 function shareableEnd(ended: RunEnded): RunEnded {
-  // A problem may quote the request of a cleanup step.
+  // `problems` holds the run's own error messages, which may quote the request of a spec's cleanup step.
   const problems = ended.problems?.map(() => 'The run had a problem, which its log and its report files describe.');
   return forService(ended, ENDED_FIELDS, { problems });
 }

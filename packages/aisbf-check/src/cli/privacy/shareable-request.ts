@@ -36,12 +36,13 @@ export function shareablePath(path: string, facts: PublicFacts): string {
 }
 
 /**
- * Returns a numbered placeholder, such as `[redacted:text2]`, for all that a chat sends besides its model. Equal chats get equal numbers.
- * The runner may end a prompt with white space that makes it miss the response cache (a cache marker). Such a chat gets the same number
- * and a new marker, so that the diagnosis can still compare it with the unmarked chat.
+ * Returns a numbered placeholder, such as `[redacted:text2]`, for all that a chat sends besides `model` and `stream`. Equal chats get
+ * equal numbers.
  */
 function promptPlaceholder(fields: Record<string, unknown>, facts: PublicFacts): string {
   const sent = JSON.stringify(omit(fields, ['model', 'stream']));
+  // The runner may end a prompt with white space (a cache marker), so that it misses the response cache. Such a chat gets the number of
+  // the unmarked chat and a new marker, so that the diagnosis can still compare the two.
   const withoutMarker = sent.replace(MARKER_IN_JSON, '');
   const placeholder = redactedAs(`text${facts.numberOf(withoutMarker)}`);
   return withoutMarker === sent ? placeholder : `${placeholder}${cacheMarker(facts.numberOf(sent))}`;
@@ -75,15 +76,15 @@ export function shareableChat(body: unknown, facts: PublicFacts): Readonly<Recor
   };
 }
 
-/** A placeholder as the body also stands for a form, a raw body or headers. */
-function shareableContent({ chat, body, form, rawBody, headers }: HttpRequest, facts: PublicFacts): unknown {
+/** Returns the new body. A form, a raw body and headers are dropped, so a placeholder in the body shows that the request had one. */
+function shareableRequestBody({ chat, body, form, rawBody, headers }: HttpRequest, facts: PublicFacts): unknown {
   const hasContent = [body, form, rawBody, headers].some((part) => part !== undefined);
   if (!hasContent) return undefined;
   return chat === undefined ? REMOVED_PART : shareableChat(body, facts);
 }
 
+/** `chat` tells the runner how to send a chat safely. Its only prompt is in `again`, a second chat that is sent if the first is slow. */
 function shareableChatOptions(chat: ChatHarm, facts: PublicFacts): ChatHarm {
-  // `again` holds a second chat, which is sent if the first one is slow.
   const again = chat.again && { key: chat.again.key, body: shareableChat(chat.again.body, facts) };
   return forService(chat, CHAT_FIELDS, { again });
 }
@@ -91,13 +92,13 @@ function shareableChatOptions(chat: ChatHarm, facts: PublicFacts): ChatHarm {
 function shareableHttpRequest(request: HttpRequest, step: StepOptions | undefined, facts: PublicFacts): HttpRequest {
   const { key, method, to, chat } = request;
   const path = shareablePath(request.path, facts);
-  // The key of a request holds its path, so it stays only if the path does.
+  // The key identifies the request in the record. It includes the path, so it stays only if the path does.
   const shareableKey = path === request.path ? key : `${method} ${path} of ${destinationName(to)} #${facts.numberOf(key)}`;
   return forService(request, HTTP_REQUEST_FIELDS, {
     key: shareableKey,
     step,
     path,
-    body: shareableContent(request, facts),
+    body: shareableRequestBody(request, facts),
     chat: chat && shareableChatOptions(chat, facts),
   });
 }
@@ -107,6 +108,7 @@ function shareableHttpRequest(request: HttpRequest, step: StepOptions | undefine
  * @example An SQL step keeps its account. Its statement becomes `[redacted:text]`, and its key a number, such as `sql #3`.
  */
 export function shareableRequest(request: ProbeRequest, facts: PublicFacts): ProbeRequest {
+  // Only the request of a spec (a user's test) has `step`, with options such as its time limit.
   const step = request.step && forService(request.step, STEP_OPTION_FIELDS);
   if (request.kind === 'http') return shareableHttpRequest(request, step, facts);
   const key = `${request.kind} #${facts.numberOf(request.key)}`;

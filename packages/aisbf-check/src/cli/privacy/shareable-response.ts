@@ -19,7 +19,7 @@ import { shareableBody } from './shareable-body.js';
 
 const CONTENT_TYPES = ['application/json', 'text/event-stream', 'text/html', 'text/plain'];
 
-/** `servedBy` says which node served a request, according to a header of the balancer. `raw` is the value of that header. */
+/** `servedBy.raw` is the balancer's header that names the serving node. That node's id replaces it if the id is known (`node`). */
 function shareableServedBy({ servedBy }: HttpResponse, publicHeaderValues: readonly string[]): HttpResponse['servedBy'] {
   if (servedBy === undefined) return undefined;
   if (servedBy.node !== undefined) return { raw: servedBy.node, node: servedBy.node };
@@ -27,13 +27,14 @@ function shareableServedBy({ servedBy }: HttpResponse, publicHeaderValues: reado
 }
 
 function shareableHttpResponse(request: ProbeRequest, http: HttpResponse, facts: PublicFacts): HttpResponse {
+  // The diagnosis needs the content type, so a standard one always stays, though its parameters may not.
   const contentType = CONTENT_TYPES.find((known) => http.headers['content-type']?.startsWith(known));
   const publicHeaders = Object.entries(http.headers).filter(([name, value]) => facts.wasReceived(headerLine(name, value)));
   const headers = Object.fromEntries(publicHeaders);
   return forService(http, HTTP_RESPONSE_FIELDS, {
     headers: { ...(contentType && { 'content-type': contentType }), ...headers },
     body: shareableBody(request, http, facts),
-    // This describes the original body. A number replaces its hash, so that equal bodies stay equal, but no guess can be tested.
+    // `whole` describes the original body. A real hash would let a reader test guesses, so equal bodies get equal numbers instead.
     whole: { bytes: bodyBytes(http), sha256: String(facts.numberOf(http.body)) },
     servedBy: shareableServedBy(http, Object.values(headers)),
   });
@@ -49,7 +50,7 @@ function shareableResponse(request: ProbeRequest, response: Response, facts: Pub
     case 'redis':
       return forService(response, REDIS_RESPONSE_FIELDS);
     default:
-      // A user's request gets no other kind of response. If a record has one anyway, it becomes the response with the fewest fields.
+      // A user's request gets no other kind of response. If a record has one anyway, it becomes the one with the fewest fields.
       return { kind: 'redis' };
   }
 }

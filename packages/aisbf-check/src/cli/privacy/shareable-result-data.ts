@@ -22,7 +22,7 @@ function onlyNumbersAndNames(value: Json, facts: PublicFacts): Json {
   return Object.fromEntries(publicEntries.map(([key, item]) => [key, onlyNumbersAndNames(item, facts)]));
 }
 
-/** Applies the rule of each field. A field with the rule `rewrite`, or without a rule, keeps only its numbers and names. */
+/** Keeps or drops each field as `RESULT_DATA_FIELDS` says. One that it marks `rewrite`, or lacks, keeps only its numbers and names. */
 function applyFieldRules(data: ResultData, facts: PublicFacts): ResultData {
   const filtered: Record<string, Json> = {};
   for (const [field, value] of Object.entries(data)) {
@@ -33,7 +33,10 @@ function applyFieldRules(data: ResultData, facts: PublicFacts): ResultData {
   return filtered;
 }
 
-/** @example `{ expectation: 'content', conditions: ['contains "30 days"'] }` stays whole, because it repeats only the spec. */
+/**
+ * An expectation that a spec (a user's test) missed loses its conditions if they may quote the response.
+ * @example `{ expectation: 'content', conditions: ['contains "30 days"'] }` stays whole, because it quotes only the spec.
+ */
 function shareableUnmetExpectation(unmet: Readonly<Record<string, Json>>): Json {
   const hasSafeConditions = mayShareConditions(String(unmet['expectation']), 'service');
   return forService(hasSafeConditions ? unmet : omit(unmet, ['conditions']), UNMET_EXPECTATION_FIELDS);
@@ -41,18 +44,19 @@ function shareableUnmetExpectation(unmet: Readonly<Record<string, Json>>): Json 
 
 /**
  * Returns the structured data of a result without the texts of the users' requests and responses, for another service such as Slack.
- * Warnings, errors and unmet expectations keep their form, because the diagnosis reads them.
+ * The diagnosis reads warnings, errors and unmet expectations, so each of those has a filter of its own that keeps its form.
  */
 export function shareableData(result: TestResult, facts: PublicFacts): ResultData {
-  // `memberErrors` has the error of each provider of a route that was called by itself.
-  const { warnings: _, lastError, memberErrors, unmetExpectations, ...otherFields } = result.data;
+  const { lastError, memberErrors, unmetExpectations } = result.data;
+  const otherFields = omit(result.data, ['warnings', 'lastError', 'memberErrors', 'unmetExpectations']);
   const warnings = warningsIn(result).map(shareableWarning);
-  const shareableMessage = (error: Json): string => innermostMessage(shareableError(String(error), facts));
+  // `lastError` is a node's raw error. `memberErrors` has a sentence for each provider of a route, so an error object in it is unwrapped.
+  const shareableSentence = (error: Json): string => innermostMessage(shareableError(String(error), facts));
   return {
     ...applyFieldRules(otherFields, facts),
     ...(warnings.length > 0 && { warnings }),
     ...(typeof lastError === 'string' && { lastError: shareableError(lastError, facts) }),
-    ...(isJsonObject(memberErrors) && { memberErrors: mapValues(memberErrors, shareableMessage) }),
+    ...(isJsonObject(memberErrors) && { memberErrors: mapValues(memberErrors, shareableSentence) }),
     ...(isJsonList(unmetExpectations) && { unmetExpectations: unmetExpectations.filter(isJsonObject).map(shareableUnmetExpectation) }),
   };
 }

@@ -22,7 +22,7 @@ interface ShareableRun {
   readonly keyOf: (key: string) => string;
 }
 
-/** Words the code of a result, such as `no response` for `no-answer`. An inconclusive result has its real cause in `because`. */
+/** Puts the code of a result into words, such as `no response` for `no-answer`. An inconclusive result has its real cause in `because`. */
 function describeCode({ code, data }: TestResult): string {
   return failureText(code === 'inconclusive' && typeof data.because === 'string' ? data.because : code);
 }
@@ -34,7 +34,7 @@ function isError({ status = 0, meaning }: ResponseReading): boolean {
 }
 
 /**
- * Writes the reason of a result from its code, and from the shareable form of the response that decided it.
+ * Writes the reason of a result from its code, and from the response that decided it. That response has already lost its private texts.
  * @example `refused: 403: Invalid authentication token`, or `unexpected content: [text removed] (status 200, 412 bytes)`
  */
 function describeResult(result: TestResult, observation: Observation | undefined): string {
@@ -42,17 +42,19 @@ function describeResult(result: TestResult, observation: Observation | undefined
   const problem = describeCode(result);
   if (observation === undefined) return problem;
   const { question: request, outcome } = observation;
+  // `withoutResponse` builds the standard result for a request that failed or was not sent.
   if (outcome.kind !== 'answered') return withoutResponse(request, outcome)?.reason ?? problem;
   const reading = interpretResponse(request, outcome);
   if (isError(reading)) return `${problem}: ${reading.status}: ${innermostMessage(errorTextIn(reading))}`;
   return `${problem}: ${describeShareableResponse(observation)}`;
 }
 
-/** Keeps the status and code of a result, and writes its texts again. */
+/** Keeps the status and code of a result, and writes its texts again. `spec` is the user's test, or undefined for a built-in check. */
 function rewordResult(result: TestResult, spec: Spec | undefined, { view, facts, keyOf }: ShareableRun): TestResult {
   // The evidence lists the keys of requests, and the first of them decided the result.
   const evidence = result.evidence.map(keyOf);
-  const observation = view.seen.get(evidence[0] ?? '');
+  const [decidingKey = ''] = evidence;
+  const observation = view.seen.get(decidingKey);
   const data = shareableData(result, facts);
   const isFailedSpec = spec !== undefined && result.status === 'fail';
   if (!isFailedSpec) return forService(result, RESULT_FIELDS, { evidence, data, reason: describeResult(result, observation) });
@@ -66,13 +68,14 @@ function isSameResult(original: TestResult, rejudged: TestResult): boolean {
   return original.status === rejudged.status && hasSameCause;
 }
 
-/** Takes the second result if it agrees with the original, because it has the check's own words. Otherwise it rewords the original. */
+/** Chooses between the result of the second judging (`rejudged`) and a reworded original. */
 function shareableResult(original: TestResult, rejudged: TestResult | undefined, spec: Spec | undefined, run: ShareableRun): TestResult {
-  const agrees = rejudged !== undefined && isSameResult(original, rejudged);
   const wasSkipped = original.status === 'not-evaluated' || original.status === 'not-applicable';
-  // The second result of a spec compares its expectations with placeholders, so it misleads even if it agrees.
-  const describesPlaceholders = spec !== undefined && !wasSkipped;
-  return agrees && !describesPlaceholders ? rejudged : rewordResult(original, spec, run);
+  // The second judging compared a spec's expectations with placeholders, so its words mislead even if its status is right.
+  if (spec !== undefined && !wasSkipped) return rewordResult(original, spec, run);
+  // Otherwise the second result is better if it agrees with the original, because it has the check's own words.
+  if (rejudged !== undefined && isSameResult(original, rejudged)) return rejudged;
+  return rewordResult(original, spec, run);
 }
 
 /**
@@ -84,5 +87,6 @@ export function shareableCase(original: JudgedCase, rejudged: JudgedCase | undef
   const spec = specOf(original, run.view);
   const verdict = shareableResult(original.verdict, rejudged?.verdict, spec, run);
   const repeats = original.repeats?.map((repeat, index) => shareableResult(repeat, rejudged?.repeats?.[index], spec, run));
+  // The picked fields say what was tested, which component responded, and how many attempts failed.
   return { ...pick(original, ['id', 'cell', 'factors', 'basis', 'attempts']), verdict, ...(repeats && { repeats }) };
 }

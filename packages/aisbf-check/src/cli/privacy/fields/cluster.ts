@@ -2,10 +2,11 @@ import type { Cluster, Expectation } from '../../../cluster-file/cluster.js';
 import type { Spec, SpecStep } from '../../../model/spec.js';
 import { type FieldRules, KEEP, REWRITE } from './rules.js';
 
-// Each row says whether a field is kept, rewritten or dropped: for another `service` such as Slack, and for an `export` of the run record.
-// `KEEP` and `REWRITE` apply to both. `satisfies` makes the compiler demand a row for every field of the type.
+// Each row says what becomes of a field before it goes to another `service`, such as Slack, or into an `export` of the run for a ticket.
+// `keep` copies it, `rewrite` takes a replacement from the caller, and `drop` leaves it out. `KEEP` and `REWRITE` apply to both.
+// `satisfies` demands a row for every field of the type, which is where the fields are explained.
 
-/** An export also replaces addresses and unknown words in the fields that it keeps. */
+/** The cluster file. After these rules, an export passes through a word filter, which replaces addresses even in the kept fields. */
 export const CLUSTER_FIELDS = {
   file: { service: 'keep', export: 'drop' },
   name: KEEP,
@@ -40,7 +41,7 @@ export const CLUSTER_FIELDS = {
   notify: { service: 'keep', export: 'drop' },
 } as const satisfies FieldRules<Cluster>;
 
-/** The keys under `routes[].expect` in the cluster file. */
+/** The keys under `routes[].expect` in the cluster file. An export leaves `prompt` to its word filter. */
 export const ROUTE_EXPECT_FIELDS = {
   status: KEEP,
   schema: KEEP,
@@ -51,7 +52,10 @@ export const ROUTE_EXPECT_FIELDS = {
   streaming: KEEP,
 } as const satisfies FieldRules<Expectation>;
 
-/** A service learns a spec's name and what it expects, but not what it sends. An export holds no text that the author of the spec wrote. */
+/**
+ * A spec is a test that a user wrote. A service learns its name and what it expects, but not what it sends. An export holds none of its
+ * texts. `at` is a position in the spec's file, and is rewritten because it includes the text of that line.
+ */
 export const SPEC_FIELDS = {
   identities: KEEP,
   on: KEEP,

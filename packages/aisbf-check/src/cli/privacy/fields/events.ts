@@ -2,11 +2,12 @@ import type { Observation } from '../../../model/observation.js';
 import type { ContractDecided, Judged, Observed, Planned, Repeated, RunEnded, RunStarted } from '../../../record/events.js';
 import { DROP, type FieldRules, KEEP, REWRITE } from './rules.js';
 
-// Each row says whether a field is kept, rewritten or dropped: for another `service` such as Slack, and for an `export` of the run record.
-// `KEEP`, `REWRITE` and `DROP` apply to both. `satisfies` makes the compiler demand a row for every field of the type.
-// An export writes the fields in the order of these tables.
+// Each row says what becomes of a field before it goes to another `service`, such as Slack, or into an `export` of the run for a ticket.
+// `keep` copies it, `rewrite` takes a replacement from the caller, and `drop` leaves it out. `KEEP`, `REWRITE` and `DROP` apply to both.
+// `satisfies` demands a row for every field of the type, which is where the fields are explained.
+// A run record is a list of the events below. Not every field that an export drops is private: some are only flags or numbers.
 
-/** The first event of a record. */
+/** The first event. An export writes the fields of each event in the order of its table. */
 export const STARTED_FIELDS = {
   type: KEEP,
   record: KEEP,
@@ -49,15 +50,15 @@ export const PLANNED_FIELDS = {
   completionsForAll: { service: 'keep', export: 'drop' },
 } as const satisfies FieldRules<Planned>;
 
-/** Only an export writes this event. A service gets the observation without it. */
+/** The event that wraps an observation in a record file. It has no `service` rules, because a service gets the bare observations. */
 export const OBSERVED_FIELDS = {
   type: { export: 'keep' },
   observation: { export: 'rewrite' },
 } as const satisfies FieldRules<Observed, 'export'>;
 
 /**
- * An observation is one request (`question`) with its outcome. The `service` rules apply to the requests that users wrote. Of a request
- * that this tool wrote, a service gets every field that has a row.
+ * An observation is one request (`question`) with its outcome. The `service` rules apply only to private ones, such as the steps of
+ * users' specs. For all others, a service gets every field that has a row, whatever its rule.
  */
 export const OBSERVATION_FIELDS = {
   question: REWRITE,
@@ -83,7 +84,7 @@ export const REPEATED_FIELDS = {
   unchanged: KEEP,
 } as const satisfies FieldRules<Repeated>;
 
-/** A service gets no stored results, because they may quote a response. */
+/** The event that stores the result (`verdict`) of a test case. A service never gets it, because a result may quote a response. */
 export const JUDGED_FIELDS = {
   type: { export: 'keep' },
   cell: { export: 'keep' },
@@ -92,7 +93,7 @@ export const JUDGED_FIELDS = {
   attempts: { export: 'keep' },
 } as const satisfies FieldRules<Judged, 'export'>;
 
-/** The last event of a record. */
+/** The last event. `certain` names the findings that stopped the run early, and `dnsChanges` holds addresses. */
 export const ENDED_FIELDS = {
   type: KEEP,
   at: KEEP,

@@ -1,13 +1,13 @@
 import type { ExpectKey } from '../../../specs/file/read-assertions.js';
 import { type Audience, DROP, type FieldRules, ruleOf } from './rules.js';
 
-/** The conditions repeat only what the spec says, such as `contains "30 days"`. An export holds no text of a spec. */
+/** The rule for conditions that quote only the spec. A service may know what a spec expects, but an export holds no text of a spec. */
 const QUOTES_ONLY_SPEC = { service: 'keep', export: 'drop' } as const;
 
 /**
- * A failed spec records which conditions under each `expect` key were not met. This table says, for each key, whether another `service`
- * such as Slack and an `export` of the run record may get them. Choose `DROP` if the key has no conditions, or if they may quote the
- * response, as those of `schema` name its fields.
+ * A spec (a user's test) that fails records its unmet conditions under each `expect` key, such as `contains "30 days"` under `content`.
+ * This table says whether another `service`, such as Slack, and an `export` of the run may get them. `DROP` denies them to both. Choose it
+ * if the key has no conditions, or if they may quote the response: those of `schema`, for example, name the response's fields.
  */
 const EXPECT_KEY_CONDITIONS = {
   headers: QUOTES_ONLY_SPEC,
@@ -32,11 +32,11 @@ const EXPECT_KEY_CONDITIONS = {
   refused: DROP,
 } as const satisfies FieldRules<Record<ExpectKey, unknown>>;
 
-/** Finds the key in the name of an expectation: `json` in `step 2 json.version`. */
+/** Captures the key in the name of an expectation: `json` in `json.version`, `step 2 json.version` or `cleanup 1 json.version`. */
 const EXPECT_KEY = /^(?:(?:step|cleanup) \d+ )?(\w+)/;
 
 /**
- * Decides whether the unmet conditions of an expectation may be passed on. A name that begins with no `expect` key never qualifies.
+ * Decides whether the unmet conditions of an expectation may be passed on. It is false for a key that the table lacks.
  * @example mayShareConditions('step 2 json.version', 'service') // true
  */
 export function mayShareConditions(expectation: string, audience: Audience): boolean {

@@ -11,10 +11,11 @@ import type {
 } from '../../../model/observation.js';
 import { DROP, type FieldRules, KEEP, REWRITE, withoutUnknownFields } from './rules.js';
 
-// Each row says whether a field is kept, rewritten or dropped: for another `service` such as Slack, and for an `export` of the run record.
-// `KEEP`, `REWRITE` and `DROP` apply to both. `satisfies` makes the compiler demand a row for every field of the type.
-// The `service` rules apply to the outcomes of the requests that users wrote. Of the request of a built-in check, a service gets every
-// field that has a row.
+// Each row says what becomes of a field before it goes to another `service`, such as Slack, or into an `export` of the run for a ticket.
+// `keep` copies it, `rewrite` takes a replacement from the caller, and `drop` leaves it out. `KEEP`, `REWRITE` and `DROP` apply to both.
+// `satisfies` demands a row for every field of the type, which is where the fields are explained.
+// The `service` rules apply only to private outcomes, such as those of users' specs. For all others, a service gets every field that has
+// a row, whatever its rule. Not every dropped field is private: some are only flags or numbers.
 
 type OutcomeOf<Kind> = Extract<Outcome, { readonly kind: Kind }>;
 
@@ -58,6 +59,7 @@ export const HTTP_RESPONSE_FIELDS = {
   undecodable: { service: 'keep', export: 'drop' },
 } as const satisfies FieldRules<HttpResponse>;
 
+/** A service learns only the times and the number of rows. An export keeps the rows, and replaces the private words in them. */
 export const SQL_RESPONSE_FIELDS = {
   kind: KEEP,
   affected: { service: 'drop', export: 'keep' },
@@ -81,6 +83,7 @@ export const REDIS_RESPONSE_FIELDS = {
 
 // Only built-in checks get the following responses, so they have no `service` rules.
 
+/** The summary of the small commands with which the run monitors a store. */
 export const STORE_WATCH_FIELDS = {
   forMs: { export: 'keep' },
   replies: { export: 'keep' },
@@ -113,6 +116,7 @@ export const CERTIFICATE_FIELDS = {
   fingerprint: { export: 'rewrite' },
 } as const satisfies FieldRules<Certificate, 'export'>;
 
+/** A bracket reads MySQL or Redis before, during and after some HTTP requests, its `stimuli`. */
 export const BRACKET_RESPONSE_FIELDS = {
   kind: { export: 'keep' },
   before: { export: 'rewrite' },
@@ -123,6 +127,7 @@ export const BRACKET_RESPONSE_FIELDS = {
   removed: { export: 'drop' },
 } as const satisfies FieldRules<BracketResponse, 'export'>;
 
+/** A convergence probe makes changes, and measures when each node shows them. */
 export const CONVERGENCE_RESPONSE_FIELDS = {
   kind: { export: 'keep' },
   changes: { export: 'rewrite' },
@@ -140,7 +145,7 @@ const RESPONSE_FIELDS = {
   convergence: CONVERGENCE_RESPONSE_FIELDS,
 };
 
-/** Removes the fields that have no row from an outcome and from its response. */
+/** Prepares an outcome that is not private for a service. It and its response (`answer`) lose only the fields that have no row. */
 export function withKnownOutcomeFields(outcome: Outcome): Outcome {
   const known = withoutUnknownFields(outcome, OUTCOME_FIELDS[outcome.kind]);
   if (known.kind !== 'answered') return known;

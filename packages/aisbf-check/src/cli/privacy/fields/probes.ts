@@ -12,10 +12,11 @@ import type {
 import type { StepOptions } from '../../../model/step-options.js';
 import { DROP, type FieldRules, KEEP, REWRITE, withoutUnknownFields } from './rules.js';
 
-// Each row says whether a field is kept, rewritten or dropped: for another `service` such as Slack, and for an `export` of the run record.
-// `KEEP`, `REWRITE` and `DROP` apply to both. `satisfies` makes the compiler demand a row for every field of the type.
-// The rules apply to the requests that users wrote, such as the steps of specs. A request of a built-in check (a built-in probe) keeps
-// every field that has a row.
+// Each row says what becomes of a field before it goes to another `service`, such as Slack, or into an `export` of the run for a ticket.
+// `keep` copies it, `rewrite` takes a replacement from the caller, and `drop` leaves it out. `KEEP`, `REWRITE` and `DROP` apply to both.
+// `satisfies` demands a row for every field of the type, which is where the fields are explained.
+// The rules apply only to the requests (probes) that users wrote, such as the steps of specs. The probe of a built-in check keeps every
+// field that has a row, whatever its rule. Not every dropped field is private: some are only flags or numbers.
 
 export const HTTP_REQUEST_FIELDS = {
   kind: KEEP,
@@ -28,7 +29,7 @@ export const HTTP_REQUEST_FIELDS = {
   pauseMs: KEEP,
   health: KEEP,
   afterChats: KEEP,
-  // The key of a request holds its path.
+  // `key` identifies the request in the record, and includes its path.
   key: REWRITE,
   step: REWRITE,
   path: REWRITE,
@@ -108,7 +109,7 @@ export const CHAT_FIELDS = {
   variant: { service: 'keep', export: 'drop' },
 } as const satisfies FieldRules<ChatHarm>;
 
-/** Only built-in checks send the following kinds of probe, and both filters keep them whole. Give them no field with a user's text. */
+/** Only built-in checks send `tls`, `bracket` and `convergence` probes, so every field is kept. Give them no field with a user's text. */
 type KeptWhole<Probe> = Readonly<Record<keyof Probe, typeof KEEP>>;
 
 const COMMON_FIELDS = { kind: KEEP, key: KEEP, effect: KEEP, factors: KEEP, isOptional: KEEP, step: KEEP };
@@ -139,7 +140,7 @@ const PROBE_FIELDS = {
 
 const isProbe = (value: unknown): value is ProbeRequest => isPlainObject(value) && 'key' in value && 'effect' in value;
 
-/** Removes the fields that have no row from a probe. A `bracket` or `convergence` probe is a sequence of probes, and they lose them too. */
+/** Removes the fields that have no row from a probe, and from its `step` and `chat`. It applies none of the rules. */
 export function withKnownProbeFields(probe: ProbeRequest): ProbeRequest {
   const step = probe.step && { step: withoutUnknownFields(probe.step, STEP_OPTION_FIELDS) };
   const known = { ...withoutUnknownFields(probe, PROBE_FIELDS[probe.kind]), ...step };
@@ -148,7 +149,11 @@ export function withKnownProbeFields(probe: ProbeRequest): ProbeRequest {
       return known.chat === undefined ? known : { ...known, chat: withoutUnknownFields(known.chat, CHAT_FIELDS) };
     case 'bracket':
     case 'convergence':
-      return cloneDeepWith(known, (part) => (part !== known && isProbe(part) ? withKnownProbeFields(part) : undefined));
+      // These consist of other probes, at various depths. The callback first gets `known` itself, and `undefined` means "copy as usual".
+      return cloneDeepWith(known, (part) => {
+        const isNestedProbe = part !== known && isProbe(part);
+        return isNestedProbe ? withKnownProbeFields(part) : undefined;
+      });
     default:
       return known;
   }

@@ -4,10 +4,12 @@ import type { SpecKind, UnmetExpectation } from '../../../model/spec-result.js';
 import type { ProbeData, TestResult } from '../../../model/test-result.js';
 import { DROP, type FieldRules, KEEP, REWRITE } from './rules.js';
 
-// Each row says whether a field is kept, rewritten or dropped: for another `service` such as Slack, and for an `export` of the run record.
-// `KEEP`, `REWRITE` and `DROP` apply to both. `satisfies` makes the compiler demand a row for every field of the type.
+// Each row says what becomes of a field before it goes to another `service`, such as Slack, or into an `export` of the run for a ticket.
+// `keep` copies it, `rewrite` takes a replacement from the caller, and `drop` leaves it out. `KEEP`, `REWRITE` and `DROP` apply to both.
+// `satisfies` demands a row for every field of the type, which is where the fields are explained.
+// After these rules, a result in an export passes through a word filter. That replaces every word that is not on its allowlist.
 
-/** The result of a test case that involves a request of a user. */
+/** The result of a test case that may quote private data, such as that of a spec (a test that a user wrote). */
 export const RESULT_FIELDS = {
   status: KEEP,
   code: KEEP,
@@ -18,10 +20,13 @@ export const RESULT_FIELDS = {
   reason: REWRITE,
 } as const satisfies FieldRules<TestResult>;
 
-/** A service gets only the numbers and the public names in this field, or the kind of an error. An export replaces its unknown words. */
-const FILTERED = { service: 'rewrite', export: 'keep' } as const;
+/** The rule for a value that the run observed. It is rewritten for a service, and left to the word filter in an export. */
+const OBSERVED_VALUE = { service: 'rewrite', export: 'keep' } as const;
 
-/** The `data` of such a result. Any check may add its own fields to it, so a field without a row counts as `FILTERED`. */
+/**
+ * The `data` of such a result. For a service, most rewritten fields keep only their numbers and the names that the run knows from
+ * elsewhere, such as node ids. Checks may add fields of their own, which are treated like `OBSERVED_VALUE`.
+ */
 export const RESULT_DATA_FIELDS = {
   // These hold one of our own codes, or a key of the cluster file.
   class: KEEP,
@@ -47,27 +52,28 @@ export const RESULT_DATA_FIELDS = {
   received: REWRITE,
   unmetExpectations: REWRITE,
   warnings: REWRITE,
-  lastError: FILTERED,
-  memberErrors: FILTERED,
+  // These hold error messages, of which a service gets only the fixed words and the kind of error.
+  lastError: OBSERVED_VALUE,
+  memberErrors: OBSERVED_VALUE,
   // These hold numbers and names.
-  status: FILTERED,
-  proxy: FILTERED,
-  line: FILTERED,
-  column: FILTERED,
-  servedRaw: FILTERED,
-  servedNode: FILTERED,
-  servedProvider: FILTERED,
-  provider: FILTERED,
-  candidates: FILTERED,
-  responders: FILTERED,
-  skippedProviders: FILTERED,
-  failedOn: FILTERED,
-  passedOn: FILTERED,
-  latencyMs: FILTERED,
-  convergedAfterMs: FILTERED,
-  passingMembers: FILTERED,
-  failingMembers: FILTERED,
-  failedProviders: FILTERED,
+  status: OBSERVED_VALUE,
+  proxy: OBSERVED_VALUE,
+  line: OBSERVED_VALUE,
+  column: OBSERVED_VALUE,
+  servedRaw: OBSERVED_VALUE,
+  servedNode: OBSERVED_VALUE,
+  servedProvider: OBSERVED_VALUE,
+  provider: OBSERVED_VALUE,
+  candidates: OBSERVED_VALUE,
+  responders: OBSERVED_VALUE,
+  skippedProviders: OBSERVED_VALUE,
+  failedOn: OBSERVED_VALUE,
+  passedOn: OBSERVED_VALUE,
+  latencyMs: OBSERVED_VALUE,
+  convergedAfterMs: OBSERVED_VALUE,
+  passingMembers: OBSERVED_VALUE,
+  failingMembers: OBSERVED_VALUE,
+  failedProviders: OBSERVED_VALUE,
 } as const satisfies FieldRules<ProbeData & SpecKind['data'] & ChatData>;
 
 /** One item of `data.unmetExpectations`. */
@@ -75,11 +81,11 @@ export const UNMET_EXPECTATION_FIELDS = {
   expectation: { service: 'keep', export: 'rewrite' },
   status: KEEP,
   isLate: KEEP,
-  // The filters first remove the conditions that `mayShareConditions` does not allow.
+  // Whether conditions are safe depends on the expectation. So callers omit this field beforehand unless `mayShareConditions` allows it.
   conditions: KEEP,
 } as const satisfies FieldRules<UnmetExpectation>;
 
-/** Every sentence of a finding may quote a response. An export holds no findings, because its recipient computes them. */
+/** A finding is a diagnosed problem. It has no `export` rules, because the recipient of an export diagnoses the run again. */
 export const FINDING_FIELDS = {
   id: { service: 'keep' },
   severity: { service: 'keep' },
@@ -94,10 +100,12 @@ export const FINDING_FIELDS = {
   waived: { service: 'keep' },
   changes: { service: 'keep' },
   changesCommand: { service: 'keep' },
+  // These name suspected components, and such a name may have been read from a private response.
   about: { service: 'rewrite' },
   replaces: { service: 'rewrite' },
   culprits: { service: 'rewrite' },
   rivals: { service: 'rewrite' },
+  // These hold sentences, conditions and commands, which may quote a response.
   title: { service: 'rewrite' },
   firstCheck: { service: 'rewrite' },
   likely: { service: 'rewrite' },

@@ -2,8 +2,9 @@ import { pickBy } from 'es-toolkit';
 
 /*
  * Two filters remove private data from a run. The tables in this folder say what each of them does with each field.
- * - `service`: alerts, traces and reports for another service, such as Slack. They may hold addresses, but no prompts and no answers.
- * - `export`: the file that `aisbf-check export` writes for a ticket. It holds neither, and no text of a spec.
+ * - `service`: alerts, traces and reports for another service, such as Slack. They may hold addresses, but no user's prompt or its answer.
+ * - `export`: the file that `aisbf-check export` writes for a ticket. It holds no addresses and no text of a spec, and its other
+ *   texts pass through an allowlist of words.
  */
 export type Audience = 'service' | 'export';
 
@@ -14,7 +15,7 @@ export type Audience = 'service' | 'export';
  */
 type Rule = 'keep' | 'rewrite' | 'drop';
 
-/** The rules for every field of `T`, also the optional ones. So a new field of `T` does not compile until it has a row. */
+/** The rules for every field of `T`, including optional ones, so that a new field of `T` does not compile until it has a row. */
 export type FieldRules<T, For extends Audience = Audience> = { readonly [Field in keyof T]-?: Readonly<Record<For, Rule>> };
 
 // These rows apply the same rule for both audiences.
@@ -22,11 +23,15 @@ export const KEEP = { service: 'keep', export: 'keep' } as const;
 export const REWRITE = { service: 'rewrite', export: 'rewrite' } as const;
 export const DROP = { service: 'drop', export: 'drop' } as const;
 
+/** The names of the fields that have the rule `Wanted` for one audience. */
 type FieldsWith<Table, For extends Audience, Wanted extends Rule> = {
   [Field in keyof Table]: Table[Field] extends Readonly<Record<For, Wanted>> ? Field : never;
 }[keyof Table];
 
-/** One replacement for each of `Fields`, or no argument if there are none. The replacement `undefined` leaves an optional field out. */
+/**
+ * The last arguments of a filter: an object with a replacement for each of `Fields`, or nothing if no field is to be rewritten.
+ * The replacement `undefined` leaves an optional field out.
+ */
 type Replacements<T, Fields extends PropertyKey> = [Fields] extends [never] ? [] : [{ readonly [Field in Fields]: T[Field & keyof T] }];
 
 type Table = Readonly<Record<string, Partial<Readonly<Record<Audience, Rule>>>>>;
@@ -47,7 +52,8 @@ function createFilter<For extends Audience>(audience: For) {
     for (const field of Object.keys(table)) {
       const rule = ruleOf(table, field, audience);
       if (rule === 'drop') continue;
-      const result: unknown = Reflect.get(rule === 'keep' ? value : replacements, field);
+      const source = rule === 'keep' ? value : replacements;
+      const result: unknown = Reflect.get(source, field);
       if (result !== undefined) filtered[field] = result;
     }
     return filtered;
@@ -66,13 +72,13 @@ export const forService = createFilter('service');
 /** Builds the copy of an object that an export may hold, in the same way as `forService`. */
 export const forExport = createFilter('export');
 
-/** Puts the fields of a filtered object back into the order that they have in the original. */
+/** Puts the fields of a filtered object back into their original order. The first spread sets the order, and the second the values. */
 export const inOrderOf = <T extends object>(original: object, filtered: T): T => ({
   ...pickBy({ ...original }, (_, field) => Object.hasOwn(filtered, field)),
   ...filtered,
 });
 
-/** Removes the fields that have no row in the table, such as those that a later version of this tool recorded. */
+/** Removes the fields without a row, such as those of a later version of this tool. It applies no rules, so even a `drop` field stays. */
 export function withoutUnknownFields<T extends object>(value: T, table: Table): T {
   const unknownFields = Object.keys(value).filter((field) => !Object.hasOwn(table, field));
   if (unknownFields.length === 0) return value;
