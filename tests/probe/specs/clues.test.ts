@@ -178,3 +178,10 @@ test('a reproduction must show the error that started a cooldown, and any failur
   const [finding] = recordedResults(run, [], true).findings;
   expect(finding?.failures.map(({ matchesAnyFailure }) => matchesAnyFailure)).toEqual([false, true, true]);
 });
+
+test('a chat field named constructor is no clue, and does not hide the dropped field that is one', async () => {
+  const respond = nodes(() => completion({ content: 'no' }));
+  const { document } = await runSpecs(spec('alpha/large', `${JSON_MODE}, constructor: x`), respond, { allow });
+  const failure = document.findings.find(({ id }) => id === 'spec-fails');
+  expect(failure?.evidence.facts).toContain('nodes of this release drop response_format from every request');
+});

@@ -24,19 +24,19 @@ export function droppedForOllamaClue(failed: FailedChat): Clue | undefined {
 }
 
 /** The keys are fields of an OpenAI request. Other fields that nodes drop, such as `user` and `top_p`, explain no failure. */
-const EXPECTATIONS_AFFECTED_BY_FIELD: Readonly<Record<string, readonly ExpectationKind[]>> = {
-  response_format: TEXT_EXPECTATIONS,
-  logit_bias: TEXT_EXPECTATIONS,
-  stop: [...TEXT_EXPECTATIONS, 'finishReason', 'maxTokens'],
-  max_completion_tokens: ['finishReason', 'maxTokens', 'json'],
-  seed: ['sameOnAllNodes'],
-  n: ['json', 'schema'],
-  logprobs: ['json', 'schema'],
-  top_logprobs: ['json', 'schema'],
-  parallel_tool_calls: TOOL_EXPECTATIONS,
-  functions: TOOL_EXPECTATIONS,
-  function_call: TOOL_EXPECTATIONS,
-};
+const EXPECTATIONS_AFFECTED_BY_FIELD = new Map<string, readonly ExpectationKind[]>([
+  ['response_format', TEXT_EXPECTATIONS],
+  ['logit_bias', TEXT_EXPECTATIONS],
+  ['stop', [...TEXT_EXPECTATIONS, 'finishReason', 'maxTokens']],
+  ['max_completion_tokens', ['finishReason', 'maxTokens', 'json']],
+  ['seed', ['sameOnAllNodes']],
+  ['n', ['json', 'schema']],
+  ['logprobs', ['json', 'schema']],
+  ['top_logprobs', ['json', 'schema']],
+  ['parallel_tool_calls', TOOL_EXPECTATIONS],
+  ['functions', TOOL_EXPECTATIONS],
+  ['function_call', TOOL_EXPECTATIONS],
+]);
 
 /**
  * Recognizes a chat that needed a field which nodes pass on to no provider.
@@ -45,7 +45,7 @@ const EXPECTATIONS_AFFECTED_BY_FIELD: Readonly<Record<string, readonly Expectati
  */
 export function droppedFieldClue(failed: FailedChat): Clue | undefined {
   const dropped = droppedFields(failed.view.ctx.contract, failed.chat.request.body);
-  const relevant = dropped.filter((field) => missedOneOf(failed, EXPECTATIONS_AFFECTED_BY_FIELD[field] ?? []));
+  const relevant = dropped.filter((field) => missedOneOf(failed, EXPECTATIONS_AFFECTED_BY_FIELD.get(field) ?? []));
   if (relevant.length === 0) return undefined;
   const fields = joinAllNames(relevant);
   return { variant: 'dropped-field', facts: [`nodes of this release drop ${fields} from every request`], values: { fields } };
