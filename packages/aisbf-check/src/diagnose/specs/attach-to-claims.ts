@@ -14,7 +14,7 @@ import { claimsForFailedTests } from './unexplained-failures.js';
 
 type ExplainedTests = (fault: KnownFault) => readonly JudgedCase[];
 
-/** True if no built-in check has failed for this fault, and the rule found it only in the chats of specs. */
+/** Rules also read the chats of specs. True if the fault has failed tests, and none of them belongs to a built-in check. */
 const isShownOnlyBySpecs = (view: RunView, { failures }: KnownFault): boolean =>
   failures.length > 0 && failures.every((failure) => specOfCase(view, failure) !== undefined);
 
@@ -33,24 +33,17 @@ function withoutEffectsOfFaultyNodes(view: RunView, faults: readonly KnownFault[
   });
 }
 
-/** Adds failed tests as effects of a claim. `restsOn` keeps apart the test cases that show the fault itself. */
+/** Adds failed tests to what a claim explains. They are only effects, so the evidence for the claim (`restsOn`) stays as it was. */
 function withEffects(claim: Claim, effects: readonly JudgedCase[]): Claim {
   if (effects.length === 0) return claim;
-  return { ...claim, explains: [...claim.explains, ...effects.map(({ id }) => id)], restsOn: claim.restsOn ?? claim.explains };
-}
-
-/**
- * Without this claim, the tests would be reported as `Spec "a" fails`, and the user may have waived that finding or stored it in a
- * baseline. Listing it under `replaced` keeps both valid.
- */
-function withReplacedSpecClaims(view: RunView, claim: Claim, tests: ReadonlySet<JudgedCase>): Claim {
-  return { ...claim, replaced: claimsForFailedTests(view, (test) => tests.has(test)) };
+  const evidenceSoFar = claim.restsOn ?? claim.explains;
+  return { ...claim, explains: [...claim.explains, ...effects.map(({ id }) => id)], restsOn: evidenceSoFar };
 }
 
 /** Returns the tests that the run did not send, because their provider had already failed. */
 const skippedTests = memoizePerObject((view: RunView) => [...casesBySpec(view).values()].flat().filter(isSkippedForProvider));
 
-/** True if the skipped test would certainly have failed the run: its spec is no mere warning, and all of its providers have failed. */
+/** True if the skipped test would certainly have failed the run: its spec has the severity `error`, and all its providers failed. */
 function wouldHaveFailedRun(view: RunView, test: JudgedCase, failedProviders: readonly string[]): boolean {
   const hasNoWorkingProvider = providersOf(test).every((provider) => failedProviders.includes(provider));
   return hasNoWorkingProvider && specOfCase(view, test)?.severity === 'error';
@@ -69,7 +62,7 @@ function withSkippedTests(view: RunView, claim: Claim): Claim {
 }
 
 /**
- * Adds to each claim the failed and skipped tests of specs that it explains. A failed test goes to the first claim that explains it.
+ * Adds to each claim the failed and skipped tests of specs that it explains. If several explain a failed test, the first gets it.
  *
  * @example A claim says that aisbf-3 uses the wrong database. The spec "alice can list her providers" fails only there, and is added to it.
  */
@@ -88,8 +81,11 @@ export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): re
   return faults.map((fault) => {
     const effects = explainedTests(fault).filter((test) => !alreadyExplained.has(test));
     for (const test of effects) alreadyExplained.add(test);
-    let claim = withEffects(fault.claim, effects);
-    if (isShownOnlyBySpecs(view, fault)) claim = withReplacedSpecClaims(view, claim, new Set([...fault.failures, ...effects]));
-    return withSkippedTests(view, claim);
+    const claim = withSkippedTests(view, withEffects(fault.claim, effects));
+    if (!isShownOnlyBySpecs(view, fault)) return claim;
+    // Without this claim, its tests would be reported as `Spec "a" fails`. The user may have waived that finding, or accepted it in a
+    // baseline. Listing it under `replaced` makes the waiver or baseline apply to this claim too.
+    const tests = new Set([...fault.failures, ...effects]);
+    return { ...claim, replaced: claimsForFailedTests(view, (test) => tests.has(test)) };
   });
 }

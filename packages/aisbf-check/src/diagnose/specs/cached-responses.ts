@@ -15,7 +15,7 @@ import { specCases } from '../facts/spec-cases.js';
 // completion's `created` time is from before the run, or its id and reply are those of the response to a different request.
 
 export interface CachedResponse {
-  /** The id of the completion. */
+  /** The id of the completion. It is empty for an old response that has no id. */
   readonly id: string;
   /** True if the cache mixed up two requests that differ only in their images or files. AISBF leaves those out of its cache key. */
   readonly differsOnlyInAttachments: boolean;
@@ -30,20 +30,22 @@ export interface CachedResponse {
  * so the second is cached. With two different ids, the model would simply be wrong.
  */
 export function cachedResponseOf(view: RunView, failure: JudgedCase): CachedResponse | undefined {
-  // `garbage` is a response in an unexpected format, such as a stored plain completion for a chat that asked for a stream.
+  // A cache can cause wrong content, or a wrong format (`garbage`) such as a stored plain completion for a chat that asked for a stream.
   if (!hasCode(failure, 'unmet-expectation', 'garbage')) return undefined;
-  const chat = decisiveExchange(view, failure);
-  if (chat === undefined) return undefined;
-  const id = chat.request.chat === undefined ? undefined : chat.reading.meaning.completionId;
-  const ageMs = ageIfFromBeforeRun(view, chat);
+  const exchange = decisiveExchange(view, failure);
+  if (exchange === undefined) return undefined;
+  const isChat = exchange.request.chat !== undefined;
+  const id = isChat ? exchange.reading.meaning.completionId : undefined;
+  const ageMs = ageIfFromBeforeRun(view, exchange);
   if (ageMs !== undefined) return { id: id ?? '', differsOnlyInAttachments: false, ageMs };
-  return id === undefined ? undefined : copyOfOtherResponse(view, chat, id);
+  return id === undefined ? undefined : copyOfOtherResponse(view, exchange, id);
 }
 
-/** True for a chat with a random marker in its text, which no cache can have seen. Only the step of a spec may go without one. */
+/** True for a chat with a random marker in its text, which no cache can have seen. Built-in checks add one, but a spec may opt out. */
 function bypassesCaches({ question: request }: Observation): boolean {
   if (request.kind !== 'http' || request.chat === undefined) return false;
-  return request.step === undefined || MARKER_IN_JSON.test(JSON.stringify(request.body));
+  const isOfBuiltInCheck = request.step === undefined;
+  return isOfBuiltInCheck || MARKER_IN_JSON.test(JSON.stringify(request.body));
 }
 
 const uncachedChats = memoizePerObject((view: RunView) => [...view.seen.all()].filter(bypassesCaches));
@@ -68,7 +70,7 @@ const completionsById = memoizePerObject((view: RunView) => {
   return groupedBy(inOrderOfArrival, ({ reading }) => reading.meaning.completionId);
 });
 
-/** Returns the keys of the requests that made a spec fail. */
+/** Returns the keys of the requests that made a spec fail. In the `evidence` of a result, that request comes first. */
 const failedRequestKeys = memoizePerObject((view: RunView) => {
   const failures = specCases(view).filter(isFailedCase);
   return new Set(failures.map(({ verdict }) => verdict.evidence[0]));
@@ -81,8 +83,10 @@ const bodyWithoutModel = ({ request: { body } }: ExchangeWithResponse): unknown 
 
 /** True if a cache may have stored the response of `other`, and wrongly returned it for `copy`. */
 function mayBeOriginal(view: RunView, other: ExchangeWithResponse, copy: ExchangeWithResponse): boolean {
-  const wasSentInTime = other.fromMs < copy.toMs;
-  if (!wasSentInTime || isEqual(bodyWithoutModel(other), bodyWithoutModel(copy))) return false;
+  const wasSentAfterCopyArrived = other.fromMs >= copy.toMs;
+  if (wasSentAfterCopyArrived) return false;
+  // For an equal request, a cache hit is correct.
+  if (isEqual(bodyWithoutModel(other), bodyWithoutModel(copy))) return false;
   // A reply that already failed its own test was wrong before any cache stored it.
   return !failedRequestKeys(view).has(other.request.key);
 }
@@ -95,13 +99,9 @@ function isFromWrongProvider({ request: { chat }, reading: { meaning } }: Exchan
 
 /** Matches the usual beginning of an id, such as `chatcmpl-`. */
 const ID_PREFIX = /^\w*cmpl-/;
-/**
- * An id needs 8 letters or digits in a row to identify a completion. Some servers give every completion the same id, such as `chatcmpl-0`.
- */
+/** After its prefix, an id needs 8 letters or digits in a row. Some servers give every completion the same id, such as `chatcmpl-0`. */
 const DISTINCTIVE_PART = /[0-9a-z]{8}/i;
-/**
- * Matches an id that a node made from the time in seconds, such as `ollama-m-1798396175`. Two completions of one second share such an id.
- */
+/** Matches an id that a node made from the time in seconds, such as `ollama-m-1798396175`. */
 const ENDS_WITH_TIMESTAMP = /-\d{10}$/;
 /** Two completions that are this far apart cannot have got the same timestamp. */
 const TIMESTAMP_MARGIN_MS = 2000;
@@ -122,10 +122,12 @@ function copyOfOtherResponse(view: RunView, copy: ExchangeWithResponse, id: stri
     // If the same id also came with another reply, the server reuses its ids, and they prove nothing.
     return withSameReply.length === withSameId.length ? cached : undefined;
   }
-  // The same timestamp may be a coincidence, so one more sign of a cache is needed.
+  // Two completions of the same second share such an id by coincidence, so one of three more signs of a cache is needed.
   if (differsOnlyInAttachments) return cached;
-  const hasRightlyServedOriginal = originals.some((original) => !isFromWrongProvider(original));
-  const crossedProviders = hasRightlyServedOriginal && withSameReply.some(isFromWrongProvider);
   const cameMuchLater = originals.some((original) => original.toMs + TIMESTAMP_MARGIN_MS < copy.fromMs);
-  return crossedProviders || cameMuchLater ? cached : undefined;
+  if (cameMuchLater) return cached;
+  // For example, a chat to alpha got a response that names alpha, and a chat to beta got that same response.
+  const wasServedRightly = originals.some((original) => !isFromWrongProvider(original));
+  const wasAlsoServedWrongly = withSameReply.some(isFromWrongProvider);
+  return wasServedRightly && wasAlsoServedWrongly ? cached : undefined;
 }

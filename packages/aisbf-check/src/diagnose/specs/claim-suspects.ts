@@ -11,11 +11,6 @@ export function suspectNames({ finding }: Claim, kind: FactorName): readonly str
   return suspects.map(({ level: name }) => name);
 }
 
-/** If the balancer does not say which node served a test, it may have been any. */
-function mayInvolveNodes(test: JudgedCase, nodes: readonly string[]): boolean {
-  return mayBeCausedByNodes(test, nodes) || isOnUnknownNode(test);
-}
-
 /** If the response does not say which provider served a test, it may have been any provider of the route. */
 function mayInvolveProviders(test: JudgedCase, providers: readonly string[]): boolean {
   const served = dataString(test, 'servedProvider');
@@ -33,22 +28,24 @@ function callsRoutes(view: RunView, test: JudgedCase, routeIds: readonly string[
   return steps.some(({ action }) => action.kind === 'chat' && models.includes(normalize(action.model)));
 }
 
-/** A test states these itself: its token, whether it went through the balancer (`entry`), and the machine that sent it (`vantage`). */
-const STATED_FACTORS: readonly FactorName[] = ['identity', 'entry', 'vantage'];
+/** These kinds are known for every test: its token, whether it went through the balancer (`entry`), and the sending machine (`vantage`). */
+const ALWAYS_KNOWN_KINDS: readonly FactorName[] = ['identity', 'entry', 'vantage'];
 
 /**
- * Decides whether the test of a spec may have used what a claim blames. For each kind of suspect that the claim has, the test must involve
- * one. A suspect such as MySQL or Redis rules out no test.
+ * Decides whether the test of a spec may have used what a claim blames. If the claim blames nodes, the test must involve one of them, and
+ * likewise for providers, routes and {@link ALWAYS_KNOWN_KINDS}. Any other suspect, such as MySQL or Redis, rules out no test.
  *
  * @example A claim blames the provider beta on aisbf-2. A chat to `beta/m` on aisbf-2 involves that. The same chat on aisbf-1 does not.
  */
 export function involvesClaimSuspects(view: RunView, test: JudgedCase, claim: Claim): boolean {
   const nodes = suspectNames(claim, 'node');
-  if (nodes.length > 0 && !mayInvolveNodes(test, nodes)) return false;
+  // If the balancer does not say which node served a test, it may have been any.
+  const mayInvolveNodes = mayBeCausedByNodes(test, nodes) || isOnUnknownNode(test);
+  if (nodes.length > 0 && !mayInvolveNodes) return false;
   const providers = suspectNames(claim, 'provider');
   if (providers.length > 0 && !mayInvolveProviders(test, providers)) return false;
   const routes = suspectNames(claim, 'route');
   if (routes.length > 0 && !callsRoutes(view, test, routes)) return false;
-  const statedSuspects = claim.finding.culprits.filter(({ factor }) => STATED_FACTORS.includes(factor));
-  return involvesSuspects(test, statedSuspects);
+  const otherSuspects = claim.finding.culprits.filter(({ factor }) => ALWAYS_KNOWN_KINDS.includes(factor));
+  return involvesSuspects(test, otherSuspects);
 }

@@ -13,8 +13,8 @@ export interface Clue {
   readonly variant: ClueVariant;
   /** The lines of evidence. They hold no text of a prompt or a reply. */
   readonly facts: readonly string[];
-  /** Set if the node wrote the response itself, although it looks like that of a provider. */
-  readonly isOfNode?: true;
+  /** Set if no provider may be blamed, because the node wrote the response itself although it looks like a provider's. */
+  readonly clearsProviders?: true;
   /** The values for the placeholders in the title and the advice. */
   readonly values?: Readonly<Record<string, string>>;
 }
@@ -27,11 +27,17 @@ export interface FailedChat {
   readonly view: RunView;
   readonly test: JudgedCase;
   readonly chat: ExchangeWithResponse;
-  /** If the run also sent this request to each model of its rotation separately: the errors that it got, by `PROVIDER/MODEL`. */
+  /**
+   * A rotation is a route over several models, its members. If the run also sent this request to each member separately, this has the
+   * text of each error that it got, by `PROVIDER/MODEL`. Otherwise it is empty.
+   */
   readonly memberErrors: ReadonlyMap<string, unknown>;
   /** The expectation that the completion missed. It is undefined if the chat got an error and no completion. */
   readonly missed: ExpectationKind | undefined;
 }
+
+// `content`, `contentSchema` and `contentJson` test the text of the reply. `json`, `body` and `schema` test the whole HTTP response, so
+// `json` can select the text as well as the tool calls.
 
 /** These expectations can fail because of the text of a reply. */
 export const TEXT_EXPECTATIONS: readonly ExpectationKind[] = ['content', 'contentSchema', 'contentJson', 'json', 'body', 'schema'];

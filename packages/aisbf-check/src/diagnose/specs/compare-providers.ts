@@ -1,4 +1,4 @@
-import { intersection, isEqual } from 'es-toolkit';
+import { intersection } from 'es-toolkit';
 import { dataNumber, dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -6,12 +6,12 @@ import { comparableTests } from './equal-requests.js';
 import { attemptsOf } from './repeat-counts.js';
 import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
 
-/** The providers of which one wrote a reply. There are several if the chat went to a rotation, and the response names no provider. */
+/** Who may have written one reply. It is a single provider, unless a rotation (a route over several) replied without naming one. */
 export type PossibleProviders = readonly string[];
 
 /** Says which providers replied rightly, and which wrongly, to one request. */
 interface Replies {
-  /** Each right reply has one item. */
+  /** Who may have written each right reply, such as `[['alpha'], ['alpha', 'beta']]` for two replies. */
   readonly rightFrom: readonly PossibleProviders[];
   /** The providers that certainly gave a wrong reply. */
   readonly wrongFrom: readonly string[];
@@ -20,15 +20,15 @@ interface Replies {
 function collectReplies(view: RunView, failure: JudgedCase): Replies {
   const tests = attemptsOf(comparableTests(view, failure));
   const providersOfReply = (test: JudgedCase): PossibleProviders => possibleServingProviders(view, test);
-  const rightReplies = tests.filter(isPassedCase).map(providersOfReply);
+  const hasKnownProviders = (providers: PossibleProviders): boolean => providers.length > 0;
+  const rightReplies = tests.filter(isPassedCase).map(providersOfReply).filter(hasKnownProviders);
   const wrongReplies = tests.filter((test) => hasWrongReply(view, test)).map(providersOfReply);
   // After a wrong reply from a rotation, the run may have sent the chat to each provider (member) of that rotation separately.
   const passingMembers = tests.flatMap((test) => dataStrings(test, 'passingMembers'));
   const failingMembers = tests.flatMap((test) => dataStrings(test, 'failingMembers'));
-  const rightFrom = [...rightReplies, ...passingMembers.map((member) => [member])];
   const certainlyWrong = wrongReplies.filter((providers) => providers.length === 1).flat();
   return {
-    rightFrom: rightFrom.filter((providers) => providers.length > 0),
+    rightFrom: [...rightReplies, ...passingMembers.map((member) => [member])],
     wrongFrom: unique([...certainlyWrong, ...failingMembers]),
   };
 }
@@ -54,11 +54,9 @@ export function repliesToSameRequest(view: RunView, failure: JudgedCase): Replie
 export function providersAtFault(view: RunView, failure: JudgedCase): readonly string[] {
   if (!hasWrongReply(view, failure)) return [];
   const { rightFrom, wrongFrom } = repliesToSameRequest(view, failure);
-  const certainlyRepliedRightly = (provider: string): boolean => {
-    return rightFrom.some((providers) => isEqual(providers, [provider]));
-  };
+  const certainlyRight = rightFrom.filter((providers) => providers.length === 1).flat();
   const candidates = possibleServingProviders(view, failure);
-  const suspects = candidates.filter((provider) => wrongFrom.includes(provider) && !certainlyRepliedRightly(provider));
+  const suspects = candidates.filter((provider) => wrongFrom.includes(provider) && !certainlyRight.includes(provider));
   const passesWithoutSuspects = rightFrom.some((providers) => intersection(providers, suspects).length === 0);
   return passesWithoutSuspects ? suspects : [];
 }

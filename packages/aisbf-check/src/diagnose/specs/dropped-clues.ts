@@ -3,10 +3,12 @@ import { joinAllNames } from '../phrases/suspect-names.js';
 import { type Clue, type ExpectationKind, type FailedChat, missedOneOf, TEXT_EXPECTATIONS, TOOL_EXPECTATIONS } from './clue.js';
 
 // AISBF silently drops some parts of a chat before it calls the provider. That is a clue, a hint for the finding about a failed chat,
-// only if the dropped part could have changed the expectation that the test missed.
+// only if the dropped part could have changed the expectation that the test missed. The clue's `variant` selects the advice.
+// Expectations that begin with `content` test the text of the reply, while `json` and `schema` test the whole HTTP response.
 
 const EXPECTATIONS_AFFECTED_BY_PART: Readonly<Record<'images' | 'tools', readonly ExpectationKind[]>> = {
   images: ['content', 'contentSchema', 'contentJson'],
+  // A model without tools calls none, so expectations that forbid a call are not affected.
   tools: ['toolCall', 'finishReason', 'json'],
 };
 

@@ -17,6 +17,7 @@ export function withoutRoute(action: Action): unknown {
     const sortedFields = Object.entries(action.fields).toSorted(([a], [b]) => a.localeCompare(b));
     return [action.path, action.headers, sortedFields];
   }
+  // A hand-written `request:` may have the model in its JSON body. Any other step has no model to remove.
   if (action.kind !== 'request' || action.body?.kind !== 'json') return action;
   const json = action.body.value;
   return isJsonObject(json) ? { ...action, body: omit(json, ['model']) } : action;
@@ -64,9 +65,13 @@ export function comparableTests(view: RunView, failure: JudgedCase): readonly Ju
   // If the result does not say which expectation was missed, the other spec must have all of them.
   const required = missed === undefined ? assertionsOf(spec) : [missed];
   const isComparable = memoizePerObject((other: Spec): boolean => {
+    // Specs from one template are the same test with other values filled in, so their expectations need not be equal.
     if (areFromSameTemplate(spec, other)) return true;
     return required.every((assertion) => hasAssertion(other, assertion));
   });
   const withSameRequests = testsByRequestsKey(view).get(requestsKeyOf(spec)) ?? [];
-  return withSameRequests.filter((test) => isComparable(specOfCase(view, test) ?? spec));
+  return withSameRequests.filter((test) => {
+    const other = specOfCase(view, test);
+    return other !== undefined && isComparable(other);
+  });
 }

@@ -26,9 +26,10 @@ export interface KnownFault {
 }
 
 /**
- * Decides which failed tests of one spec (a test that the user wrote) are effects of a known fault. Such a test involves the fault's
- * suspects, and the spec does not fail in the same way without them. Besides, the spec must pass without the suspects, or the test must
- * show the fault's own error.
+ * Decides which failed tests of one spec (a test that the user wrote) are effects of a known fault. All of this must hold for such a test:
+ * 1. It involves the fault's suspects.
+ * 2. No test without the suspects fails in the same way.
+ * 3. The spec passes without the suspects, or the test got the same kind of error as the fault is known to cause.
  *
  * @param tests all tests of the spec
  * @example aisbf-3 is known to use the wrong database. That explains a spec that fails there and passes on aisbf-1. It does not explain
@@ -37,7 +38,8 @@ export interface KnownFault {
 export function testsExplainedBy(view: RunView, fault: KnownFault, tests: readonly JudgedCase[]): readonly JudgedCase[] {
   const [withSuspects, withoutSuspects] = partition(tests, (test) => involvesClaimSuspects(view, test, fault.claim));
   const suspectNodes = suspectNames(fault.claim, 'node');
-  const passesWithoutSuspects = withoutSuspects.some(isPassedCase) || tests.some((test) => stepFailsOnlyOn(test, suspectNodes));
+  const stepPassesOnOtherNodes = tests.some((test) => stepFailsOnlyOn(test, suspectNodes));
+  const passesWithoutSuspects = withoutSuspects.some(isPassedCase) || stepPassesOnOtherNodes;
   const comparisonPointsToFault = passesWithoutSuspects && mayChangeResponses(fault.failures);
 
   const explained = withSuspects.filter(isFailedCase).filter((failure) => {
@@ -45,12 +47,12 @@ export function testsExplainedBy(view: RunView, fault: KnownFault, tests: readon
     if (alsoFailsWithoutSuspects) return false;
     return comparisonPointsToFault || showsErrorOfFault(failure, fault);
   });
-  // A failure through the balancer may have come from any node, so such failures alone are not put down to a suspect node.
+  // A failure through the balancer may have come from any node. A suspect node explains it only beside a failure on a known node.
   const isOnlyGuess = suspectNodes.length > 0 && explained.every(isOnUnknownNode);
   return isOnlyGuess ? [] : explained;
 }
 
-/** False if the failures show only a wrong clock or certificate. Neither changes a response, so neither can explain a wrong one. */
+/** True if a fault with these failures can cause a wrong response. A wrong clock or certificate alone cannot. */
 export const mayChangeResponses = (failures: readonly JudgedCase[]): boolean =>
   failures.some((failure) => !isOfCheck(failure, 'clock-skew', 'tls'));
 
@@ -79,9 +81,10 @@ function showsErrorOfFault(test: JudgedCase, { claim, failures }: KnownFault): b
   return failures.some((failure) => hasSameError(test, failure));
 }
 
-/** Compares the HTTP status of the responses that decided the two tests (`basis`). */
+/** True if both tests failed with the same HTTP status. The `basis` of a test describes the response that made it fail. */
 function hasSameError(test: JudgedCase, knownFailure: JudgedCase): boolean {
-  if (knownFailure.basis === undefined || knownFailure.basis.status !== test.basis?.status) return false;
+  if (knownFailure.basis === undefined) return false;
+  if (knownFailure.basis.status !== test.basis?.status) return false;
   if (!isChat(knownFailure)) return true;
   // Chats get the same status for many reasons, so they must also share a provider or the result code.
   const sharesProvider = intersection(providersOf(test), providersOf(knownFailure)).length > 0;

@@ -13,8 +13,8 @@ import { attemptsOf } from './repeat-counts.js';
 import { possibleServingProviders } from './wrong-replies.js';
 
 // A rotation is a route over several models, its members. A node tries the member with the highest weight first, and silently falls back
-// to the next if that one fails. So a wrong reply may come from a fallback (a "spare" in reports), while the real problem is the member
-// that did not reply. Each function here returns a clue to that: a hint for the finding about a failed chat.
+// to the next if that one fails. So a wrong reply may come from a fallback, while the real problem is the member that did not reply.
+// This file finds clues to that: hints for the finding about a failed chat. The `variant` of a clue selects the advice.
 
 /** Says what the run knows about why a preferred member did not reply. */
 function describeSkippedMember({ view, chat, memberErrors }: FailedChat, member: Member): string {
@@ -32,22 +32,24 @@ function describeSkippedMember({ view, chat, memberErrors }: FailedChat, member:
  * Recognizes a wrong reply that certainly came from a fallback.
  *
  * @example A rotation has `alpha/large` with weight 10 and `beta/small` with weight 1, and the wrong reply is from `small`. That gives
- * `spare`. It gives `spare-after-error` if the run also sent the request to `alpha/large` itself, and got an error.
+ * the variant `spare`, which means fallback. It gives `spare-after-error` if the same request, sent to `alpha/large` itself, got an error.
  */
 export function replyFromFallbackClue(failed: FailedChat): Clue | undefined {
   const { view, test, chat, missed, memberErrors } = failed;
+  const gotNoCompletion = missed === undefined;
   // These two expectations ask whether the node accepts the request, whichever member replies.
-  if (missed === undefined || missedOneOf(failed, ['refused', 'status'])) return undefined;
+  if (gotNoCompletion || missedOneOf(failed, ['refused', 'status'])) return undefined;
   const rejectsThisRequest = (member: Member): boolean => memberErrors.has(memberName(member));
   const mayHaveReplied = (member: Member): boolean =>
     possibleServingProviders(view, test).includes(member.provider) && !rejectsThisRequest(member);
-  // These are the other members: those with a higher weight than every member that may have replied.
+  // The node passed over each member that outweighs all those that may have replied. If there is none, no failover is certain.
   const preferredMembers = passedOverMembers(view, chat, mayHaveReplied);
   const [firstPreferred] = preferredMembers;
   if (firstPreferred === undefined) return undefined;
   return {
     variant: preferredMembers.every(rejectsThisRequest) ? 'spare-after-error' : 'spare',
     facts: preferredMembers.map((member) => describeSkippedMember(failed, member)),
+    // The advice names all preferred members, and the title only the provider of the first.
     values: { preferred: joinNamesShort(preferredMembers.map(memberName)), provider: firstPreferred.provider },
   };
 }
@@ -68,7 +70,8 @@ function passesOnlyWithOtherProviders({ view, test }: FailedChat, provider: stri
 export function possibleFallbackClue(failed: FailedChat): Clue | undefined {
   const { view, chat, missed } = failed;
   const { servedBy } = chat.reading.meaning;
-  if (missed === undefined || servedBy === undefined) return undefined;
+  const gotNoCompletion = missed === undefined;
+  if (gotNoCompletion || servedBy === undefined) return undefined;
   const callsOneProvider = chat.request.chat?.kind === 'direct';
   const areMembersKnown = nodeListings(view).some(({ rotations }) => rotations.size > 0);
   if (callsOneProvider || areMembersKnown) return undefined;

@@ -17,7 +17,7 @@ const MAX_EXPECTATION_FACTS = 4;
 
 const locationOf = (test: JudgedCase): string => `${dataString(test, 'file')}:${dataNumber(test, 'line')}`;
 
-/** Returns why a test failed, after the file and line if its spec has a file. */
+/** Returns why a test failed, as in `app.yaml:7: REASON`. If the spec has no file, only the reason is returned. */
 export const failureFact = (test: JudgedCase): string =>
   dataString(test, 'file') === '' ? test.verdict.reason : `${locationOf(test)}: ${test.verdict.reason}`;
 
@@ -32,16 +32,17 @@ export function expectationFacts(failures: readonly JudgedCase[]): readonly stri
 /**
  * Names the providers of several replies. An uncertain reply is left out if a provider that is already named may have written it.
  *
- * @example `[['alpha'], ['alpha', 'beta'], ['beta', 'gamma']]` gives "alpha, beta or gamma".
+ * @example `[['alpha'], ['alpha', 'beta'], ['beta', 'gamma']]` gives the items "alpha" and "beta or gamma". Alpha may have written the
+ * second reply, so that one is left out.
  */
 function providerList(replies: readonly PossibleProviders[]): string {
   const certain = unique(replies.filter((providers) => providers.length === 1).flat());
-  const uncertain = replies.filter((providers) => intersection(providers, certain).length === 0);
-  const alternatives = unique(uncertain.map((providers) => providers.join(' or ')));
+  const notYetCovered = replies.filter((providers) => intersection(providers, certain).length === 0);
+  const alternatives = unique(notYetCovered.map((providers) => providers.join(' or ')));
   return [...certain, ...alternatives].join(', ');
 }
 
-/** Returns the quoted names of the specs that passed everywhere, and were expanded from the same `each` template as the failed one. */
+/** Returns the quoted names of the specs that passed everywhere, and came from the same template (`each` in YAML) as the failed one. */
 function passingSiblings(view: RunView, failure: JudgedCase | undefined): readonly string[] {
   const failedSpec = failure && specOfCase(view, failure);
   if (failedSpec === undefined) return [];
@@ -53,8 +54,8 @@ function passingSiblings(view: RunView, failure: JudgedCase | undefined): readon
 }
 
 /**
- * Says which providers gave the wrong replies, and with which the same request passes. If it passes with none, the facts name similar
- * specs that passed.
+ * Says which providers gave the wrong replies, and with which the same request passes. If it passes with none, the facts instead name
+ * the specs that passed in the template of the first failure.
  *
  * @example "answered by beta; the same request passes with alpha"
  */
@@ -63,6 +64,7 @@ export function providerFacts(view: RunView, failures: readonly JudgedCase[]): r
   const wrongFrom = wrongReplies.map((failure) => possibleServingProviders(view, failure));
   const comparisons = unique(wrongReplies.map((failure) => repliesToSameRequest(view, failure)));
   const rightFrom = comparisons.flatMap((replies) => replies.rightFrom);
+  // The run may have sent the chat of a rotation to each of its providers (members) separately.
   const failingMembers = unique(wrongReplies.flatMap((failure) => dataStrings(failure, 'failingMembers')));
   const siblings = rightFrom.length === 0 ? passingSiblings(view, failures[0]) : [];
 
@@ -74,10 +76,11 @@ export function providerFacts(view: RunView, failures: readonly JudgedCase[]): r
   return facts;
 }
 
-/** Says what shows that the responses came from a cache, and whether the nodes return them too or only the balancer. */
+/** Says what shows that the first response came from a cache, and whether nodes return such responses too or only the balancer. */
 export function cacheFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
   const [example] = failures;
   const cached = example && cachedResponseOf(view, example);
+  // `ageMs` is set for a completion from before the run. Any other cached response was recognized by its id.
   const { id, ageMs } = cached ?? {};
   const targets = unique(failures.flatMap((failure) => dataStrings(failure, 'failedOn')));
   const nodes = targets.filter((target) => target !== 'balancer');
@@ -89,7 +92,7 @@ export function cacheFacts(view: RunView, failures: readonly JudgedCase[]): read
 const wasRepeated = ({ repeats }: JudgedCase): boolean => repeats !== undefined;
 
 /**
- * Counts the failed repeats on each target, for the first spec that the run repeated.
+ * Counts the failed repeats on each node. It reports one spec, because one stands for all that share a cause.
  *
  * @example "failed repeats: 0 of 3 on aisbf-1, 3 of 3 on aisbf-2, 0 of 3 on aisbf-3"
  */

@@ -44,10 +44,13 @@ export interface ScopedFailures {
 export const isCacheScope = ({ kind }: FailureScope): boolean => kind === 'cache' || kind === 'balancer-cache';
 
 /** True if a failed test passed when the run repeated it, and the repeats show no significant difference from the passed tests. */
-const looksRandom = (failures: readonly JudgedCase[], tests: readonly JudgedCase[]): boolean =>
-  failures.some(failsSometimes) && !isConfirmedByRepeats(failures, tests);
+const looksRandom = (failures: readonly JudgedCase[], passes: readonly JudgedCase[]): boolean =>
+  failures.some(failsSometimes) && !isConfirmedByRepeats(failures, passes);
 
-/** Returns the providers that served the failed attempts, if only other providers served the passed ones. Every response must name one. */
+/**
+ * Returns the providers that served the failed attempts (first results and repeats), if only other providers served the passed ones.
+ * It returns none if any response does not name its provider, because that response could contradict the others.
+ */
 function providersThatSeparate(tests: readonly JudgedCase[]): readonly string[] {
   const attempts = attemptsOf(tests);
   const providerOf = (attempt: JudgedCase): string | undefined => dataString(attempt, 'servedProvider');
@@ -75,7 +78,7 @@ function scopeByComparison(failures: readonly JudgedCase[], passes: readonly Jud
   if (providers.length > 0) return { kind: 'provider', suspects: providers, rivals: nodes.length > 0 ? [nodes] : [] };
   if (isRandom) return undefined;
   if (nodes.length > 0) {
-    // One wrong or late reply of a model does not prove that its node is at fault.
+    // A model can reply wrongly or late on a healthy node too (`mayVary`), so only repeats can prove that the node is at fault.
     const isUnproven = failures.every(mayVary) && !isConfirmedByRepeats(failures, passes);
     return { kind: isUnproven ? 'may-vary' : 'node', suspects: nodes };
   }
@@ -101,24 +104,22 @@ function hasConnectionError(test: JudgedCase): boolean {
   return failedWith(test, 'no-answer') && !timedOutAfterConnecting;
 }
 
-/**
- * Blames the nodes if every failure is a failed connection. A test through the balancer gets the balancer's error, so it need not be one.
- */
+/** Blames the nodes if every failure is a failed connection. Tests through the balancer are excepted, as it returns an error of its own. */
 function scopeOfConnectionErrors(failures: readonly JudgedCase[]): FailureScope | undefined {
   const nodes = unique(failures.filter(hasConnectionError).flatMap(nodesOfFailedStep));
   const hasNoOtherErrors = failures.every((failure) => hasConnectionError(failure) || isThroughBalancer(failure));
   return nodes.length > 0 && hasNoOtherErrors ? { kind: 'no-response', suspects: nodes.map(nodeSuspect) } : undefined;
 }
 
+/** Stands for the identity of a test that sends no token. */
 const NO_IDENTITY = '';
 const identityOf = ({ cell }: JudgedCase): string => cell.identity ?? NO_IDENTITY;
 
 /** Blames an identity if the spec passes, but only for other identities. */
-function scopeOfIdentity(identity: string, failures: readonly JudgedCase[], tests: readonly JudgedCase[]): FailureScope | undefined {
+function scopeOfIdentity(identity: string, failures: readonly JudgedCase[], allPasses: readonly JudgedCase[]): FailureScope | undefined {
   if (identity === NO_IDENTITY) return undefined;
-  const passingIdentities = tests.filter(isPassedCase).map(identityOf);
-  const passesOnlyForOthers = passingIdentities.length > 0 && !passingIdentities.includes(identity);
-  if (!passesOnlyForOthers || looksRandom(failures, tests)) return undefined;
+  const passesOnlyForOthers = allPasses.length > 0 && allPasses.every((pass) => identityOf(pass) !== identity);
+  if (!passesOnlyForOthers || looksRandom(failures, allPasses)) return undefined;
   return { kind: 'identity', suspects: [{ factor: 'identity', level: identity }] };
 }
 
@@ -134,12 +135,14 @@ const missedOnlyExpectation = (test: JudgedCase): boolean =>
  */
 function splitOffRejectingNodes(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly ScopedFailures[] | undefined {
   const [accepted, rejected] = partition(failures, missedOnlyExpectation);
+  if (accepted.length === 0 || rejected.length === 0) return undefined;
   // A provider may begin to fail between the calls of two nodes, so its errors show no difference between the nodes.
-  const hasOnlyProviderErrors = rejected.every((failure) => failedWith(failure, ...PROVIDER_ERRORS));
-  if (accepted.length === 0 || hasOnlyProviderErrors) return undefined;
+  if (rejected.every((failure) => failedWith(failure, ...PROVIDER_ERRORS))) return undefined;
+  // Compared with a rejection, an accepted request counts as a pass.
   const rejectedScope = scopeByComparison(rejected, [...passes, ...accepted]);
-  const acceptedScope = scopeByComparison(accepted, passes);
-  if (rejectedScope?.kind !== 'node' || acceptedScope !== undefined) return undefined;
+  if (rejectedScope?.kind !== 'node') return undefined;
+  // If the missed expectations depend on a component too, the spec itself is not what is wrong.
+  if (scopeByComparison(accepted, passes) !== undefined) return undefined;
   return [
     { failures: rejected, scope: { ...rejectedScope, kind: 'differently' } },
     { failures: accepted, scope: undefined },
@@ -154,7 +157,8 @@ function splitOffRejectingNodes(failures: readonly JudgedCase[], passes: readonl
  * @example A spec fails for admin only on aisbf-2, and for alice on every node. The two scopes are the node aisbf-2 and the identity alice.
  */
 export function scopesOf(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly ScopedFailures[] {
-  const passesByIdentity = groupedBy(tests.filter(isPassedCase), identityOf);
+  const allPasses = tests.filter(isPassedCase);
+  const passesByIdentity = groupedBy(allPasses, identityOf);
   return [...groupedBy(failures, identityOf)].flatMap(([identity, ownFailures]) => {
     const ownPasses = passesByIdentity.get(identity) ?? [];
     const split = splitOffRejectingNodes(ownFailures, ownPasses);
@@ -163,7 +167,7 @@ export function scopesOf(failures: readonly JudgedCase[], tests: readonly Judged
       scopeByComparison(ownFailures, ownPasses) ??
       scopeOfProviderErrors(ownFailures) ??
       scopeOfConnectionErrors(ownFailures) ??
-      scopeOfIdentity(identity, ownFailures, tests);
+      scopeOfIdentity(identity, ownFailures, allPasses);
     return { failures: ownFailures, scope };
   });
 }

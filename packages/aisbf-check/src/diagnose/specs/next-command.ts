@@ -10,11 +10,13 @@ export const MAX_COMMAND_LENGTH = 800;
 function curlCommandFor(view: RunView, test: JudgedCase): string | undefined {
   // If several machines (`vantages`) probed the cluster, the failure may not show from the user's machine.
   if (view.vantages !== undefined) return undefined;
+  // The first evidence of a result is the request that failed.
   const [requestKey] = test.verdict.evidence;
   const request = requestKey === undefined ? undefined : view.seen.get(requestKey)?.question;
   if (request?.kind !== 'http' || request.effect === 'mutates') return undefined;
-  const isOnlyStep = specOfCase(view, test)?.steps.length === 1;
+  // A single curl command has neither the cookies of a login nor the effects of other steps.
   const needsSessionCookies = request.jar !== undefined;
+  const isOnlyStep = specOfCase(view, test)?.steps.length === 1;
   return isOnlyStep && !needsSessionCookies ? repeatRequestCommand(view, request) : undefined;
 }
 

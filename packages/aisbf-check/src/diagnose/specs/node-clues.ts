@@ -8,24 +8,25 @@ import { errorFieldsOf } from '../facts/stated-error.js';
 import type { Clue, FailedChat } from './clue.js';
 
 // AISBF reports several of its own errors as if a provider had failed. Each function here recognizes one response that the node wrote
-// itself, and returns a clue: a hint for the finding about a failed chat. `isOfNode` keeps that finding from blaming a provider.
+// itself, and returns a clue: a hint for the finding about a failed chat. With `clearsProviders`, that finding blames no provider.
 
 /** Recognizes a chat that the user copied from an application's log, and whose model the node would accept under another spelling. */
 export function misspeltModelClue({ view, test }: FailedChat): Clue | undefined {
   const spellings = misspeltModelOf(view, test);
   if (spellings === undefined) return undefined;
-  return { variant: 'spelling', isOfNode: true, facts: [`the logged request names the model ${spellings.sent}`], values: spellings };
+  return { variant: 'spelling', clearsProviders: true, facts: [`the logged request names the model ${spellings.sent}`], values: spellings };
 }
 
 /** The errors with these codes say that a provider failed or is unavailable. */
 const PROVIDER_ERROR_CODES: readonly ChatMeaning['code'][] = ['all-providers-failed', 'upstream-failed', 'in-cooldown'];
 
 function notCalledClue({ code, skippedProviders = [] }: ChatMeaning): Clue {
-  // A rotation names each provider that it skips because that provider failed earlier. If it names none, no provider had a part in this.
-  const isOfNode = code === 'all-providers-failed' && skippedProviders.length === 0;
+  // The node wrote the error, but a provider may still be the reason. `upstream-failed` and `in-cooldown` are about a certain provider,
+  // and a rotation names those that it skips for their earlier failures. So only a rotation that names none clears the providers.
+  const clearsProviders = code === 'all-providers-failed' && skippedProviders.length === 0;
   return {
     variant: 'not-called',
-    ...(isOfNode && { isOfNode }),
+    ...(clearsProviders && { clearsProviders }),
     facts: ['the node generated this error itself, and reports no call to a provider'],
   };
 }
@@ -39,7 +40,7 @@ function notCalledClue({ code, skippedProviders = [] }: ChatMeaning): Clue {
 export function rejectionByNodeClue({ chat }: FailedChat): Clue | undefined {
   const { meaning } = chat.reading;
   if (PROVIDER_ERROR_CODES.includes(meaning.code) && !meaning.reachedProvider) return notCalledClue(meaning);
-  if (isOwnRejection(meaning)) return { variant: 'own-error', isOfNode: true, facts: ['the node generated this error itself'] };
+  if (isOwnRejection(meaning)) return { variant: 'own-error', clearsProviders: true, facts: ['the node generated this error itself'] };
   return undefined;
 }
 
@@ -52,19 +53,19 @@ export function exceptionInNodeClue({ chat }: FailedChat): Clue | undefined {
   if (isCompleted(chat)) return undefined;
   const error = errorFieldsOf(chat);
   const quotesProviderStatus = Boolean(error.status);
-  if (quotesProviderStatus || classifyError(error) !== 'software') return undefined;
-  return { variant: 'exception', isOfNode: true, facts: ['the error is a Python exception, and quotes no provider response'] };
+  if (quotesProviderStatus) return undefined;
+  const isPythonException = classifyError(error) === 'software';
+  if (!isPythonException) return undefined;
+  return { variant: 'exception', clearsProviders: true, facts: ['the error is a Python exception, and quotes no provider response'] };
 }
 
-/**
- * Recognizes a completion that the node put together. A node sends a request above `max_request_tokens` in parts, and joins the replies.
- */
+/** Recognizes a completion that the node joined from several replies, as it does for a request above `max_request_tokens`. */
 export function splitRequestClue({ chat }: FailedChat): Clue | undefined {
   const { joinedParts } = chat.reading.meaning;
   if (joinedParts === undefined) return undefined;
   return {
     variant: 'split',
-    isOfNode: true,
+    clearsProviders: true,
     facts: [`the node split the request into ${plural(joinedParts, 'part')}, and composed the response (aisbf_chunked)`],
   };
 }

@@ -13,12 +13,6 @@ import { hasWrongReply } from './wrong-replies.js';
 
 const MAX_ROUNDS = 4;
 
-/** Returns a test that went straight to a node, and got a wrong reply from a route with several providers. */
-function testToSend(view: RunView, failures: readonly JudgedCase[]): JudgedCase | undefined {
-  const onNodes = failures.filter(({ cell }) => cell.entry === 'direct');
-  return onNodes.find((test) => providersOf(test).length > 1 && hasWrongReply(view, test));
-}
-
 /**
  * The first round looks for a provider to blame, unless one is known. Later rounds only test that suspect: if the replies vary, it may have
  * been wrong by chance. One right reply clears it, and so ends the rounds.
@@ -35,7 +29,8 @@ function needsAnotherRound(view: RunView, test: JudgedCase, repliesVary: boolean
  * Plans the next round for the failures of one spec, which must consist of a single chat. Returns undefined if no round is needed or allowed.
  *
  * @param isRequested whether the user asked for the comparison. Otherwise it is made only for a spec that fails intermittently.
- * @example A rotation over alpha, beta and gamma replies wrongly. One round shows that only beta does.
+ * @example A rotation over alpha and beta always replies wrongly, and names no provider. On request, one round sends the chat to both.
+ * If only beta replies wrongly, it is blamed, and no second round is planned.
  */
 export function roundOnMembers(
   view: RunView,
@@ -43,19 +38,23 @@ export function roundOnMembers(
   maxRequests: number,
   isRequested: boolean,
 ): Repetition | undefined {
-  const test = testToSend(view, failures);
+  const straightToNode = failures.filter(({ cell }) => cell.entry === 'direct');
+  const test = straightToNode.find((failure) => providersOf(failure).length > 1 && hasWrongReply(view, failure));
   if (test === undefined) return undefined;
   const spec = specOfCase(view, test);
   const chat = spec && onlyChatOf(spec);
-  if (chat === undefined || risksFailedProvider(view, test)) return undefined;
+  if (chat === undefined) return undefined;
+  // More calls to a provider that has already failed could make AISBF disable it for real users too.
+  if (risksFailedProvider(view, test)) return undefined;
 
   const repliesVary = failures.some(failsSometimes);
   // If a member rejects a stream, AISBF stops calling it for a while. So a stream is sent only on request.
   const isStream = chat.action.fields['stream'] === true;
   const isSentByDefault = repliesVary && !isStream;
-  if (!isRequested && !isSentByDefault) return undefined;
+  const isWanted = isRequested || isSentByDefault;
+  if (!isWanted) return undefined;
 
   const fitsBudget = maxCostOnMembers(view).requests <= maxRequests;
-  // The runner sends a repetition to the members, unless it is marked as `unchanged`.
+  // `cells` has the ids of the tests to repeat. Without the flag `unchanged`, the runner sends their chats to the members.
   return fitsBudget && needsAnotherRound(view, test, repliesVary) ? { cells: [test.id] } : undefined;
 }

@@ -24,9 +24,7 @@ export function isSafeToRepeat(spec: Spec): boolean {
   return !spec.steps.some((step) => expectsRejection(step) || submitsForm(step));
 }
 
-/**
- * True if the test may call a provider that has already failed for some spec, and the user has not accepted that risk (`allow: [harm]`).
- */
+/** True if the test may call a provider that has already failed for some spec, unless the user accepts that risk (`allow: [harm]`). */
 export function risksFailedProvider(view: RunView, test: JudgedCase): boolean {
   if (view.ctx.cluster.allow.includes('harm')) return false;
   const failedProviders = specCases(view).flatMap((other) => dataStrings(other, 'failedProviders'));
@@ -34,8 +32,9 @@ export function risksFailedProvider(view: RunView, test: JudgedCase): boolean {
 }
 
 /**
- * Decides whether one more failure of this test could start a cooldown. A single failed stream, or a single failed chat to a rotation, is
- * enough for that. A plain chat to one provider is not, and the runner itself stops those after one failure on a node.
+ * Decides whether repeating this test could start a cooldown of a provider that has already failed. One more failed stream, or one more
+ * failed chat to a rotation (a route over several providers), is enough for that. An unstreamed chat to one provider is safe: a single
+ * failure starts no cooldown, and the runner sends no further ones to that node.
  */
 export function mayStartCooldown(view: RunView, test: JudgedCase): boolean {
   const chat = decisiveChat(view, test)?.request.chat;

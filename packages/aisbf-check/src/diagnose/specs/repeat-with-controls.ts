@@ -12,14 +12,12 @@ import { isSafeToRepeat, mayStartCooldown } from './repeat-safety.js';
 // tests of the same spec that passed, for example on another node. This file plans the next round.
 
 const MAX_ROUNDS = 5;
-/** A round has at most this many failed tests, and as many controls. */
+/** A round has at most this many failed tests, and at most this many controls. */
 const TESTS_PER_SIDE = 2;
 /** A slow test is repeated only as often as fits into this time. */
 const MAX_WAIT_MS = 60_000;
 
-/**
- * The balancer chooses another node each time, so its tests would blur a comparison of nodes. They are used only if there are no others.
- */
+/** The balancer chooses another node each time, which would blur a comparison of nodes. Its tests are used only if there are no others. */
 function preferDirect(tests: readonly JudgedCase[]): readonly JudgedCase[] {
   return tests.some(isDirect) ? tests.filter(isDirect) : tests;
 }
@@ -51,20 +49,24 @@ export function roundWithControls(view: RunView, failures: readonly JudgedCase[]
   const spec = specOfCase(view, failure);
   if (spec === undefined || !isSafeToRepeat(spec)) return undefined;
 
-  // The failure is chance, and needs no more rounds, if a former control has failed too or if the failed tests now mostly pass.
-  if (failures.some(failedOnlyInRepeats) || mostlyPassWhenRepeated(chosenFailures)) return undefined;
+  // Either of these shows that the failure is chance, so that more rounds would add nothing.
+  const controlHasFailedToo = failures.some(failedOnlyInRepeats);
+  if (controlHasFailedToo || mostlyPassWhenRepeated(chosenFailures)) return undefined;
 
-  // There is nothing to compare with if the spec passes nowhere, or if the controls of earlier rounds got no results.
   const controls = controlsFor(failure, casesBySpec(view).get(spec.name) ?? []);
+  if (controls.length === 0) return undefined;
+  // `unchanged` marks the rounds of this file, which send each test exactly as before.
   const roundsSoFar = countRounds(view, failure, 'unchanged');
-  if (controls.length === 0 || rateOfRepeats(controls).of < roundsSoFar) return undefined;
+  // Each round should have given at least one result of a control. If they get skipped instead, there is nothing to compare with.
+  const controlResultCount = rateOfRepeats(controls).of;
+  if (controlResultCount < roundsSoFar) return undefined;
 
   const totalWaitMs = (roundsSoFar + 1) * dataNumber(failure, 'latencyMs');
   if (roundsSoFar >= MAX_ROUNDS || totalWaitMs > MAX_WAIT_MS) return undefined;
   const tests = [...chosenFailures, ...controls];
   const requestCount = sumBy(tests, ({ cell }) => maxOwnRequests(view.ctx, spec, cell));
   if (requestCount > maxRequests) return undefined;
+  // After too many failed calls, AISBF stops calling a provider for a while (a cooldown), also for real users.
   if (tests.some((test) => mayStartCooldown(view, test))) return undefined;
-  // `unchanged` tells the runner to send each test exactly as before.
   return { cells: tests.map(({ id }) => id), unchanged: true };
 }

@@ -31,7 +31,7 @@ const RESPONSE_READERS: readonly ClueReader[] = [
 /** These find the parts of a request that AISBF does not pass on to the provider. */
 const DROPPED_PART_READERS: readonly ClueReader[] = [droppedForOllamaClue, droppedFieldClue];
 
-/** True if the test gave up at its time limit while the stream was still delivering. Its first evidence is the request that decided it. */
+/** True if the test gave up at its time limit while the stream was still delivering. The first `evidence` is the failed request. */
 function timedOutWhileStreaming(view: RunView, failure: JudgedCase): boolean {
   const [requestKey = ''] = failure.verdict.evidence;
   return wasStillStreaming(view.seen.get(requestKey)?.outcome);
@@ -50,7 +50,7 @@ function failedChatsOf(view: RunView, failures: readonly JudgedCase[]): readonly
   });
 }
 
-/** Returns the clue of the first chat, if the reader finds the same variant in all the others. */
+/** Returns the clue of the first chat as an example, if the reader finds the same kind of clue (`variant`) in all the others. */
 function sharedClue(chats: readonly FailedChat[], read: ClueReader): Clue | undefined {
   const [first, ...others] = chats.map(read);
   if (first === undefined) return undefined;
@@ -69,12 +69,13 @@ export function cluesOf(view: RunView, failures: readonly JudgedCase[], { withDr
   // An unfinished stream has no complete response, so no other clue can be read from it.
   if (failures.every((failure) => timedOutWhileStreaming(view, failure))) return [{ variant: 'still-streaming', facts: [] }];
   const chats = failedChatsOf(view, failures);
+  // A failure without a chat has no clue, so no clue is common to all.
   if (chats.length < failures.length) return [];
   const readers = withDroppedParts ? [...RESPONSE_READERS, ...DROPPED_PART_READERS] : RESPONSE_READERS;
   return readers.flatMap((read) => sharedClue(chats, read) ?? []);
 }
 
-/** Returns the part that nodes dropped from all these chats for an Ollama provider, if that can explain why the tests failed. */
+/** Nodes pass no tools or images on to an Ollama provider. Returns which of the two can explain all these failures, if any. */
 export const droppedPartOf = (view: RunView, failures: readonly JudgedCase[]): 'tools' | 'images' | undefined => {
   const variants = cluesOf(view, failures, { withDroppedParts: true }).map(({ variant }) => variant);
   return variants.find((variant) => variant === 'tools' || variant === 'images');

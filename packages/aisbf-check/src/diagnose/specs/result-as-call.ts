@@ -37,14 +37,16 @@ export function resultAsCall(
   // A test that sends no token, or uses a dashboard login, is not how an application calls a route.
   if (identity === undefined) return undefined;
   if (gotCompletion(view, test)) return { ...result, status: 'pass', code: 'ok' };
+  // A skipped or inconclusive test is just as skipped or inconclusive as a call.
   if (!isFailedCase(test)) return result;
   if (failedForReasonOfSpec(view, spec, test)) return undefined;
 
   // A request that completes on another node is valid, so its failure here counts against the cluster.
-  const chat = decisiveChat(view, test);
-  if (completesSomewhere || chat === undefined) return result;
+  if (completesSomewhere) return result;
 
-  // The chat completed nowhere, so the request itself may be at fault.
+  // The chat completed nowhere, so the request itself may be at fault. Without a recorded chat nothing shows that, and the failure stays.
+  const chat = decisiveChat(view, test);
+  if (chat === undefined) return result;
   if (failsByItsContent(view, chat) || mayBeMiswritten(spec, chat)) return undefined;
   return mayLackRole({ identity, model }, result) ? explainUnknownRoute(view, model, result) : result;
 }
@@ -54,7 +56,8 @@ export function gotCompletion(view: RunView, test: JudgedCase): boolean {
   if (isPassedCase(test)) return true;
   const chat = decisiveChat(view, test);
   if (chat === undefined || !isCompleted(chat)) return false;
-  return !hasError(test) || hasCode(test, 'too-slow');
+  const missedOnlyExpectation = !hasError(test);
+  return missedOnlyExpectation || hasCode(test, 'too-slow');
 }
 
 /** True for a failure that a plain, short chat to the same route would not have had. */
@@ -77,8 +80,9 @@ const CONTENT_STATUSES = [400, 413, 422];
 function errorBlamesContent(chat: Exchange): boolean {
   const { author, meaning, status = 0 } = chat.reading;
   if (author === 'provider') return CONTENT_ERRORS_OF_PROVIDER.includes(commonPermanentCause([chat]));
-  // AISBF also uses 400 for errors with a known meaning, such as an unknown rotation. The code `garbage` marks all the others.
-  return meaning.code === 'garbage' && CONTENT_STATUSES.includes(status);
+  // AISBF also uses 400 for errors that are not about the content, such as an unknown rotation. Those have codes of their own.
+  const isUnrecognizedError = meaning.code === 'garbage';
+  return isUnrecognizedError && CONTENT_STATUSES.includes(status);
 }
 
 /** Returns one completed chat of the run for each pair of model and identity. */
@@ -92,6 +96,7 @@ function showsRouteWorks(completed: Exchange, failed: Exchange): boolean {
   const { identity, provider } = completed.request.factors;
   const isSameCall = modelOfChat(completed) === modelOfChat(failed) && identity === failed.request.factors.identity;
   if (isSameCall) return true;
+  // A chat with another model or identity counts only if its provider is the one that returned the error.
   const canReachOnlyThatProvider = isEqual(reachableProvidersOf(failed), [provider]);
   return canReachOnlyThatProvider && isProviderError(failed);
 }
@@ -110,7 +115,7 @@ function mayBeMiswritten(spec: Spec, { reading: { status } }: Exchange): boolean
 
 /**
  * AISBF responds "unknown route" both if a route is missing and if a user without the role `admin` calls a global route. `GET /` lists the
- * global routes, and so tells the two apart. If no node responded to it, the cause is unknown and the result is undefined.
+ * global routes, and so tells the two apart. Returns undefined if no node responded to it, as the route may then be fine.
  */
 function explainUnknownRoute(view: RunView, model: ModelRef, result: TestResult): TestResult | undefined {
   const rootPath = view.ctx.contract.endpoints.root.path;

@@ -18,7 +18,7 @@ import { routeOfSpec, type SpecWithRoute } from './spec-route.js';
 
 const testsOf = (view: RunView, spec: Spec): readonly JudgedCase[] => casesBySpec(view).get(spec.name) ?? [];
 
-/** Moves a test to a built-in check. Such a check names a route, where the test of a spec has the spec's name (`part`). */
+/** Relabels what a test is about (its `cell`): a built-in check and a route replace the check `specs` and the spec's name (`part`). */
 function movedToCheck({ cell }: JudgedCase, check: 'route-matrix' | 'latency', routeId: string): JudgedCase['cell'] {
   return { ...omit(cell, ['part']), check, route: routeId };
 }
@@ -29,8 +29,9 @@ function toCall(view: RunView, { route, model }: SpecWithRoute, test: JudgedCase
   // failed test but a passed call. That call gets another id, so that no finding about the route is taken to explain the wrong reply.
   const hasSameStatus = result.status === test.verdict.status;
   const id = hasSameStatus ? test.id : caseId({ ...test.cell, route: route.id });
-  // The rules expect the providers that the response names as failed. The spec's own `failedProviders` may hold others too.
+  // For the rules, `failedProviders` are those that the response names. In the result of a spec, they are all that the route can reach.
   const { failedProviders = [] } = decisiveChat(view, test)?.reading.meaning ?? {};
+  // `route-matrix` calls a chat to a single provider `direct`.
   const kind = model.kind === 'provider' ? 'direct' : model.kind;
   return {
     ...test,
@@ -63,7 +64,7 @@ interface SpecWithCalls extends SpecWithRoute {
   readonly calls: readonly JudgedCase[];
 }
 
-/** Returns the specs that only call one route, and have at least one call for which a request was recorded. */
+/** Returns the specs that only call one route, with their calls. A spec is left out if none of its calls has a recorded request. */
 function specsWithCalls(view: RunView): readonly SpecWithCalls[] {
   const specs = view.ctx.cluster.specs ?? [];
   const routedSpecs = specs.flatMap((spec) => routeOfSpec(view, spec) ?? []);
@@ -75,8 +76,8 @@ function specsWithCalls(view: RunView): readonly SpecWithCalls[] {
 }
 
 /**
- * Returns the recorded requests that the rules may see: those behind the calls, and those that are evidence whoever sent them.
- * Other requests of specs are hidden, because a 404 for a mistyped path must not count against a node.
+ * Returns the recorded requests that the rules may see: those behind the calls, and general evidence. That is every request of a built-in
+ * check, and the chats of specs that show a node's load. The rest is hidden: a 404 for a mistyped path must not count against a node.
  */
 function observationsForRules(view: RunView, calls: readonly JudgedCase[]): readonly Observation[] {
   const results = calls.flatMap(({ verdict, repeats = [] }) => [verdict, ...repeats]);
@@ -97,13 +98,15 @@ export function withSpecsAsRouteCalls<V extends RunView>(view: V): V {
   const calls = specs.flatMap((spec) => spec.calls);
   const casesOfOtherChecks = view.cells.filter(({ cell }) => cell.check !== SPECS_CHECK);
   const observations = observationsForRules(view, calls);
-  // The routes that specs name (`specRoutes`) join the declared routes, so that the rules treat both alike.
+  // The rules should treat the routes of specs like those under `routes` in the cluster file. So all become `cluster.routes`, and
+  // `specRoutes` is emptied. `routesOf` adds the routes of the specs that gave no calls. For equal ids, the first entry wins.
   const calledRoutes = specs.map(({ route }) => route);
   const routes = uniqBy([...ctx.cluster.routes, ...calledRoutes, ...routesOf(ctx)], ({ id }) => id);
   return {
     ...view,
     ctx: { ...ctx, specRoutes: [], cluster: { ...ctx.cluster, routes } },
     cells: [...casesOfOtherChecks, ...calls],
+    // A slow chat is a passed call. It is also listed here, so that a rule about a hanging database or cache can explain it.
     slowSpecs: specs.flatMap((spec) => slowTestsOf(view, spec)),
     seen: { get: (key: string) => seen.get(key), all: () => observations },
     // If several machines probed the cluster, `vantages` has the view of each, and those are converted too.

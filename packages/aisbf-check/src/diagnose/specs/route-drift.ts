@@ -4,7 +4,10 @@ import { nodesOfFailedStep, specOfCase } from '../facts/spec-cases.js';
 
 const goesStraightToNode = ({ cell }: JudgedCase): boolean => cell.entry === 'direct';
 
-/** Returns the providers (members) that the test's route has on its node, as a comparable text such as "alpha,beta". */
+/**
+ * Returns the providers (members) that the test's route has on its node, as a comparable text such as "alpha,beta". A route over several
+ * providers has `candidates`, and a route to one has `provider`. The result is undefined if the members are unknown.
+ */
 const membersKeyOf = ({ factors }: JudgedCase): string | undefined => factors.candidates?.toSorted().join() ?? factors.provider;
 
 /** A test lists the providers of all its steps together, so they are the members of a route only if the spec calls just one. */

@@ -12,14 +12,17 @@ import { nodesWithOtherMembers } from './route-drift.js';
 // alone. This file adds what the rest of the run shows: cached responses, and the replies that other specs got to the same request.
 
 /**
- * True if a spec that got one of these cached responses passes when it is sent straight to a node. Any such spec will do, because the spec
- * of these failures may fail on the nodes for an unrelated reason.
+ * True if some spec got one of these cached responses, but passes when it is sent straight to a node. It need not be the spec of these
+ * failures, which may fail on the nodes for an unrelated reason.
+ *
+ * @example Through the balancer, the specs a and b both get the cached response `chatcmpl-4f9a07c2d1`. On aisbf-1, a fails for another
+ * reason and b passes. Because of b, the result is true for the failures of a too.
  */
 function passesWithoutBalancer(view: RunView, failures: readonly JudgedCase[]): boolean {
   const cachedIds = new Set(failures.map((failure) => cachedResponseOf(view, failure)?.id));
   const gotSameResponse = (test: JudgedCase): boolean => cachedIds.has(cachedResponseOf(view, test)?.id);
-  const passedOnNode = (test: JudgedCase): boolean => isPassedCase(test) && test.cell.entry === 'direct';
-  return [...casesBySpec(view).values()].some((tests) => tests.some(passedOnNode) && tests.some(gotSameResponse));
+  const affectedSpecs = [...casesBySpec(view).values()].filter((testsOfSpec) => testsOfSpec.some(gotSameResponse));
+  return affectedSpecs.flat().some((test) => isPassedCase(test) && test.cell.entry === 'direct');
 }
 
 /** Decides whose cache returned the responses: that of the balancer, that of some nodes, or else one that the whole cluster shares. */
@@ -27,19 +30,11 @@ function scopeOfCachedResponses(view: RunView, failures: readonly JudgedCase[], 
   const failingTargets = failures.flatMap((failure) => dataStrings(failure, 'failedOn'));
   const failsOnlyThroughBalancer = failingTargets.every((target) => target === 'balancer');
   if (failsOnlyThroughBalancer && passesWithoutBalancer(view, failures)) return { kind: 'balancer-cache', suspects: [balancerSuspect] };
+  // `scopesOf` groups the failures by identity. All cached responses get one scope, and it is taken from the first group alone.
   const [firstGroup] = scopesOf(failures, tests);
   const suspects = firstGroup?.scope?.suspects ?? [];
   const nodes = suspects.filter(({ factor }) => factor === 'node');
   return { kind: 'cache', suspects: nodes.length > 0 ? nodes : [wholeClusterSuspect] };
-}
-
-/**
- * A rotation chooses a provider for each chat, so one bad provider may hit a single node (`may-vary`) or the balancer by chance.
- * These scopes therefore give way to evidence against a provider.
- */
-function isWeakScope(scope: FailureScope | undefined): boolean {
-  if (scope === undefined) return true;
-  return scope.kind === 'may-vary' || scope.kind === 'balancer';
 }
 
 /** Regroups the failures by the providers that are shown to reply wrongly. Failures without such a provider keep their scope. */
@@ -58,7 +53,10 @@ function refineScope(view: RunView, scoped: ScopedFailures, tests: readonly Judg
   // If the route has other providers on the failing nodes than elsewhere, the configuration of those nodes is at fault, and no provider.
   const driftedNodes = nodesWithOtherMembers(view, failures, tests);
   if (driftedNodes.length > 0) return [{ failures, scope: { kind: 'node', suspects: driftedNodes.map(nodeSuspect) } }];
-  return isWeakScope(scope) ? regroupByProvider(view, scoped) : [scoped];
+  // A route over several providers chooses one for each chat. So a bad provider may by chance hit only the balancer, or only a node that
+  // no repeats have confirmed (`may-vary`). Evidence against a provider therefore overrides those two scopes.
+  const isWeakScope = scope === undefined || scope.kind === 'may-vary' || scope.kind === 'balancer';
+  return isWeakScope ? regroupByProvider(view, scoped) : [scoped];
 }
 
 /**

@@ -28,18 +28,16 @@ const specNameOf = ({ cell }: JudgedCase): string | undefined => cell.part;
 
 const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => unique(failures.flatMap((test) => specNameOf(test) ?? []));
 
-/** A title cuts the name of a spec to this many characters. */
-const MAX_NAME_LENGTH = 80;
+const MAX_NAME_LENGTH_IN_TITLE = 80;
 
 function shortened(name: string): string {
   const characters = [...name];
-  return characters.length <= MAX_NAME_LENGTH ? name : `${characters.slice(0, MAX_NAME_LENGTH - 1).join('')}…`;
+  return characters.length <= MAX_NAME_LENGTH_IN_TITLE ? name : `${characters.slice(0, MAX_NAME_LENGTH_IN_TITLE - 1).join('')}…`;
 }
 
 /** A clue is a hint in the responses, such as a reply that was cut off. The strongest is first, and its variant must come last to win. */
 const variantsOfClues = (clues: readonly Clue[]) => clues.map(({ variant }) => variant).toReversed();
 
-/** Returns the values that the clues supply for placeholders in the title and the advice. */
 const valuesOfClues = (clues: readonly Clue[]) => Object.fromEntries(clues.flatMap(({ values = {} }) => Object.entries(values)));
 
 /** Returns the value of the placeholder `answerers`: the providers that may have served these tests. */
@@ -48,7 +46,11 @@ function servingProvidersText(view: RunView, failures: readonly JudgedCase[]): s
   return joinAllNames(unique(providers));
 }
 
-/** Returns what both kinds of claim have: the lines of evidence (`facts`), the command to run next, and the tests that they explain. */
+/**
+ * Returns what both kinds of claim have: the lines of evidence (`facts`), the command to run next, and the tests that they explain.
+ *
+ * @param sourceFacts the lines that say which provider or cache the responses came from
+ */
 function commonParts(view: RunView, failures: readonly JudgedCase[], clues: readonly Clue[], sourceFacts: readonly string[]) {
   const clueFacts = clues.flatMap(({ facts }) => facts);
   return {
@@ -91,10 +93,11 @@ export function claimsWithoutScope(view: RunView, failures: readonly JudgedCase[
   return [...failuresBySpec.values()].map((ofSpec) => claimAgainstSpec(view, ofSpec, wording));
 }
 
-/** Returns a variant with more specific advice than the scope's own, if all failures fit it. */
+/** The `kind` of a scope is also a variant. This returns a variant with more specific advice, if all failures fit one. */
 function specificVariantOf(view: RunView, failures: readonly JudgedCase[], { kind }: FailureScope) {
   if (kind === 'cache') {
     const responses = failures.map((failure) => cachedResponseOf(view, failure));
+    // AISBF leaves images and files out of its cache key, so it mixes up requests that differ only in those.
     if (responses.every((cached) => cached?.differsOnlyInAttachments)) return 'cache-key';
     if (responses.every((cached) => cached?.ageMs !== undefined)) return 'old-answer';
   }
@@ -109,7 +112,7 @@ function specificVariantOf(view: RunView, failures: readonly JudgedCase[], { kin
 function titlePhrases(failures: readonly JudgedCase[], { suspects }: FailureScope) {
   const [name = '', ...otherNames] = specNamesOf(failures);
   const specsFail = otherNames.length === 0 ? `Spec "${shortened(name)}" fails` : `${otherNames.length + 1} specs fail`;
-  // Only a node or the balancer (`entry`) is a place where a spec can fail.
+  // `specsFailWhere` adds a place only for nodes and the balancer (`entry`), and not for a provider or an identity.
   const arePlaces = suspects.every(({ factor }) => factor === 'node' || factor === 'entry');
   return { specsFail, specsFailWhere: arePlaces ? `${specsFail} ${suspectsLocationPhrase(suspects)}` : specsFail };
 }
@@ -148,8 +151,8 @@ export function claimWithScope(view: RunView, failures: readonly JudgedCase[], s
     // Rivals are other components that fit the failures equally well. `aliased` says that the run cannot tell them from the suspects.
     attribution: rivals.length > 0 ? 'aliased' : 'attributed',
   });
-  // A run that does not repeat the failed tests cannot single out the node, and reports only `Spec "a" fails`. The user may have waived
-  // that finding. Listing it under `replaced` keeps the waiver valid in a run that does repeat them.
+  // If it took repeats to single out the node, a run without them may have reported only `Spec "a" fails`. The user may have waived that
+  // finding. Listing it under `replaced` makes the waiver apply to this claim too.
   const wasRepeated = failures.some(({ repeats }) => repeats !== undefined);
   return kind === 'node' && wasRepeated ? { ...claim, replaced: claimsWithoutScope(view, failures) } : claim;
 }

@@ -19,28 +19,28 @@ export interface SpecWithRoute {
 const allowsSuccess = (assertion: Assertion): boolean =>
   assertion.kind === 'status' ? matchesStatus(200, assertion.accepted) : assertion.kind !== 'refused';
 
-/** A spec can send a chat in two ways: with `chat:`, or as a plain `request:` with a JSON body. */
-function modelOfAction(action: Action): unknown {
+/** Returns the model if the step is a chat. A spec can write one with `chat:`, or as a plain `request:` with a JSON body. */
+function modelOfAction(action: Action): string | undefined {
   if (action.kind === 'chat') return action.model;
-  if (action.kind !== 'request' || !action.path.endsWith('/chat/completions')) return undefined;
-  const json = action.body?.kind === 'json' ? action.body.value : undefined;
-  return json !== undefined && isJsonObject(json) ? json['model'] : undefined;
+  if (action.kind !== 'request' || action.body?.kind !== 'json') return undefined;
+  if (!action.path.endsWith('/chat/completions')) return undefined;
+  const json = action.body.value;
+  const model = isJsonObject(json) ? json['model'] : undefined;
+  return typeof model === 'string' ? model : undefined;
 }
 
-/**
- * Returns the model of a step that is an ordinary chat: it should succeed, and it uses the node and the identity of its test.
- * A failure of any other step could not be counted against that node and identity.
- */
-function modelOfOrdinaryChat(step: SpecStep): unknown {
-  const expectsSuccess = step.expect.every(allowsSuccess);
+/** True if the step should succeed, and uses the node and the identity of its test. Only then does its failure count against those. */
+function isOrdinaryStep(step: SpecStep): boolean {
   const keepsNodeAndIdentity = step.on === 'same' && step.as === undefined;
-  return expectsSuccess && keepsNodeAndIdentity ? modelOfAction(step.action) : undefined;
+  return keepsNodeAndIdentity && step.expect.every(allowsSuccess);
 }
 
-/** Returns the model that every step calls. A name with a variable, such as `{{username}}`, may stand for several models. */
-function onlyModelOf(spec: Spec): string | undefined {
-  const [name, ...others] = unique(spec.steps.map(modelOfOrdinaryChat));
-  if (typeof name !== 'string' || others.length > 0) return undefined;
+/** Returns the name of the model, if all steps are ordinary chats with that one model. */
+function onlyModelOf({ steps }: Spec): string | undefined {
+  if (!steps.every(isOrdinaryStep)) return undefined;
+  const [name, ...others] = unique(steps.map(({ action }) => modelOfAction(action)));
+  if (name === undefined || others.length > 0) return undefined;
+  // A name with a variable, such as `{{username}}`, may stand for several models.
   return name.includes('{{') ? undefined : name;
 }
 
@@ -68,6 +68,7 @@ export function routeOfSpec(view: RunView, spec: Spec): SpecWithRoute | undefine
   if (model === undefined) return undefined;
   const declared = declaredRouteTo(view, model);
   if (declared !== undefined) return { spec, model, route: declared };
+  // If built-in checks also call this model because a spec names it, their route's id is reused. Otherwise an id is made from the model.
   const id = specRouteTo(ctx, model)?.id ?? routeIdFor(model, routesOf(ctx));
   return { spec, model, route: { id, model: name, identities: spec.identities, expect: { status: 200 } } };
 }

@@ -9,7 +9,7 @@ import { roundOnMembers } from './repeat-on-members.js';
 import { roundWithControls } from './repeat-with-controls.js';
 
 // A cause is a finding with the ids of the test cases (`cells`) that it explains. It is uncertain if it has rivals, which are other
-// components that fit the failures equally well, or if it rests only on a correlation. Repeating a failed spec can settle that.
+// components that fit the failures equally well, or if only failure rates point to it (`isCorrelation`). Repeats can settle that.
 
 /** If this many specs fail alike, chance is ruled out without any repeat. */
 const SPECS_THAT_RULE_OUT_CHANCE = 3;
@@ -32,12 +32,14 @@ function isSpecConfirmed(view: RunView, failures: FailuresOfSpec): boolean {
   return isConfirmedByRepeats(failures, casesBySpec(view).get(specName) ?? []);
 }
 
-/** True if the cause has rivals or may be chance, and the repeats so far have not confirmed it. */
-function isInDoubt(view: RunView, cause: Cause, failingSpecs: readonly FailuresOfSpec[]): boolean {
+/** Decides whether an uncertain cause needs a comparison with passed tests. It needs none once repeats have confirmed it. */
+function needsControls(view: RunView, cause: Cause, failingSpecs: readonly FailuresOfSpec[]): boolean {
   if (failingSpecs.some((failures) => isSpecConfirmed(view, failures))) return false;
   if (hasRivals(cause)) return true;
+  if (failingSpecs.length >= SPECS_THAT_RULE_OUT_CHANCE) return false;
+  // Only the first spec would be repeated. That is worthwhile for wrong replies, late replies and time-outs, which may be chance.
   const [ofFirstSpec = []] = failingSpecs;
-  return failingSpecs.length < SPECS_THAT_RULE_OUT_CHANCE && ofFirstSpec.every(mayBeChance);
+  return ofFirstSpec.every(mayBeChance);
 }
 
 /**
@@ -45,7 +47,8 @@ function isInDoubt(view: RunView, cause: Cause, failingSpecs: readonly FailuresO
  * beside passed ones (controls). Otherwise it sends a failed chat to each model (member) of its rotation.
  *
  * @param comparesMembers whether even a spec that fails every time is sent to the members of its rotation
- * @example One spec got a wrong reply on aisbf-2 only, so it is repeated there and on two other nodes. Three such specs need no repeat.
+ * @example One spec got a wrong reply on aisbf-2 only, so it is repeated there and on two other nodes. If three specs fail like that,
+ * they get no such round, but a chat to a rotation may still be sent to its members.
  */
 export function specTestsToRepeat(
   view: RunView,
@@ -59,7 +62,7 @@ export function specTestsToRepeat(
     const failingSpecs = failuresBySpec(view, cause, allSpecTests);
     // The specs share their cause, so it is enough to repeat the first.
     const [failures = []] = failingSpecs;
-    const withControls = isInDoubt(view, cause, failingSpecs) ? roundWithControls(view, failures, maxRequests) : undefined;
+    const withControls = needsControls(view, cause, failingSpecs) ? roundWithControls(view, failures, maxRequests) : undefined;
     const round = withControls ?? roundOnMembers(view, failures, maxRequests, comparesMembers);
     if (round !== undefined) return round;
   }

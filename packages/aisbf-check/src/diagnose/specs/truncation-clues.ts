@@ -42,7 +42,7 @@ export function earlyEndClue(failed: FailedChat): Clue | undefined {
   return { variant: 'cut-off-with-limit', facts: [`${end}, and the request had max_tokens ${limit}`] };
 }
 
-/** Some providers only estimate their usage, so a smaller difference means nothing. */
+/** Some providers only estimate their usage, so the prompt must have this many more words than the tokens that they count. */
 const MIN_MISSING_WORDS = 30;
 const WORD = /\S+/g;
 
@@ -56,7 +56,7 @@ export function shortPromptClue(failed: FailedChat): Clue | undefined {
   const { http, request, reading } = failed.chat;
   const tokens = reportedUsage(http).promptTokens;
   if (tokens === undefined || !hasWrongContent(failed)) return undefined;
-  // If the node split the request into several calls, it also wrote the usage, and that has a clue of its own.
+  // If the node split the request into several calls, the usage is the node's and not the provider's. `splitRequestClue` reports that.
   const wasSplitByNode = reading.meaning.joinedParts !== undefined;
   if (wasSplitByNode) return undefined;
   const messages = requestSchema.safeParse(request.body).data?.messages ?? [];

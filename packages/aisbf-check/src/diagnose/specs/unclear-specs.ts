@@ -5,7 +5,7 @@ import { isUnidentified } from '../../contracts/refusals.js';
 import { groupedBy, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
-import { CONSISTENCY_CHECK, type Spec, type SpecWarning } from '../../model/spec.js';
+import { CONSISTENCY_CHECK, SPECS_CHECK, type Spec, type SpecWarning } from '../../model/spec.js';
 import { describeFinding } from '../claims/describe-finding.js';
 import { itemsAsSpecs } from '../facts/consistency-items.js';
 import { casesBySpec } from '../facts/spec-cases.js';
@@ -16,7 +16,7 @@ import type { Claim } from '../rule.js';
 // `json: { error: { not: x } }` holds for any response without a field `error`. Such a line gets a warning, either when the file is
 // loaded or when a test sees the response. This file turns those warnings into findings with the id `spec-unclear`.
 
-/** Two warnings are about the response, and have a cause: its tool calls lack unique ids, or the node did not recognize the token. */
+/** A warning has a cause if the response is at fault: its tool calls lack unique ids, or the node did not know the token. */
 const causeSchema = z.enum(['call-ids', 'unknown-token']);
 const warningSchema = z.object({ line: z.number(), column: z.number(), message: z.string(), cause: causeSchema.exactOptional() });
 const storedWarnings = z.array(warningSchema).catch([]);
@@ -38,7 +38,7 @@ function gotUnknownCallerError(view: RunView, test: JudgedCase): boolean {
   return observations.some(({ question, outcome }) => isUnidentified(interpretResponse(question, outcome).refusal));
 }
 
-/** True if one bad token or one bad node could affect both tests. */
+/** True if `other` has the same token as `test`, or ran on a node that may have served `test`. */
 function sharesTokenOrNode({ cell: test }: JudgedCase, { cell: other }: JudgedCase): boolean {
   if (other.identity === test.identity) return true;
   // A test without a node went through the balancer, so any node may have served it.
@@ -98,28 +98,29 @@ function unclearLines(view: RunView): readonly UnclearLine[] {
 
 const factsOfLine = ({ place, messages }: UnclearLine): readonly string[] => messages.map((message) => `${place}: ${message}`);
 
-/** Builds the finding for lines that belong to the same specs. Its suspects (`culprits`) are those specs, and it counts no failed test. */
-function findingOf(view: RunView, lines: readonly UnclearLine[]): Finding {
+/** Builds the finding for lines that all belong to the same specs. Its title names the first line, and its suspects are those specs. */
+function findingOf(view: RunView, lines: readonly UnclearLine[], check: string): Finding {
   const { place = '', specs = [] } = lines[0] ?? {};
   const suspects = specs.map((name): Suspect => ({ factor: 'spec', level: name }));
   const variant = lines.every(({ isAboutToolCallIds }) => isAboutToolCallIds) ? 'call-ids' : undefined;
-  const firstTests = specs.flatMap((name) => casesBySpec(view).get(name)?.[0] ?? []);
   return {
     ...describeFinding({ id: 'spec-unclear', variants: [variant], values: { place } }, suspects),
     culprits: suspects,
     specs,
+    // Other findings count the failed tests with (`inside`) and without their suspects. A warning has none to count.
     evidence: { inside: { failed: 0, of: 0 }, outside: { failed: 0, of: 0 }, facts: lines.flatMap(factsOfLine) },
     next: rerunDiagnoseCommand(view, { spec: specs[0] ?? '' }),
-    checks: uniq(firstTests.map(({ cell }) => cell.check)),
+    checks: [check],
+    // The suspects are certain, so no other component (rival) could be meant.
     attribution: 'attributed',
     rivals: [],
     waived: null,
   };
 }
 
-function findingsIn(view: RunView): readonly Finding[] {
+function findingsIn(view: RunView, check: string): readonly Finding[] {
   const linesBySpecs = groupedBy(unclearLines(view), ({ specs }) => JSON.stringify(specs));
-  return [...linesBySpecs.values()].map((lines) => findingOf(view, lines));
+  return [...linesBySpecs.values()].map((lines) => findingOf(view, lines, check));
 }
 
 /**
@@ -129,8 +130,7 @@ function findingsIn(view: RunView): readonly Finding[] {
  * @example Line 2 of app.yaml is an unclear default of the specs a and b. One finding names `app.yaml:2`, and both specs as suspects.
  */
 export function findingsOfUnclearSpecs(view: RunView): readonly Finding[] {
-  const ofConsistencyEntries = findingsIn(itemsAsSpecs(view)).map((finding) => ({ ...finding, checks: [CONSISTENCY_CHECK] }));
-  return [...findingsIn(view), ...ofConsistencyEntries];
+  return [...findingsIn(view, SPECS_CHECK), ...findingsIn(itemsAsSpecs(view), CONSISTENCY_CHECK)];
 }
 
 /**

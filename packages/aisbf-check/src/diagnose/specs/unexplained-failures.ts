@@ -22,7 +22,10 @@ function groupKeyOf({ failures, scope }: ScopedFailures): string {
   return `${isCacheScope(scope) ? 'cache' : 'component'} ${suspectsName(scope.suspects)}`;
 }
 
-/** Chooses among scopes with the same suspects. `may-vary` says that the failures may be chance, so any other scope is better evidence. */
+/**
+ * Chooses among scopes with the same suspects. The kind `may-vary` says that the failures may be chance, so it is taken only if there is
+ * no other. Returns undefined for a group without a scope.
+ */
 function strongestScope(group: readonly ScopedFailures[]): FailureScope | undefined {
   const scopes = group.flatMap(({ scope }) => scope ?? []);
   return scopes.find(({ kind }) => kind !== 'may-vary') ?? scopes[0];
@@ -31,7 +34,7 @@ function strongestScope(group: readonly ScopedFailures[]): FailureScope | undefi
 /** True if the scope blames a provider for responses that the node wrote itself, such as "400: Prompt blocked by local security policy". */
 function blamesProviderWrongly(view: RunView, failures: readonly JudgedCase[], scope: FailureScope): boolean {
   const blamesProvider = scope.suspects.some(({ factor }) => factor === 'provider');
-  return blamesProvider && cluesOf(view, failures).some(({ isOfNode }) => isOfNode);
+  return blamesProvider && cluesOf(view, failures).some(({ clearsProviders }) => clearsProviders);
 }
 
 function claimsForGroup(view: RunView, group: readonly ScopedFailures[]): readonly Claim[] {
@@ -40,7 +43,7 @@ function claimsForGroup(view: RunView, group: readonly ScopedFailures[]): readon
   if (scope === undefined) return claimsWithoutScope(view, failures);
   const claim = claimWithScope(view, failures, scope);
   if (!blamesProviderWrongly(view, failures, scope)) return [claim];
-  // Only the specs are named. The claim against the provider stays under `replaced`, so that a user's waiver of it still applies.
+  // The specs are blamed instead. The user may have waived the finding against the provider, and `replaced` keeps that waiver valid.
   return claimsWithoutScope(view, failures).map((againstSpec) => ({ ...againstSpec, replaced: [claim] }));
 }
 

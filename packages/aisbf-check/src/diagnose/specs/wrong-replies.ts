@@ -27,24 +27,27 @@ const EXPECTATIONS_OF_NODE: readonly Expected['kind'][] = [...ROUTE_EXPECTATIONS
  */
 export function hasWrongReply(view: RunView, test: JudgedCase): boolean {
   const missedExpectation = failedWith(test, 'unmet-expectation', 'too-slow');
+  if (!missedExpectation) return false;
   const gotErrorStatus = dataNumber(test, 'status') >= 300;
-  if (!missedExpectation || gotErrorStatus) return false;
+  if (gotErrorStatus) return false;
   const missed = failedAssertionOf(view, test);
   if (missed !== undefined && EXPECTATIONS_OF_NODE.includes(missed.kind)) return false;
+  // A test without any provider, such as `GET /health`, got no provider's reply.
   return possibleServingProviders(view, test).length > 0;
 }
 
 /**
- * Returns the provider that served a test's chat. A response does not always name it, and then the result has all that may have.
+ * Returns the provider that served a test's chat. If the response does not name it, all providers that may have served it are returned.
  *
  * @example A chat to `beta/m` gives `['beta']`. A chat to a rotation over alpha and beta gives both, if nothing rules one of them out.
  */
 export function possibleServingProviders(view: RunView, test: JudgedCase): readonly string[] {
   const knownProvider = dataString(test, 'servedProvider') ?? test.factors.provider;
   if (knownProvider !== undefined) return [knownProvider];
-  // `responders` lists the providers of the route that can write a reply. The selection model of an autoselect, for example, cannot.
+  // An autoselect route also calls a provider that only chooses the model. For such a route, `responders` lists those that can reply.
   const responders = dataStrings(test, 'responders');
   const candidates = responders.length > 0 ? responders : providersOf(test);
   const chat = decisiveChat(view, test);
+  // The other chats of the run may rule out some candidates, such as a provider that never completes a chat.
   return chat === undefined ? candidates : possibleRespondersOf(view, chat, candidates);
 }
