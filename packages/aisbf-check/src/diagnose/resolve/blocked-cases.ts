@@ -9,6 +9,7 @@ import type { Claim } from '../rule.js';
 /** These checks measure a chat on each route, so they get no result if that chat fails. */
 const CHECKS_THAT_NEED_CHAT: readonly CheckId[] = ['latency', 'cost', 'streaming'];
 
+/** `cells` holds all test cases of the run, and the `cell` of each names its check, node, route and token (`identity`). */
 const blockedCasesOf = memoizePerObject(({ cells }: RunView) =>
   cells.filter((testCase) => isOfCheck(testCase, ...CHECKS_THAT_NEED_CHAT) && isBlockedByOtherFailure(testCase)),
 );
@@ -24,7 +25,7 @@ export function withCasesBlockedByChats(view: RunView, claim: Claim): Claim {
   const blockedCases = blockedCasesOf(view);
   if (blockedCases.length === 0) return claim;
   const chats = casesWithIds(view, claim.explains).filter(isChat);
-  // Each chat also gets a key without its node, because a test case without a node matches a chat on any node.
+  // A blocked test case that names no node matches the chat on any node, so each chat also gets a key without its node.
   const chatKeys = new Set(chats.flatMap(({ cell }) => [chatKey(cell, cell.node), chatKey(cell, undefined)]));
   const blockedByThoseChats = blockedCases.filter(({ cell }) => chatKeys.has(chatKey(cell, cell.node)));
   return { ...claim, explains: unique([...claim.explains, ...blockedByThoseChats.map(({ id }) => id)]) };

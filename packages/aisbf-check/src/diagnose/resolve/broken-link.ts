@@ -1,11 +1,12 @@
-import { casesWithIds, hasCode, isConclusive, type ResultCode, unique } from '../../judge/result-queries.js';
+import { casesWithIds, hasCode, isConclusive, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, VantageView } from '../../judge/run-view.js';
-import type { Finding, Suspect } from '../../model/finding.js';
+import type { Suspect } from '../../model/finding.js';
 import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
 import type { Claim } from '../rule.js';
 
 // A run can be made from several machines, which are called vantage points. A claim is a finding that a rule proposes.
+// Each of its suspects (`culprits`) has a kind (`factor`) and a name (`level`). The kind `everything` stands for the whole cluster.
 
 /** Rules report these findings when a component does not respond. From a single machine, a broken link looks the same. */
 const UNREACHABLE_FINDINGS: readonly string[] = [
@@ -15,44 +16,45 @@ const UNREACHABLE_FINDINGS: readonly string[] = [
   'database-unreachable',
   'cache-unreachable',
 ];
+/** A broken link also looks like these findings, but the resulting title says "drops connections" instead of "cannot reach". */
 const DROPPED_CONNECTION_FINDINGS: readonly string[] = ['node-drops-connections', 'every-node-drops-connections'];
 
 const STORE_NAMES: Readonly<Record<string, string>> = { mysql: 'MySQL', redis: 'Redis' };
-
-/** Returns the display name of the finding's component, or undefined if the finding is about every node. `culprits` are its suspects. */
-function targetName({ culprits: [first] }: Pick<Finding, 'culprits'>): string | undefined {
-  if (first === undefined || first.factor === 'everything') return undefined;
-  if (first.factor === 'entry') return 'the balancer';
-  return STORE_NAMES[first.level] ?? first.level;
-}
 
 /** Identifies a test case without its vantage point, so that the same test has the same key from every machine. */
 export const keyAcrossVantages = ({ cell: { vantage, ...testCase } }: JudgedCase): string =>
   JSON.stringify(Object.entries(testCase).toSorted());
 
-const NO_RESPONSE_CODES: readonly ResultCode[] = ['no-answer', 'store-unreachable', 'gateway-error'];
+const gotNoResponse = (testCase: JudgedCase): boolean => hasCode(testCase, 'no-answer', 'store-unreachable');
 
-/** True if the test case got no response over the link that the claim is about. A request through the balancer uses a different link. */
+/** True if the test case got no response over the link that the claim is about. The balancer (the `entry`) has a link of its own. */
 function failedOnLinkOf(testCase: JudgedCase, { finding }: Claim): boolean {
   const blamesBalancer = finding.culprits.some(({ factor }) => factor === 'entry');
   const usedBalancer = testCase.cell.entry === 'balancer';
-  return hasCode(testCase, 'no-answer', 'store-unreachable') && usedBalancer === blamesBalancer;
+  return gotNoResponse(testCase) && usedBalancer === blamesBalancer;
 }
 
-const gotResponse = (testCase: JudgedCase): boolean => isConclusive(testCase) && !hasCode(testCase, ...NO_RESPONSE_CODES);
+function reachedComponent(testCase: JudgedCase): boolean {
+  // An error such as `502` is a response, but it comes from a gateway in front of the component.
+  if (hasCode(testCase, 'gateway-error')) return false;
+  return isConclusive(testCase) && !gotNoResponse(testCase);
+}
 
 /** Returns the vantage points from which at least one of these failed tests got a response. */
 function vantagesWithResponse(failures: readonly JudgedCase[], otherVantages: readonly VantageView[]): readonly string[] {
   const failureKeys = new Set(failures.map(keyAcrossVantages));
-  const isSameTestWithResponse = (testCase: JudgedCase): boolean => gotResponse(testCase) && failureKeys.has(keyAcrossVantages(testCase));
+  const isSameTestWithResponse = (testCase: JudgedCase): boolean =>
+    reachedComponent(testCase) && failureKeys.has(keyAcrossVantages(testCase));
   return otherVantages.filter(({ cells }) => cells.some(isSameTestWithResponse)).map(({ vantage }) => vantage);
 }
 
-function brokenLinkFinding(claim: Claim, vantage: string): NamedFinding {
+/** Chooses the wording (`variant`). It names the claim's first suspect as the far end of the link, or else says "any node". */
+function brokenLinkFinding({ finding }: Claim, vantage: string): NamedFinding {
   const id = 'vantage-cannot-reach';
-  const target = targetName(claim.finding);
-  if (target === undefined) return { id, variant: 'nodes', values: { from: vantage } };
-  return DROPPED_CONNECTION_FINDINGS.includes(claim.finding.id)
+  const [suspect] = finding.culprits;
+  if (suspect === undefined || suspect.factor === 'everything') return { id, variant: 'nodes', values: { from: vantage } };
+  const target = suspect.factor === 'entry' ? 'the balancer' : (STORE_NAMES[suspect.level] ?? suspect.level);
+  return DROPPED_CONNECTION_FINDINGS.includes(finding.id)
     ? { id, variant: 'drops', values: { from: vantage, target } }
     : { id, variant: undefined, values: { from: vantage, target } };
 }

@@ -6,7 +6,7 @@ import { explainedBy, type PassFunction } from './claim-helpers.js';
 import { type Outranks, outranks } from './outranks.js';
 import { pickCoveringClaims } from './set-cover.js';
 
-/** The pass that applies {@link choose} to all failed and inconclusive test cases of the run. */
+/** Applies {@link choose} to all test cases (`cells`) that did not pass. Those that were skipped count as inconclusive. */
 export const chooseCauses: PassFunction = (view, claims) => {
   const [failed, inconclusive] = partition(view.cells.filter(didNotPass), isFailedCase);
   const failedIds = new Set(failed.map(({ id }) => id));
@@ -16,8 +16,8 @@ export const chooseCauses: PassFunction = (view, claims) => {
 
 /**
  * Picks the claims (proposed findings) to report: few claims that together explain as many failed test cases as possible.
- * Some claims explain no failure, such as a claim that MySQL is unreachable. Those are picked only for inconclusive test cases that remain.
- * @param isPreferred decides between two findings that explain the same test cases
+ * A claim that explains only inconclusive test cases is picked afterwards, and only if some of those are still unexplained.
+ * @param isPreferred tells whether one finding outranks another, as a specific finding outranks a vague one
  * @example Tests 1, 2 and 3 fail. One claim explains 1 and 2, another explains 3, and a third explains all of them. The third is picked.
  */
 export function choose(
@@ -34,13 +34,13 @@ export function choose(
   const claimsWithoutFailures = claims.filter((claim) => failedIdsOf(claim).length === 0);
   const forInconclusive = pickCoveringClaims(claimsWithoutFailures, remainingIds, isPreferred);
 
-  // A claim that stands alone rests on what nodes report about themselves, so it needs no failed test case.
-  // It is left out only if it has failures, and a preferred claim was picked that explains all of them.
+  // A claim that `standsAlone` rests on what nodes report about themselves, so it is reported even if it was not picked above.
+  // The exception is one that also explains failures, if a picked claim outranks it and explains all of them.
   const isSuperseded = (claim: Claim): boolean => {
     const failures = failedIdsOf(claim);
+    if (failures.length === 0) return false;
     const explainsAll = (picked: Claim): boolean => failures.every((id) => picked.explains.includes(id));
-    const preferredClaims = forFailures.filter((picked) => isPreferred(picked.finding.id, claim.finding.id));
-    return failures.length > 0 && preferredClaims.some(explainsAll);
+    return forFailures.some((picked) => isPreferred(picked.finding.id, claim.finding.id) && explainsAll(picked));
   };
   const standalone = claims.filter((claim) => claim.standsAlone && !isSuperseded(claim));
   return unique([...forFailures, ...forInconclusive, ...standalone]);

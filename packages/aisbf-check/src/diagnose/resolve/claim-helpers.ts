@@ -11,7 +11,7 @@ import type { Claim } from '../rule.js';
 export type PassFunction = (view: RunView, claims: readonly Claim[]) => readonly Claim[];
 
 /**
- * Returns the names of a claim's suspects of one kind.
+ * Returns the names of a claim's suspects (`culprits`) of one kind. A suspect has its kind in `factor`, and its name in `level`.
  * @example A claim that `aisbf-3` cannot reach `beta` gives `['aisbf-3']` for `node`, `['beta']` for `provider`, and `[]` for `store`.
  */
 export const suspectsOf = ({ finding }: Claim, kind: FactorName): readonly string[] =>
@@ -23,7 +23,7 @@ export const hasSuspect = ({ finding }: Claim, kind: FactorName): boolean => fin
 export const suspectsOnly = ({ finding }: Claim, kind: FactorName): boolean =>
   finding.culprits.length > 0 && finding.culprits.every(({ factor }) => factor === kind);
 
-/** Returns the test cases that show the cause itself. A claim may explain further ones, which are only its effects. */
+/** Returns the test cases that show the cause itself. A claim that also explains mere effects lists the former in `restsOn`. */
 export const evidenceIdsOf = ({ restsOn, explains }: Claim): readonly CaseId[] => restsOn ?? explains;
 
 /** Returns the failed test cases that show the cause itself. */
@@ -44,6 +44,7 @@ export const withRivals = (claim: Claim, rivals: Claim['finding']['rivals']): Cl
   finding: { ...claim.finding, attribution: 'ambiguous', rivals },
 });
 
+/** Returns the lowest severity, `warning`, if there are no claims. */
 export function highestSeverity(claims: readonly Claim[]): Severity {
   const severities = claims.map(({ finding }) => finding.severity);
   return maxBy(severities, severityRank) ?? 'warning';
@@ -61,7 +62,8 @@ export const absorbing = (cause: Claim, effects: readonly Claim[]): Claim => ({
 });
 
 /**
- * Replaces several claims with one. The replacement remembers them, because waivers and baselines may still name them.
+ * Replaces several claims with one, at the position of the earliest. The replacement remembers them, because a user's list of tolerated
+ * or known findings (waivers and baselines) may still name them.
  * @example replacing([a, b, c], [c, a], x) // [{ ...x, replaced: [a, c] }, b]
  */
 export function replacing(claims: readonly Claim[], former: readonly Claim[], replacement: Claim): readonly Claim[] {
@@ -85,7 +87,7 @@ export function passOverEachClaim(revise: (view: RunView, claims: readonly Claim
   return (view, proposed) => {
     let claims = proposed;
     for (const claim of proposed) {
-      // An earlier turn may have replaced this claim, as a cause or as an effect. It is then settled.
+      // An earlier call of `revise` may have replaced this claim. Its replacement is not revised again.
       if (claims.includes(claim)) claims = revise(view, claims, claim);
     }
     return claims;

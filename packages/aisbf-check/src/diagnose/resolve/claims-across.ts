@@ -30,19 +30,21 @@ export function claimsAcrossVantages(
 }
 
 /**
- * Merges equal claims. If the same tests pass from other vantage points, the network path becomes an alternative suspect (a rival).
+ * Merges claims with the same finding and suspects into the first of them. If the same tests pass from other vantage points, those from
+ * which they fail become an alternative suspect (a rival).
  * @example `aisbf-2` reports another version to `office`, but not to `home`. The node stays the suspect, and `office` is its rival.
  */
 function mergeClaims(equalClaims: readonly VantageClaim[], vantages: readonly VantageView[]): Claim | undefined {
   const [first] = equalClaims;
   if (first === undefined) return undefined;
   const merged = { ...first.claim, explains: [...explainedBy(equalClaims.map(({ claim }) => claim))] };
+  const blamesLinkAlready = hasSuspect(merged, 'vantage');
   const passingVantages = vantagesWhereTestsPass(equalClaims, vantages);
-  if (passingVantages.length === 0 || hasSuspect(merged, 'vantage')) return merged;
+  if (blamesLinkAlready || passingVantages.length === 0) return merged;
 
   const { finding } = merged;
   const failingVantages = unique(equalClaims.map(({ view }) => view.vantage));
-  const rival: readonly Suspect[] = failingVantages.map((level) => ({ factor: 'vantage', level }));
+  const rival: readonly Suspect[] = failingVantages.map((name) => ({ factor: 'vantage', level: name }));
   return {
     ...merged,
     finding: {
@@ -55,7 +57,7 @@ function mergeClaims(equalClaims: readonly VantageClaim[], vantages: readonly Va
   };
 }
 
-/** Returns the other vantage points that ran the claims' failed tests. Returns none if such a test failed from any of them too. */
+/** Returns the other vantage points from which the claims' failed tests pass. A single failure from any of them empties the result. */
 function vantagesWhereTestsPass(equalClaims: readonly VantageClaim[], vantages: readonly VantageView[]): readonly string[] {
   const failures = equalClaims.flatMap(({ view, claim }) => casesWithIds(view, claim.explains).filter(isFailedCase));
   const failedKeys = new Set(failures.map(keyAcrossVantages));

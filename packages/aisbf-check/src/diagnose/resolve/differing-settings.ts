@@ -9,10 +9,11 @@ import type { Claim } from '../rule.js';
 
 /**
  * Something that should be equal on all nodes and is not, such as their providers or their version.
- * @example { item: 'providers', nodeGroups: [['aisbf-1'], ['aisbf-2', 'aisbf-3']], mentionedIds: new Set(['beta', 'endpoint']) }
+ * @example Only `aisbf-1` has another endpoint for `beta`. The item is `providers`, and the groups are `aisbf-1` and the other nodes.
+ * The diff has the line `~ beta.endpoint: "http://old" -> "http://new"`, so `beta` is among the mentioned ids.
  */
 export interface DifferingSetting {
-  /** What was compared. */
+  /** What was compared. A test case that compares nodes has this name in `cell.part`. */
   readonly item: string;
   /** The nodes in one group have the same value. */
   readonly nodeGroups: readonly (readonly string[])[];
@@ -30,7 +31,7 @@ const FILE_BY_ITEM: Readonly<Record<string, string>> = {
 
 export const displayNameOf = ({ item }: DifferingSetting): string => FILE_BY_ITEM[item] ?? item;
 
-/** True for the version, and for a value that the user has asked to compare. Either may matter to any request. */
+/** True for an item that comes from none of these files: the version, or a value that the user has asked to compare. */
 export const mayAffectAnyRequest = ({ item }: DifferingSetting): boolean => FILE_BY_ITEM[item] === undefined;
 
 export const isProviderSetting = ({ item }: DifferingSetting): boolean => FILE_BY_ITEM[item] === 'providers.json';
@@ -43,7 +44,7 @@ export const isDifference = (testCase: JudgedCase): boolean =>
 export const differencesOf = (view: RunView, claim: Claim): readonly JudgedCase[] =>
   claim.rule === 'inventory' ? casesWithIds(view, claim.explains).filter(isDifference) : [];
 
-/** False for comparisons of the listings `root` and `models`, which only repeat the ids in the other listings. */
+/** False for the items `root` (`GET /`) and `models`. They are no settings, but only list the ids of the providers and routes again. */
 export const isOfSetting = ({ cell }: JudgedCase): boolean => cell.part !== 'root' && cell.part !== 'models';
 
 /** Matches a key path such as `beta.endpoint`, or a single id or value. */
@@ -54,13 +55,14 @@ const LAST_KEY = /\.[^.]*$/;
 /** Collects what the comparisons on all nodes say about the item that this failed comparison is about. */
 export function settingOf(view: RunView, difference: JudgedCase): DifferingSetting {
   const comparisons = sameCaseOnEachNode(view, difference);
+  // Each comparison lists the nodes that have the same value as its own node.
   const groups = comparisons.map((comparison) => dataStrings(comparison, 'nodes')).filter(({ length }) => length > 0);
   const diffLines = comparisons.flatMap((comparison) => dataStrings(comparison, 'diff'));
   const words = diffLines.flatMap((line) => line.match(WORD) ?? []);
   return {
     item: difference.cell.part ?? '',
     nodeGroups: uniqBy(groups, (nodes) => nodes.join()),
-    // An id may contain dots itself, so `beta.endpoint` is kept both whole and as `beta`.
+    // A word with a dot may be a path (`beta.endpoint`) or an id (`gpt-4.1`), so it is kept both with and without its last key.
     mentionedIds: new Set(words.flatMap((word) => [word, word.replace(LAST_KEY, '')])),
   };
 }
@@ -75,9 +77,10 @@ export function affectsChat(view: RunView, setting: DifferingSetting, chat: Exch
   const reachesMentionedProvider = reachableProvidersOf(chat).some(isMentioned);
   if (isProviderSetting(setting)) return reachesMentionedProvider;
 
-  // The setting is about routes: rotations or autoselects. A direct chat calls a provider without any route.
+  // The setting is about routes: rotations or autoselects. The `model` of a chat names its route, or in a direct chat its provider.
   const model = view.ctx.contract.parseModel(modelOfChat(chat) ?? '');
-  if (isMentioned(model?.id ?? '')) return chat.request.chat?.kind !== 'direct';
+  const usesRoute = chat.request.chat?.kind !== 'direct';
+  if (isMentioned(model?.id ?? '')) return usesRoute;
   if (model?.kind !== 'autoselect') return false;
   // An autoselect chooses among providers and rotations, so it is affected by a difference in any of them.
   const memberRotations = nodeListings(view).flatMap(({ autoselects }) => autoselects.get(model.id)?.rotations ?? []);
@@ -86,10 +89,11 @@ export function affectsChat(view: RunView, setting: DifferingSetting, chat: Exch
 
 /** True if the setting can be the reason why the test case failed. */
 export function mayCauseFailure(view: RunView, setting: DifferingSetting, failure: JudgedCase): boolean {
-  // A rejected token or a broken connection depends on none of the compared settings.
+  // A rejected token (`refused`) or an error of a gateway, such as `502`, depends on none of the compared settings.
   if (failedWith(failure, 'refused', 'gateway-error')) return false;
   const chat = decisiveChat(view, failure);
   if (chat !== undefined) return affectsChat(view, setting, chat);
+  // The request was no chat, so providers and routes do not matter. Specs are a user's YAML tests, and `garbage` is a malformed response.
   const gotWrongResponse = isOfCheck(failure, 'specs') || failedWith(failure, 'unexpected-status', 'internal-error', 'garbage');
   return gotWrongResponse && mayAffectAnyRequest(setting);
 }

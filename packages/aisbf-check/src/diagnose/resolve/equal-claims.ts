@@ -23,7 +23,7 @@ import {
 const MERGED_KINDS: readonly FactorName[] = ['node', 'identity', 'spec', 'everything'];
 
 /**
- * Merges the claims (proposed findings) that say the same about different nodes, identities or specs.
+ * Merges the claims (proposed findings) that say the same about different nodes, tokens (identities) or specs (a user's YAML tests).
  * @example One claim says that the token of `alice` lacks the API scope, and another says so of `bob`.
  * They become one finding: `The tokens of "alice" and "bob" lack the API scope`.
  */
@@ -43,8 +43,9 @@ function isMergeable(view: RunView, claim: Claim, kind: FactorName): boolean {
   // The claim of a user's rule has no `wording` (the template and values of its texts), so no title for several suspects can be made.
   if (claim.wording === undefined || !hasSuspect(claim, kind)) return false;
   if (kind !== 'spec') return true;
-  // Each spec (a user's YAML test) fails for a reason of its own, unless AISBF drops a field of its request or returns a server error.
-  return claim.wording.variants.includes('dropped-field') || serverErrorsOf(view, claim) !== undefined;
+  // Specs usually fail for reasons of their own. They can share only two: AISBF drops a field of their requests, or has a server error.
+  const hasOnlyServerErrors = serverErrorsOf(view, claim) !== undefined;
+  return claim.wording.variants.includes('dropped-field') || hasOnlyServerErrors;
 }
 
 /** Returns the model and the error of each failed chat, or undefined unless every failure is a chat with a status of 500 or more. */
@@ -65,17 +66,18 @@ function comparisonKeyOf(view: RunView, claim: Claim, kind: FactorName): string 
     words: wordsWithoutSuspectsAndNumbers(claim, kind),
     otherSuspects: suspectsName(claim.finding.culprits.filter(({ factor }) => factor !== kind)),
     errorClass: majorityErrorClass(errorResponsesOf(view, failures))?.id,
-    // The wording of a statistical correlation does not say what fails, so the results are compared.
+    // An attributed claim is a statistical correlation. Its wording does not say what fails, so the results are compared.
     results: isAttributed(claim) ? resultCodesOf(failures) : undefined,
-    // The rule `inventory` reports nodes that differ from the others. If they also differ from each other, their causes differ.
+    // The rule `inventory` reports nodes that differ from the others. Two such nodes are merged only if they have the same value.
     settings: claim.rule === 'inventory' ? settingValuesOf(failures) : undefined,
     serverErrors: kind === 'spec' ? serverErrorsOf(view, claim) : undefined,
   });
 }
 
-/** These values of a wording hold the name of the suspect itself. */
+/** These placeholders of a wording name the suspect or, for `answerers`, the providers that served it. They may differ in equal claims. */
 export const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
 
+/** Returns an empty wording for the claim of a user's rule. */
 export const wordingIn = ({ wording, finding }: Claim): ChosenWording => wording ?? { id: finding.id, variants: [], values: {} };
 
 const DIGITS = /\d+/g;
@@ -97,7 +99,10 @@ function settingValuesOf(failures: readonly JudgedCase[]): readonly string[] {
   return unique(values.map((value) => JSON.stringify(value)));
 }
 
-/** The merged claim has the wording of the first, and the suspects, alternative suspects (rivals) and test cases of all. */
+/**
+ * The merged claim has the wording of the first, and the suspects, alternative suspects (rivals) and test cases of all.
+ * That holds both for the test cases that it `explains`, and for those among them that show the cause itself (`restsOn`).
+ */
 function mergeClaims(first: Claim, others: readonly Claim[], kind: FactorName): Claim {
   const parts = [first, ...others];
   const suspects = parts.flatMap(({ finding }) => finding.culprits);

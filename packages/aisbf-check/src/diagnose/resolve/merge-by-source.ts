@@ -23,7 +23,10 @@ import { neededStores } from '../facts/needed-stores.js';
 import type { Claim } from '../rule.js';
 import { evidenceIdsOf, explainedBy, type PassFunction } from './claim-helpers.js';
 
-/** A place at which requests fail, with all requests (`samples`) through it. Its `site` is one component, or the two ends of a link. */
+/**
+ * A place at which requests fail, with all requests (`samples`) through it. Its `site` is one component or the two ends of a link.
+ * A component is a node, the balancer or a store (MySQL or Redis).
+ */
 type Source = RequestSeries;
 
 type Component = Source['site'][0];
@@ -42,17 +45,18 @@ export const mergeBySource: PassFunction = (view, proposed) => {
 };
 
 /**
- * A claim is a symptom if the source affected all its evidence. The symptoms are replaced with the best claim that blames the source,
- * or with a new one if there is none. That claim also takes the affected test cases that no other claim explains.
+ * Leaves one claim against the source: the best existing one, or else a new one. It replaces the symptoms, which are the claims whose
+ * whole evidence the source affected. It also takes the affected test cases that no other claim explains.
  */
 function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Source): readonly Claim[] {
+  // A test case is affected either for certain, because its own request failed at the source, or only probably.
   const affectedCases = view.cells.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
-  const casesWithFailedRequest = affectedCases.filter((testCase) => isBasedOnFailureIn(testCase, source));
-  if (casesWithFailedRequest.length === 0) return claims;
+  const certainCases = affectedCases.filter((testCase) => isBasedOnFailureIn(testCase, source));
+  if (certainCases.length === 0) return claims;
   const affectedIds = new Set(affectedCases.map(({ id }) => id));
   const isAffected = (id: CaseId): boolean => affectedIds.has(id);
   const overlappingClaims = claims.filter(({ explains }) => explains.some(isAffected));
-  // A claim about a setting is kept, because it says why requests fail and not only where.
+  // Nothing is merged if a claim has a setting as its main suspect, because that claim says why requests fail and not only where.
   if (overlappingClaims.some(({ finding }) => finding.culprits[0]?.factor === 'setting')) return claims;
 
   const symptoms = overlappingClaims.filter((claim) => isFullyAffected(view, claim, affectedIds));
@@ -61,14 +65,15 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: So
   const explainedByOthers = explainedBy(otherClaims);
   if (replaced.length === 0) {
     // There is nothing to merge, so the source is reported only if it tells something new.
-    if (casesWithFailedRequest.every(({ id }) => explainedByOthers.has(id))) return claims;
-    const areAllInconclusive = !affectedCases.some(isFailedCase);
-    if (areAllInconclusive && isEndOfLinkBlamed(claims, source)) return claims;
+    if (certainCases.every(({ id }) => explainedByOthers.has(id))) return claims;
+    const hasNoFailedTest = !affectedCases.some(isFailedCase);
+    if (hasNoFailedTest && isUnderlyingFaultReported(claims, source)) return claims;
   }
 
   const unexplainedIds = [...affectedIds].filter((id) => !explainedByOthers.has(id));
   const explains = unique([...explainedBy(replaced), ...unexplainedIds]);
   if (sourceClaim === undefined) return [...otherClaims, { ...claimThatRequestsFail(source), explains, replaced }];
+  // An existing claim keeps its position in the list.
   const keptClaims = claims.filter((claim) => claim === sourceClaim || !symptoms.includes(claim));
   return keptClaims.with(keptClaims.indexOf(sourceClaim), { ...sourceClaim, explains, replaced });
 }
@@ -87,6 +92,7 @@ const MISSING_DATA_CODES: readonly ResultCode[] = [
 function isAffectedBy(view: RunView, testCase: JudgedCase, source: Source): boolean {
   if (isBasedOnFailureIn(testCase, source)) return true;
   if (!source.site.every((component) => usesComponent(view, testCase, component))) return false;
+  // The `author` is the component that wrote the response.
   const isErrorOfUnknownOrigin = dataNumber(testCase, 'status') >= 500 && testCase.basis?.author === 'unknown';
   if (isErrorOfUnknownOrigin || isBlockedByOtherFailure(testCase)) return true;
   const endsAtStore = source.site.at(-1)?.kind === 'store';
@@ -96,10 +102,12 @@ function isAffectedBy(view: RunView, testCase: JudgedCase, source: Source): bool
 
 function usesComponent(view: RunView, testCase: JudgedCase, { kind, id }: Component): boolean {
   if (kind === 'node') return servingNodeOf(testCase) === id;
-  if (kind !== 'store') return testCase.cell.entry === 'balancer';
+  const isBalancer = kind !== 'store';
+  if (isBalancer) return testCase.cell.entry === 'balancer';
   // A login to the dashboard reads the account from MySQL.
   if (id === 'mysql' && isOfCheck(testCase, 'dashboard-session')) return true;
-  return Object.values(neededStores(view, testCase)).flat().includes(id);
+  const { byCheck, byToken } = neededStores(view, testCase);
+  return [...byCheck, ...byToken].some((store) => store === id);
 }
 
 /** True if the source affected all failures in the claim's evidence. If the evidence has no failure, it must have affected all test cases. */
@@ -113,17 +121,20 @@ function isFullyAffected(view: RunView, claim: Claim, affectedIds: ReadonlySet<C
 function bestClaimAgainstSource(view: RunView, claims: readonly Claim[], symptoms: readonly Claim[], source: Source): Claim | undefined {
   const countFailuresAtSource = (claim: Claim): number =>
     casesWithIds(view, evidenceIdsOf(claim)).filter((testCase) => isBasedOnFailureIn(testCase, source)).length;
-  // A symptom without any failed request at the source only guesses at the cause.
-  const hasOwnEvidence = (claim: Claim): boolean => countFailuresAtSource(claim) > 0 || !symptoms.includes(claim);
-  const candidates = claims.filter((claim) => blamesSuspectsOf(claim, source) && hasOwnEvidence(claim));
+  // A symptom may name the source although none of its requests failed there. It then only guesses, and is no candidate.
+  const isGuess = (claim: Claim): boolean => symptoms.includes(claim) && countFailuresAtSource(claim) === 0;
+  const candidates = claims.filter((claim) => blamesSuspectsOf(claim, source) && !isGuess(claim));
   return maxBy(candidates, countFailuresAtSource);
 }
 
-/** True if an error already blames one end of the failing link or, for the balancer, every node to which its failed requests went. */
-function isEndOfLinkBlamed(claims: readonly Claim[], { site, samples }: Source): boolean {
-  const errors = claims.filter(({ finding }) => finding.severity !== 'warning');
+/**
+ * True if a claim that is more than a warning already blames what makes the source fail. For a link, that is either end. For the balancer,
+ * it is every node to which the failed requests went. A node or a store has nothing behind it.
+ */
+function isUnderlyingFaultReported(claims: readonly Claim[], { site, samples }: Source): boolean {
+  const seriousClaims = claims.filter(({ finding }) => finding.severity !== 'warning');
   const isBlamed = (component: Component | undefined): boolean =>
-    component !== undefined && errors.some((claim) => blamesSuspectsOf(claim, { site: [component], samples: [] }));
+    component !== undefined && seriousClaims.some((claim) => blamesSuspectsOf(claim, { site: [component], samples: [] }));
   const isLink = site.length > 1;
   if (isLink) return site.some(isBlamed);
   if (site[0].kind !== 'balancer') return false;
@@ -131,9 +142,9 @@ function isEndOfLinkBlamed(claims: readonly Claim[], { site, samples }: Source):
   return servingNodes.every(isBlamed);
 }
 
-/** This claim says only that requests fail at the source, and quotes their most frequent error. */
+/** This claim says only that requests fail at the source, and quotes their most frequent error. The caller adds its test cases. */
 function claimThatRequestsFail(source: Source): Claim {
-  // The variant selects the wording for the kind of site, such as `node` or `node-mysql`.
+  // The variants select the wording: one for the kind of site, such as `node` or `node-mysql`, and one for the pattern of the failures.
   const siteVariant = source.site.map(({ kind, id }) => (kind === 'store' ? id : kind)).join('-');
   const countByMessage = countBy(failuresIn(source.samples), ({ errorText }) => errorText ?? '');
   const [message, times] = maxBy(Object.entries(countByMessage), ([, occurrences]) => occurrences) ?? [];
@@ -142,6 +153,7 @@ function claimThatRequestsFail(source: Source): Claim {
     suspects: suspectsOfSeries(source),
     facts: [`${times} x ${message}`],
     explains: [],
+    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   });
 }

@@ -35,7 +35,8 @@ import { preferWhatWorks } from './what-works.js';
 /**
  * Rules propose claims: possible findings, each with its suspects and the test cases that it would explain. Their claims overlap, and some
  * are wrong. A pass is one step that turns them into the findings of the report. `passes.test.ts` has a recorded run that needs each pass.
- * @example MySQL hangs. One rule blames MySQL, and another says that `aisbf-3` hangs. The pass `stalled-store` leaves only the first.
+ * @example MySQL hangs, so requests time out on every node. One rule blames MySQL, and another blames the nodes.
+ * The pass `stalled-store` leaves only the claim against MySQL.
  */
 export interface Pass {
   /** `npm run corpus -- --trace RECORD` prints this name, with the claims that the pass removes and adds. */
@@ -43,7 +44,11 @@ export interface Pass {
   readonly run: PassFunction;
 }
 
-/** The passes run in three stages, because `diagnose.ts` hides some test cases from the earlier ones. */
+/**
+ * The passes run in three stages, because each stage sees the run differently. `choose` and `locate` see the chat of a spec (a user's YAML
+ * test) as an ordinary call of its route, and only `settle` sees the spec itself. `choose` also lacks the test cases that would mislead
+ * the rules, such as those that failed on a wrong URL path in the user's file.
+ */
 export type Passes = Readonly<Record<'choose' | 'locate' | 'settle', readonly Pass[]>>;
 
 /** Reports the chats that exceeded a limit of time or cost, if no claim explains them. */
@@ -58,13 +63,14 @@ const addCorrelations: PassFunction = (view, claims) => {
 /** Turns a warning into an error if it explains the failure of a route that the cluster file declares. */
 const raiseSeverityForRoutes: PassFunction = (view, claims) => claims.map((claim) => withSeverityOfRoutes(view, claim));
 
-/** Reports the failed specs (a user's YAML tests) that no claim explains. */
+/** Reports the failed specs that no claim explains. */
 const addFailedSpecs: PassFunction = (view, claims) => [...claims, ...claimsForSpecs(view, explainedBy(claims))];
 
-/** Reports a failing provider for whose sake routes were skipped, if no claim explains those routes. */
+/** The run skips the routes over a failing provider, to protect it. This reports that provider if no claim explains the skipped tests. */
 const addSkippedRoutes: PassFunction = (view, claims) => {
   const causes = claims.map(({ finding, explains }) => ({ finding, cells: explains }));
-  // This set is slow to compute, and most runs skip no route, so it is passed as a function.
+  // `missingResults` adds the skipped tests that follow from a claim which does not list them. That is slow, and most runs skip no route,
+  // so the set is passed as a function.
   const explainedIds = () => new Set([...explainedBy(claims), ...missingResults(view, causes)]);
   return [...claims, ...claimsForSkippedRoutes(view, explainedIds)];
 };

@@ -32,12 +32,17 @@ export function pickCoveringClaims(claims: readonly Claim[], targets: ReadonlySe
   return picked.toSorted((a, b) => a.index - b.index).map(({ claim }) => claim);
 }
 
-/** Drops a candidate if another covers all its test cases, and either outranks it, or is larger or earlier without being outranked by it. */
+/**
+ * Drops each candidate whose test cases are all covered by a better one. "Better" is decided first by rank, and then by size and position.
+ * These are two steps, because in a single one A could drop B by rank, B drop C by position, and C drop A by position.
+ */
 function dropRedundant(candidates: readonly Candidate[], outranks: IsBetter): readonly Candidate[] {
-  const isLargerOrEarlier: IsBetter = (first, second) => first.covers.size > second.covers.size || first.index < second.index;
-  // The 2 criteria are applied in turn. Applied together, they could make 3 candidates eliminate each other in a cycle.
   const notOutranked = dropCoveredByBetter(candidates, outranks);
-  return dropCoveredByBetter(notOutranked, (first, second) => isLargerOrEarlier(first, second) && !outranks(second, first));
+  return dropCoveredByBetter(notOutranked, (first, second) => {
+    // A large, vague claim never drops a specific one that outranks it.
+    if (outranks(second, first)) return false;
+    return first.covers.size > second.covers.size || first.index < second.index;
+  });
 }
 
 function dropCoveredByBetter(candidates: readonly Candidate[], isBetter: IsBetter): readonly Candidate[] {
@@ -58,7 +63,7 @@ function sortByRank(candidates: readonly Candidate[], outranks: IsBetter): reado
 
 /**
  * Each round picks a claim that is the only explanation of some test case. If there is none, it picks the claim that explains the most
- * remaining test cases.
+ * remaining test cases. A claim that is probably an effect of the picked ones is taken only if no other is left.
  */
 function pickGreedily(candidates: readonly Candidate[]): readonly Candidate[] {
   const pairs = candidates.flatMap((candidate) => [...candidate.covers].map((id) => ({ id, candidate })));
@@ -69,7 +74,7 @@ function pickGreedily(candidates: readonly Candidate[]): readonly Candidate[] {
   const gains = new Map(candidates.map((candidate) => [candidate, candidate.covers.size]));
   const gainOf = (candidate: Candidate): number => gains.get(candidate) ?? 0;
   const explained = new Set<CaseId>();
-  // `restsOn` lists the test cases that show a claim's cause itself. If picked claims explain those, it is probably just their effect.
+  // Some claims list their own evidence in `restsOn`. If all that evidence is explained already, the claim is probably an effect.
   const isProbablyEffect = ({ claim }: Candidate): boolean => claim.restsOn?.every((id) => explained.has(id)) === true;
 
   const pickNext = (): Candidate | undefined => {

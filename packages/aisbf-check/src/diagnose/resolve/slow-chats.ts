@@ -19,33 +19,40 @@ export const MAX_DURATION_RATIO = 2;
  */
 export const mergeEquallySlowChats: PassFunction = (view, claims) => {
   const [latencyClaims, otherClaims] = partition(claims, (claim) => isOnlyAboutSlowChats(view, claim));
-  if (latencyClaims.length < 2 && latencyClaims.every(mayStandAlone)) return claims;
+  const [firstClaim] = latencyClaims;
+  if (firstClaim === undefined) return claims;
+  if (latencyClaims.length === 1 && isPlausibleAlone(firstClaim)) return claims;
 
-  // The chats are sorted by duration, so this keeps the fastest one for each pair of node and provider.
+  // These are all completed chats, fastest first. If even one of them was not slow, the list is empty, and nothing is merged below.
   const sortedChats = chatsIfAllAreSlow(sentExchanges(view));
+  // This keeps the fastest chat of each pair of node and provider.
   const fastestChats = uniqBy(sortedChats, ({ request: { factors } }) => `${factors.node} ${factors.provider}`);
   const providers = unique(fastestChats.flatMap(({ request }) => request.factors.provider ?? [])).toSorted();
   const minMs = fastestChats.at(0)?.tookMs ?? 0;
   const maxMs = fastestChats.at(-1)?.tookMs ?? 0;
-  if (providers.length < 2 || maxMs > MAX_DURATION_RATIO * minMs) return claims;
+  const areEquallySlow = maxMs <= MAX_DURATION_RATIO * minMs;
+  // If only one provider was called, that provider may be the slow one.
+  if (providers.length < 2 || !areEquallySlow) return claims;
 
   const clusterClaim = makeClaim('every-chat-fails', {
     finding: { id: 'every-chat-fails', variant: 'slow' },
     suspects: [wholeClusterSuspect],
     facts: [`the fastest chats with ${providers.join(', ')} took ${minMs} to ${maxMs} ms, regardless of the node`],
     explains: latencyClaims.flatMap(({ explains }) => casesWithIds(view, explains)),
+    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   });
   return [...otherClaims, { ...clusterClaim, replaced: latencyClaims }];
 };
 
 function isOnlyAboutSlowChats(view: RunView, claim: Claim): boolean {
-  // A rule names MySQL or Redis only on that store's own evidence, so its claim stays. An attributed claim is a mere correlation.
-  if (hasSuspect(claim, 'store') && !isAttributed(claim)) return false;
+  // A claim against a store (MySQL or Redis) rests on that store's own evidence and stays, unless it is a mere statistical correlation.
+  const isCorrelation = isAttributed(claim);
+  if (hasSuspect(claim, 'store') && !isCorrelation) return false;
   const failures = casesWithIds(view, claim.explains).filter(isFailedCase);
   if (failures.length === 0) return false;
   return failures.every((failure) => failure.cell.route !== undefined && failedWith(failure, 'too-slow'));
 }
 
-/** A single route may simply have too tight a limit, and `every-node-slow` is about the whole cluster already. */
-const mayStandAlone = ({ rule, finding }: Claim): boolean => rule === 'exceeded-limits' || finding.id === 'every-node-slow';
+/** The rule `exceeded-limits` reports one route, whose limit may be too tight. `every-node-slow` blames the whole cluster already. */
+const isPlausibleAlone = ({ rule, finding }: Claim): boolean => rule === 'exceeded-limits' || finding.id === 'every-node-slow';

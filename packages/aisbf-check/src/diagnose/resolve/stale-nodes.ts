@@ -20,10 +20,10 @@ export interface OwnItem {
   readonly username: string;
   /** The ids that the table holds for the user. Undefined if the run did not read it. */
   readonly storedIds: readonly string[] | undefined;
+  /** False also if the run did not read the table. */
   readonly isStored: boolean;
 }
 
-/** The rule id of the claims that this pass makes. */
 const STALE_NODES_RULE = 'stale-nodes';
 
 /**
@@ -38,14 +38,14 @@ export const blameNodesIfStoresDisagree: PassFunction = (view, claims) =>
     return doesMysqlHaveAll ? claimAgainstAllNodes(view, claim) : claim;
   });
 
-/** These suspects say which request fails, and blame no part of the infrastructure. */
+/** These kinds of suspect only say which request fails: its route, its spec (a user's YAML test) or its token. */
 const REQUEST_SUSPECTS: readonly FactorName[] = ['route', 'spec', 'identity'];
 
 /** Returns the users' items that no node knows, if such items account for every failure of the claim. Otherwise it returns none. */
 export function unknownItemsOf(view: RunView, claim: Claim): readonly OwnItem[] {
-  const blamesOnlyRequests = claim.finding.culprits.every(({ factor }) => REQUEST_SUSPECTS.includes(factor));
-  // The report lists the items of a claim that this pass has made, too, although that one blames the nodes.
-  if (!blamesOnlyRequests && claim.rule !== STALE_NODES_RULE) return [];
+  const blamesInfrastructure = claim.finding.culprits.some(({ factor }) => !REQUEST_SUSPECTS.includes(factor));
+  // The report calls this function again for the claim that this pass has made, in order to list its items.
+  if (blamesInfrastructure && claim.rule !== STALE_NODES_RULE) return [];
   const failures = failuresOf(view, claim);
   const items = failures.flatMap((failure) => itemThatNoNodeKnows(view, failure) ?? []);
   return items.length === failures.length ? items : [];
@@ -54,8 +54,9 @@ export function unknownItemsOf(view: RunView, claim: Claim): readonly OwnItem[] 
 function itemThatNoNodeKnows(view: RunView, failure: JudgedCase): OwnItem | undefined {
   const chat = decisiveChat(view, failure);
   if (chat === undefined) return undefined;
-  // The codes of such responses are `provider-unknown` and the like.
-  const saysNotFound = isUnknownRoute(failure) || chat.reading.meaning.code.endsWith('-unknown');
+  // A test may fail with a result code of its own, as that of a spec does, so the code of the response is tested too.
+  const responseCode = chat.reading.meaning.code;
+  const saysNotFound = isUnknownRoute(failure) || responseCode === 'route-unknown' || responseCode === 'provider-unknown';
   if (!saysNotFound || passesOnSomeNode(view, failure)) return undefined;
 
   // The model of a user's item has the kind `user-provider`, `user-rotation` or `user-autoselect`.
@@ -63,6 +64,7 @@ function itemThatNoNodeKnows(view: RunView, failure: JudgedCase): OwnItem | unde
   const username = identityOf(view, chat.request.factors.identity)?.username;
   if (!model?.kind.startsWith('user-') || username === undefined) return undefined;
   const kind = model.kind.slice('user-'.length);
+  // For a provider, these are the rows of the table `user_providers`, which has the ids in `provider_id`.
   const rowsOfUser = inventoryRowsOf(view, `user-${kind}s`)?.filter((row) => row['username'] === username);
   const storedIds = rowsOfUser?.map((row) => String(row[`${kind}_id`]));
   const isStored = storedIds?.includes(model.id) === true;
@@ -78,6 +80,7 @@ function claimAgainstAllNodes(view: RunView, former: Claim): Claim {
     suspects: [wholeClusterSuspect],
     facts: [],
     explains: casesWithIds(view, evidenceIdsOf(former)),
+    // No node is singled out.
     attribution: 'everything',
   });
   const claim = absorbing(staleNodes, [former]);

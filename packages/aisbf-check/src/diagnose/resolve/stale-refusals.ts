@@ -18,16 +18,18 @@ export const markStaleRefusals: PassFunction = (view, claims) =>
     return provider !== undefined && doStoresContradictRefusal(view, provider) ? asStaleRefusal(claim, provider) : claim;
   });
 
-/** True if a node refused the provider as disabled, and the run read the stores and found no such entry. */
+/** True if a node refused the provider as disabled, and the run looked for the entry behind its first refusal and found none. */
 function doStoresContradictRefusal(view: RunView, provider: string): boolean {
   const refusal = directCallsToProvider(view, provider).find(({ reading }) => saysDisabled(reading.meaning));
   if (refusal === undefined) return false;
+  // `isDeniedByStores` means that the stores were read and lack the entry. It is not true if the run could not read them.
   return whyDisabled(view.ctx, refusal.request, refusal.reading.meaning, view.seen).isDeniedByStores === true;
 }
 
 /** Only the wording and the evidence change. The suspects, the severity and the explained test cases stay. */
 function asStaleRefusal(claim: Claim, provider: string): Claim {
   const { culprits, facts, next, severity } = claim.finding;
+  // This new claim only supplies the texts, so it needs no test cases.
   const { wording, finding } = makeClaim(claim.rule, {
     finding: { id: 'provider-unavailable', variant: 'not-in-stores' },
     suspects: culprits,

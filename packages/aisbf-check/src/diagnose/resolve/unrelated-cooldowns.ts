@@ -8,20 +8,22 @@ import { explainedBy, type PassFunction } from './claim-helpers.js';
 
 /**
  * Keeps a claim (proposed finding) from hiding a cooldown that it did not cause. After failed calls, AISBF stops calling a provider for
- * a while (a cooldown), which leaves tests inconclusive. A claim about a cooldown has no failed test, and is reported only if no claim with
- * failures explains its tests. This pass takes those tests away from the claims that have no failed call to that provider.
+ * a while (a cooldown), which leaves tests inconclusive. The claim about the cooldown thus has no failed test. The next pass drops such a
+ * claim if one with failures lists the same tests. The latter therefore loses them, unless it has a failed call to their provider.
  * @example `aisbf-1` has `alpha` in cooldown, and a table in MySQL is unreadable. If the claim against MySQL also lists the inconclusive
  * chats with `alpha`, it loses them, so that both problems are reported.
  */
 export const detachUnrelatedCooldowns: PassFunction = (view, claims) => {
   if (!view.cells.some(isBlockedByCooldown)) return claims;
   const hasFailures = (claim: Claim): boolean => casesWithIds(view, claim.explains).some(isFailedCase);
+  // A test is taken away only if a claim without failures is there to explain it.
   const idsWithOwnClaim = explainedBy(claims.filter((claim) => !hasFailures(claim)));
   return claims.map((claim) => {
     const cases = casesWithIds(view, claim.explains);
     const failures = cases.filter(isFailedCase);
     if (failures.length === 0) return claim;
-    const providersWithFailedCalls = failures.filter(({ verdict }) => isProviderCode(verdict.code)).flatMap(providersOf);
+    const failuresAtProviders = failures.filter(({ verdict }) => isProviderCode(verdict.code));
+    const providersWithFailedCalls = failuresAtProviders.flatMap(providersOf);
     const isUnrelated = (testCase: JudgedCase): boolean => intersection(providersOf(testCase), providersWithFailedCalls).length === 0;
     const casesInCooldown = cases.filter((testCase) => isBlockedByCooldown(testCase) && idsWithOwnClaim.has(testCase.id));
     const detachedIds = new Set(casesInCooldown.filter(isUnrelated).map(({ id }) => id));

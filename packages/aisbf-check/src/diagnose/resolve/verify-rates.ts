@@ -1,4 +1,4 @@
-import { intersection, isSubset } from 'es-toolkit';
+import { intersection } from 'es-toolkit';
 import { casesOfCheck, dataStrings, failedWith, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName } from '../../model/finding.js';
@@ -7,7 +7,7 @@ import type { Claim } from '../rule.js';
 
 /**
  * The kinds of suspect that can be verified, because a request can be sent with or without them. An `identity` is a token, and the `entry`
- * is the balancer. Stores and settings are missing here, because every request may depend on them.
+ * is the balancer. MySQL, Redis and settings are missing here, because every request may depend on them.
  */
 export const VERIFIED_KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const satisfies readonly FactorName[];
 
@@ -24,12 +24,12 @@ export interface Blame {
 }
 
 /**
- * True if a suspect fails no more often than the other components of its kind, counted over the failed tests and their passing equals.
+ * True if a suspect fails no more often than the other components of its kind, counted over the failed tests and the comparable passes.
  * @example A claim blames `aisbf-3`, but the same request fails on all 3 nodes. The failure rate is 100% with and without the suspect.
  */
 export function failsNoMoreThanOthers(blame: Blame): boolean {
   const { view, kind, suspects } = blame;
-  // Each test is reduced to its components of this kind, such as `['aisbf-3']`. A chat may have several providers.
+  // Each test is reduced to its components (`levelsOf`) of this kind, such as `['aisbf-3']`. A failure without any is left out.
   const failures = blame.failures.filter((failure) => componentsAtFault(blame, failure).length > 0);
   const failedTests = failures.map((failure) => componentsAtFault(blame, failure));
   const passedTests = comparablePasses(view, failures, kind).map((testCase) => levelsOf(testCase, kind));
@@ -42,11 +42,12 @@ export function failsNoMoreThanOthers(blame: Blame): boolean {
   const rateOfOthers = failureRateOf((components) => components.length > 0 && intersection(components, suspects).length === 0);
   const isNoWorseThanOthers = (suspect: string): boolean => {
     const usesSuspect = (components: readonly string[]): boolean => components.includes(suspect);
-    // If the others never fail either, a rate of 0 clears the suspect only if it was tested at all.
-    if (rateOfOthers === 0 && !passedTests.some(usesSuspect)) return false;
-    return failureRateOf(usesSuspect) <= rateOfOthers;
+    if (rateOfOthers > 0) return failureRateOf(usesSuspect) <= rateOfOthers;
+    // The others never fail. The suspect is as good only if it never fails either, and has passed at least one test.
+    return !failedTests.some(usesSuspect) && passedTests.some(usesSuspect);
   };
-  // Of several routes with the same broken provider, some may still work by failover. Routes are therefore cleared only all together.
+  // One such suspect is usually enough to refute the claim. But of several routes with the same broken provider, some may still work by
+  // failover, so routes are cleared only all together.
   return kind === 'route' ? suspects.every(isNoWorseThanOthers) : suspects.some(isNoWorseThanOthers);
 }
 
@@ -56,12 +57,13 @@ export const isFailedComparison = (testCase: JudgedCase): boolean => failedWith(
 /**
  * Returns the components of the blamed kind against which a failure counts. Usually these are the ones that the test used.
  * A comparison of nodes fails on the minority, but either side may be wrong, so it counts against the side that has the suspects.
+ * @example `aisbf-1` differs from `aisbf-2` and `aisbf-3`. If a claim blames those two, the failure on `aisbf-1` counts against them.
  */
 export function componentsAtFault({ kind, suspects }: Blame, failure: JudgedCase): readonly string[] {
   const usedByTest = levelsOf(failure, kind);
   if (kind !== 'node' || !isFailedComparison(failure)) return usedByTest;
   const otherSide = dataStrings(failure, 'comparedWith');
-  const isOtherSideSuspected = otherSide.length > 0 && isSubset(suspects, otherSide);
+  const isOtherSideSuspected = otherSide.length > 0 && otherSide.every((node) => suspects.includes(node));
   const isOwnSideSuspected = intersection(usedByTest, suspects).length > 0;
   return isOtherSideSuspected && !isOwnSideSuspected ? otherSide : usedByTest;
 }

@@ -20,7 +20,7 @@ import {
   type VerifiedKind,
 } from './verify-rates.js';
 
-/** Each of these is a sufficient reason to clear the suspects. */
+/** Each of these is a sufficient reason to clear the suspects. A `Blame` holds a claim's suspects of one `kind`, and their `failures`. */
 const REFUTATIONS = [failsNoMoreThanOthers, failsMostlyWithoutSuspects, failsOnlyOnSomePaths, isOtherProviderFailing, hasNoFailedChat];
 
 /**
@@ -35,12 +35,12 @@ export function hasRefutedSuspect(view: RunView, claim: Claim): boolean {
       const blame = { view, claim, kind, suspects: suspectsOf(claim, kind), failures: failuresAmong(view, caseIds) };
       return REFUTATIONS.some((refutes) => refutes(blame));
     };
-    // A cause may show in the claim's own evidence, or only once its effects are added. The suspects must be cleared in both.
+    // A fault may show in the claim's own evidence, or only in all the test cases that it explains. Both sets must clear the suspects.
     return isClearedBy(evidenceIdsOf(claim)) && isClearedBy(claim.explains);
   });
 }
 
-/** If no test failed, the inconclusive ones count, since a node's refusal leaves a test inconclusive. A skipped test never counts. */
+/** If no test failed, the inconclusive (`unknown`) ones count, since a node's refusal has that result. A skipped test never counts. */
 function failuresAmong(view: RunView, caseIds: readonly CaseId[]): readonly JudgedCase[] {
   const cases = casesWithIds(view, caseIds);
   const failed = cases.filter(isFailedCase);
@@ -59,9 +59,10 @@ function failsMostlyWithoutSuspects(blame: Blame): boolean {
     const hiddenNodes = kind === 'node' ? failingNodesBehindBalancer(view, failure) : [];
     return intersection([...componentsAtFault(blame, failure), ...hiddenNodes], suspects).length > 0;
   });
-  // A failure on an unknown node behind the balancer speaks neither for nor against a node.
+  if (withSuspects.length === 0) return true;
+  // A failure on an unknown node behind the balancer may have been on a suspected node, so it is not counted in the suspects' favour.
   const withoutSuspects = kind === 'node' ? others.filter((failure) => !isOnUnknownNode(failure)) : others;
-  return withSuspects.length === 0 || withSuspects.length < withoutSuspects.length;
+  return withSuspects.length < withoutSuspects.length;
 }
 
 /** For a test through the balancer, returns the nodes that sent it a server error, or did not respond to a `GET /` while it waited. */
@@ -76,8 +77,8 @@ function failingNodesBehindBalancer(view: RunView, { cell, verdict }: JudgedCase
 }
 
 /**
- * True if a suspected token, route or provider works on another path: on another node, or without the balancer. The path is then the
- * better explanation, unless another token, route or provider has passed the same test.
+ * True if a suspected token, route or provider fails on some paths and passes on the others. A path is a node, or the `entry`: through the
+ * balancer or directly. The path is then the better explanation.
  * @example A claim blames the only token, which `aisbf-3` rejects, and which `aisbf-1` and `aisbf-2` accept.
  */
 function failsOnlyOnSomePaths({ view, claim, kind, suspects, failures }: Blame): boolean {
@@ -85,6 +86,7 @@ function failsOnlyOnSomePaths({ view, claim, kind, suspects, failures }: Blame):
   const areFailuresRepeatable = failures.every((failure) => isFailedCase(failure) && !mayFailAtRandom(view, kind, failure));
   if (blamesPathAlready || !areFailuresRepeatable) return false;
   const usesSuspect = (testCase: JudgedCase): boolean => intersection(levelsOf(testCase, kind), suspects).length > 0;
+  // If another token, route or provider passes the same test on the failing path, the path alone explains nothing.
   const passesWithoutSuspects = comparablePasses(view, failures, kind).some((testCase) => !usesSuspect(testCase));
   if (passesWithoutSuspects) return false;
 
@@ -98,7 +100,10 @@ function failsOnlyOnSomePaths({ view, claim, kind, suspects, failures }: Blame):
   return doesOutcomeDependOn('node') || doesOutcomeDependOn('entry');
 }
 
-/** A user's quota may run out at any moment, and a provider may fail any call. A pass elsewhere then clears no suspect. */
+/**
+ * True if a pass of the same chat elsewhere would not clear the suspect. A token's quota (`tier-blocked`) may run out between two chats.
+ * For other suspects, the provider may fail or delay any single call.
+ */
 function mayFailAtRandom(view: RunView, kind: VerifiedKind, failure: JudgedCase): boolean {
   const chat = decisiveChat(view, failure);
   if (chat === undefined) return false;
@@ -116,14 +121,16 @@ function isOtherProviderFailing({ view, kind, suspects, failures }: Blame): bool
   const hasFailedCall = (provider: string): boolean =>
     chatsOf(view).some((chat) => chat.request.factors.provider === provider && !isCompleted(chat));
   const isProvenToWork = (provider: string): boolean => directCallsToProvider(view, provider).length > 0 && !hasFailedCall(provider);
-  const failsWithSuspectsAlone = failures.some((failure) => isEqual(providersOf(failure), suspects));
-  if (failsWithSuspectsAlone || !suspects.every(isProvenToWork)) return false;
+  // A failed test that can reach only the suspects leaves no other provider to blame.
+  if (failures.some((failure) => isEqual(providersOf(failure), suspects))) return false;
+  if (!suspects.every(isProvenToWork)) return false;
+  // The suspects have no failed call, so a provider that has one is another.
   return unique(failures.flatMap(providersOf)).some(hasFailedCall);
 }
 
 /**
- * After a chat with a provider has failed, the runner skips further tests to protect that provider. A claim may explain only such skipped
- * tests. This is true if no failed chat involved the suspects of such a claim.
+ * True if the claim explains only skipped tests, and no failed chat involved its suspects. The runner skips tests to protect a provider
+ * after a chat with it has failed, so the real cause has such a chat.
  * @example Tests were skipped after a chat with `alpha` failed, and the claim blames `beta`, with which no chat failed.
  */
 function hasNoFailedChat({ view, claim, kind, suspects, failures }: Blame): boolean {

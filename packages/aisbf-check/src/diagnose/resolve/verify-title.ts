@@ -41,13 +41,15 @@ export function isTitleContradicted(view: RunView, claim: Claim): boolean {
   if (findSuccesses === undefined) return false;
   // A variant of a finding may have a title of its own, which need not deny every success.
   if (claim.wording !== undefined && !hasMainTitle(claim.wording)) return false;
-  // The parts of a merged record have separate clocks, so the order of their requests is unknown.
+  // A record may be merged from several runs. Those have separate clocks, so the order of their requests is unknown.
   if (view.record.merged !== undefined) return false;
 
   const successes = new Set(findSuccesses(view));
   // The first key in a result's evidence is that of the request on which the test case failed.
   const failedKeys = new Set(failuresOf(view, claim).map(({ verdict }) => verdict.evidence[0]));
+  // A test may fail on a request that succeeded, for example because it was slow. Such a request does not mark the start of the fault.
   const failedRequests = sentExchanges(view).filter((sent) => failedKeys.has(sent.request.key) && !successes.has(sent));
+  // A request is sent at `fromMs` and ends at `toMs`. Without a failed request, this is `Infinity`, and nothing contradicts the title.
   const firstFailureMs = Math.min(...failedRequests.map(({ toMs }) => toMs));
   return [...successes].some((success) => success.fromMs > firstFailureMs && involvesSuspectsOf(claim, success));
 }

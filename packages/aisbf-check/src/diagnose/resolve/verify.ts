@@ -24,12 +24,13 @@ export const verifyClaims: PassFunction = (view, claims) => {
   return verified;
 };
 
-/** The rules see the run in this form, in which the chat of a spec (a user's YAML test) counts as a call of its route. */
+/** The rule view is the run as the rules see it: the chat of a spec (a user's YAML test) counts as an ordinary call of its route. */
 const ruleViewOf = memoizePerObject((view: RunView) => withSpecsAsRouteCalls(view));
 
 /** True if the run clears a suspect of the claim, or has a success that the claim's title denies. */
 export function isRefuted(view: RunView, claim: Claim): boolean {
-  // Only the rules' form of the run says which providers a spec's chat reaches, so a claim made from that form is verified in it.
+  // Only the rule view says which providers a spec's chat reaches, so it is used for every claim that has failures in it.
+  // A claim about a spec itself was made from the original view, and is verified there.
   const isFromRuleView = !isSpecClaim(claim) && failuresOf(ruleViewOf(view), claim).length > 0;
   return hasRefutedSuspect(isFromRuleView ? ruleViewOf(view) : view, claim) || isTitleContradicted(view, claim);
 }
@@ -40,9 +41,11 @@ export function isRefuted(view: RunView, claim: Claim): boolean {
  */
 function explainFailuresAgain(view: RunView, refuted: Claim, verified: readonly Claim[]): readonly Claim[] {
   const explainedIds = explainedBy(verified);
+  // These test cases have lost their only explanation.
   const openIds = new Set(refuted.explains.filter((id) => !explainedIds.has(id)));
 
-  // A comparison of nodes fails on the minority, so statistics would only name that minority again.
+  // The statistics get the open test cases, and all passed ones for comparison. They do not get a test that compares nodes with each
+  // other: it always fails on the minority, so they would only name that minority again.
   const needsSuspect = (testCase: JudgedCase): boolean => openIds.has(testCase.id) && !isFailedComparison(testCase);
   const casesToIgnore = view.cells.filter((testCase) => !isPassedCase(testCase) && !needsSuspect(testCase));
   const attributions = attributionsOf(view, new Set(casesToIgnore.map(({ id }) => id)));
@@ -54,5 +57,6 @@ function explainFailuresAgain(view: RunView, refuted: Claim, verified: readonly 
   return newClaims.map((claim) => ({ ...claim, replaced: [refuted], finding: { ...claim.finding, severity: refuted.finding.severity } }));
 }
 
+/** This is the result that the statistics give for test cases (`cells`) without any suspect, whether likely, alternative or doubtful. */
 const claimWithoutSuspect = (view: RunView, failures: readonly JudgedCase[]): Claim =>
   attributedClaim(view, { kind: 'unattributed', culprits: [], rivals: [], doubtful: [], cells: failures });

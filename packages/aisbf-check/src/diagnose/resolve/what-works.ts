@@ -1,4 +1,4 @@
-import { intersection, isSubset, uniqBy } from 'es-toolkit';
+import { intersection, uniqBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import { casesWithIds, failedWith, groupedBy, isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -32,7 +32,7 @@ import {
  * findings) about the drift and about the failed chats become one claim: the configuration of `aisbf-2` and `aisbf-3` differs.
  */
 export const preferWhatWorks: PassFunction = (view, proposed) => {
-  // The record of several machines is compared by `claimsAcrossVantages` instead.
+  // This pass does not apply to a run that was made from several machines (vantage points).
   if (view.vantages !== undefined) return proposed;
   const differences = proposed.flatMap((claim) => differencesOf(view, claim)).filter(isOfSetting);
   let claims = proposed;
@@ -46,18 +46,21 @@ export const preferWhatWorks: PassFunction = (view, proposed) => {
 function blameNodesWhereRequestsFail(view: RunView, claims: readonly Claim[], setting: DifferingSetting): readonly Claim[] {
   const isAboutSetting = (claim: Claim): boolean => differencesOf(view, claim).some(({ cell }) => cell.part === setting.item);
   const driftClaims = claims.filter(isAboutSetting);
-  if (driftClaims.length === 0 || !driftClaims.every((claim) => isDecidedByMajority(view, claim))) return claims;
+  const restsOnlyOnVote = driftClaims.length > 0 && driftClaims.every((claim) => isDecidedByMajority(view, claim));
+  if (!restsOnlyOnVote) return claims;
 
   const possibleSymptoms = claims.filter((claim) => mayBeSymptomOf(view, setting, claim));
   const failures = [...possibleSymptoms.flatMap((claim) => failuresOf(view, claim)), ...failuresUnderDrift(view, setting, driftClaims)];
   const sides = splitNodesByOutcome(view, setting, failures);
   if (sides === undefined) return claims;
-  // A setting such as the version is linked to a failure only because both are on the same nodes. That is enough to overrule the majority,
-  // but not to merge the claims against nodes that are blamed already: they may just as well have two separate faults.
-  const driftSuspects = driftClaims.flatMap((claim) => suspectsOf(claim, 'node'));
-  if (mayAffectAnyRequest(setting) && isSubset(sides.failingNodes, driftSuspects)) return claims;
+  const isFailingNode = (node: string): boolean => sides.failingNodes.includes(node);
 
-  const symptoms = possibleSymptoms.filter((claim) => isSubset(sides.failingNodes, nodesInvolvedIn(view, claim)));
+  // If the vote has blamed only failing nodes, all that is left to do is to merge the symptoms. That is not done for a setting such as the
+  // version, which is linked to the failures only by being on the same nodes: those may just as well have two separate faults.
+  const isVoteConfirmed = driftClaims.flatMap((claim) => suspectsOf(claim, 'node')).every(isFailingNode);
+  if (isVoteConfirmed && mayAffectAnyRequest(setting)) return claims;
+
+  const symptoms = possibleSymptoms.filter((claim) => nodesInvolvedIn(view, claim).every(isFailingNode));
   const cause = makeClaim('inventory', {
     finding: {
       id: setting.item === 'version' ? 'node-other-version' : 'node-config-differs',
@@ -75,15 +78,16 @@ function blameNodesWhereRequestsFail(view: RunView, claims: readonly Claim[], se
 
 /** False if something better than a vote has chosen the suspects: a value in the cluster file, or a route that needs what they lack. */
 function isDecidedByMajority(view: RunView, driftClaim: Claim): boolean {
+  // Only a user's own rule makes claims without `wording`, and its reasons are unknown.
   if (driftClaim.wording === undefined) return false;
-  // A variant of the wording, other than `no-majority`, states such a reason.
+  // A vote has the default wording (undefined), or the variant `no-majority` after a tie. Any other variant states a better reason.
   const statesReason = driftClaim.wording.variants.some((variant) => variant !== undefined && variant !== 'no-majority');
   const contradictsClusterFile = failuresOf(view, driftClaim).some((failure) => failedWith(failure, 'not-as-declared'));
   return !statesReason && !contradictsClusterFile;
 }
 
 function mayBeSymptomOf(view: RunView, setting: DifferingSetting, claim: Claim): boolean {
-  // The claims of this rule are about drift themselves.
+  // The rule `inventory` makes the claims about drift, and one drift is no symptom of another.
   if (claim.rule === 'inventory') return false;
   const failures = failuresOf(view, claim);
   if (failures.length > 0) return failures.every((failure) => mayCauseFailure(view, setting, failure));
@@ -97,7 +101,7 @@ function failuresUnderDrift(view: RunView, setting: DifferingSetting, driftClaim
   return failures.filter((failure) => !isDifference(failure) && mayCauseFailure(view, setting, failure));
 }
 
-/** Returns the nodes that the claim suspects, and those on which its tests failed. */
+/** Returns the nodes that the claim suspects, and those on which its tests failed without going through the balancer. */
 function nodesInvolvedIn(view: RunView, claim: Claim): readonly string[] {
   const failuresOnNodes = failuresOf(view, claim).filter(isDirect);
   return [...suspectsOf(claim, 'node'), ...failuresOnNodes.map(({ cell }) => cell.node ?? '')];
@@ -114,7 +118,7 @@ interface Sides {
 
 /** Returns undefined unless the value of the setting decides the outcome: requests fail with some values, and pass with the others. */
 function splitNodesByOutcome(view: RunView, setting: DifferingSetting, failures: readonly JudgedCase[]): Sides | undefined {
-  // A failure counts only if the same test passed on another node.
+  // A failure counts only if it was sent directly to a node, and the same test passed on another node.
   const comparedCases = failures.filter(isDirect).flatMap((failure) => {
     const passes = sameCaseOnEachNode(view, failure).filter(isPassedCase);
     return passes.length > 0 ? [failure, ...passes] : [];

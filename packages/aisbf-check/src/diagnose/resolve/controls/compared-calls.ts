@@ -1,4 +1,4 @@
-import { partition, uniqBy } from 'es-toolkit';
+import { isEqual, partition, uniqBy } from 'es-toolkit';
 import type { Exchange } from '../../../contracts/exchange.js';
 import { dataNumber, failedWith } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
@@ -16,7 +16,7 @@ interface Calls {
   readonly passed: readonly Exchange[];
 }
 
-/** The calls to one provider, divided for a comparison. A call that proves nothing is in none of the four lists. */
+/** The calls to one provider, divided for a comparison. A call that proves nothing, such as a cache hit, is in none of the lists. */
 export interface ComparedCalls {
   /** The calls that involve a suspect, such as those through a suspected node. */
   readonly atSuspects: Calls;
@@ -26,20 +26,11 @@ export interface ComparedCalls {
 
 type ChatFilter = (chat: Exchange) => boolean;
 
-/** What decides whether a call counts as failed or as passed. */
-interface Criteria {
-  /** A route may reach several providers. This is true only if no other provider can have written the response. */
-  readonly isFromProvider: ChatFilter;
-  /** True if the call was too slow or too expensive. */
-  readonly exceedsLimits: ChatFilter;
-  readonly uncachedCompletions: ReadonlySet<Exchange>;
-}
-
 /**
  * Collects the calls that show whether a provider fails only at some suspects, such as one node, or elsewhere too.
  * @param failures the failed test cases for which the suspects are blamed
- * @example `aisbf-3` is suspected. `beta` returns an error to a chat through that node, and completes 2 chats through `aisbf-1`.
- * Then `atSuspects.failed` has 1 call, and `elsewhere.passed` has 2.
+ * @example `aisbf-3` is suspected. `beta` returns an error to a chat through that node, and completes 2 different prompts
+ * through `aisbf-1`. Then `atSuspects.failed` has 1 call, and `elsewhere.passed` has 2.
  */
 export function compareCalls(
   view: RunView,
@@ -47,6 +38,7 @@ export function compareCalls(
   failures: readonly JudgedCase[],
   involvesSuspects: ChatFilter,
 ): ComparedCalls {
+  // A node that completes no chat at all says nothing about the provider, so its calls are left out unless they are the suspected ones.
   const isOnBrokenNode: ChatFilter = (chat) => brokenNodes(view).has(nodeOfChat(chat) ?? '');
   const calls = chatsOf(view)
     .filter((chat) => reachableProvidersOf(chat).includes(provider))
@@ -55,58 +47,45 @@ export function compareCalls(
   // If the balancer does not say which node served a call, that node may have been a suspect, so the call is no control.
   const controls = otherCalls.filter((chat) => nodeOfChat(chat) !== undefined);
 
-  const criteria: Criteria = {
-    isFromProvider: (chat) => possibleRespondersOf(view, chat).join() === provider,
-    // If the suspects got errors, only errors and time-outs count. The provider may be slow or expensive too, but that is a separate fault.
-    exceedsLimits: suspectCalls.some(isProviderError) ? hasTimedOut : limitFilterFor(failures),
-    uncachedCompletions: firstCompletionOfEachPrompt(calls),
-  };
-  const failedAtSuspects = failuresAmong(suspectCalls, criteria);
+  // A route may reach several providers. This is true only if no other provider can have written the response.
+  const isFromProvider: ChatFilter = (chat) => isEqual(possibleRespondersOf(view, chat), [provider]);
+  // If the suspects got errors, a slow or expensive call is a separate fault, so the only limit is the time-out.
+  const exceedsLimits = suspectCalls.some(isProviderError) ? hasTimedOut : limitFilterFor(failures);
+  const hasFailed: ChatFilter = (chat) => isFromProvider(chat) && (isProviderError(chat) || exceedsLimits(chat));
+  // The response to a repeated prompt may have come from a node's cache, so only the first completion of each prompt can pass.
+  const firstCompletions = new Set(uniqBy(calls.filter(isCompleted), ({ request }) => JSON.stringify(request.body)));
+  const passesAmong = (chats: readonly Exchange[]): readonly Exchange[] =>
+    chats.filter((chat) => firstCompletions.has(chat)).filter((chat) => isFromProvider(chat) && !exceedsLimits(chat));
+
+  const failedAtSuspects = suspectCalls.filter(hasFailed);
+  const errorsAtSuspects = new Set(failedAtSuspects.filter(isProviderError).map(errorKeyOf));
+  const failedElsewhere = controls.filter((control) =>
+    isProviderError(control) ? isSimilarError(control, errorsAtSuspects, isFromProvider) : hasFailed(control),
+  );
 
   // AISBF retries a failed call unless it is streamed. If only streams failed, a plain chat that passed may have hidden the same error.
   const didOnlyStreamsFail = failedAtSuspects.length > 0 && failedAtSuspects.every(isStreamWithError);
   const comparableControls = didOnlyStreamsFail ? controls.filter(isStream) : controls;
   return {
-    atSuspects: { failed: failedAtSuspects, passed: passesAmong(suspectCalls, criteria) },
-    elsewhere: { failed: similarFailuresAmong(controls, failedAtSuspects, criteria), passed: passesAmong(comparableControls, criteria) },
+    atSuspects: { failed: failedAtSuspects, passed: passesAmong(suspectCalls) },
+    elsewhere: { failed: failedElsewhere, passed: passesAmong(comparableControls) },
   };
 }
 
-function failuresAmong(calls: readonly Exchange[], { isFromProvider, exceedsLimits }: Criteria): readonly Exchange[] {
-  return calls.filter(isFromProvider).filter((call) => isProviderError(call) || exceedsLimits(call));
-}
-
-function passesAmong(calls: readonly Exchange[], { isFromProvider, exceedsLimits, uncachedCompletions }: Criteria): readonly Exchange[] {
-  const completed = calls.filter((call) => uncachedCompletions.has(call));
-  return completed.filter((call) => isFromProvider(call) && !exceedsLimits(call));
-}
-
-/** Returns the controls that failed in the same way as the calls at the suspects, and so show that the suspects are not the cause. */
-function similarFailuresAmong(
-  controls: readonly Exchange[],
-  failedAtSuspects: readonly Exchange[],
-  criteria: Criteria,
-): readonly Exchange[] {
-  const errorsAtSuspects = new Set(failedAtSuspects.filter(isProviderError).map(errorKeyOf));
-  return controls.filter((control) => {
-    if (!isProviderError(control)) return criteria.isFromProvider(control) && criteria.exceedsLimits(control);
-    // The control got an error, which is a similar failure only if the suspects got errors too.
-    if (errorsAtSuspects.size === 0) return false;
-    if (errorsAtSuspects.has(errorKeyOf(control))) return true;
-    // A different error also shows that the provider is unreliable, unless the request itself provoked it.
-    return criteria.isFromProvider(control) && !isErrorAboutRequest(control);
-  });
-}
-
-/** The response to a repeated prompt may have come from a node's cache, and then says nothing about the provider. */
-function firstCompletionOfEachPrompt(calls: readonly Exchange[]): ReadonlySet<Exchange> {
-  const completed = calls.filter(isCompleted);
-  return new Set(uniqBy(completed, ({ request }) => JSON.stringify(request.body)));
+/** True if the error that a control got shows that the provider has the same trouble without the suspects. */
+function isSimilarError(control: Exchange, errorsAtSuspects: ReadonlySet<string>, isFromProvider: ChatFilter): boolean {
+  // The calls at the suspects only exceeded limits, and an error is another kind of failure.
+  if (errorsAtSuspects.size === 0) return false;
+  // The very same error counts even if the route has several providers that could have written it.
+  if (errorsAtSuspects.has(errorKeyOf(control))) return true;
+  // A different error also shows that the provider is unreliable, unless the request itself provoked it.
+  return isFromProvider(control) && !isErrorAboutRequest(control);
 }
 
 /**
- * Returns a filter for the chats that failed as these test cases did. Most chats belong to no test case and have no limits of their own.
- * @example A test case failed because its chat took more than 5000 ms. The filter then accepts every chat that took longer, or timed out.
+ * Returns a filter that applies the limits of these failed test cases to any chat. Most chats have no limits of their own.
+ * @example A test case failed because its chat exceeded a limit of 5000 ms.
+ * The filter then accepts every chat that took longer, or timed out.
  */
 function limitFilterFor(failures: readonly JudgedCase[]): ChatFilter {
   // Without a failed test case there are no limits, and a time-out is the only way to exceed one.
@@ -114,7 +93,7 @@ function limitFilterFor(failures: readonly JudgedCase[]): ChatFilter {
   const maxMs = lowestLimit(failures, 'too-slow');
   const maxTokens = lowestLimit(failures, 'too-expensive');
   const doTimeoutsCount = failures.some((failure) => failedWith(failure, 'too-slow', 'no-answer'));
-  // The first key in a result's evidence is that of the request on which the test case failed.
+  // The chats on which the test cases failed always count. A result (`verdict`) cites that chat first in its evidence.
   const failedRequestKeys = new Set(failures.map(({ verdict }) => verdict.evidence[0]));
   return (chat) => {
     if (failedRequestKeys.has(chat.request.key)) return true;
@@ -129,7 +108,7 @@ function lowestLimit(failures: readonly JudgedCase[], code: 'too-slow' | 'too-ex
   return Math.min(...overLimit.map((failure) => dataNumber(failure, 'max') || Infinity));
 }
 
-const hasTimedOut: ChatFilter = ({ lost }) => isTimeout(lost ?? '');
+const hasTimedOut: ChatFilter = ({ lost: connectionError }) => isTimeout(connectionError ?? '');
 
 const isStream: ChatFilter = ({ request }) => request.chat?.stream === true;
 

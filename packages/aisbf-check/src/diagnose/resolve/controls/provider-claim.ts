@@ -15,7 +15,8 @@ import type { ComparedCalls } from './compared-calls.js';
 
 /**
  * Builds the claim (proposed finding) that a provider fails some calls. It replaces claims that blamed a node, a token or the balancer
- * for those calls without enough evidence. If no call failed elsewhere, their suspects remain as an alternative (a rival).
+ * for those calls without enough evidence. If no call failed elsewhere, their suspects are not ruled out, and the finding is uncertain.
+ * @param calls the calls to the provider that involved the former suspects (`atSuspects`), and the others (`elsewhere`)
  * @example 1 call to `beta` failed through `aisbf-3`, and 21 passed through all 3 nodes. The claim blames `beta`, and its evidence says
  * "there were too few calls to tell whether it fails only on aisbf-3".
  */
@@ -33,6 +34,8 @@ export function claimAgainstProvider(
   const facts = [`${plural(failedCalls.length, 'call')} to ${provider} failed through ${nodeNamesOf(failedCalls)}, and ${passes}`];
   const areSuspectsRuledOut = calls.elsewhere.failed.length > 0;
   if (!areSuspectsRuledOut) facts.push(`there were too few calls to tell whether it fails only ${suspectsLocationPhrase(formerSuspects)}`);
+  // The alternative explanation (a rival) is that the provider fails only in combination with the former suspects.
+  const rival = [...formerSuspects, providerSuspect(provider)];
   const claim = makeClaim('controls', {
     finding: showsMixedResults(calls)
       ? intermittentFinding(failures, failedCalls.length, wentIntoCooldown(view, provider))
@@ -41,9 +44,11 @@ export function claimAgainstProvider(
     facts,
     next: failedCalls[0] && uncachedChatCommand(view, failedCalls[0].request),
     explains: [],
+    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
-    ...(!areSuspectsRuledOut && { attribution: 'ambiguous', rivals: [[...formerSuspects, providerSuspect(provider)]] }),
+    ...(!areSuspectsRuledOut && { attribution: 'ambiguous', rivals: [rival] }),
   });
+  // The claim takes its test cases and its severity from the former claims.
   return { ...claim, explains: [...explainedBy(formerClaims)], finding: { ...claim.finding, severity: highestSeverity(formerClaims) } };
 }
 
@@ -52,7 +57,7 @@ const nodeNamesOf = (chats: readonly Exchange[]): string =>
     .toSorted()
     .join(', ');
 
-/** True if calls both failed and passed on one side of the comparison. Only that shows that the provider is intermittent. */
+/** True if calls both failed and passed at the suspects, or did both elsewhere. Only that shows that the provider is intermittent. */
 function showsMixedResults({ atSuspects, elsewhere }: ComparedCalls): boolean {
   // The suspects always have a failed call, or they would not have been suspected.
   if (atSuspects.passed.length > 0) return true;
@@ -71,7 +76,7 @@ function intermittentFinding(failures: readonly JudgedCase[], failedCallCount: n
   return { id, variant: hasFailedOnce ? 'once' : undefined };
 }
 
-/** Its title reads "Calls to provider beta failed; nodes could not be compared". */
+/** Its title reads "Calls to provider beta failed; nodes could not be compared", or "tokens" if a token (`identity`) was suspected. */
 function notComparedFinding(suspects: readonly Suspect[]): NamedFinding {
   const compared = suspects.some(({ factor }) => factor === 'identity') ? 'tokens' : 'nodes';
   return { id: 'provider-intermittent', variant: 'not-compared', values: { compared, where: suspectsLocationPhrase(suspects) } };

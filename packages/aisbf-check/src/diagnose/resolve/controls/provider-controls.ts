@@ -18,15 +18,16 @@ import { isBeyondChance } from './significance.js';
 
 /**
  * Tests each claim (proposed finding) that a provider fails only on one path: through some nodes, with some tokens, or through the balancer.
- * A provider that fails at random can look like that. The claim stays only if calls on other paths (the controls) passed, none of them
- * failed, and the counts rule out chance. Otherwise the provider itself is blamed.
- * @example 2 calls to `beta` fail, through `aisbf-2` and `aisbf-3`, and 2 pass through `aisbf-1`. That may be chance, so `beta` is blamed,
- * and the two nodes are reported as an alternative.
+ * A provider that fails at random can look like that. The claim stays if no call on another path (a control) failed, and enough of those
+ * passed to rule out chance. Otherwise the provider itself is blamed.
+ * @example 2 calls to `beta` get a transient error, through `aisbf-2` and `aisbf-3`, and 2 pass through `aisbf-1`. That may be chance,
+ * so `beta` is blamed, and the two nodes are reported as an alternative.
  */
 export const requireControlsForProviders: PassFunction = (view, proposed) => {
-  // The record of several machines is compared by `claimsAcrossVantages` instead.
+  // This pass does not apply to a run that was made from several machines (vantage points).
   if (view.vantages !== undefined) return proposed;
   let claims = proposed;
+  // A claim without such a provider is in no group, and stays as it is.
   const pathClaimsByProvider = groupedBy(proposed, (claim) => providerFailingOnPath(view, claim));
   for (const [provider, pathClaims] of pathClaimsByProvider) claims = blamePathOrProvider(view, claims, provider, pathClaims);
   return claims;
@@ -70,6 +71,7 @@ function blamePathOrProvider(view: RunView, claims: readonly Claim[], provider: 
   const failures = pathClaims.flatMap((claim) => failuresOf(view, claim));
   const involvesSuspects = (chat: Exchange): boolean => pathClaims.some((claim) => isOnSuspectedPath(chat, claim));
   const calls = compareCalls(view, provider, failures, involvesSuspects);
+  // If no call to the provider failed on the path, there is nothing to compare.
   if (calls.atSuspects.failed.length === 0) return claims;
   if (failsOnlyOnPath(view, pathClaims, calls)) {
     return claims.map((claim) => (pathClaims.includes(claim) ? withStalledNodeAsRival(view, claim, calls) : claim));
@@ -87,6 +89,7 @@ function failsOnlyOnPath(view: RunView, pathClaims: readonly Claim[], { atSuspec
   const passesOnlyElsewhere = atSuspects.passed.length === 0 && elsewhere.passed.length > 0;
   if (passesOnlyElsewhere && commonPermanentCause(atSuspects.failed) !== undefined) return true;
   const failureRate = { failed: atSuspects.failed.length, of: atSuspects.failed.length + atSuspects.passed.length };
+  // The more ways there are to pick that many nodes, the likelier it is that some pick has all failures by chance.
   const suspectedNodes = unique(pathClaims.flatMap((claim) => suspectsOf(claim, 'node')));
   const waysToPickNodes = binomialCoefficient(probedNodesOf(view).length, suspectedNodes.length);
   return isBeyondChance(failureRate, elsewhere.passed.length, waysToPickNodes);
@@ -101,14 +104,14 @@ function findClaimAgainstProvider(claims: readonly Claim[], provider: string, { 
 
 /**
  * A node that stalls loses the chat that it is serving. If the only failed call got no response, and its node did not respond to `GET /`
- * meanwhile, that node is added as an alternative suspect (a rival).
+ * meanwhile, that node is added as an alternative suspect (a rival). After several failed calls, the claim stays as it is.
  */
 function withStalledNodeAsRival(view: RunView, claim: Claim, { atSuspects, elsewhere }: ComparedCalls): Claim {
   const [failedCall, ...moreFailedCalls] = [...atSuspects.failed, ...elsewhere.failed];
   if (failedCall === undefined || moreFailedCalls.length > 0) return claim;
   const node = nodeOfChat(failedCall);
-  const observation = view.seen.get(failedCall.request.key);
-  const wasLostInStall = observation?.outcome.kind === 'unanswered' && showsStandstill(observation);
+  const recordedCall = view.seen.get(failedCall.request.key);
+  const wasLostInStall = recordedCall?.outcome.kind === 'unanswered' && showsStandstill(recordedCall);
   if (node === undefined || !wasLostInStall) return claim;
   const fact = `only one call got no response, and ${node} did not respond to GET / meanwhile: the node itself may have stalled`;
   return withFacts(withRivals(claim, [...claim.finding.rivals, [nodeSuspect(node)]]), fact);

@@ -6,9 +6,9 @@ const BINOMIAL_SIGNIFICANCE_LEVEL = 0.05;
 const FISHER_SIGNIFICANCE_LEVEL = 0.15;
 
 /**
- * True if chance is unlikely to put all failures at the suspects, and none elsewhere. Two tests must agree. The binomial test rejects
- * small samples. It would accept a rare failure that happened to hit the suspects, which Fisher's exact test rejects.
- * @param atSuspects how many of the requests that involved the suspects failed
+ * True if chance is unlikely to put all failures at the suspects, and none elsewhere. Two statistical tests must agree.
+ * The binomial test guards against small samples. Fisher's exact test guards against a rare failure that happened to hit the suspects.
+ * @param atSuspects how many requests involved the suspects (`of`), and how many of those `failed`
  * @param passesElsewhere the number of comparable requests without the suspects, all of which passed
  * @param possibleSuspects in how many ways the suspects could have been picked, such as 3 for 1 of 3 nodes
  * @example
@@ -18,7 +18,7 @@ const FISHER_SIGNIFICANCE_LEVEL = 0.15;
  */
 export function isBeyondChance(atSuspects: Rate, passesElsewhere: number, possibleSuspects: number): boolean {
   const chanceOfPasses = 0.5 ** passesElsewhere;
-  // This is an upper bound for the chance of at least that many failures.
+  // This is an upper bound for the chance of at least that many failures: the ways to pick them, times the chance that those all fail.
   const chanceOfFailures = Math.min(1, binomialCoefficient(atSuspects.of, atSuspects.failed) * 0.5 ** atSuspects.failed);
   // Any other pick of suspects would have looked as special, so the chance is multiplied by their number (Bonferroni correction).
   const binomialPValue = possibleSuspects * chanceOfPasses * chanceOfFailures;

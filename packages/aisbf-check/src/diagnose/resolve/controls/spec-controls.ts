@@ -16,7 +16,7 @@ import { isBeyondChance } from './significance.js';
  * @example 1 spec gets a wrong answer on `aisbf-2`, and passes on the other 2 nodes: no node is blamed. If 3 specs do so, `aisbf-2` is.
  */
 export const requireControlsForSpecs: PassFunction = (view, claims) => {
-  // The record of several machines is compared by `claimsAcrossVantages` instead.
+  // This pass does not apply to a run that was made from several machines (vantage points).
   if (view.vantages !== undefined) return claims;
   return claims.flatMap((claim) => {
     const isUnproven = mayFailAtRandom(view, claim) && !doCountsConfirmNodes(view, claim);
@@ -24,13 +24,14 @@ export const requireControlsForSpecs: PassFunction = (view, claims) => {
   });
 };
 
-/** True if the claim blames nodes for failures of specs that the same request need not have again. */
+/** True if the claim blames nodes for failures of specs, and a repetition of the same request might pass. */
 function mayFailAtRandom(view: RunView, claim: Claim): boolean {
   const variants = claim.wording?.variants ?? [];
-  // The variant `may-vary` marks failures that depend on a model's output or on timing. The variant `node` marks other failures on some nodes.
+  // A claim that specs fail only on some nodes has one of two variants: `may-vary` if the failures depend on a model's output or on
+  // timing, and otherwise `node`.
   if (variants.includes('may-vary')) return true;
-  if (!isSpecClaim(claim) || !variants.includes('node')) return false;
-  return hasOnlyTransientProviderErrors(view, claim);
+  const blamesNodesForSpecs = isSpecClaim(claim) && variants.includes('node');
+  return blamesNodesForSpecs && hasOnlyTransientProviderErrors(view, claim);
 }
 
 /** True if every failure is an error of a provider, and they share no permanent cause such as a rejected key. */
@@ -43,8 +44,10 @@ function hasOnlyTransientProviderErrors(view: RunView, claim: Claim): boolean {
 function doCountsConfirmNodes(view: RunView, claim: Claim): boolean {
   const { inside: onSuspectedNodes, outside: onOtherNodes } = evidenceOf(view, claim);
   if (onOtherNodes.failed > 0) return false;
+  const passesOnOtherNodes = onOtherNodes.of;
+  // The more ways there are to pick that many nodes, the likelier it is that some pick has all failures by chance.
   const waysToPickNodes = binomialCoefficient(probedNodesOf(view).length, new Set(suspectsOf(claim, 'node')).size);
-  return isBeyondChance(onSuspectedNodes, onOtherNodes.of, waysToPickNodes);
+  return isBeyondChance(onSuspectedNodes, passesOnOtherNodes, waysToPickNodes);
 }
 
 /** Returns one claim for each failed spec. It blames no component, and keeps the former suspects as an alternative (a rival). */

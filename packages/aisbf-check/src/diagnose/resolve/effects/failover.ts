@@ -1,3 +1,4 @@
+import { isEqual } from 'es-toolkit';
 import type { Member } from '../../../contracts/contract.js';
 import type { Exchange } from '../../../contracts/exchange.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
@@ -9,8 +10,10 @@ import { failedAssertionOf } from '../../specs/wrong-replies.js';
 
 /** True if the provider had returned an error to another chat before this chat was sent. */
 export function hasFailedBefore(view: RunView, provider: string, chat: Exchange): boolean {
-  const isErrorOfProvider = (other: Exchange): boolean => isProviderError(other) && possibleRespondersOf(view, other).join() === provider;
-  return chatsOf(view).some((other) => other.toMs <= chat.fromMs && isErrorOfProvider(other));
+  // An error counts only if no other provider can have written it.
+  const isErrorOfProvider = (other: Exchange): boolean => isProviderError(other) && isEqual(possibleRespondersOf(view, other), [provider]);
+  const endedBeforeChat = (other: Exchange): boolean => other.toMs <= chat.fromMs;
+  return chatsOf(view).some((other) => endedBeforeChat(other) && isErrorOfProvider(other));
 }
 
 /**
@@ -21,19 +24,20 @@ export function hasFailedBefore(view: RunView, provider: string, chat: Exchange)
  * a chat, and its answer fails the test. The result is true for `beta`.
  */
 export function wasServedByFallback(view: RunView, failure: JudgedCase, chat: Exchange, provider: string): boolean {
-  const isResponseOfProvider = isCompleted(chat) || isProviderError(chat);
-  if (!isResponseOfProvider) return false;
+  const didAnyProviderRespond = isCompleted(chat) || isProviderError(chat);
+  if (!didAnyProviderRespond) return false;
   const isPreferredFailing = neverCompletes(view, provider) || hasFailedBefore(view, provider, chat);
   if (!isPreferredFailing) return false;
 
-  // A spec (a user's YAML test) may state which provider must serve the chat. That preference needs no weights.
+  // A spec (a user's YAML test) may demand that a certain provider serves the chat. If that demand failed, it says which is preferred.
   const assertion = failedAssertionOf(view, failure);
   if (assertion?.kind === 'servedBy' || assertion?.kind === 'answeredBy') return assertion.providers.includes(provider);
 
   const respondingProviders = possibleRespondersOf(view, chat);
   return rotationsOfChat(view, chat).some((members) => {
     const fallbackWeight = highestWeight(members, respondingProviders);
-    return Number.isFinite(fallbackWeight) && highestWeight(members, [provider]) > fallbackWeight;
+    const isFallbackMember = Number.isFinite(fallbackWeight);
+    return isFallbackMember && highestWeight(members, [provider]) > fallbackWeight;
   });
 }
 

@@ -14,21 +14,23 @@ import { isAboutRefusedProvider } from './own-cooldowns.js';
  * @example `staging` shares our prefix, and our nodes refuse `beta`, although no call of this run failed there. The claim (proposed
  * finding) about `beta` becomes part of the claim against `staging`.
  */
-export const groupRefusalsUnderNeighbour = passOverEachClaim((view, claims, effect) => {
-  if (!isAboutRefusedProvider(effect)) return claims;
-  const providers = suspectsOf(effect, 'provider');
-  const cause = claims.find((claim) => showsNeighbourInOurPrefix(view, claim));
-  if (cause === undefined || hasOwnReasonToRefuse(view, providers)) return claims;
+export const groupRefusalsUnderNeighbour = passOverEachClaim((view, claims, claim) => {
+  if (!isAboutRefusedProvider(claim)) return claims;
+  const providers = suspectsOf(claim, 'provider');
+  const neighbourClaim = claims.find((other) => showsNeighbourInOurPrefix(view, other));
+  if (neighbourClaim === undefined || hasOwnReasonToRefuse(view, providers)) return claims;
   const fact = `our nodes refuse to call ${joinAllNames(providers)}, although none of the calls in this run failed there`;
-  return groupUnderCause(claims, cause, [effect], fact);
+  return groupUnderCause(claims, neighbourClaim, [claim], fact);
 });
 
+/** True if the run found a neighbour's provider state (`state-in-ours`) or cached responses (`writes-into-ours`) under our prefix. */
 const showsNeighbourInOurPrefix = (view: RunView, claim: Claim): boolean =>
   failuresOf(view, claim).some(failsWith('state-in-ours', 'writes-into-ours'));
 
 /** True if a call of this run failed at one of the providers, or a row in our own MySQL disables one. */
 function hasOwnReasonToRefuse(view: RunView, providers: readonly string[]): boolean {
-  return providerStatuses(providerControlsOf(view))
+  const directCalls = providerControlsOf(view);
+  return providerStatuses(directCalls)
     .filter(({ provider }) => providers.includes(provider))
     .some(({ provider, failing }) => failing.length > 0 || disabledInMysql(view).includes(provider));
 }

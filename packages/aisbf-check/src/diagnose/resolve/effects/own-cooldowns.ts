@@ -13,13 +13,14 @@ import { wasServedByFallback } from './failover.js';
  * @example Every chat fails on `aisbf-3`, and the run's own chats there start a cooldown of `beta`. Then `aisbf-2` refuses the routes that
  * need `beta`. The claim (proposed finding) against `aisbf-2` becomes part of the claim against `aisbf-3`.
  */
-export const groupCooldownUnderItsCause = passOverEachClaim((view, claims, effect) => {
-  const cooldowns = cooldownsThatExplain(view, effect);
-  const startedOneOfThem = (claim: Claim): boolean => cooldowns.some((cooldown) => explainsStartOf(claim, cooldown));
-  const cause = claims.find(startedOneOfThem);
-  // A claim that explains the start of the cooldown is a cause itself.
-  if (cause === undefined || startedOneOfThem(effect)) return claims;
-  return groupUnderCause(claims, cause, [effect], 'later chats ran into the cooldown that this failure started');
+export const groupCooldownUnderItsCause = passOverEachClaim((view, claims, claim) => {
+  const cooldowns = cooldownsThatExplain(view, claim);
+  const isCause = (candidate: Claim): boolean => cooldowns.some((cooldown) => explainsStartOf(candidate, cooldown));
+  // A claim that explains the start of the cooldown is no effect of it.
+  if (isCause(claim)) return claims;
+  const cause = claims.find(isCause);
+  if (cause === undefined) return claims;
+  return groupUnderCause(claims, cause, [claim], 'later chats ran into the cooldown that this failure started');
 });
 
 /** True if the claim says that some or all nodes refuse to call a provider. */
@@ -30,6 +31,7 @@ export const isAboutRefusedProvider = ({ finding }: Claim): boolean =>
 function cooldownsThatExplain(view: RunView, claim: Claim): readonly OwnCooldown[] {
   const cooldowns = ownCooldownsOf(view);
   if (cooldowns.length === 0) return [];
+  // A claim that nodes refuse a provider names that provider, so its failures need not be examined one by one.
   if (isAboutRefusedProvider(claim)) return cooldowns.filter(({ provider }) => suspectsOf(claim, 'provider').includes(provider));
   const failures = casesWithIds(view, claim.explains).filter(isFailedCase);
   const cooldownsByFailure = failures.map((failure) => cooldowns.filter((cooldown) => failedBecauseOf(view, failure, cooldown)));
@@ -37,18 +39,20 @@ function cooldownsThatExplain(view: RunView, claim: Claim): readonly OwnCooldown
 }
 
 /** True if the test's chat ended after the cooldown began, and was refused or served by a fallback provider. */
-function failedBecauseOf(view: RunView, failure: JudgedCase, { provider, fromMs }: OwnCooldown): boolean {
+function failedBecauseOf(view: RunView, failure: JudgedCase, { provider, fromMs: cooldownStartMs }: OwnCooldown): boolean {
   const chat = decisiveChat(view, failure);
-  if (chat === undefined || chat.toMs <= fromMs) return false;
+  if (chat === undefined || chat.toMs <= cooldownStartMs) return false;
   return isCooldownRefusalOf(provider, chat) || wasServedByFallback(view, failure, chat, provider);
 }
 
 /** True if the claim blames the node or the provider of the chat that started the cooldown, or the link between the two. */
 function explainsStartOf(claim: Claim, { node = '', provider }: OwnCooldown): boolean {
+  // A refusal or a failed spec (a user's YAML test) is a symptom, even if it names that node or provider.
   if (isAboutRefusedProvider(claim) || isSpecClaim(claim)) return false;
   const suspectedNodes = suspectsOf(claim, 'node');
   const suspectedProviders = suspectsOf(claim, 'provider');
   if (suspectedNodes.length === 0 && suspectedProviders.length === 0) return false;
+  // A claim that names no node fits any node, and likewise for providers.
   const fitsNode = suspectedNodes.length === 0 || suspectedNodes.includes(node);
   const fitsProvider = suspectedProviders.length === 0 || suspectedProviders.includes(provider);
   return fitsNode && fitsProvider;

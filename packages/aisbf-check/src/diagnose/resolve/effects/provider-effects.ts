@@ -45,10 +45,11 @@ export const groupSymptomsUnderProvider = passOverEachClaim((view, claims, effec
   return groupUnderCause(claims, cause, [effect], ...describeEffects(view, cause, effect, failures));
 });
 
-/** True if the claim only says what fails: a spec, an expectation of a route, or a statistical correlation that names no provider. */
+/** True if the claim says what fails but not why: a spec, a user's expectation of a route, or a correlation that names no provider. */
 function isSymptom(claim: Claim): boolean {
   if (isSpecClaim(claim) || claim.finding.id === 'route-expectation-fails') return true;
-  return isAttributed(claim) && !hasSuspect(claim, 'provider');
+  const isCorrelation = isAttributed(claim);
+  return isCorrelation && !hasSuspect(claim, 'provider');
 }
 
 /** Returns how the providers that `cause` suspects led to one failure of `effect`, or undefined if they did not. */
@@ -57,10 +58,11 @@ function mechanismOf(view: RunView, cause: Claim, effect: Claim, failure: Judged
   if (chat === undefined || !mayBeOnSuspectedNode(cause, chat)) return undefined;
   const providers = suspectsOf(cause, 'provider').filter((provider) => reachableProvidersOf(chat).includes(provider));
   if (wasRefusedForCooldown(view, chat, providers)) return 'cooldown';
-  // An error that only a spec gets explains no other failure, apart from the cooldown that it began.
+  // Here the provider fails only the requests of a spec. It works for other chats, so only the cooldown above can affect them.
   if (isSpecClaim(cause)) return undefined;
   if (providers.some((provider) => wasServedByFallback(view, failure, chat, provider))) return 'fallback';
 
+  // The last two mechanisms need proof from other chats that the provider fails.
   const providerErrors = otherFailedCalls(view, providers, effect).filter((call) => mayBeOnSuspectedNode(cause, call));
   if (providerErrors.length === 0) return undefined;
   const hasSameError = (call: Exchange): boolean => errorKeyOf(call) === errorKeyOf(chat);
@@ -85,8 +87,9 @@ function wasRefusedForCooldown(view: RunView, chat: Exchange, providers: readonl
   return skippedProviders.every((skipped) => providers.includes(skipped) && hasFailedBefore(view, skipped, chat));
 }
 
-/** Returns the failed calls to these providers. The chats of `effect` are left out, so that they are not compared with themselves. */
+/** Returns the failed chats addressed to these providers. Those of `effect` are left out, so that they are not compared with themselves. */
 function otherFailedCalls(view: RunView, providers: readonly string[], effect: Claim): readonly Exchange[] {
+  // A result (`verdict`) cites the chat that decided it first in its evidence.
   const effectKeys = new Set(casesWithIds(view, effect.explains).map(({ verdict }) => verdict.evidence[0]));
   return chatsOf(view)
     .filter(({ request }) => providers.includes(request.factors.provider ?? '') && !effectKeys.has(request.key))
@@ -94,21 +97,22 @@ function otherFailedCalls(view: RunView, providers: readonly string[], effect: C
 }
 
 /**
- * AISBF does not pass on every error of a provider. An error within a stream leaves the stream empty, and an error of the model that
- * selects the route becomes a server error without a message.
+ * AISBF does not pass on every error of a provider. An error within a stream leaves the stream empty. And a route may ask a model where
+ * to send the chat, which a direct chat never does. An error of that model becomes a server error without a message.
  */
 function mayHideProviderError(chat: Exchange): boolean {
   if (isEmptyStream(chat)) return true;
   return isBareServerError(chat) && chat.request.chat?.kind !== 'direct';
 }
 
-/** Returns the lines of evidence about the absorbed failures. Those with the provider's own error need none. */
+/** Returns the lines of evidence about the absorbed failures. A `same-error` gets no line, since the claim is about that error. */
 function describeEffects(view: RunView, cause: Claim, effect: Claim, failures: readonly JudgedCase[]): readonly string[] {
   const providers = joinAllNames(suspectsOf(cause, 'provider'));
   const failuresBy = (mechanism: Mechanism) => failures.filter((failure) => mechanismOf(view, cause, effect, failure) === mechanism);
   const facts = failuresBy('fallback').flatMap((failure) => {
     const chat = decisiveChat(view, failure);
     if (chat === undefined) return [];
+    // A test case without a route belongs to a spec, whose name is in `part`.
     const subject = failure.cell.route ?? `spec "${failure.cell.part}"`;
     return `${subject} fails on the response from ${possibleRespondersOf(view, chat).join(' or ')}, which took over from ${providers}`;
   });

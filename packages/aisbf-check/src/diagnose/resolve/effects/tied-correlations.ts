@@ -1,5 +1,6 @@
-import { isEqual, isSubsetWith } from 'es-toolkit';
+import { isEqual } from 'es-toolkit';
 import type { RunView } from '../../../judge/run-view.js';
+import type { Suspect } from '../../../model/finding.js';
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
 import type { Claim } from '../../rule.js';
 import { mayChangeResponses } from '../../specs/explained-tests.js';
@@ -11,18 +12,23 @@ import { failuresOf, groupUnderCause, passOverEachClaim } from '../claim-helpers
  * @example Some failures correlate equally well with `aisbf-2` and with `beta`, and a rule reports an error on `aisbf-2`.
  * Only that error is reported, and it explains those failures too.
  */
-export const groupTiesUnderKnownFault = passOverEachClaim((view, claims, tie) => {
-  // An attributed claim comes from statistics. Its rivals are the sets of suspects that fit as well as its first choice (`culprits`).
-  const { culprits, rivals } = tie.finding;
-  if (!isAttributed(tie) || rivals.length === 0) return claims;
-  const tiedSuspects = [culprits, ...rivals];
-  const blamesTiedSuspects = ({ finding }: Claim): boolean =>
-    tiedSuspects.some((suspects) => isSubsetWith(finding.culprits, suspects, isEqual));
-  const cause = claims.find((claim) => isKnownFault(view, claim) && blamesTiedSuspects(claim));
-  return cause === undefined ? claims : groupUnderCause(claims, cause, [tie]);
+export const groupTiesUnderKnownFault = passOverEachClaim((view, claims, claim) => {
+  // A claim (proposed finding) is "attributed" if it comes from statistics. Its `rivals` are the sets of suspects that fit as well as its
+  // first choice, the `culprits`.
+  const { culprits, rivals } = claim.finding;
+  const isTie = isAttributed(claim) && rivals.length > 0;
+  if (!isTie) return claims;
+  const blamesOneTiedSet = (other: Claim): boolean => [culprits, ...rivals].some((suspects) => blamesAll(other, suspects));
+  const cause = claims.find((other) => isKnownFault(view, other) && blamesOneTiedSet(other));
+  return cause === undefined ? claims : groupUnderCause(claims, cause, [claim]);
 });
 
-/** True if a rule made the claim, it is more than a warning, and it can make requests fail, which a wrong clock cannot. */
+function blamesAll({ finding }: Claim, suspects: readonly Suspect[]): boolean {
+  const isBlamed = (suspect: Suspect): boolean => finding.culprits.some((blamed) => isEqual(blamed, suspect));
+  return suspects.every(isBlamed);
+}
+
+/** True if a rule made the claim, it is more than a warning, and its fault can change a response, unlike a wrong clock or certificate. */
 function isKnownFault(view: RunView, claim: Claim): boolean {
   if (isAttributed(claim) || claim.finding.severity === 'warning') return false;
   return mayChangeResponses(failuresOf(view, claim));

@@ -26,24 +26,26 @@ export const attachUnsentSpecs: PassFunction = (view, claims) => {
   });
 };
 
+/** A warning is too mild for that. Every chat waits for a provider and for Redis. Any other suspect needs a test that timed out. */
 function mayHangChats(view: RunView, claim: Claim): boolean {
   if (claim.finding.severity === 'warning') return false;
   if (claim.finding.id === 'every-chat-fails') return true;
-  const blamesWhatChatsWaitFor = hasSuspect(claim, 'provider') || suspectsOf(claim, 'store').includes('redis');
-  return blamesWhatChatsWaitFor || casesWithIds(view, claim.explains).some(timedOut);
+  const blamesProviderOrRedis = hasSuspect(claim, 'provider') || suspectsOf(claim, 'store').includes('redis');
+  return blamesProviderOrRedis || casesWithIds(view, claim.explains).some(timedOut);
 }
 
 function withUnsentTests(view: RunView, claim: Claim, tests: readonly JudgedCase[]): Claim {
   const explains = unique([...claim.explains, ...tests.map(({ id }) => id)]);
-  // The unsent tests are effects, so the evidence of the claim (`restsOn`) stays as it was.
+  // `restsOn` lists the test cases that show the cause itself. The unsent tests are only effects, so they are not added there.
   const extended = { ...claim, explains, restsOn: evidenceIdsOf(claim) };
   return withFacts(extended, `chats hang, so ${plural(tests.length, 'test')} could not be sent`, ...redisHint(view, claim));
 }
 
 /** Without Redis, an AISBF node takes over 10 s for every chat. If the run looks like that and could not test Redis, the evidence says so. */
 function redisHint(view: RunView, claim: Claim): readonly string[] {
-  const isRedisInClusterFile = view.ctx.cluster.redis !== undefined;
-  if (isRedisInClusterFile || hasSuspect(claim, 'store')) return [];
+  const couldTestRedis = view.ctx.cluster.redis !== undefined;
+  const blamesMysqlOrRedis = hasSuspect(claim, 'store');
+  if (couldTestRedis || blamesMysqlOrRedis) return [];
   const completedChats = chatsOf(view).filter(isCompleted);
   const shortestMs = Math.min(...completedChats.map(({ tookMs }) => tookMs));
   if (completedChats.length === 0 || shortestMs < STALLED_CHAT_MS) return [];

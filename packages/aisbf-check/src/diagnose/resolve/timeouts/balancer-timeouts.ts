@@ -1,4 +1,4 @@
-import { intersection, isSubset } from 'es-toolkit';
+import { intersection } from 'es-toolkit';
 import type { Exchange } from '../../../contracts/exchange.js';
 import { casesWithIds, plural, probedNodesOf, unique } from '../../../judge/result-queries.js';
 import type { RunView } from '../../../judge/run-view.js';
@@ -13,7 +13,7 @@ import type { Claim } from '../../rule.js';
 import { failuresOf, groupUnderCause, type PassFunction, suspectsOf, suspectsOnly } from '../claim-helpers.js';
 import { timedOutRequests } from './timed-out-requests.js';
 
-/** A healthy node may be unresponsive for as long as this many chats take, because it serves them one after the other. */
+/** A healthy node serves chats one after the other, so a request may wait for as long as this many chats take. */
 const MAX_CHATS_IN_QUEUE = 2;
 
 /**
@@ -26,23 +26,26 @@ export const blameSilentNodesBehindBalancer: PassFunction = (view, claims) => {
   const balancerClaims = claims.filter((claim) => pointsAtBalancer(view, claim));
   if (balancerClaims.length === 0) return claims;
   const timeouts = timedOutRequests(view).filter(isThroughBalancer);
+  // The balancer stays the suspect if nothing gets through it, or if it gives up too soon.
   const didAllTimeOut = timeouts.length === sentExchanges(view).filter(isThroughBalancer).length;
   if (didAllTimeOut || isBalancerTimeoutTooShort(view, timeouts)) return claims;
 
   const silentNodes = nodesSilentDuring(view, timeouts);
-  const doNodesDiffer = silentNodes.length > 0 && silentNodes.length !== probedNodesOf(view).length;
+  // If no node or every node was silent, no node stands out.
+  if (silentNodes.length === 0 || silentNodes.length === probedNodesOf(view).length) return claims;
   const effects = claimsAboutRequests(view, balancerClaims, timeouts);
-  if (!doNodesDiffer || effects.length === 0) return claims;
+  if (effects.length === 0) return claims;
 
-  const blamesSilentNodes = (claim: Claim): boolean => suspectsOnly(claim, 'node') && isSubset(silentNodes, suspectsOf(claim, 'node'));
-  const cause = claims.find(blamesSilentNodes) ?? claimThatNodesHang(view, silentNodes, effects, timeouts);
+  const isSilent = (node: string): boolean => silentNodes.includes(node);
+  const blamesOnlySilentNodes = (claim: Claim): boolean => suspectsOnly(claim, 'node') && suspectsOf(claim, 'node').every(isSilent);
+  const cause = claims.find(blamesOnlySilentNodes) ?? claimThatNodesHang(view, silentNodes, effects, timeouts);
   const fact = `${plural(timeouts.length, 'request')} through the balancer timed out; meanwhile ${joinAllNames(silentNodes)} did not respond to GET /, and the other nodes did`;
   return groupUnderCause(claims, cause, effects, fact);
 };
 
 const isThroughBalancer = ({ request }: Exchange): boolean => request.to.kind === 'balancer';
 
-/** True if the claim blames the balancer, or is about a spec whose only failures are time-outs through the balancer. */
+/** True if the claim blames the balancer (the `entry`), or a spec (a user's YAML test) that fails only by timing out through it. */
 function pointsAtBalancer(view: RunView, claim: Claim): boolean {
   if (suspectsOf(claim, 'entry').includes('balancer')) return true;
   if (!suspectsOnly(claim, 'spec')) return false;
@@ -56,6 +59,7 @@ function pointsAtBalancer(view: RunView, claim: Claim): boolean {
 function isBalancerTimeoutTooShort(view: RunView, timeouts: readonly Exchange[]): boolean {
   const completedChats = chatsOf(view).filter((chat) => isCompleted(chat) && nodeOfChat(chat) !== undefined);
   const longestChatMs = Math.max(0, ...completedChats.map(({ tookMs }) => tookMs));
+  // A time-out has an `http` response only if the balancer ended it. Otherwise this tool gave up waiting.
   return timeouts.every(({ http, tookMs }) => http !== undefined && tookMs <= MAX_CHATS_IN_QUEUE * longestChatMs);
 }
 
@@ -66,7 +70,7 @@ function nodesSilentDuring(view: RunView, requests: readonly Exchange[]): readon
   return others.reduce((common, nodes) => intersection(common, nodes), first);
 }
 
-/** Returns the claims that explain a test case which sent one of these requests. */
+/** Returns the claims that explain a test case whose result (`verdict`) cites one of these requests. */
 function claimsAboutRequests(view: RunView, claims: readonly Claim[], requests: readonly Exchange[]): readonly Claim[] {
   const requestKeys = new Set(requests.map(({ request }) => request.key));
   return claims.filter(({ explains }) => {
@@ -76,7 +80,8 @@ function claimsAboutRequests(view: RunView, claims: readonly Claim[], requests: 
 }
 
 function claimThatNodesHang(view: RunView, nodes: readonly string[], effects: readonly Claim[], timeouts: readonly Exchange[]): Claim {
-  // An AISBF node is also silent while it waits for the provider of a chat that is not streamed, so that provider is an alternative suspect.
+  // An AISBF node is also silent while it waits for the provider of a chat that is not streamed. Each such provider is therefore an
+  // alternative suspect (a rival), which makes the finding uncertain.
   const mayWaitForProvider = timeouts.every(({ request: { chat } }) => chat !== undefined && chat.stream !== true);
   const providers = mayWaitForProvider ? unique(timeouts.flatMap(reachableProvidersOf)) : [];
   const rivals = providers.map((provider) => [providerSuspect(provider)]);
@@ -85,6 +90,7 @@ function claimThatNodesHang(view: RunView, nodes: readonly string[], effects: re
     suspects: nodes.map(nodeSuspect),
     facts: [],
     explains: effects.flatMap(({ explains }) => casesWithIds(view, explains)),
+    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
     ...(rivals.length > 0 && { attribution: 'ambiguous', rivals }),
   });

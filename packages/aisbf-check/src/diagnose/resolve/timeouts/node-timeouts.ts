@@ -20,7 +20,7 @@ import { findStalledStoreClaim } from './stalled-store.js';
 
 /** Decides whether a node is at fault, for each claim (proposed finding) whose failures are all time-outs. */
 export const decideNodeTimeouts = passOverEachClaim((view, claims, claim) => {
-  if (blamesSomeNodes(view, claim) && hasOnlyTimeouts(view, claim)) return requirePassOnOtherNode(view, claims, claim);
+  if (blamesSomeNodes(view, claim) && hasOnlyTimeouts(view, claim)) return doubtUncomparedNode(view, claims, claim);
   if (suspectsOnly(claim, 'spec') && hasOnlyTimeouts(view, claim)) return groupSpecUnderStalledNode(view, claims, claim);
   return claims;
 });
@@ -35,12 +35,12 @@ function hasOnlyTimeouts(view: RunView, claim: Claim): boolean {
 }
 
 /**
- * Blames a node for time-outs only if the same request passed on another node. Without that comparison, the node may just be waiting
- * for a store or a provider.
+ * Leaves the claim against a node as it is if the same request passed on another node. Without that comparison, the node may just be
+ * waiting for a provider or a store (MySQL or Redis), so the claim is absorbed by another or becomes uncertain.
  * @example Chats with `beta` time out on `aisbf-1`, and were not sent to the other nodes. If another claim blames `beta` or a stalled
  * store, that claim takes over the time-outs. Otherwise `aisbf-1` stays the suspect, and `beta` is reported as an alternative.
  */
-function requirePassOnOtherNode(view: RunView, claims: readonly Claim[], nodeClaim: Claim): readonly Claim[] {
+function doubtUncomparedNode(view: RunView, claims: readonly Claim[], nodeClaim: Claim): readonly Claim[] {
   const timeouts = failuresOf(view, nodeClaim);
   if (timeouts.some((timeout) => passesOnSomeNode(view, timeout))) return claims;
 
@@ -52,6 +52,7 @@ function requirePassOnOtherNode(view: RunView, claims: readonly Claim[], nodeCla
   const cause = findStalledStoreClaim(view, otherClaims) ?? otherClaims.find(blamesCalledProvider);
   if (cause !== undefined) return groupUnderCause(claims, cause, [nodeClaim], fact);
 
+  // Each rival is an alternative explanation with its own list of suspects: one provider, or the whole cluster if none was called.
   const rivals = calledProviders.length === 0 ? [[wholeClusterSuspect]] : calledProviders.map((provider) => [providerSuspect(provider)]);
   return replacing(claims, [nodeClaim], withFacts(withRivals(nodeClaim, rivals), fact));
 }
@@ -61,7 +62,7 @@ function requirePassOnOtherNode(view: RunView, claims: readonly Claim[], nodeCla
  * @example One claim says that `aisbf-1` pauses, and a spec times out on `aisbf-1` and through the balancer. Only the node is reported.
  */
 function groupSpecUnderStalledNode(view: RunView, claims: readonly Claim[], specClaim: Claim): readonly Claim[] {
-  // A test through the balancer has no node, so any node may have served it.
+  // A test through the balancer has no node and is left out here, because the stalled node may have served it.
   const nodesWithTimeouts = failuresOf(view, specClaim).flatMap(({ cell }) => cell.node ?? []);
   const blamesThoseNodes = (claim: Claim): boolean => nodesWithTimeouts.every((node) => suspectsOf(claim, 'node').includes(node));
   const cause = claims.find((claim) => blamesStalledNodes(view, claim) && blamesThoseNodes(claim));

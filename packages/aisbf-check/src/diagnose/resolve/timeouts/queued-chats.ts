@@ -13,22 +13,26 @@ import { failedChatsToSuspects, timedOutRequests } from './timed-out-requests.js
  * @example A chat with `alpha` times out on `aisbf-1`. The node responds to nothing more, and the next chat, with `beta`, times out too.
  * The claim (proposed finding) against `beta` becomes part of the claim against `alpha`.
  */
-export const groupQueuedChatsUnderProvider = passOverEachClaim((view, claims, effect) => {
-  if (!suspectsOnly(effect, 'provider') && !suspectsOnly(effect, 'spec')) return claims;
-  const chatsOfFailures = failuresOf(view, effect).map((failure) => decisiveChat(view, failure));
-  const chats = [...chatsOfFailures, ...failedChatsToSuspects(view, effect)];
+export const groupQueuedChatsUnderProvider = passOverEachClaim((view, claims, claim) => {
+  // A queued chat can be mistaken for a fault of its provider, or of its spec (a user's YAML test).
+  const mayBeMistaken = suspectsOnly(claim, 'provider') || suspectsOnly(claim, 'spec');
+  if (!mayBeMistaken) return claims;
+  const chatsOfFailures = failuresOf(view, claim).map((failure) => decisiveChat(view, failure));
+  const chats = [...chatsOfFailures, ...failedChatsToSuspects(view, claim)];
   if (chats.length === 0 || !chats.every(isChatWithoutResponse)) return claims;
-  const blockedAllChats = (claim: Claim): boolean => chats.every((chat) => wasQueuedBehind(view, chat, suspectsOf(claim, 'provider')));
-  const cause = claims.find((claim) => claim !== effect && blockedAllChats(claim));
+  const blockedAllChats = (other: Claim): boolean => chats.every((chat) => wasQueuedBehind(view, chat, suspectsOf(other, 'provider')));
+  const cause = claims.find((other) => other !== claim && blockedAllChats(other));
   if (cause === undefined) return claims;
-  return groupUnderCause(claims, cause, [effect], 'other chats timed out on a node that had not responded since one of these calls');
+  return groupUnderCause(claims, cause, [claim], 'other chats timed out on a node that had not responded since one of these calls');
 });
 
+/** The argument is undefined for a test that failed on another request than a chat. `lost` says why no response came. */
 const isChatWithoutResponse = (chat: Exchange | undefined): chat is Exchange => chat?.lost !== undefined;
 
 /** True if the chat timed out on a node that had sent no response since an earlier chat with one of these providers timed out there. */
 function wasQueuedBehind(view: RunView, chat: Exchange, providers: readonly string[]): boolean {
   const node = nodeOfChat(chat);
+  // A chat that may call one of these providers itself needs no queue to explain its time-out.
   const mayCallThoseProviders = intersection(reachableProvidersOf(chat), providers).length > 0;
   if (node === undefined || mayCallThoseProviders) return false;
   const requestsToNode = sentExchanges(view).filter((request) => nodeOfChat(request) === node);

@@ -10,7 +10,7 @@ import { failedChatsToSuspects, timedOutRequests } from './timed-out-requests.js
 
 /**
  * Blames a slow or hanging store (MySQL or Redis) for all delays, if requests are delayed on every node. Every node waits for the store,
- * so those delays are no evidence against a node, a provider or a spec.
+ * so those delays are no evidence against a node, a provider or a spec (a user's YAML test).
  * @example Our own query to MySQL times out, and so do requests to `aisbf-1`, `aisbf-2` and `aisbf-3`. The claims (proposed findings)
  * about those requests become part of the claim against MySQL.
  */
@@ -33,15 +33,16 @@ export const findStalledStoreClaim = (view: RunView, claims: readonly Claim[]): 
 const hasEvidenceAgainstStore = (claim: Claim): boolean => hasSuspect(claim, 'store') && !isAttributed(claim);
 
 function isStoreStalled(view: RunView, claim: Claim): boolean {
+  // The code `slow` is about the store itself, whereas `too-slow` below is about a request to a node.
   if (failuresOf(view, claim).some((failure) => failedWith(failure, 'slow'))) return true;
-  // The probes of MySQL have the kind `sql`, and those of Redis the kind `redis`.
+  // `seen` holds every probe (`question`) with its outcome. The probes of MySQL have the kind `sql`, and those of Redis the kind `redis`.
   const probeKinds = suspectsOf(claim, 'store').map((store) => (store === 'mysql' ? 'sql' : store));
   return [...view.seen.all()].some((observation) => probeKinds.includes(observation.question.kind) && isStoreTimeout(observation));
 }
 
 const isStoreTimeout = ({ outcome }: Observation): boolean => outcome.kind === 'unanswered' && outcome.class === 'store-timeout';
 
-/** True if every node is reachable, and has let a request time out or exceed its latency limit. */
+/** True if a request timed out or exceeded its latency limit on every node. A node that never responded is down and not just delayed. */
 function areAllNodesDelayed(view: RunView): boolean {
   const nodesWithTimeouts = timedOutRequests(view).map(({ request }) => request.factors.node);
   const slowCases = view.cells.filter((testCase) => failedWith(testCase, 'too-slow'));
