@@ -68,6 +68,14 @@ test.each([
   expect(specs?.[0]?.tests[0]?.reason).toMatch(reason);
 });
 
+test("a service gets no text that stands beside a node's fixed refusal", async () => {
+  const refusal: Reply = { status: 403, json: { error: 'Invalid authentication token', detail: 'Erika' } };
+  const run = await runSpecs(CHAT, ({ body }) => (body.includes('Erika') ? refusal : {}), { allow: ['spends'], nodeIds: ['n1'] });
+  const { view, document } = assessmentFor('service', run);
+  expect(around(/Erika/, JSON.stringify([view.record, view.cells, document]))).toBeUndefined();
+  expect(document.specs?.[0]?.tests[0]?.reason).toMatch(/got 403: Invalid authentication token$/);
+});
+
 test("a service gets the comparison of a spec's chats without the text of their error", async () => {
   const respond: Respond = ({ body, node }) => {
     if (!body.includes('Erika')) return {};

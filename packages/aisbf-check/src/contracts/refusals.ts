@@ -24,11 +24,14 @@ const WORDINGS: readonly Wording[] = [
 
 const errorBodySchema = z.looseObject({ error: z.string().optional().catch(undefined), detail: z.string().optional().catch(undefined) });
 
-export function refusalOf(response: ResponseView): Refusal | undefined {
+/** Returns the fixed sentence with which this response rejects a caller, and the field that holds it. */
+export function refusalWordingOf(response: ResponseView): Wording | undefined {
   const parsed = errorBodySchema.safeParse(response.json);
   if (!parsed.success) return undefined;
-  return WORDINGS.find(({ status, field, text }) => status === response.status && parsed.data[field] === text)?.refusal;
+  return WORDINGS.find(({ status, field, text }) => status === response.status && parsed.data[field] === text);
 }
+
+export const refusalOf = (response: ResponseView): Refusal | undefined => refusalWordingOf(response)?.refusal;
 
 /** True if a node gives this refusal without knowing who the caller is. */
 export const isUnidentified = (refusal: Refusal | undefined): boolean =>

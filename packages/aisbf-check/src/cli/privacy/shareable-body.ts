@@ -5,6 +5,7 @@ import { errorTextIn } from '../../contracts/error-message.js';
 import { responseView } from '../../contracts/http-response.js';
 import { providerErrorIn } from '../../contracts/provider-error.js';
 import { interpretResponse, type ResponseReading } from '../../contracts/reading.js';
+import { refusalWordingOf } from '../../contracts/refusals.js';
 import { isEventStream } from '../../contracts/stream-events.js';
 import type { HttpResponse } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
@@ -100,11 +101,13 @@ function shareableRotationFailure(http: HttpResponse, reading: ResponseReading, 
 
 /** Writes an error in the same JSON form as the original. An object without an error becomes `{}`. Any other body gives undefined. */
 function shareableErrorJson(http: HttpResponse, reading: ResponseReading, facts: PublicFacts): object | undefined {
-  const { refusal, words: originalMessage } = reading;
+  const response = responseView(http);
   // A node refuses a caller with a fixed sentence, such as `Invalid authentication token`, which the diagnosis needs unchanged.
-  const error = refusal === undefined ? shareableError(errorTextIn(reading), facts) : originalMessage;
+  const refusal = refusalWordingOf(response);
+  if (refusal !== undefined) return { [refusal.field]: refusal.text };
+  const error = shareableError(errorTextIn(reading), facts);
   if (reading.meaning.streamError !== undefined) return { error };
-  const { json } = responseView(http);
+  const { json } = response;
   if (!isPlainObject(json)) return undefined;
   // A provider's error object may come with status 200. A node's own errors, under `detail` or `error`, have an error status.
   if (providerErrorIn(json) !== undefined) return { error: { message: error } };
