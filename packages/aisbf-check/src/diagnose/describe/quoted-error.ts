@@ -7,7 +7,7 @@ import { classifyError, type QuotedErrorClass } from '../../model/error-classes.
 import type { FactorName, Fix } from '../../model/finding.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
-import { isRuledOutByControl } from '../facts/responding-providers.js';
+import { isWrongSettingRuledOut } from '../facts/responding-providers.js';
 import { hasError } from '../facts/spec-cases.js';
 import { errorFieldsOf, errorTextOf, majorityErrorClass, quotedStatusIn, unsentFieldOf } from '../facts/stated-error.js';
 import { ERROR_ADVICE, type Parties } from '../phrases/error-advice.js';
@@ -123,7 +123,7 @@ function errorOfResponses(view: RunView, claim: Claim): QuotedError | undefined 
     fact: `responses: ${quoteResponses(majority === undefined ? errors : responses)}`,
     parties: partiesOf(id, errors, suspectsOf(claim, 'node')[0]),
     isRelayed: areRelayed(id, errors),
-    isRuledOut: finding.culprits.every(({ factor }) => factor === 'provider') && isRuledOutByControl(view, errors),
+    isRuledOut: finding.culprits.every(({ factor }) => factor === 'provider') && isWrongSettingRuledOut(view, errors),
   };
 }
 

@@ -21,8 +21,8 @@ const MIN_BLOCKING_MS = 2 * SLOW_CHAT_MS;
 /** An HTTP request (`question`) with its outcome and timing. */
 export type HttpObservation = Observation & { readonly question: HttpRequest };
 
-/** A provider with the calls that show how long it takes. It is only a candidate until {@link blockingProviders} returns it. */
-export interface BlockingProvider {
+/** A provider with the calls that show how long it takes. */
+export interface ProviderCalls {
   readonly provider: string;
   readonly calls: readonly HttpObservation[];
 }
@@ -34,7 +34,7 @@ export interface BlockingProvider {
  * Every chat with beta takes 5 s, on aisbf-1 and on aisbf-2, and a `GET /` to the same node waits until the chat ends.
  * Chats with alpha take 0.2 s unless they queue behind beta. The result is beta.
  */
-export function blockingProviders(view: RunView): readonly BlockingProvider[] {
+export function blockingProviders(view: RunView): readonly ProviderCalls[] {
   const sent = [...view.seen.all()].filter(wasSentOverHttp);
   if (!sent.some(showsStandstill)) return [];
   // A node also stalls while it waits for MySQL or Redis, and every provider looks slow then.
@@ -51,8 +51,8 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
   const candidates = stallingProviders.filter(({ calls }) => calls.some(hasQuickCaller));
   const blockers = candidates.filter((candidate) => isSlowOnItsOwn(candidate, candidates));
 
-  const areAllOfSeveralSlow = providers.length > 1 && slowProviders.length === providers.length;
-  if (!areAllOfSeveralSlow) return blockers;
+  const mayShareOneDelay = providers.length > 1 && slowProviders.length === providers.length;
+  if (!mayShareOneDelay) return blockers;
   // The providers may all be waiting for something that they share. The blockers are the cause only if they held up the others.
   return otherChatsQueuedBehind(blockers, chats) ? blockers : [];
 }
@@ -75,7 +75,7 @@ function measuresProvider({ question: request, outcome }: HttpObservation): bool
 
 const promptOf = ({ question: { body } }: HttpObservation): string => JSON.stringify(isPlainObject(body) ? body['messages'] : body);
 
-const isAlwaysSlow = ({ calls }: BlockingProvider): boolean => calls.every(({ durationMs }) => durationMs >= MIN_BLOCKING_MS);
+const isAlwaysSlow = ({ calls }: ProviderCalls): boolean => calls.every(({ durationMs }) => durationMs >= MIN_BLOCKING_MS);
 
 const isQuick = ({ outcome, durationMs }: Observation): boolean => outcome.kind === 'answered' && durationMs < SLOW_CHAT_MS;
 
@@ -88,7 +88,7 @@ function didStallNodes(view: RunView, calls: readonly HttpObservation[]): boolea
 }
 
 /** True if one of the candidate's slow calls overlaps with no call of another candidate, so that it did not just wait in a queue. */
-function isSlowOnItsOwn(candidate: BlockingProvider, candidates: readonly BlockingProvider[]): boolean {
+function isSlowOnItsOwn(candidate: ProviderCalls, candidates: readonly ProviderCalls[]): boolean {
   const otherCandidates = candidates.filter((other) => other !== candidate);
   const otherCalls = otherCandidates.flatMap(({ calls }) => calls);
   const ranAlone = (call: HttpObservation): boolean => !otherCalls.some((other) => mayOverlapOnNode(call, other));
@@ -96,7 +96,7 @@ function isSlowOnItsOwn(candidate: BlockingProvider, candidates: readonly Blocki
 }
 
 /** True if there are chats with other providers, and each of them overlapped with a blocker's call and ended at about the same time. */
-function otherChatsQueuedBehind(blockers: readonly BlockingProvider[], chats: readonly HttpObservation[]): boolean {
+function otherChatsQueuedBehind(blockers: readonly ProviderCalls[], chats: readonly HttpObservation[]): boolean {
   const blockingCalls = blockers.flatMap(({ calls }) => calls);
   const otherChats = chats.filter((chat) => !blockingCalls.includes(chat));
   const hasQueued = (chat: HttpObservation): boolean =>

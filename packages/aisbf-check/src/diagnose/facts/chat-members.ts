@@ -52,7 +52,7 @@ export function passedOverMembers(view: RunView, chat: Exchange, mayHaveResponde
   return uniqBy(passedOver, memberName);
 }
 
-/** An unknown weight is read so that the answer is no: as 0 for the member, and as infinite for the others. */
+/** False if a weight is unknown: it counts as 0 for the member, and as infinite for the others. */
 function surelyOutweighs({ weight = 0 }: Member, others: readonly Member[]): boolean {
   return others.every((other) => weight > (other.weight ?? Number.POSITIVE_INFINITY));
 }

@@ -1,5 +1,5 @@
 import { maxBy } from 'es-toolkit';
-import { casesWithIds, dataString, failedWith, isFailedCase } from '../../judge/result-queries.js';
+import { casesWithIds, dataFieldIs, dataString, failedWith, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { PATTERN_NAMES, type PatternName } from '../../model/pattern-name.js';
 import { describeFailures } from '../../patterns/describe-failures.js';
@@ -42,37 +42,38 @@ export function patternOfClaim(view: RunView, claim: Claim): ClaimPattern {
 function patternReportedByChecks(view: RunView, claim: Claim): PatternName | undefined {
   // `explains` holds the test cases of the cause and of its effects. `restsOn`, if set, narrows them to those of the cause.
   const failures = casesWithIds(view, claim.restsOn ?? claim.explains).filter(isFailedCase);
-  const patterns = failures.flatMap((failure) => patternReportedBy(failure) ?? []);
+  const patterns = failures.flatMap((failure) => healthPatternOf(failure) ?? generalPatternOf(failure) ?? []);
   return patterns.length >= failures.length / 2 ? patterns[0] : undefined;
 }
 
-/** A check can find a pattern in slow or wrong responses, which do not count as failures in a series. Checks report it in 3 fields. */
-function patternReportedBy(testCase: JudgedCase): PatternName | undefined {
-  // The check of a node's health has its own names. Those that are not translated here, such as `outages`, are left to the series.
-  const healthPattern = dataString(testCase, 'pattern');
-  if (healthPattern === 'size') return 'by-size';
-  // A node's worker processes may differ in their database, their configuration, or their errors. Errors are left to the series too.
-  if (healthPattern === 'workers' && dataString(testCase, 'differsIn') !== 'errors') return 'by-worker';
-  // These two fields hold the name of a pattern as it is: one for a delay, such as `pauses`, and one for failures.
+/** Translates 2 of the health check's own names for patterns. It finds them in wrong responses too, which a series counts as successes. */
+function healthPatternOf(testCase: JudgedCase): PatternName | undefined {
+  if (dataFieldIs(testCase, 'pattern', 'size')) return 'by-size';
+  // A node's worker processes respond differently. If some of them simply return errors, the series shows that itself.
+  const doWorkersDiffer = dataFieldIs(testCase, 'pattern', 'workers');
+  const someWorkerReturnsErrors = dataFieldIs(testCase, 'differsIn', 'errors');
+  return doWorkersDiffer && !someWorkerReturnsErrors ? 'by-worker' : undefined;
+}
+
+/** Any check may name the pattern of a delay, such as `pauses`, or of its failures. A late response without such a name is `slow`. */
+function generalPatternOf(testCase: JudgedCase): PatternName | undefined {
   const reportedName = dataString(testCase, 'delay') ?? dataString(testCase, 'failurePattern');
   const knownName = PATTERN_NAMES.find((name) => name === reportedName);
   if (knownName !== undefined) return knownName;
   return failedWith(testCase, 'too-slow') ? 'slow' : undefined;
 }
 
-/** Chooses among the series that hold a failure which the claim explains, and whose components it blames (its suspects, or `culprits`). */
 function mostRelevantSeries(view: RunView, claim: Claim): RequestSeries | undefined {
   const explainedCases = casesWithIds(view, claim.explains);
   const holdsExplainedFailure = (series: RequestSeries): boolean => explainedCases.some((testCase) => isBasedOnFailureIn(testCase, series));
-  const allSeries = requestSeriesOfRun(view);
-
-  const blamesWholeCluster = claim.finding.culprits.every(({ factor }) => factor === 'everything');
+  const { culprits: suspects } = claim.finding;
+  const blamesWholeCluster = suspects.every(({ factor }) => factor === 'everything');
   if (blamesWholeCluster) {
     // The cluster as a whole has no series, so the node with the most failures stands in for it.
-    const atNodes = allSeries.filter((series) => endsAt(series, 'node'));
+    const atNodes = requestSeriesOfRun(view).filter((series) => endsAt(series, 'node'));
     return withMostFailures(atNodes.filter(holdsExplainedFailure));
   }
-  const atSuspects = allSeries.filter((series) => blamesSuspectsOf(claim, series));
+  const atSuspects = requestSeriesOfRun(view).filter((series) => blamesSuspectsOf(claim, series));
   const candidates = atSuspects.filter(holdsExplainedFailure);
   // The link between 2 suspects is more specific than either of them.
   const link = candidates.find((series) => suspectsOfSeries(series).length > 1);
@@ -93,7 +94,7 @@ const MIN_FAILURES_TO_DESCRIBE = 3;
 function patternReadFromSeries(view: RunView, claim: Claim, series: RequestSeries): ClaimPattern {
   const detected = patternOfSeries(series);
   if (detected === undefined) return {};
-  if (failsOnlyForThisTool(series)) return { pattern: 'always' };
+  if (isStoreFailingOnlyForThisTool(series)) return { pattern: 'always' };
   const { pattern } = detected;
   // A merged record combines several runs with separate clocks. Patterns over time are not reliable then, so they become the plain `some`.
   const isMerged = view.record.merged !== undefined;
@@ -106,9 +107,9 @@ function patternReadFromSeries(view: RunView, claim: Claim, series: RequestSerie
 
 /**
  * The series of a store (MySQL or Redis) mixes this tool's own queries with the HTTP requests for which a node must query the store.
- * True if every own query failed and no HTTP request did. The two kinds alternate, which would otherwise look like outages of the store.
+ * True if every own query failed and no HTTP request did. That mix looks like outages, but from here the store `always` fails.
  */
-function failsOnlyForThisTool({ site: [component], samples }: RequestSeries): boolean {
+function isStoreFailingOnlyForThisTool({ site: [component], samples }: RequestSeries): boolean {
   if (component.kind !== 'store') return false;
   return samples.every(({ failed, exchange: httpExchange }) => {
     const isOwnQuery = httpExchange === undefined;

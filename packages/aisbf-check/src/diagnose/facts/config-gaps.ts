@@ -78,7 +78,7 @@ function gapOfItem(view: RunView, absences: readonly Absence[]): ConfigGap | und
   if (item === undefined) return undefined;
   const isEmpty = absences.some((absence) => absence.isEmpty);
   // `usable` means that a node has the item with its members, and `listed` that it has the item but its members are unknown.
-  // The latter is a contrast to a node that misses the item, but not to one on which the item is empty.
+  // A `listed` item may be empty too, so only a `usable` one proves that the nodes differ from one on which it is empty.
   const statesOfHaving = isEmpty ? ['usable'] : ['usable', 'listed'];
   const listingsWithItem = nodeListings(view).filter((listings) => statesOfHaving.includes(itemStateIn(listings, item)));
   if (listingsWithItem.length === 0) return undefined;

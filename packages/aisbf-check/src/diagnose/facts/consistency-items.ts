@@ -49,7 +49,7 @@ const casesOfOtherChecks = (view: RunView): readonly JudgedCase[] =>
   view.cells.filter((testCase) => !isOfCheck(testCase, CONSISTENCY_CHECK));
 
 /**
- * Returns the failures of items that have no control: no node on which they pass, and which would show that the item itself is right.
+ * Returns the failures of items that pass on no node. Only a pass would show that the item itself is right.
  * These failures are blamed on the item, and not on a component of the cluster.
  *
  * @example

@@ -6,7 +6,7 @@ import { decisiveExchange, exchangesWith } from './exchanges.js';
 const MIN_OUTAGE_MS = 500;
 
 /**
- * Decides whether a truncated response may be the start of an outage of its node, and no fault of its own. The node must be known to have
+ * Decides whether a truncated response may be the start of an outage of its node, and no separate fault. The node must be known to have
  * outages, and must have served no request right after that response. `node` is undefined if the balancer did not name it.
  *
  * @example

@@ -53,7 +53,7 @@ function responsibleNodesOf(testCase: JudgedCase): readonly string[] {
   if (hasDataField(testCase, 'faultyNodes')) return dataStrings(testCase, 'faultyNodes');
   const faultyNode = dataString(testCase, 'faultyNode');
   if (faultyNode !== undefined) return [faultyNode];
-  // A spec records where its step failed. That singles out a node only if it is the one place.
+  // A spec records where its step failed. That singles out a node only if the step failed on exactly one node.
   const failedOn = dataStrings(testCase, 'failedOn');
   if (failedOn.length === 1 && failedOn[0] !== 'balancer') return failedOn;
   return toList(servingNodeOf(testCase));

@@ -5,7 +5,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 import type { Diagnosis } from '../diagnosis.js';
-import { hitCooldown } from './missing-results.js';
+import { wasRefusedForCooldown } from './missing-results.js';
 
 /**
  * Finds the probes (the single requests of a run) that failed without any failed test case or finding to show for it. The report
@@ -22,11 +22,12 @@ export function unreportedFailures(view: RunView, diagnosis: Diagnosis): readonl
   const failures = probes.filter((probe) => isFailedProbe(probe) && !failsOnHealthyCluster(view, probe));
   if (failures.length === 0) return [];
 
-  const accountingCases = view.cells.filter((testCase) => accountsForItsProbes(view, diagnosis, testCase));
-  const accountedKeys = new Set(accountingCases.flatMap(({ verdict }) => verdict.evidence));
+  const { cells: testCases } = view;
+  const coveredCases = testCases.filter((testCase) => isReported(view, diagnosis, testCase) || passedWithExpectedError(view, testCase));
+  const coveredProbeKeys = new Set(coveredCases.flatMap(({ verdict }) => verdict.evidence));
   const suspects = diagnosis.findings.flatMap(({ culprits }) => culprits);
   const involvesSuspect = (failure: Observation): boolean => suspects.some((suspect) => mayHaveCaused(suspect, failure));
-  return failures.filter((failure) => !accountedKeys.has(failure.question.key) && !involvesSuspect(failure));
+  return failures.filter((failure) => !coveredProbeKeys.has(failure.question.key) && !involvesSuspect(failure));
 }
 
 /** True if a finding may explain any failed probe: it is no mere warning, and it blames MySQL, Redis or the whole cluster. */
@@ -62,18 +63,15 @@ function failsOnHealthyCluster({ ctx: { contract } }: RunView, { question: reque
   return isReload && contract.quirks.has('reload-config-fails');
 }
 
-/** True if the report already tells of the test case, or if it passed because its route is declared to return an error. */
-function accountsForItsProbes(view: RunView, { explained }: Diagnosis, testCase: JudgedCase): boolean {
+/** True if the test case failed, or if a finding lists it as an effect, as when the fault left it inconclusive. */
+function isReported(view: RunView, { explained: idsExplainedByFindings }: Diagnosis, testCase: JudgedCase): boolean {
   if (isFailedCase(testCase)) return true;
-  // After repeated failures, a node pauses a provider (a cooldown), and the pause spreads to nodes that no finding names. A finding that
-  // explains such a test case need not explain its probes, so they are left to `mayHaveCaused`.
-  const isFullyExplained = explained.has(testCase.id) && !hitCooldown(testCase, view);
-  if (isFullyExplained) return true;
-  return isPassedCase(testCase) && expectsErrorStatus(view, testCase.cell.route);
+  // Failures on aisbf-3 can pause a provider on all nodes (a cooldown). The finding names only aisbf-3, so the 503 of aisbf-1 is still news.
+  return idsExplainedByFindings.has(testCase.id) && !wasRefusedForCooldown(testCase, view);
 }
 
-const expectsErrorStatus = ({ ctx }: RunView, route: string | undefined): boolean =>
-  ctx.cluster.routes.some(({ id, expect }) => id === route && expect.status !== 200);
+const passedWithExpectedError = ({ ctx }: RunView, testCase: JudgedCase): boolean =>
+  isPassedCase(testCase) && ctx.cluster.routes.some(({ id, expect }) => id === testCase.cell.route && expect.status !== 200);
 
 /** A suspect is a kind of component (`factor`) with a name. Suspects of other kinds than these, such as a route, account for no probe. */
 function mayHaveCaused({ factor, level: name }: Suspect, { question: request, outcome }: Observation): boolean {

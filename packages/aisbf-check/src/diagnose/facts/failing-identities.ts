@@ -22,14 +22,14 @@ export const alwaysFailingIdentities = memoizePerObject((view: RunView): Readonl
   if (areExplainedByBrokenProviders(view, chatsSentBy(neverPassing, chats), chats)) return new Set();
 
   // An identity that called only one provider may just have met a broken one.
-  const failingAlone = neverPassing.filter((identity) => reachSeveralProviders(chatsSentBy([identity], chats)));
+  const failingWithSeveralProviders = neverPassing.filter((identity) => reachSeveralProviders(chatsSentBy([identity], chats)));
   // A user is an identity whose token is in MySQL, and not in the nodes' files. All users can therefore fail together, and it is then
   // enough that they called several providers between them.
   const failingUsers = neverPassing.filter((identity) => isUser(view, identity));
   const someUserPasses = sometimesPassing.some((identity) => isUser(view, identity));
   const allUsersFail = failingUsers.length > 1 && !someUserPasses;
   const usersFailAsGroup = allUsersFail && reachSeveralProviders(chatsSentBy(failingUsers, chats));
-  return new Set(usersFailAsGroup ? [...failingUsers, ...failingAlone] : failingAlone);
+  return new Set(usersFailAsGroup ? [...failingUsers, ...failingWithSeveralProviders] : failingWithSeveralProviders);
 });
 
 const identitiesOf = (chats: readonly JudgedCase[]): readonly string[] => unique(chats.flatMap(({ cell }) => cell.identity ?? []));
@@ -51,7 +51,7 @@ function areExplainedByBrokenProviders(view: RunView, failedChats: readonly Judg
 /** A node returns this message if it cannot connect to the provider. */
 const CONNECTION_ERROR = 'Connection error.';
 
-/** True if the node passes on a provider's error, and gives the provider's HTTP status or a known cause, such as an exhausted quota. */
+/** True if the node passes on a provider's error which includes the provider's HTTP status or a known cause, such as an exhausted quota. */
 function quotesProviderError(view: RunView, chat: JudgedCase): boolean {
   const exchange = decisiveExchange(view, chat);
   if (exchange?.reading.author !== 'provider') return false;

@@ -7,7 +7,7 @@ import { specOfCase } from './spec-cases.js';
  * there. Decides whether the node rejected that model only for its spelling, and returns both spellings if so.
  *
  * @example
- * The log has `rotation:support`, and released nodes need a slash. The result is `{ sent: 'rotation:support', accepted: 'rotation/support' }`.
+ * The log has `rotation:support`, and AISBF needs a slash. The result is `{ sent: 'rotation:support', accepted: 'rotation/support' }`.
  */
 export function misspeltModelOf(view: RunView, testCase: JudgedCase): Readonly<Record<'sent' | 'accepted', string>> | undefined {
   const chat = decisiveChat(view, testCase);

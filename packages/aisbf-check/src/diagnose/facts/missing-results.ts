@@ -29,25 +29,28 @@ export function missingResults(view: RunView, findings: readonly ExplainingFindi
   const seriousFindings = findings.filter(({ finding }) => finding.severity !== 'warning');
   if (seriousFindings.length === 0) return [];
 
-  const explainedIds = new Set(findings.flatMap(({ cells }) => cells));
-  const unexplained = view.cells.filter((testCase) => lacksResult(testCase) && !explainedIds.has(testCase.id));
-  const candidates = unexplained.filter((testCase) => !isUnrelatedToCluster(testCase, view));
+  const explainedIds = new Set(findings.flatMap(({ cells: caseIds }) => caseIds));
+  const { cells: testCases } = view;
+  const unexplained = testCases.filter((testCase) => lacksResult(testCase) && !explainedIds.has(testCase.id));
+  const gaps = unexplained.filter((testCase) => !isUnrelatedToCluster(testCase, view));
 
   const impacts = seriousFindings.map((finding) => impactOf(finding, view));
-  const directlyHit = candidates.filter((testCase) => isHitByAny(impacts, testCase, view));
+  const directlyHit = gaps.filter((gap) => isHitByAny(impacts, gap, view));
 
-  const seriousIds = seriousFindings.flatMap(({ cells }) => cells);
-  const stopped = stoppedToProtectProviders(candidates, [...casesWithIds(view, seriousIds), ...directlyHit], view);
+  const seriousIds = seriousFindings.flatMap(({ cells: caseIds }) => caseIds);
+  const stopped = stoppedToProtectProviders(gaps, [...casesWithIds(view, seriousIds), ...directlyHit], view);
   return [...new Set([...directlyHit, ...stopped].map(({ id }) => id))];
 }
 
 const lacksResult = ({ verdict: { status } }: JudgedCase): boolean => status === 'unknown' || status === 'not-evaluated';
 
-/** A probe is a request (`question`) with its `outcome`, which is `withheld` if the run did not send it. */
+const wasSkipped = (testCase: JudgedCase): boolean => hasCode(testCase, 'withheld');
+
+/** A probe is a request (`question`) with its `outcome`. The request's `factors` name its provider and its caller (`identity`). */
 const probesOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observation[] =>
   verdict.evidence.flatMap((key) => seen.get(key) ?? []);
 
-const skipReasonsOf = (testCase: JudgedCase, view: RunView): readonly string[] =>
+const reasonsOfUnsentProbes = (testCase: JudgedCase, view: RunView): readonly string[] =>
   probesOf(testCase, view).flatMap(({ outcome }) => (outcome.kind === 'withheld' ? [outcome.because] : []));
 
 /** These reasons for a missing result do not depend on the cluster, so no finding explains them. */
@@ -76,7 +79,7 @@ export function isUnrelatedToCluster(testCase: JudgedCase, view: RunView): boole
   if (UNRELATED_REASONS.includes(reasonOfResult)) return true;
   // The code `observer-failed` blames this machine. If it was only busy, a finding may still be the real cause.
   if (hasCode(testCase, 'observer-failed')) return reasonOfResult !== 'busy';
-  return skipReasonsOf(testCase, view).some((reasonOfProbe) => UNRELATED_REASONS.includes(reasonOfProbe));
+  return reasonsOfUnsentProbes(testCase, view).some((reasonOfProbe) => UNRELATED_REASONS.includes(reasonOfProbe));
 }
 
 /** True if the probe was not sent, got no response, or got an HTTP response other than a node's complete success. */
@@ -176,42 +179,39 @@ function mayHaveReachedNode(probe: Observation, node: string): boolean {
   return chosenNode === undefined || chosenNode === node;
 }
 
-/** True if a node refused a chat of the test case because its provider was in cooldown: AISBF pauses a provider after repeated failures. */
-export function hitCooldown(testCase: JudgedCase, view: RunView): boolean {
-  if (hasCode(testCase, 'in-cooldown')) return true;
+/** True if a node refused any chat of the test case because its provider was in cooldown: AISBF pauses a provider after repeated failures. */
+export function wasRefusedForCooldown(testCase: JudgedCase, view: RunView): boolean {
+  if (isCooldownItsResult(testCase)) return true;
   const sentProbes = probesOf(testCase, view).filter(({ outcome }) => outcome.kind !== 'withheld');
   return sentProbes.some(({ question, outcome }) => interpretResponse(question, outcome).meaning.code === 'in-cooldown');
 }
 
+const isCooldownItsResult = (testCase: JudgedCase): boolean => hasCode(testCase, 'in-cooldown');
+
 /**
- * Returns the candidates that were stopped because an already explained chat with the same provider had gone wrong. Either a node had
- * put the provider into cooldown, or the run did not send the chat so as not to cause one.
+ * Returns the gaps that were stopped because an already explained chat with the same provider had gone wrong. Either a node had put the
+ * provider into cooldown, or the run did not send the chat so as not to cause one.
  *
  * @example
  * A chat with alpha fails through the balancer, so the run skips the chat with alpha on aisbf-1. The skipped test case is returned.
  */
-function stoppedToProtectProviders(
-  candidates: readonly JudgedCase[],
-  explained: readonly JudgedCase[],
-  view: RunView,
-): readonly JudgedCase[] {
-  // A test case that was skipped (`withheld`) is itself an effect, and no cause.
+function stoppedToProtectProviders(gaps: readonly JudgedCase[], explained: readonly JudgedCase[], view: RunView): readonly JudgedCase[] {
+  // A skipped test case is itself an effect, and no cause.
   const causes = explained
-    .filter((testCase) => !hasCode(testCase, 'withheld'))
+    .filter((testCase) => !wasSkipped(testCase))
     .map((cause) => ({ cause, providers: providersCalledBy(cause, view) }))
     .filter(({ providers }) => providers.length > 0);
-  const hasCause = (testCase: JudgedCase): boolean => {
-    const neededProviders = providersCalledBy(testCase, view);
+  const hasCause = (gap: JudgedCase): boolean => {
+    const neededProviders = providersCalledBy(gap, view);
     const withSameProvider = causes.filter(({ providers }) => intersection(providers, neededProviders).length > 0);
-    return withSameProvider.some(({ cause }) => canStop(cause, testCase));
+    return withSameProvider.some(({ cause }) => mayStartCooldown(cause) || mayMakeRunSkip(cause, gap));
   };
-  return candidates.filter((testCase) => wasSkippedOrInCooldown(testCase, view) && hasCause(testCase));
+  return gaps.filter((gap) => wasSkippedOrRefused(gap, view) && hasCause(gap));
 }
 
-function wasSkippedOrInCooldown(testCase: JudgedCase, view: RunView): boolean {
-  const wasSkipped = hasCode(testCase, 'withheld');
-  const skippedProbeToAvoidCooldown = skipReasonsOf(testCase, view).includes('would-trip-cooldown');
-  return wasSkipped || skippedProbeToAvoidCooldown || hitCooldown(testCase, view);
+function wasSkippedOrRefused(testCase: JudgedCase, view: RunView): boolean {
+  const skippedProbeToAvoidCooldown = reasonsOfUnsentProbes(testCase, view).includes('would-trip-cooldown');
+  return wasSkipped(testCase) || skippedProbeToAvoidCooldown || wasRefusedForCooldown(testCase, view);
 }
 
 /** Returns the providers of the test case itself, and those that its failed probes may reach. */
@@ -220,13 +220,13 @@ const providersCalledBy = (testCase: JudgedCase, view: RunView): readonly string
   ...failedProbesOf(testCase, view).flatMap(({ question }) => question.factors.candidates ?? []),
 ];
 
-/** True if what happened to `cause` can stop another test case that needs the same provider. */
-function canStop(cause: JudgedCase, testCase: JudgedCase): boolean {
-  // Nodes share their cooldowns, so a provider's errors through one node stop its chats on all nodes.
-  const isProviderError = isFailedCase(cause) && cause.basis?.author === 'provider';
-  if (isProviderError) return true;
-  // Any other problem does not explain the result `in-cooldown`. It stops only the test cases that may go to the same node.
-  if (hasCode(testCase, 'in-cooldown')) return false;
-  const mayUseAnyNode = isThroughBalancer(cause) || isThroughBalancer(testCase);
-  return mayUseAnyNode || cause.cell.node === testCase.cell.node;
+/** True for an error that the provider itself wrote. Nodes share their cooldowns, so it can stop the provider's chats on every node. */
+const mayStartCooldown = (cause: JudgedCase): boolean => isFailedCase(cause) && cause.basis?.author === 'provider';
+
+/** Once a chat has gone wrong on a node, the run skips further chats with that provider on that node. The balancer may choose any node. */
+function mayMakeRunSkip(cause: JudgedCase, gap: JudgedCase): boolean {
+  const wasStoppedByNode = isCooldownItsResult(gap);
+  if (wasStoppedByNode) return false;
+  const mayUseAnyNode = isThroughBalancer(cause) || isThroughBalancer(gap);
+  return mayUseAnyNode || cause.cell.node === gap.cell.node;
 }

@@ -61,7 +61,7 @@ export function failsRepeatedly(view: RunView, testCase: JudgedCase): boolean {
  * True if a test case through the balancer also fails directly, with the same code. If its serving node is known, only that node counts.
  *
  * @example
- * A chat is rejected through the balancer, and directly on aisbf-3. That is true unless the balancer says that another node served it.
+ * A chat is rejected through the balancer, and directly on aisbf-3. It returns true unless the balancer says that another node served it.
  */
 export function failsDirectlyToo(view: RunView, testCase: JudgedCase): boolean {
   const servingNode = servingNodeOf(testCase);

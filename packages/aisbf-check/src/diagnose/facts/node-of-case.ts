@@ -4,11 +4,11 @@ import { memoizePerObject } from '../../model/once.js';
 import type { PatternName } from '../../model/pattern-name.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { failurePatternAt, requestSeriesOfComponent } from './failure-patterns.js';
-import { brokenNodes, nodesOnOtherDatabase, nodesWithAuthSignal, nodesWithoutAuth, unreachableNodes } from './node-states.js';
+import { brokenNodes, nodesOnOtherDatabase, nodesWithoutAuth, reachableTokenCheckingNodes, unreachableNodes } from './node-states.js';
 
 // These predicates tell in which state the node of a test case is. They are false for a test case that names no node.
 
-const tokenCheckingNodes = memoizePerObject((view: RunView) => new Set(nodesWithAuthSignal(view)));
+const tokenCheckingNodes = memoizePerObject((view: RunView) => new Set(reachableTokenCheckingNodes(view)));
 
 const isOnOneOf = (nodes: ReadonlySet<string>, { cell: { node } }: JudgedCase): boolean => node !== undefined && nodes.has(node);
 
@@ -29,7 +29,7 @@ export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean 
 
 /**
  * Returns the pattern of the failures on the test case's node, such as `always`, `outages` or `stopped` (it worked, and then failed to the end).
- * The pattern covers all requests that reached the node, through the balancer too. But their successes must not hide that the node has
+ * The pattern covers all requests that reached the node, through the balancer too. Successes through it must not hide that the node has
  * stopped at its own address, so that is tested first. The result is undefined if no request failed.
  *
  * @example

@@ -16,7 +16,7 @@ export function isCausedByNodeItself(view: RunView, node: string, provider: stri
   return chatErrors.length > 0 && chatErrors.every((error) => errorsWithoutProvider.has(error));
 }
 
-/** A test case that needs a provider names it, or else the `candidates` among which its route chooses. */
+/** True if the test case names neither a provider nor `candidates`, the providers among which its route chooses. */
 const needsNoProvider = ({ factors }: JudgedCase): boolean => factors.provider === undefined && factors.candidates === undefined;
 
 /** Returns the status and body of each 4xx or 5xx response that made one of these test cases fail. */

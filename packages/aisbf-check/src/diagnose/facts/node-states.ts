@@ -94,7 +94,7 @@ function confirmedReportsOfDisabledAuth(view: RunView): readonly JudgedCase[] {
 }
 
 /** Returns the nodes whose responses are evidence about tokens: they are reachable, and they check tokens. */
-export const nodesWithAuthSignal = memoizePerObject((view: RunView): readonly string[] => {
+export const reachableTokenCheckingNodes = memoizePerObject((view: RunView): readonly string[] => {
   const unreachable = unreachableNodes(view);
   const withoutAuth = nodesWithoutAuth(view);
   return probedNodesOf(view).filter((node) => !unreachable.has(node) && !withoutAuth.has(node));
@@ -102,7 +102,7 @@ export const nodesWithAuthSignal = memoizePerObject((view: RunView): readonly st
 
 /** Returns the identities whose token is known to be valid, because a node that checks tokens accepted it. */
 export const acceptedIdentities = memoizePerObject((view: RunView): ReadonlySet<string> => {
-  const tokenCheckingNodes = new Set(nodesWithAuthSignal(view));
+  const tokenCheckingNodes = new Set(reachableTokenCheckingNodes(view));
   const onTokenCheckingNodes = tokenAcceptanceCases(view).filter(({ cell }) => tokenCheckingNodes.has(cell.node ?? ''));
   return new Set(onTokenCheckingNodes.filter(isPassedCase).flatMap(({ cell }) => cell.identity ?? []));
 });

@@ -37,19 +37,19 @@ export const nodesFailingEveryChat = memoizePerObject(
 );
 
 function failsEveryChat(view: RunView, node: string): boolean {
-  const routeChats = directChatsOn(view, node);
-  if (routeChats.length === 0 || routeChats.some(isPassedCase)) return false;
+  const routeCases = directChatsOn(view, node);
+  if (routeCases.length === 0 || routeCases.some(isPassedCase)) return false;
   const passesHealthCheck = healthCases(view).some((testCase) => testCase.cell.node === node && isPassedCase(testCase));
   if (!passesHealthCheck) return false;
-  return controlChatsBlameNode(view, node) || routeChatsBlameNode(view, routeChats);
+  return controlChatsBlameNode(view, node) || routeCasesBlameNode(view, routeCases);
 }
 
 const rulesOutProviders = (providersWorkingElsewhere: number, areAllInternalErrors: boolean): boolean =>
   providersWorkingElsewhere >= (areAllInternalErrors ? 1 : 2);
 
 /** Decides from the test cases of the routes that the user declared. */
-function routeChatsBlameNode(view: RunView, routeChats: readonly JudgedCase[]): boolean {
-  const failures = routeChats.filter((chat) => failedWith(chat, ...BROKEN_CHAT_CODES));
+function routeCasesBlameNode(view: RunView, routeCases: readonly JudgedCase[]): boolean {
+  const failures = routeCases.filter((chat) => failedWith(chat, ...BROKEN_CHAT_CODES));
   const passingElsewhere = failures.filter((failure) => sameChatOnEachNode(view, failure).some(isPassedCase));
   const areAllInternalErrors = failures.every((failure) => failedWith(failure, 'internal-error'));
   return rulesOutProviders(countProviders(passingElsewhere), areAllInternalErrors);
@@ -61,12 +61,9 @@ export function countProviders(chats: readonly JudgedCase[]): number {
   return new Set(providers).size;
 }
 
-/**
- * Decides from the control chats: the recorded chats that call one provider, with no other to fall back on. The run sends some before the
- * chats of the declared routes, and skips the latter if they fail. They may thus be the only evidence, although they have no test case.
- */
+/** Before it tests a route, the run sends a control chat to each provider. If that fails, it skips the test, so no test case shows it. */
 function controlChatsBlameNode(view: RunView, node: string): boolean {
-  if (chatsSentTo(view, node).some(hasCompleted)) return false;
+  if (recordedChatsTo(view, node).some(hasCompleted)) return false;
   const failures = failedControlChats(view, node);
   const providers = new Set(failures.map(({ request }) => request.factors.provider));
   const areAllInternalErrors = failures.every(({ reading }) => reading.author === 'node' && reading.status === 500);
@@ -75,20 +72,23 @@ function controlChatsBlameNode(view: RunView, node: string): boolean {
 
 /** Returns the control chats that failed on this node, although their provider completed a chat on some node. */
 export function failedControlChats(view: RunView, node: string): readonly Exchange[] {
-  const casesGotNoResponse = directCasesOn(view, node).some((testCase) => failedWith(testCase, 'no-answer'));
-  const countsAsFailure = ({ lost: connectionError, reading }: Exchange): boolean => {
-    if (connectionError === undefined) {
-      // Here, unlike among the test cases of routes, a response that a proxy in front of the node wrote does not count, whatever its code.
-      return !reading.isFromGateway && BROKEN_CHAT_CODES.some((code) => code === reading.meaning.code);
-    }
-    // The machine that runs this tool failed to send the request.
-    if (connectionError === 'observer') return false;
-    // If test cases on this node got no response either, they describe that problem better, so it is left to them.
-    return !casesGotNoResponse;
-  };
-  const failures = chatsSentTo(view, node).filter(countsAsFailure);
-  return failures.filter(({ request }) => workingProviders(view).has(request.factors.provider ?? ''));
+  // Test cases that got no response describe that problem better, so lost chats count only on a node without such test cases.
+  const doLostChatsCount = !directCasesOn(view, node).some((testCase) => failedWith(testCase, 'no-answer'));
+  const hasFailed = (chat: Exchange): boolean => gotBrokenResponseFromNode(chat) || (doLostChatsCount && wasLost(chat));
+  return recordedChatsTo(view, node).filter((chat) => isControlOfWorkingProvider(view, chat) && hasFailed(chat));
 }
+
+/** A control chat names one `provider`, and so has no other to fall back on. */
+const isControlOfWorkingProvider = (view: RunView, { request: { factors } }: Exchange): boolean =>
+  factors.provider !== undefined && workingProviders(view).has(factors.provider);
+
+function gotBrokenResponseFromNode({ lost: connectionError, reading }: Exchange): boolean {
+  const nodeResponded = connectionError === undefined && !reading.isFromGateway;
+  return nodeResponded && BROKEN_CHAT_CODES.some((code) => code === reading.meaning.code);
+}
+
+/** The error `observer` means that the machine that runs this tool failed to send the request. */
+const wasLost = ({ lost: connectionError }: Exchange): boolean => connectionError !== undefined && connectionError !== 'observer';
 
 const hasCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
 
@@ -97,7 +97,7 @@ const chatsByNode = memoizePerObject((view: RunView) => {
   return groupedBy(chats, ({ request: { to } }) => (to.kind === 'node' ? to.id : undefined));
 });
 
-const chatsSentTo = (view: RunView, node: string): readonly Exchange[] => chatsByNode(view).get(node) ?? [];
+const recordedChatsTo = (view: RunView, node: string): readonly Exchange[] => chatsByNode(view).get(node) ?? [];
 
 const workingProviders = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const completedChats = [...chatsByNode(view).values()].flat().filter(hasCompleted);

@@ -32,16 +32,16 @@ export function isEffectOfOtherDatabase(view: RunView, testCase: JudgedCase): bo
   if (isOfCheck(testCase, ...SHARED_DATABASE_CHECKS)) return true;
   if (isFailedOrBlockedLogin(testCase)) return true;
   if (isUserTokenUnknown(view, testCase) || neededChatWasRejected(testCase)) return true;
-  return isSentAsUser(view, testCase) && isBlockedByOtherFailure(testCase);
+  return isUserCaseOrUsersEntry(view, testCase) && isBlockedByOtherFailure(testCase);
 }
 
 /** True if a node rejected a user's token because it does not know it. Some results record in `kind` that the token is a user's. */
 export function isUserTokenUnknown(view: RunView, testCase: JudgedCase): boolean {
   if (!isUnknownToken(testCase)) return false;
-  return isSentAsUser(view, testCase) || dataString(testCase, 'kind') === 'user';
+  return isUserCaseOrUsersEntry(view, testCase) || dataString(testCase, 'kind') === 'user';
 }
 
-function isSentAsUser(view: RunView, testCase: JudgedCase): boolean {
+function isUserCaseOrUsersEntry(view: RunView, testCase: JudgedCase): boolean {
   const { identity, part } = testCase.cell;
   if (identity === undefined && isOfCheck(testCase, 'consistency')) {
     // Such a test case has the id of an entry of the cluster file in `part`. The entry names its caller in `as`.
@@ -68,7 +68,7 @@ function isFailedOrBlockedLogin(testCase: JudgedCase): boolean {
  * @example
  * All 3 nodes reject the tokens of the users alice and bob as unknown, and the run had no access to MySQL. The 6 test cases are returned.
  */
-export const probesIfAllUsersUnknown = memoizePerObject((view: RunView): ReadonlySet<JudgedCase> => {
+export const casesIfAllUsersUnknown = memoizePerObject((view: RunView): ReadonlySet<JudgedCase> => {
   if (isDatabaseOfNodesKnown(view)) return new Set();
   const userTokenCases = tokenAcceptanceCases(view).filter((testCase) => isUserCase(view, testCase));
   const cases = userTokenCases.filter((testCase) => isOnTokenCheckingNode(view, testCase));

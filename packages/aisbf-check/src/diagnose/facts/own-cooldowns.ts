@@ -1,4 +1,5 @@
 import { minBy, uniq } from 'es-toolkit';
+import type { Member } from '../../contracts/contract.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import { DEFAULT_COOLDOWN_SECONDS } from '../../contracts/failure-counts.js';
 import type { RunView } from '../../judge/run-view.js';
@@ -52,36 +53,35 @@ function chatThatStartedCooldown(view: RunView, provider: string, chats: readonl
   if (firstRefusal === undefined) return certainStart(view, provider, chats);
   // A chat that was sent after the first refusal cannot have started the cooldown.
   const earlierChats = chats.filter((chat) => chat.fromMs < firstRefusal.toMs);
-  return certainStart(view, provider, earlierChats) ?? likelyStart(provider, earlierChats, firstRefusal);
+  // The refusal proves that there is a cooldown, so weaker evidence now suffices to tell which chat started it.
+  const firstFailure = firstToEnd(earlierChats.filter((chat) => isFailureAt(provider, chat)));
+  return certainStart(view, provider, earlierChats) ?? firstFailure ?? failoverInUsersTest(provider, earlierChats, firstRefusal);
 }
 
-/** Returns the first failed call that is known to start a cooldown: it is the second on its node, or its response announces the cooldown. */
+/**
+ * Returns the first failed call that is known to start a cooldown: it is the second on its node, or its response announces the cooldown.
+ * @example On aisbf-1, a chat with a broken alpha fails. A rotation that prefers alpha then completes through beta, and is returned.
+ */
 function certainStart(view: RunView, provider: string, chats: readonly Exchange[]): Exchange | undefined {
-  // A call that a failover hid can be the second failure. The first must be visible in a response.
   const failures = chats.filter((chat) => isFailureAt(provider, chat));
   const failovers = chats.filter((chat) => isCertainFailoverFrom(view, provider, chat));
   // A node counts no failures against a provider that a user has configured.
   const areFailuresCounted = !provider.startsWith('user/');
+  // Failovers alone prove no call, because a node also passes over a provider that is already in cooldown.
   const followsFailureOnSameNode = (chat: Exchange): boolean =>
     failures.some((failure) => nodeOfChat(failure) === nodeOfChat(chat) && endsBefore(failure, chat));
-  const startsCooldown = (chat: Exchange): boolean => {
-    const announcesCooldown = statedEndMsIn(provider, chat) !== undefined;
-    return announcesCooldown || (areFailuresCounted && followsFailureOnSameNode(chat));
-  };
+  const announcesCooldown = (chat: Exchange): boolean => statedEndMsIn(provider, chat) !== undefined;
+  const startsCooldown = (chat: Exchange): boolean => announcesCooldown(chat) || (areFailuresCounted && followsFailureOnSameNode(chat));
   return firstToEnd([...failures, ...failovers].filter(startsCooldown));
 }
 
 /**
- * A node has refused the provider, so there is a cooldown, but no chat is known to have started it. Returns the most likely of the earlier
- * chats, or undefined if the cooldown is probably not the run's own.
+ * A provider that works can still reject the request in a `step` of a user's test, and a failover then hides that failure.
+ * @example A chat with alpha completes. A step then calls a rotation over alpha and beta, and beta serves it. That step is returned.
  */
-function likelyStart(provider: string, earlierChats: readonly Exchange[], refusal: Exchange): Exchange | undefined {
-  const firstFailure = firstToEnd(earlierChats.filter((chat) => isFailureAt(provider, chat)));
-  if (firstFailure !== undefined) return firstFailure;
-
-  // No chat shows a failure, but a `step` of a test that the user wrote may hide one behind a failover. That counts only if the provider
-  // had worked earlier in the run. Otherwise the failover may be the effect of a cooldown that an application started.
+function failoverInUsersTest(provider: string, earlierChats: readonly Exchange[], refusal: Exchange): Exchange | undefined {
   const firstSuccess = firstToEnd(earlierChats.filter((chat) => callsDirectly(provider, chat) && isCompleted(chat)));
+  // If the provider never worked in this run, an application may have started the cooldown before it.
   if (firstSuccess === undefined) return undefined;
   const chatsOfSteps = earlierChats.filter(({ request }) => request.step !== undefined);
   const failovers = chatsOfSteps.filter((chat) => mayBeFailoverFrom(provider, chat) && endsBefore(firstSuccess, chat));
@@ -113,18 +113,17 @@ function isFailureAt(provider: string, chat: Exchange): boolean {
   return isProviderError(chat) && !isEmpty;
 }
 
-/** True if a route with several providers completed the chat, and the response does not say that this provider served it. */
+/** True if the chat completed without calling a provider directly, and the response does not say that this provider served it. */
 function mayBeFailoverFrom(provider: string, chat: Exchange): boolean {
   if (!isCompleted(chat) || chat.request.chat?.kind === 'direct') return false;
   return chat.reading.meaning.servedBy !== provider;
 }
 
-/** True if the route prefers this provider, which completes no chat. The node must then have tried it first, and failed over. */
+/** True if the provider completes no chat, and the rotation prefers it to each other provider that may have served this chat. */
 function isCertainFailoverFrom(view: RunView, provider: string, chat: Exchange): boolean {
   if (!mayBeFailoverFrom(provider, chat) || !neverCompletes(view, provider)) return false;
-  // Another provider must have responded. The node passed over the members of the route that have a higher weight than that one.
-  const passedOver = passedOverMembers(view, chat, (member) => member.provider !== provider);
-  return passedOver.some((member) => member.provider === provider);
+  const mayHaveServedChat = (member: Member): boolean => member.provider !== provider;
+  return passedOverMembers(view, chat, mayHaveServedChat).some((member) => member.provider === provider);
 }
 
 /** Matches the remaining seconds in `for another 299s` and in `Rate limited (cooldown: 299s remaining, failures: 5)`. */

@@ -1,3 +1,4 @@
+import { partition } from 'es-toolkit';
 import {
   dataNumber,
   dataString,
@@ -15,6 +16,8 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { brokenNodes, timedOut } from './node-states.js';
 import { countProviders } from './nodes-failing-chats.js';
+
+// A direct test case or chat goes to a node's own address, and not through the balancer.
 
 /**
  * Decides whether the failures of one node are that node's fault. A failed chat may also be the fault of its provider, so failed chats
@@ -54,19 +57,18 @@ function providerTimesOutElsewhereToo(view: RunView, failure: JudgedCase): boole
  * Decides whether the other nodes are free of the failure that these chats have on one node. `sample` is one of the chats.
  *
  * @example
- * A chat gets no response on aisbf-3. aisbf-2 also loses requests for `/health`, so its chats prove nothing. The result is true only if
- * the chat passes on aisbf-1. If no other node lost such requests, it would be enough that none fails the chat in the same way.
+ * A chat gets no response on aisbf-3, and aisbf-2 loses even requests for `/health`. The result is true only if the chat passes on aisbf-1.
  */
 function areOtherNodesUnaffected(view: RunView, failedChats: readonly JudgedCase[], sample: JudgedCase): boolean {
-  // A broken node never responds or completes no chat. It has a fault of its own, and is treated as absent.
-  const peers = probedNodesOf(view).filter((node) => node !== sample.cell.node && !brokenNodes(view).has(node));
-  const comparablePeers = peers.filter((node) => !failsRegardlessOfRequest(view, node, sample));
+  // A broken node never responds or completes no chat. That is already known as a fault of that node, so it says nothing about this one.
+  const otherNodes = probedNodesOf(view).filter((node) => node !== sample.cell.node && !brokenNodes(view).has(node));
+  const [nodesWithSameSymptom, healthyNodes] = partition(otherNodes, (node) => failsRegardlessOfRequest(view, node, sample));
   const sameChats = failedChats.flatMap((chat) => sameChatOnEachNode(view, chat));
-  const chatsOnComparablePeers = sameChats.filter(({ cell }) => comparablePeers.includes(cell.node ?? ''));
-  if (chatsOnComparablePeers.some((chat) => failsWithSameCode(chat, sample))) return false;
-  if (comparablePeers.length === peers.length) return true;
-  // Some peer has the same symptom whatever the request is, so it may be cluster-wide. Only a chat that passes disproves that.
-  return chatsOnComparablePeers.some(isPassedCase);
+  const chatsOnHealthyNodes = sameChats.filter(({ cell }) => healthyNodes.includes(cell.node ?? ''));
+  if (chatsOnHealthyNodes.some((chat) => failsWithSameCode(chat, sample))) return false;
+  // A symptom that a second node shares may be cluster-wide. Only a chat that passes somewhere disproves that.
+  const mayBeClusterWide = nodesWithSameSymptom.length > 0;
+  return mayBeClusterWide ? chatsOnHealthyNodes.some(isPassedCase) : true;
 }
 
 /**

@@ -61,7 +61,7 @@ export function commonPermanentCause(failures: readonly Exchange[]): (typeof PER
   return PERMANENT_CAUSES.find((cause) => cause === errorClass);
 }
 
-/** True if a declared route calls this provider as one that a user has configured. It is then a row in MySQL, and not in providers.json. */
+/** True if a declared route refers to this provider as a user's own. It is then a row in MySQL, and not in providers.json. */
 export const isUsersProvider = ({ ctx: { cluster, contract } }: RunView, provider: string): boolean =>
   cluster.routes.some(({ model }) => {
     const target = contract.parseModel(model);

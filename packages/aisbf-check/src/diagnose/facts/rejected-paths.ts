@@ -14,7 +14,7 @@ const isRejected = ({ reading }: ExchangeWithResponse): boolean => reading.refus
  * With one faulty worker process, identical requests would get different responses.
  *
  * @example
- * aisbf-3 rejects all 8 of alice's requests for one path, and accepts all for another: true. If it accepted 1 of the 8: false.
+ * aisbf-3 rejects all 8 of alice's requests for one path: true. If it accepted 1 of the 8: false.
  */
 export function rejectsUsersByPath(view: RunView, node: string): boolean {
   const groups = identicalUserRequestsTo(view, node);

@@ -83,7 +83,7 @@ const SETTING_ERRORS: readonly ReturnType<typeof commonPermanentCause>[] = ['mod
  * @example
  * A chat with `beta/model` gets "Error code: 401", but the same chat completes at another time. The key of beta is not wrong: true.
  */
-export function isRuledOutByControl(view: RunView, errors: readonly Exchange[], controls = chatsOf(view)): boolean {
+export function isWrongSettingRuledOut(view: RunView, errors: readonly Exchange[], controls = chatsOf(view)): boolean {
   if (!SETTING_ERRORS.includes(commonPermanentCause(errors))) return false;
   // Chats are equal if they have the same model, are both streamed or both not, and the same providers may have responded.
   const chatKey = (chat: Exchange): string => `${modelOfChat(chat)} ${chat.request.chat?.stream} ${possibleRespondersOf(view, chat)}`;

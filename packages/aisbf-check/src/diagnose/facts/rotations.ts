@@ -8,7 +8,7 @@ import type { Observation } from '../../model/observation.js';
 // They judge by `directChats`: the chats of every route that were sent to a node's own address, and not through the balancer.
 
 /** Returns the routes of the cluster file that name the provider itself, so that no other provider can take over. */
-export function routesCallingDirectly({ ctx: { cluster, contract } }: RunView, provider: string): readonly string[] {
+export function routesNamingProvider({ ctx: { cluster, contract } }: RunView, provider: string): readonly string[] {
   const routes = cluster.routes.filter(({ model }) => {
     const target = contract.parseModel(model);
     const isDirectCall = target?.kind === 'provider' || target?.kind === 'user-provider';
@@ -37,7 +37,7 @@ const hasWorkingAlternative = (providers: readonly string[], provider: string, b
  * The only route over alpha is a rotation of alpha and beta, and its chats pass. It survives without alpha, unless beta is broken too.
  */
 export function routesSurviveWithout(view: RunView, provider: string, broken: ReadonlySet<string>): boolean {
-  if (routesCallingDirectly(view, provider).length > 0) return false;
+  if (routesNamingProvider(view, provider).length > 0) return false;
   const chats = directChats(view).filter((chat) => providersOf(chat).includes(provider));
   if (chats.some(isFailedCase)) return false;
   return chats.every((chat) => hasWorkingAlternative(respondersOf(chat), provider, broken));

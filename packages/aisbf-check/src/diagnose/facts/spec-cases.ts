@@ -20,7 +20,7 @@ export const casesBySpec = memoizePerObject((view: RunView) => groupedBy(specCas
  * The diagnosis relabels some test cases of specs as the chats of a route, so that the rules about routes and providers apply to them.
  * True for such a test case. It has another check than `specs`, but keeps its id.
  */
-export const isCallOfSpec = ({ id, cell }: JudgedCase): boolean => cell.check !== SPECS_CHECK && id.startsWith(`${SPECS_CHECK}/`);
+export const isRelabelledSpecCase = ({ id, cell }: JudgedCase): boolean => cell.check !== SPECS_CHECK && id.startsWith(`${SPECS_CHECK}/`);
 
 /** For a failed test case only: true if it got an error or a late response, and false for a well-formed response with the wrong content. */
 export const hasError = (testCase: JudgedCase): boolean => !hasCode(testCase, 'unmet-expectation', 'differs');

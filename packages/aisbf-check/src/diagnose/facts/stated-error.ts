@@ -85,7 +85,7 @@ function isErrorReportedByNode({ reading: { status = 0, author, meaning } }: Exc
 
 /**
  * Returns the class that more than half of the errors have, together with those errors. Vague errors are not counted.
- * Returns undefined if no class has a majority. Responses of the kind `no-error` are counted, so they can prevent one, but are no class.
+ * Returns undefined if no class has a majority. Responses of the kind `no-error` can prevent a majority, but are never returned.
  *
  * @example
  * Of 5 errors, 3 say "Internal Server Error" and 2 say "Too many connections". The result is `connection-limit`, with those 2 errors.

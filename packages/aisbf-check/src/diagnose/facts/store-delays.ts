@@ -7,44 +7,42 @@ import { isOnNodesOrOnNone, isSlowOrTimedOut } from './store-effects.js';
 
 /**
  * Returns the test cases that were slow or got no response because nodes wait for a shared store (MySQL or Redis) that hangs.
- * If every node is delayed, all delays count. Otherwise only those of chats do, and only on nodes that pass `/health`.
  *
  * @example
  * Chats time out on all 3 nodes, and `/health` also does once on aisbf-2. All these timeouts are returned.
  * If aisbf-3 had no delay, aisbf-2 would be left out for failing `/health`, and only the chats on aisbf-1 would be returned.
  */
 export function casesDelayedByStore(view: RunView): readonly JudgedCase[] {
-  // A gateway or the balancer reports an error when it gives up waiting for a node.
-  const delayed = casesStoreMayAffect(view).filter(
-    (testCase) => isSlowOrTimedOut(testCase) || failedWith(testCase, 'gateway-error', 'balancer-failed'),
-  );
+  const delayed = casesStoreMayAffect(view).filter(isDelayed);
   const delayedNodes = new Set(delayed.map(({ cell }) => cell.node));
-  const isEveryNodeDelayed = [...nodesStoreMayAffect(view)].every((node) => delayedNodes.has(node));
+  const isDelayClusterWide = [...nodesStoreMayAffect(view)].every((node) => delayedNodes.has(node));
   // A node that waits for a store may not even serve `/health`, so every kind of request counts.
-  if (isEveryNodeDelayed) return delayed;
-  // Some node is not delayed, so a node that fails `/health` may have a problem of its own.
+  if (isDelayClusterWide) return delayed;
+  // Otherwise a node may have a problem of its own. So only chats count, which use both stores, and only on nodes that pass `/health`.
   const healthy = healthyNodes(view);
   return delayed.filter((testCase) => isChat(testCase) && isOnNodesOrOnNone(healthy, testCase));
 }
 
-/** Returns the delayed test cases. If a chat is among them, it adds the blocked ones: those that another failure kept from a result. */
+/** A gateway or the balancer reports an error when it gives up waiting for a node. */
+const isDelayed = (testCase: JudgedCase): boolean => isSlowOrTimedOut(testCase) || failedWith(testCase, 'gateway-error', 'balancer-failed');
+
+/** Adds the test cases that delayed chats left without a result: the run skips further chats once some hang, and other tests need a chat. */
 export function casesDelayedOrBlockedByStore(view: RunView): readonly JudgedCase[] {
   const delayed = casesDelayedByStore(view);
   if (!delayed.some(isChat)) return delayed;
-  const neededChatGotNoResponse = (testCase: JudgedCase): boolean => dataString(testCase, 'chat') === 'no-answer';
-  const blocked = casesStoreMayAffect(view).filter((testCase) => isBlockedByOtherFailure(testCase) || neededChatGotNoResponse(testCase));
+  const blocked = casesStoreMayAffect(view).filter((testCase) => isBlockedByOtherFailure(testCase) || itsChatGotNoResponse(testCase));
   return [...delayed, ...blocked];
 }
+
+/** A test of the cache, for example, first sends a chat. If that does not complete, its result records why in the field `chat`. */
+const itsChatGotNoResponse = (testCase: JudgedCase): boolean => dataString(testCase, 'chat') === 'no-answer';
 
 function healthyNodes(view: RunView): ReadonlySet<string | undefined> {
   const passedHealthCases = healthCases(view).filter(isPassedCase);
   return new Set(passedHealthCases.map(({ cell }) => cell.node));
 }
 
-/**
- * Returns the nodes whose delays a hanging store can explain. If no node is healthy, the store may have silenced them all.
- * Otherwise a node that stopped responding altogether has a problem of its own, and is left out.
- */
+/** Beside a healthy node, one that stopped responding has a problem of its own. If none is healthy, the store may have silenced them all. */
 const nodesStoreMayAffect = memoizePerObject((view: RunView): ReadonlySet<string | undefined> => {
   if (healthyNodes(view).size === 0) return new Set(probedNodesOf(view));
   const unresponsive = unresponsiveTargets(view.seen);

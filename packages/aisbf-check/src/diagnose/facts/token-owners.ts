@@ -2,7 +2,7 @@ import { casesOfCheck, dataFlag, dataString, identityOf } from '../../judge/resu
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
 // An identity is a caller that the cluster file declares, with a token. A node that rejects a token does not reveal whether it is missing,
-// inactive or another user's. The check `identities` therefore reads the token's row from MySQL, in the test case that `part` names `row`.
+// inactive or another user's. The check `identities` therefore reads the token's row from MySQL, in the test case whose `part` is `row`.
 
 const tokenRowCaseOf = (view: RunView, identity: string): JudgedCase | undefined =>
   casesOfCheck(view, 'identities').find(({ cell }) => cell.part === 'row' && cell.identity === identity);

@@ -18,7 +18,7 @@ import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/exchanges.js';
-import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../facts/node-states.js';
+import { acceptedIdentities, nodesOnOtherDatabase, reachableTokenCheckingNodes } from '../facts/node-states.js';
 import { mysqlSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { ownerFacts, ownerOf } from '../facts/token-owners.js';
 import { identityProbeCommand } from '../phrases/follow-up.js';
@@ -185,7 +185,7 @@ export const credentials: Rule = {
   propose(view) {
     const authFacts: AuthFacts = {
       accepted: acceptedIdentities(view),
-      authenticatingNodes: new Set(nodesWithAuthSignal(view)),
+      authenticatingNodes: new Set(reachableTokenCheckingNodes(view)),
       onOtherDatabase: nodesOnOtherDatabase(view),
     };
     const claims = view.ctx.cluster.identities.flatMap(({ id }) =>

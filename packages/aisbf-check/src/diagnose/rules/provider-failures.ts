@@ -7,7 +7,7 @@ import { ambiguousUnlessCalled } from '../claims/unproven-call.js';
 import { commonPermanentCause, commonStatusOf, failedCallsTo, isUsersProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import type { ProviderStatus } from '../facts/provider-status.js';
-import { isCoveredByRotations, routesCallingDirectly, routesSurviveWithout, routesWithoutProvider } from '../facts/rotations.js';
+import { isCoveredByRotations, routesNamingProvider, routesSurviveWithout, routesWithoutProvider } from '../facts/rotations.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { ERROR_ADVICE } from '../phrases/error-advice.js';
@@ -93,7 +93,7 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
   const rotationsHaveSubstitute =
     kind.id === 'provider-down' && providers.every((provider) => isCoveredByRotations(view, provider, broken));
   const routesSurvive = !kind.isEmpty && providers.every((provider) => routesSurviveWithout(view, provider, broken));
-  const directRoutes = providers.flatMap((provider) => routesCallingDirectly(view, provider));
+  const directRoutes = providers.flatMap((provider) => routesNamingProvider(view, provider));
   const indirectRoutes = routesReachingProviders(view, providers).filter((route) => !directRoutes.includes(route));
   const deadRoutes = isError(kind) ? routesWithoutProvider(view, broken).filter((route) => indirectRoutes.includes(route)) : [];
   const explains = unique(providers.flatMap((provider) => casesExplainedByProvider(view, provider)));

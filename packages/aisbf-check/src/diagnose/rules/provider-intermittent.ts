@@ -11,7 +11,7 @@ import { brokenNodes } from '../facts/node-states.js';
 import { commonPermanentCause, isCompleted, providerStatusOf } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { providerStatuses } from '../facts/provider-status.js';
-import { isRuledOutByControl } from '../facts/responding-providers.js';
+import { isWrongSettingRuledOut } from '../facts/responding-providers.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { uncachedChatCommand } from '../phrases/follow-up.js';
@@ -35,7 +35,7 @@ function hasLastingCause(view: RunView, failures: readonly Exchange[], completed
   const laterAsSameUser = completed.filter(({ request, fromMs }) =>
     failures.some((failure) => failure.toMs <= fromMs && failure.request.factors.identity === request.factors.identity),
   );
-  const isRuledOut = [onSameNode, laterAsSameUser].every((controls) => isRuledOutByControl(view, failures, controls));
+  const isRuledOut = [onSameNode, laterAsSameUser].every((controls) => isWrongSettingRuledOut(view, failures, controls));
   return commonPermanentCause(failures) !== undefined && !isRuledOut;
 }
 

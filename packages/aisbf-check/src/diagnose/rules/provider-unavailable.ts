@@ -25,7 +25,7 @@ import { directCallsToProvider, failedCallsTo, isCompleted } from '../facts/prov
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { type ProviderStatus, providerStatuses } from '../facts/provider-status.js';
 import { possibleRespondersOf } from '../facts/responding-providers.js';
-import { routesCallingDirectly, routesSurviveWithout } from '../facts/rotations.js';
+import { routesNamingProvider, routesSurviveWithout } from '../facts/rotations.js';
 import { uncachedChatCommand } from '../phrases/follow-up.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
@@ -62,7 +62,7 @@ function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: 
   const [first] = refusals;
   if (first === undefined) return [];
   const { by, facts } = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
-  const routes = routesCallingDirectly(view, provider);
+  const routes = routesNamingProvider(view, provider);
   // A chat that completed on another node was not skipped because of this provider, since this provider is disabled on every node.
   const wasSkippedForOtherProvider = (testCase: JudgedCase): boolean =>
     dataString(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(isPassedCase);

@@ -8,13 +8,13 @@ import type { Observation } from '../../model/observation.js';
 import { SLOW_CHAT_MS, showsStandstill } from '../../patterns/standstills.js';
 import { makeClaim } from '../claims/make-claim.js';
 import {
-  type BlockingProvider,
   blockingProviders,
   CATCH_UP_MS,
   endMsOf,
   type HttpObservation,
   isOnSeveralNodes,
   mayOverlapOnNode,
+  type ProviderCalls,
   targetNameOf,
   wasSentOverHttp,
 } from '../facts/blocking-providers.js';
@@ -43,7 +43,7 @@ const isAnswered = ({ outcome }: Observation): boolean => outcome.kind === 'answ
 
 type WasQueued = (late: HttpObservation) => boolean;
 
-function queuedBehindThisRun(view: RunView, sent: readonly HttpObservation[], blockers: readonly BlockingProvider[]): WasQueued {
+function queuedBehindThisRun(view: RunView, sent: readonly HttpObservation[], blockers: readonly ProviderCalls[]): WasQueued {
   const providers = blockers.map(({ provider }) => provider);
   const slowCalls = sent.filter(
     ({ question, durationMs }) =>
@@ -72,7 +72,7 @@ function hasOtherClients(view: RunView, sent: readonly HttpObservation[], wasQue
 }
 
 /** Recognises requests whose delay fits a queue behind the calls of other clients, which this run cannot see. */
-function queuedBehindOtherClients(sent: readonly HttpObservation[], blockers: readonly BlockingProvider[]): WasQueued {
+function queuedBehindOtherClients(sent: readonly HttpObservation[], blockers: readonly ProviderCalls[]): WasQueued {
   const callsMs = blockers.flatMap(({ calls }) => calls.map(({ durationMs }) => durationMs));
   const shortestCallMs = Math.min(...callsMs);
   const longestQueueMs = MAX_QUEUED_CALLS * Math.max(...callsMs);
@@ -92,7 +92,7 @@ function stoppedNodeIn(view: RunView, sent: readonly HttpObservation[]): string 
   return others.length === 0 && probedNodesOf(view).length > 1 ? stopped : undefined;
 }
 
-function queuedBehindBlockers(view: RunView, blockers: readonly BlockingProvider[]): WasQueued {
+function queuedBehindBlockers(view: RunView, blockers: readonly ProviderCalls[]): WasQueued {
   const sent = [...view.seen.all()].filter(wasSentOverHttp);
   const behindThisRun = queuedBehindThisRun(view, sent, blockers);
   const behindOtherClients = hasOtherClients(view, sent, behindThisRun) ? queuedBehindOtherClients(sent, blockers) : () => false;
@@ -109,7 +109,7 @@ function queuedBehindBlockers(view: RunView, blockers: readonly BlockingProvider
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);
 
-function describeBlocker({ provider, calls }: BlockingProvider): string {
+function describeBlocker({ provider, calls }: ProviderCalls): string {
   const standstills = calls.filter(showsStandstill);
   const shortestMs = Math.min(...calls.map(({ durationMs }) => durationMs));
   const longestWaitMs = Math.max(...standstills.map(({ sideProbe }) => sideProbe?.waitedMs ?? 0));

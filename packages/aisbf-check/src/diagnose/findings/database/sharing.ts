@@ -17,7 +17,7 @@ import { hasNode, isTokenProbe, userTokenProbes } from '../../facts/case-kinds.j
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { passesOnMostNodes } from '../../facts/node-comparisons.js';
 import { hasOneNode, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
-import { isEffectOfOtherDatabase, isUserTokenUnknown, probesIfAllUsersUnknown } from '../../facts/other-database.js';
+import { casesIfAllUsersUnknown, isEffectOfOtherDatabase, isUserTokenUnknown } from '../../facts/other-database.js';
 import { nodesAccountSuspect, settingSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
 import { factIf, factIfDefined, identityNames, nodeNames, reasonsOf } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
@@ -65,8 +65,7 @@ const effectsOfOtherDatabase = (match: Match): readonly JudgedCase[] => [
   ...affectedBalancerReads(match),
 ];
 
-const isShownOnlyByTokens = ({ view, failures }: Match): boolean =>
-  failures.some((testCase) => probesIfAllUsersUnknown(view).has(testCase));
+const isShownOnlyByTokens = ({ view, failures }: Match): boolean => failures.some((testCase) => casesIfAllUsersUnknown(view).has(testCase));
 
 /** A token that was created in a dashboard with another database is unknown to every node. */
 function isEffectOfOtherDashboard(view: RunView, testCase: JudgedCase): boolean {

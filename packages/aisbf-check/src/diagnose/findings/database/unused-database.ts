@@ -1,7 +1,7 @@
 import { failedWith } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { isOnTokenCheckingNode } from '../../facts/node-of-case.js';
-import { isEffectOfOtherDatabase, isUserTokenUnknown, probesIfAllUsersUnknown } from '../../facts/other-database.js';
+import { casesIfAllUsersUnknown, isEffectOfOtherDatabase, isUserTokenUnknown } from '../../facts/other-database.js';
 import { isAccessError } from '../../facts/store-errors.js';
 import type { Detection } from '../definition.js';
 
@@ -25,7 +25,7 @@ export const isNodesAccountRejected = (view: RunView): boolean => nodesAccountPr
 
 export const unusedDatabaseDetection: Detection = {
   component: 'node',
-  where: (testCase, view) => missesSharedRow(testCase) || probesIfAllUsersUnknown(view).has(testCase),
+  where: (testCase, view) => missesSharedRow(testCase) || casesIfAllUsersUnknown(view).has(testCase),
   onNodes: 'all',
   comparable: canShowDatabase,
   // If nodes reject users, the requests through the balancer fail too.

@@ -15,14 +15,15 @@ import { isTokenProbe } from '../../facts/case-kinds.js';
 import { itemFailuresWithoutControl } from '../../facts/consistency-items.js';
 import { type NeededStores, neededStores } from '../../facts/needed-stores.js';
 import { timedOut } from '../../facts/node-states.js';
-import { isCallOfSpec } from '../../facts/spec-cases.js';
+import { isRelabelledSpecCase } from '../../facts/spec-cases.js';
 import { type Attribution, attributeRemainder, mergeBySuspects } from './attribution.js';
 import { isBlockedByCooldown, isFailure, isInformativeCase } from './observations.js';
 
 /** Returns the unexplained test cases of each check that has an unexplained failure. Passed test cases are included for comparison. */
 export function unexplainedCasesOf(view: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
   // If no rule knows why a spec fails, its own tests are the better controls.
-  const isLeftToSpec = (testCase: JudgedCase): boolean => isCallOfSpec(testCase) || itemFailuresWithoutControl(view).has(testCase.id);
+  const isLeftToSpec = (testCase: JudgedCase): boolean =>
+    isRelabelledSpecCase(testCase) || itemFailuresWithoutControl(view).has(testCase.id);
   const unexplained = view.cells.filter((testCase) => !explained.has(testCase.id) && !isLeftToSpec(testCase));
   const failingChecks = new Set(unexplained.filter(isFailure).map(({ cell }) => cell.check));
   return unexplained.filter((testCase) => isInformativeCase(testCase) && failingChecks.has(testCase.cell.check));
