@@ -13,7 +13,7 @@ import type { Cause, Diagnosis } from './diagnosis.js';
 import { failuresOfWrongPaths } from './facts/consistency-items.js';
 import { missingResults } from './facts/missing-results.js';
 import { withoutCases } from './facts/without-cases.js';
-import { isAttributed } from './locate/cases/attributed-claim.js';
+import { isStatistical } from './locate/cases/attributed-claim.js';
 import { cappedByChecks } from './policy/check-severity.js';
 import { applyWaivers } from './policy/waivers.js';
 import { withCasesBlockedByChats } from './resolve/blocked-cases.js';
@@ -151,7 +151,7 @@ function causeOf(claim: Claim, finding: Finding): Cause {
   // This finding says only that requests fail at a component. Its pattern hints at a cause, unless it is one of these two.
   const isGeneral = finding.id === 'requests-fail';
   const hasVaguePattern = finding.pattern === 'some' || finding.pattern === 'by-worker';
-  const isFromFailureRates = isAttributed(claim) || isSpecClaim(claim);
+  const isFromFailureRates = isStatistical(claim) || isSpecClaim(claim);
   const isVague = isGeneral && hasVaguePattern;
   return {
     finding,

@@ -2,10 +2,10 @@ import type { RunView } from '../../judge/run-view.js';
 import { isUsersProvider } from '../facts/provider-calls.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import { suspectsOf } from '../resolve/claim-helpers.js';
-import { type OwnItem, unknownItemsOf } from '../resolve/stale-nodes.js';
+import { type UserItem, unknownItemsOf } from '../resolve/stale-nodes.js';
 import type { Claim } from '../rule.js';
 
-function rowFact({ name, id, table, username, storedIds, isStored }: OwnItem): string {
+function rowFact({ name, id, table, username, storedIds, isStored }: UserItem): string {
   if (storedIds === undefined) return `${table} in MySQL was not read: if it has ${name} of ${username}, the nodes keep an old copy`;
   if (isStored) return `MySQL has ${name} of ${username} in ${table}, and every node reports it as unknown`;
   const storedPart = storedIds.find((stored) => id.startsWith(`${stored}/`));

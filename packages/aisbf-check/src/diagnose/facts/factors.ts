@@ -110,7 +110,7 @@ const FIELDS_BY_FACTOR: Readonly<Partial<Record<FactorName, readonly NameField[]
  * @example
  * For a suspected node, the result is every field but `node`. The same test case on two nodes then has the same {@link caseKeyBy}.
  */
-export function fieldsIndependentOf(suspects: readonly Suspect[]): readonly NameField[] {
+export function fieldsIndependentOf(suspects: readonly Pick<Suspect, 'factor'>[]): readonly NameField[] {
   const dependentFields = new Set(suspects.flatMap((suspect) => FIELDS_BY_FACTOR[suspect.factor] ?? []));
   return NAME_FIELDS.filter((field) => !dependentFields.has(field));
 }

@@ -9,7 +9,7 @@ import type { Claim } from '../rule.js';
 /** These checks measure a chat on each route, so they get no result if that chat fails. */
 const CHECKS_THAT_NEED_CHAT: readonly CheckId[] = ['latency', 'cost', 'streaming'];
 
-/** `cells` holds all test cases of the run, and the `cell` of each names its check, node, route and token (`identity`). */
+/** Returns the test cases (`cells`) of those checks that got no result because something else failed. */
 const blockedCasesOf = memoizePerObject(({ cells }: RunView) =>
   cells.filter((testCase) => isOfCheck(testCase, ...CHECKS_THAT_NEED_CHAT) && isBlockedByOtherFailure(testCase)),
 );

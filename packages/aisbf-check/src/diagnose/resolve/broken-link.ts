@@ -1,6 +1,5 @@
 import { casesWithIds, hasCode, isConclusive, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, VantageView } from '../../judge/run-view.js';
-import type { Suspect } from '../../model/finding.js';
 import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
 import type { Claim } from '../rule.js';
@@ -73,13 +72,10 @@ export function blameLinkIfReachable(claim: Claim, view: VantageView, otherVanta
   const failuresOnLink = explained.filter((testCase) => failedOnLinkOf(testCase, claim));
   const workingVantages = vantagesWithResponse(failuresOnLink, otherVantages);
   if (workingVantages.length === 0) return undefined;
-  const suspects: readonly Suspect[] = [
-    ...culprits.filter(({ factor }) => factor !== 'everything'),
-    { factor: 'vantage', level: view.vantage },
-  ];
+  const farEnd = culprits.filter(({ factor }) => factor !== 'everything');
   return makeClaim(claim.rule, {
     finding: brokenLinkFinding(claim, view.vantage),
-    suspects,
+    suspects: [...farEnd, { factor: 'vantage', level: view.vantage }],
     facts: [`the same test cases got responses from ${unique(workingVantages).join(', ')}`, ...facts],
     next,
     explains: explained,

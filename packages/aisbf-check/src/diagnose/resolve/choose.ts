@@ -2,12 +2,12 @@ import { partition } from 'es-toolkit';
 import { didNotPass, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Claim } from '../rule.js';
-import { explainedBy, type PassFunction } from './claim-helpers.js';
+import { explainedBy, type ReviseClaims } from './claim-helpers.js';
 import { type Outranks, outranks } from './outranks.js';
 import { pickCoveringClaims } from './set-cover.js';
 
 /** Applies {@link choose} to all test cases (`cells`) that did not pass. Those that were skipped count as inconclusive. */
-export const chooseCauses: PassFunction = (view, claims) => {
+export const chooseCauses: ReviseClaims = (view, claims) => {
   const [failed, inconclusive] = partition(view.cells.filter(didNotPass), isFailedCase);
   const failedIds = new Set(failed.map(({ id }) => id));
   const inconclusiveIds = new Set(inconclusive.map(({ id }) => id));

@@ -8,7 +8,7 @@ import type { Severity } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
 
 /** The work of one pass: it takes the claims (proposed findings) so far, and returns the claims for the next pass. */
-export type PassFunction = (view: RunView, claims: readonly Claim[]) => readonly Claim[];
+export type ReviseClaims = (view: RunView, claims: readonly Claim[]) => readonly Claim[];
 
 /**
  * Returns the names of a claim's suspects (`culprits`) of one kind. A suspect has its kind in `factor`, and its name in `level`.
@@ -23,7 +23,7 @@ export const hasSuspect = ({ finding }: Claim, kind: FactorName): boolean => fin
 export const suspectsOnly = ({ finding }: Claim, kind: FactorName): boolean =>
   finding.culprits.length > 0 && finding.culprits.every(({ factor }) => factor === kind);
 
-/** Returns the test cases that show the cause itself. A claim that also explains mere effects lists the former in `restsOn`. */
+/** Returns the test cases that show the cause itself. That is `restsOn` if the claim also explains mere effects. */
 export const evidenceIdsOf = ({ restsOn, explains }: Claim): readonly CaseId[] => restsOn ?? explains;
 
 /** Returns the failed test cases that show the cause itself. */
@@ -83,7 +83,7 @@ export const groupUnderCause = (
 ): readonly Claim[] => replacing(claims, [cause, ...effects], withFacts(absorbing(cause, effects), ...facts));
 
 /** Makes a pass that looks at one claim at a time. `revise` gets that claim and the current list, and returns the new list. */
-export function passOverEachClaim(revise: (view: RunView, claims: readonly Claim[], claim: Claim) => readonly Claim[]): PassFunction {
+export function claimByClaim(revise: (view: RunView, claims: readonly Claim[], claim: Claim) => readonly Claim[]): ReviseClaims {
   return (view, proposed) => {
     let claims = proposed;
     for (const claim of proposed) {

@@ -6,7 +6,7 @@ import type { Attribution } from '../locate/cases/attribution.js';
 import { isFailure } from '../locate/cases/observations.js';
 import { attributionsOf } from '../locate/cases/remainder.js';
 import type { Claim } from '../rule.js';
-import { explainedBy, type PassFunction, suspectsOf, suspectsOnly } from './claim-helpers.js';
+import { explainedBy, type ReviseClaims, suspectsOf, suspectsOnly } from './claim-helpers.js';
 import { locatedClaims } from './located-claims.js';
 
 /** The backends of a node: providers and stores (MySQL and Redis). They seem to fail when the node does. */
@@ -19,7 +19,7 @@ const BACKEND_KINDS: readonly FactorName[] = ['provider', 'store'];
  * @example MySQL hangs, and the run has no access to it. The rules report that `aisbf-1`, `aisbf-2` and `aisbf-3` hang. But only the
  * requests that need MySQL fail, so one claim against MySQL replaces those three.
  */
-export const replaceWithCommonCause: PassFunction = (view, claims) => {
+export const replaceWithCommonCause: ReviseClaims = (view, claims) => {
   if (!mayHaveCommonCause(view, claims)) return claims;
   let remaining = claims;
   const newCauses: Claim[] = [];

@@ -9,32 +9,31 @@ import type { Claim } from '../rule.js';
 
 /**
  * Something that should be equal on all nodes and is not, such as their providers or their version.
- * @example Only `aisbf-1` has another endpoint for `beta`. The item is `providers`, and the groups are `aisbf-1` and the other nodes.
+ * @example Only `aisbf-1` has another endpoint for `beta`. The name is `providers`, and the groups are `aisbf-1` and the other nodes.
  * The diff has the line `~ beta.endpoint: "http://old" -> "http://new"`, so `beta` is among the mentioned ids.
  */
 export interface DifferingSetting {
-  /** What was compared. A test case that compares nodes has this name in `cell.part`. */
-  readonly item: string;
+  readonly name: string;
   /** The nodes in one group have the same value. */
   readonly nodeGroups: readonly (readonly string[])[];
   /** The words in the lines that differ. The ids of the affected providers and routes are among them. */
   readonly mentionedIds: ReadonlySet<string>;
 }
 
-/** The configuration file of AISBF from which each compared item comes. */
-const FILE_BY_ITEM: Readonly<Record<string, string>> = {
+/** The configuration file of AISBF from which each setting comes. */
+const FILE_BY_SETTING: Readonly<Record<string, string>> = {
   providers: 'providers.json',
   'provider-settings': 'providers.json',
   rotations: 'rotations.json',
   autoselects: 'autoselect.json',
 };
 
-export const displayNameOf = ({ item }: DifferingSetting): string => FILE_BY_ITEM[item] ?? item;
+export const displayNameOf = ({ name }: DifferingSetting): string => FILE_BY_SETTING[name] ?? name;
 
-/** True for an item that comes from none of these files: the version, or a value that the user has asked to compare. */
-export const mayAffectAnyRequest = ({ item }: DifferingSetting): boolean => FILE_BY_ITEM[item] === undefined;
+/** True for a setting that comes from none of these files: the version, or a value that the user has asked to compare. */
+export const mayAffectAnyRequest = ({ name }: DifferingSetting): boolean => FILE_BY_SETTING[name] === undefined;
 
-export const isProviderSetting = ({ item }: DifferingSetting): boolean => FILE_BY_ITEM[item] === 'providers.json';
+export const isProviderSetting = ({ name }: DifferingSetting): boolean => FILE_BY_SETTING[name] === 'providers.json';
 
 /** True if the test case compared a node with the others, and found that it differs. */
 export const isDifference = (testCase: JudgedCase): boolean =>
@@ -44,15 +43,17 @@ export const isDifference = (testCase: JudgedCase): boolean =>
 export const differencesOf = (view: RunView, claim: Claim): readonly JudgedCase[] =>
   claim.rule === 'inventory' ? casesWithIds(view, claim.explains).filter(isDifference) : [];
 
-/** False for the items `root` (`GET /`) and `models`. They are no settings, but only list the ids of the providers and routes again. */
-export const isOfSetting = ({ cell }: JudgedCase): boolean => cell.part !== 'root' && cell.part !== 'models';
+export const settingNameOf = (comparison: JudgedCase): string | undefined => comparison.cell.part;
+
+/** False for `root` (`GET /`) and `models`. Those are compared like settings, but only list the ids of the providers and routes again. */
+export const isOfSetting = (comparison: JudgedCase): boolean => !['root', 'models'].includes(settingNameOf(comparison) ?? '');
 
 /** Matches a key path such as `beta.endpoint`, or a single id or value. */
 const WORD = /[\w.-]+/g;
 /** Matches the last key of a path, such as `.endpoint`. */
 const LAST_KEY = /\.[^.]*$/;
 
-/** Collects what the comparisons on all nodes say about the item that this failed comparison is about. */
+/** Collects what the comparisons on all nodes say about the setting that this failed comparison is about. */
 export function settingOf(view: RunView, difference: JudgedCase): DifferingSetting {
   const comparisons = sameCaseOnEachNode(view, difference);
   // Each comparison lists the nodes that have the same value as its own node.
@@ -60,7 +61,7 @@ export function settingOf(view: RunView, difference: JudgedCase): DifferingSetti
   const diffLines = comparisons.flatMap((comparison) => dataStrings(comparison, 'diff'));
   const words = diffLines.flatMap((line) => line.match(WORD) ?? []);
   return {
-    item: difference.cell.part ?? '',
+    name: settingNameOf(difference) ?? '',
     nodeGroups: uniqBy(groups, (nodes) => nodes.join()),
     // A word with a dot may be a path (`beta.endpoint`) or an id (`gpt-4.1`), so it is kept both with and without its last key.
     mentionedIds: new Set(words.flatMap((word) => [word, word.replace(LAST_KEY, '')])),
@@ -73,18 +74,21 @@ export function settingOf(view: RunView, difference: JudgedCase): DifferingSetti
  */
 export function affectsChat(view: RunView, setting: DifferingSetting, chat: Exchange): boolean {
   if (mayAffectAnyRequest(setting)) return true;
-  const isMentioned = (id: string): boolean => setting.mentionedIds.has(id);
-  const reachesMentionedProvider = reachableProvidersOf(chat).some(isMentioned);
-  if (isProviderSetting(setting)) return reachesMentionedProvider;
+  return isProviderSetting(setting) ? mentionsAny(setting, reachableProvidersOf(chat)) : differsInRouteOf(view, setting, chat);
+}
 
-  // The setting is about routes: rotations or autoselects. The `model` of a chat names its route, or in a direct chat its provider.
-  const model = view.ctx.contract.parseModel(modelOfChat(chat) ?? '');
-  const usesRoute = chat.request.chat?.kind !== 'direct';
-  if (isMentioned(model?.id ?? '')) return usesRoute;
-  if (model?.kind !== 'autoselect') return false;
-  // An autoselect chooses among providers and rotations, so it is affected by a difference in any of them.
-  const memberRotations = nodeListings(view).flatMap(({ autoselects }) => autoselects.get(model.id)?.rotations ?? []);
-  return reachesMentionedProvider || memberRotations.some(isMentioned);
+const mentionsAny = ({ mentionedIds }: DifferingSetting, ids: readonly string[]): boolean => ids.some((id) => mentionedIds.has(id));
+
+/** For a difference in routes: one in the rotation `chat` affects `rotation/chat`, and each autoselect that may hand a chat on to it. */
+function differsInRouteOf(view: RunView, setting: DifferingSetting, chat: Exchange): boolean {
+  const target = view.ctx.contract.parseModel(modelOfChat(chat) ?? '');
+  const isTargetInDiff = setting.mentionedIds.has(target?.id ?? '');
+  if (target?.kind === 'autoselect' && !isTargetInDiff) {
+    const rotations = nodeListings(view).flatMap(({ autoselects }) => autoselects.get(target.id)?.rotations ?? []);
+    return mentionsAny(setting, [...rotations, ...reachableProvidersOf(chat)]);
+  }
+  // The diff of a route also names its providers, such as `beta`. A direct chat with `beta` uses no route, and is not affected.
+  return isTargetInDiff && chat.request.chat?.kind !== 'direct';
 }
 
 /** True if the setting can be the reason why the test case failed. */

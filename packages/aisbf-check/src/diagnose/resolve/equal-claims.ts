@@ -6,7 +6,7 @@ import { suspectsName } from '../../model/fingerprint.js';
 import { decisiveChat, errorKeyOf, modelOfChat } from '../facts/chats.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
-import { isAttributed } from '../locate/cases/attributed-claim.js';
+import { isStatistical } from '../locate/cases/attributed-claim.js';
 import type { ChosenWording, Claim } from '../rule.js';
 import {
   evidenceIdsOf,
@@ -14,7 +14,7 @@ import {
   failuresOf,
   hasSuspect,
   highestSeverity,
-  type PassFunction,
+  type ReviseClaims,
   replacing,
   suspectsOf,
 } from './claim-helpers.js';
@@ -27,7 +27,7 @@ const MERGED_KINDS: readonly FactorName[] = ['node', 'identity', 'spec', 'everyt
  * @example One claim says that the token of `alice` lacks the API scope, and another says so of `bob`.
  * They become one finding: `The tokens of "alice" and "bob" lack the API scope`.
  */
-export const mergeEqualClaims: PassFunction = (view, proposed) => {
+export const mergeEqualClaims: ReviseClaims = (view, proposed) => {
   if (proposed.length < 2) return proposed;
   let claims = proposed;
   for (const kind of MERGED_KINDS) {
@@ -66,8 +66,8 @@ function comparisonKeyOf(view: RunView, claim: Claim, kind: FactorName): string 
     words: wordsWithoutSuspectsAndNumbers(claim, kind),
     otherSuspects: suspectsName(claim.finding.culprits.filter(({ factor }) => factor !== kind)),
     errorClass: majorityErrorClass(errorResponsesOf(view, failures))?.id,
-    // An attributed claim is a statistical correlation. Its wording does not say what fails, so the results are compared.
-    results: isAttributed(claim) ? resultCodesOf(failures) : undefined,
+    // The wording of a statistical claim does not say what fails, so the results are compared.
+    results: isStatistical(claim) ? resultCodesOf(failures) : undefined,
     // The rule `inventory` reports nodes that differ from the others. Two such nodes are merged only if they have the same value.
     settings: claim.rule === 'inventory' ? settingValuesOf(failures) : undefined,
     serverErrors: kind === 'spec' ? serverErrorsOf(view, claim) : undefined,

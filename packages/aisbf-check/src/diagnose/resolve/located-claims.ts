@@ -6,11 +6,8 @@ import { withCasesBlockedByChats } from './blocked-cases.js';
 
 /**
  * Turns the results of the statistics (attributions) into claims (proposed findings), so that they are reported like those of rules.
- * @example The attribution "these 6 failed chats correlate with `aisbf-2`" becomes a claim against that node, which explains the 6 chats.
+ * @example The attribution "these 6 failed chats correlate with `aisbf-2`" becomes a claim against that node, which explains the 6 chats
+ * and the latency, cost and streaming tests that they left without a result.
  */
 export const locatedClaims = (view: RunView, attributions: readonly Attribution[]): readonly Claim[] =>
-  attributions.map((attribution) => {
-    const claim = attributedClaim(view, attribution);
-    // A failed chat also leaves its latency, cost and streaming test cases without a result, so the claim is extended to explain those.
-    return withCasesBlockedByChats(view, claim);
-  });
+  attributions.map((attribution) => withCasesBlockedByChats(view, attributedClaim(view, attribution)));

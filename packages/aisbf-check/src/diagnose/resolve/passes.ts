@@ -8,7 +8,7 @@ import { claimsForSkippedRoutes } from '../rules/skipped-routes.js';
 import { attachSpecsToClaims } from '../specs/attach-to-claims.js';
 import { claimsForSpecs } from '../specs/unexplained-failures.js';
 import { chooseCauses } from './choose.js';
-import { explainedBy, type PassFunction } from './claim-helpers.js';
+import { explainedBy, type ReviseClaims } from './claim-helpers.js';
 import { replaceWithCommonCause } from './common-cause.js';
 import { requireControlsForProviders } from './controls/provider-controls.js';
 import { requireControlsForSpecs } from './controls/spec-controls.js';
@@ -21,7 +21,7 @@ import { mergeEqualClaims } from './equal-claims.js';
 import { locatedClaims } from './located-claims.js';
 import { mergeBySource } from './merge-by-source.js';
 import { mergeEquallySlowChats } from './slow-chats.js';
-import { blameNodesIfStoresDisagree } from './stale-nodes.js';
+import { blameNodesIfMysqlHasRoute } from './stale-nodes.js';
 import { markStaleRefusals } from './stale-refusals.js';
 import { blameSilentNodesBehindBalancer } from './timeouts/balancer-timeouts.js';
 import { mergeTimeoutsIfAllChatsAreSlow } from './timeouts/near-timeouts.js';
@@ -41,7 +41,7 @@ import { preferWhatWorks } from './what-works.js';
 export interface Pass {
   /** `npm run corpus -- --trace RECORD` prints this name, with the claims that the pass removes and adds. */
   readonly name: string;
-  readonly run: PassFunction;
+  readonly run: ReviseClaims;
 }
 
 /**
@@ -52,22 +52,22 @@ export interface Pass {
 export type Passes = Readonly<Record<'choose' | 'locate' | 'settle', readonly Pass[]>>;
 
 /** Reports the chats that exceeded a limit of time or cost, if no claim explains them. */
-const addExceededLimits: PassFunction = (view, claims) => [...claims, ...claimsForExceededLimits(view, explainedBy(claims))];
+const addExceededLimits: ReviseClaims = (view, claims) => [...claims, ...claimsForExceededLimits(view, explainedBy(claims))];
 
 /** Finds suspects for the failures that no rule explains, by comparing the failure rates of nodes, tokens, routes and providers. */
-const addCorrelations: PassFunction = (view, claims) => {
+const addCorrelations: ReviseClaims = (view, claims) => {
   const attributions = attributionsOf(view, explainedBy(claims));
   return [...claims, ...locatedClaims(view, attributions)];
 };
 
 /** Turns a warning into an error if it explains the failure of a route that the cluster file declares. */
-const raiseSeverityForRoutes: PassFunction = (view, claims) => claims.map((claim) => withSeverityOfRoutes(view, claim));
+const raiseSeverityForRoutes: ReviseClaims = (view, claims) => claims.map((claim) => withSeverityOfRoutes(view, claim));
 
 /** Reports the failed specs that no claim explains. */
-const addFailedSpecs: PassFunction = (view, claims) => [...claims, ...claimsForSpecs(view, explainedBy(claims))];
+const addFailedSpecs: ReviseClaims = (view, claims) => [...claims, ...claimsForSpecs(view, explainedBy(claims))];
 
 /** The run skips the routes over a failing provider, to protect it. This reports that provider if no claim explains the skipped tests. */
-const addSkippedRoutes: PassFunction = (view, claims) => {
+const addSkippedRoutes: ReviseClaims = (view, claims) => {
   const causes = claims.map(({ finding, explains }) => ({ finding, cells: explains }));
   // `missingResults` adds the skipped tests that follow from a claim which does not list them. That is slow, and most runs skip no route,
   // so the set is passed as a function.
@@ -76,7 +76,7 @@ const addSkippedRoutes: PassFunction = (view, claims) => {
 };
 
 /** Reports the tests that passed only when they were repeated. */
-const addFlakyTests: PassFunction = (view, claims) => [...claims, ...claimsForFlakyTests(view, claims)];
+const addFlakyTests: ReviseClaims = (view, claims) => [...claims, ...claimsForFlakyTests(view, claims)];
 
 /** All passes, in the order in which they run. */
 export const PASSES: Passes = {
@@ -112,7 +112,7 @@ export const PASSES: Passes = {
     { name: 'stalled-store', run: groupDelaysUnderStore },
     { name: 'node-timeouts', run: decideNodeTimeouts },
     { name: 'queued-chats', run: groupQueuedChatsUnderProvider },
-    { name: 'stale-nodes', run: blameNodesIfStoresDisagree },
+    { name: 'stale-nodes', run: blameNodesIfMysqlHasRoute },
     { name: 'stale-refusals', run: markStaleRefusals },
 
     // These report one cause as one finding, together with its effects.

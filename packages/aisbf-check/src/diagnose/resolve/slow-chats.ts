@@ -1,23 +1,23 @@
 import { partition, uniqBy } from 'es-toolkit';
 import { casesWithIds, failedWith, isFailedCase, unique } from '../../judge/result-queries.js';
-import type { RunView } from '../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { chatsIfAllAreSlow } from '../../patterns/standstills.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { sentExchanges } from '../facts/exchanges.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
-import { isAttributed } from '../locate/cases/attributed-claim.js';
+import { isStatistical } from '../locate/cases/attributed-claim.js';
 import type { Claim } from '../rule.js';
-import { hasSuspect, type PassFunction } from './claim-helpers.js';
+import { hasSuspect, type ReviseClaims } from './claim-helpers.js';
 
 /** Two chats are about equally slow if one takes at most this many times as long as the other. */
-export const MAX_DURATION_RATIO = 2;
+const MAX_DURATION_RATIO = 2;
 
 /**
  * Replaces the claims (proposed findings) about exceeded latency limits with one claim against the whole cluster, if chats are about
  * equally slow with every provider on every node. Chance then decides which of them exceed a limit.
  * @example Chats with `alpha` take 5200 ms and exceed their limit. All others take 2800 ms, and stay within it. `alpha` is not blamed.
  */
-export const mergeEquallySlowChats: PassFunction = (view, claims) => {
+export const mergeEquallySlowChats: ReviseClaims = (view, claims) => {
   const [latencyClaims, otherClaims] = partition(claims, (claim) => isOnlyAboutSlowChats(view, claim));
   const [firstClaim] = latencyClaims;
   if (firstClaim === undefined) return claims;
@@ -47,12 +47,13 @@ export const mergeEquallySlowChats: PassFunction = (view, claims) => {
 
 function isOnlyAboutSlowChats(view: RunView, claim: Claim): boolean {
   // A claim against a store (MySQL or Redis) rests on that store's own evidence and stays, unless it is a mere statistical correlation.
-  const isCorrelation = isAttributed(claim);
-  if (hasSuspect(claim, 'store') && !isCorrelation) return false;
+  if (hasSuspect(claim, 'store') && !isStatistical(claim)) return false;
   const failures = casesWithIds(view, claim.explains).filter(isFailedCase);
   if (failures.length === 0) return false;
-  return failures.every((failure) => failure.cell.route !== undefined && failedWith(failure, 'too-slow'));
+  return failures.every(isSlowChat);
 }
+
+const isSlowChat = (failure: JudgedCase): boolean => failure.cell.route !== undefined && failedWith(failure, 'too-slow');
 
 /** The rule `exceeded-limits` reports one route, whose limit may be too tight. `every-node-slow` blames the whole cluster already. */
 const isPlausibleAlone = ({ rule, finding }: Claim): boolean => rule === 'exceeded-limits' || finding.id === 'every-node-slow';

@@ -9,10 +9,10 @@ import { passesOnSomeNode } from '../facts/node-comparisons.js';
 import { nodesOnOtherDatabase } from '../facts/node-states.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
 import type { Claim } from '../rule.js';
-import { absorbing, evidenceIdsOf, failuresOf, type PassFunction } from './claim-helpers.js';
+import { absorbing, evidenceIdsOf, failuresOf, type ReviseClaims } from './claim-helpers.js';
 
 /** A provider, rotation or autoselect that a user has configured. AISBF stores it as a row in MySQL, and each node loads it from there. */
-export interface OwnItem {
+export interface UserItem {
   /** Its kind and id, such as `provider alice-home`. */
   readonly name: string;
   readonly id: string;
@@ -31,7 +31,7 @@ const STALE_NODES_RULE = 'stale-nodes';
  * @example Every node responds `400 "User provider 'alice-home' not found"`, but the table `user_providers` has that row. The claim
  * (proposed finding) that the route is missing is replaced with `node-stale-user-config`.
  */
-export const blameNodesIfStoresDisagree: PassFunction = (view, claims) =>
+export const blameNodesIfMysqlHasRoute: ReviseClaims = (view, claims) =>
   claims.map((claim) => {
     const items = unknownItemsOf(view, claim);
     const doesMysqlHaveAll = items.length > 0 && items.every(({ isStored }) => isStored);
@@ -42,7 +42,7 @@ export const blameNodesIfStoresDisagree: PassFunction = (view, claims) =>
 const REQUEST_SUSPECTS: readonly FactorName[] = ['route', 'spec', 'identity'];
 
 /** Returns the users' items that no node knows, if such items account for every failure of the claim. Otherwise it returns none. */
-export function unknownItemsOf(view: RunView, claim: Claim): readonly OwnItem[] {
+export function unknownItemsOf(view: RunView, claim: Claim): readonly UserItem[] {
   const blamesInfrastructure = claim.finding.culprits.some(({ factor }) => !REQUEST_SUSPECTS.includes(factor));
   // The report calls this function again for the claim that this pass has made, in order to list its items.
   if (blamesInfrastructure && claim.rule !== STALE_NODES_RULE) return [];
@@ -51,7 +51,7 @@ export function unknownItemsOf(view: RunView, claim: Claim): readonly OwnItem[] 
   return items.length === failures.length ? items : [];
 }
 
-function itemThatNoNodeKnows(view: RunView, failure: JudgedCase): OwnItem | undefined {
+function itemThatNoNodeKnows(view: RunView, failure: JudgedCase): UserItem | undefined {
   const chat = decisiveChat(view, failure);
   if (chat === undefined) return undefined;
   // A test may fail with a result code of its own, as that of a spec does, so the code of the response is tested too.

@@ -3,7 +3,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { directCallsToProvider } from '../facts/provider-calls.js';
 import type { Claim } from '../rule.js';
-import { type PassFunction, suspectsOf } from './claim-helpers.js';
+import { type ReviseClaims, suspectsOf } from './claim-helpers.js';
 
 /**
  * Rewords the claim (proposed finding) that all nodes refuse a provider, if neither store gives them a reason. AISBF keeps manual switches
@@ -11,7 +11,7 @@ import { type PassFunction, suspectsOf } from './claim-helpers.js';
  * @example Every node says that `beta` is disabled, but MySQL has no row for it, and Redis no key. The title becomes
  * "Nodes refuse provider beta, which no store disables", and the advice is to restart a node.
  */
-export const markStaleRefusals: PassFunction = (view, claims) =>
+export const markStaleRefusals: ReviseClaims = (view, claims) =>
   claims.map((claim) => {
     if (claim.finding.id !== 'provider-unavailable') return claim;
     const [provider] = suspectsOf(claim, 'provider');
@@ -22,8 +22,7 @@ export const markStaleRefusals: PassFunction = (view, claims) =>
 function doStoresContradictRefusal(view: RunView, provider: string): boolean {
   const refusal = directCallsToProvider(view, provider).find(({ reading }) => saysDisabled(reading.meaning));
   if (refusal === undefined) return false;
-  // `isDeniedByStores` means that the stores were read and lack the entry. It is not true if the run could not read them.
-  return whyDisabled(view.ctx, refusal.request, refusal.reading.meaning, view.seen).isDeniedByStores === true;
+  return whyDisabled(view.ctx, refusal.request, refusal.reading.meaning, view.seen).isAbsentFromStores === true;
 }
 
 /** Only the wording and the evidence change. The suspects, the severity and the explained test cases stay. */

@@ -1,32 +1,33 @@
-import { intersection } from 'es-toolkit';
+import { difference, intersection } from 'es-toolkit';
 import { casesWithIds, isFailedCase, providersOf } from '../../judge/result-queries.js';
-import type { JudgedCase } from '../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isProviderCode } from '../facts/controls.js';
 import { isBlockedByCooldown } from '../locate/cases/observations.js';
 import type { Claim } from '../rule.js';
-import { explainedBy, type PassFunction } from './claim-helpers.js';
+import { explainedBy, type ReviseClaims } from './claim-helpers.js';
 
 /**
- * Keeps a claim (proposed finding) from hiding a cooldown that it did not cause. After failed calls, AISBF stops calling a provider for
- * a while (a cooldown), which leaves tests inconclusive. The claim about the cooldown thus has no failed test. The next pass drops such a
- * claim if one with failures lists the same tests. The latter therefore loses them, unless it has a failed call to their provider.
- * @example `aisbf-1` has `alpha` in cooldown, and a table in MySQL is unreadable. If the claim against MySQL also lists the inconclusive
- * chats with `alpha`, it loses them, so that both problems are reported.
+ * Keeps a failure from hiding a cooldown that it did not cause. After failed calls, AISBF skips a provider for a while (a cooldown),
+ * which leaves tests inconclusive. `chooseCauses` would drop the cooldown claim (proposed finding) if a failure claim listed those tests.
+ * @example `aisbf-1` has `alpha` in cooldown, and a table in MySQL is unreadable. The claim against MySQL also lists the inconclusive
+ * chats with `alpha`. This pass takes them off that list, so that both problems are reported.
  */
-export const detachUnrelatedCooldowns: PassFunction = (view, claims) => {
+export const detachUnrelatedCooldowns: ReviseClaims = (view, claims) => {
   if (!view.cells.some(isBlockedByCooldown)) return claims;
-  const hasFailures = (claim: Claim): boolean => casesWithIds(view, claim.explains).some(isFailedCase);
-  // A test is taken away only if a claim without failures is there to explain it.
-  const idsWithOwnClaim = explainedBy(claims.filter((claim) => !hasFailures(claim)));
-  return claims.map((claim) => {
-    const cases = casesWithIds(view, claim.explains);
-    const failures = cases.filter(isFailedCase);
-    if (failures.length === 0) return claim;
-    const failuresAtProviders = failures.filter(({ verdict }) => isProviderCode(verdict.code));
-    const providersWithFailedCalls = failuresAtProviders.flatMap(providersOf);
-    const isUnrelated = (testCase: JudgedCase): boolean => intersection(providersOf(testCase), providersWithFailedCalls).length === 0;
-    const casesInCooldown = cases.filter((testCase) => isBlockedByCooldown(testCase) && idsWithOwnClaim.has(testCase.id));
-    const detachedIds = new Set(casesInCooldown.filter(isUnrelated).map(({ id }) => id));
-    return detachedIds.size === 0 ? claim : { ...claim, explains: claim.explains.filter((id) => !detachedIds.has(id)) };
-  });
+  const isFailureClaim = (claim: Claim): boolean => casesWithIds(view, claim.explains).some(isFailedCase);
+  const inconclusiveClaims = claims.filter((claim) => !isFailureClaim(claim));
+  const cooldownCases = casesWithIds(view, explainedBy(inconclusiveClaims)).filter(isBlockedByCooldown);
+  return claims.map((claim) => (isFailureClaim(claim) ? withoutUnrelatedCases(view, claim, cooldownCases) : claim));
 };
+
+/** A test that ran into a cooldown stays with the claim only if the claim has a failed call to one of the test's providers. */
+function withoutUnrelatedCases(view: RunView, claim: Claim, cooldownCases: readonly JudgedCase[]): Claim {
+  const failedCalls = casesWithIds(view, claim.explains).filter(
+    (testCase) => isFailedCase(testCase) && isProviderCode(testCase.verdict.code),
+  );
+  const failedProviders = failedCalls.flatMap(providersOf);
+  const unrelatedCases = cooldownCases.filter((testCase) => intersection(providersOf(testCase), failedProviders).length === 0);
+  const unrelatedIds = unrelatedCases.map(({ id }) => id);
+  const explains = difference(claim.explains, unrelatedIds);
+  return explains.length === claim.explains.length ? claim : { ...claim, explains };
+}

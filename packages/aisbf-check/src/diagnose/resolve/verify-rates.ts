@@ -9,46 +9,53 @@ import type { Claim } from '../rule.js';
  * The kinds of suspect that can be verified, because a request can be sent with or without them. An `identity` is a token, and the `entry`
  * is the balancer. MySQL, Redis and settings are missing here, because every request may depend on them.
  */
-export const VERIFIED_KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const satisfies readonly FactorName[];
-
-export type VerifiedKind = (typeof VERIFIED_KINDS)[number];
+export const VERIFIABLE_SUSPECT_KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const satisfies readonly FactorName[];
 
 /** The part of a claim (proposed finding) that is verified at one time: its suspects of one kind, such as the node `aisbf-3`. */
 export interface Blame {
   readonly view: RunView;
   readonly claim: Claim;
-  readonly kind: VerifiedKind;
+  readonly kind: (typeof VERIFIABLE_SUSPECT_KINDS)[number];
   readonly suspects: readonly string[];
-  /** The failed test cases for which the suspects are blamed, or the inconclusive ones if none failed. */
+  /** The test cases that the claim is about. If the claim is wrong, some of them failed on other components than the suspects. */
   readonly failures: readonly JudgedCase[];
 }
 
+/** A test case, reduced to its result and to its components of the blamed kind, such as the nodes `['aisbf-3']`. */
+interface Outcome {
+  readonly components: readonly string[];
+  readonly hasFailed: boolean;
+}
+
 /**
- * True if a suspect fails no more often than the other components of its kind, counted over the failed tests and the comparable passes.
+ * True if a suspect fails no more often than the other components of its kind.
  * @example A claim blames `aisbf-3`, but the same request fails on all 3 nodes. The failure rate is 100% with and without the suspect.
  */
 export function failsNoMoreThanOthers(blame: Blame): boolean {
-  const { view, kind, suspects } = blame;
-  // Each test is reduced to its components (`levelsOf`) of this kind, such as `['aisbf-3']`. A failure without any is left out.
-  const failures = blame.failures.filter((failure) => componentsAtFault(blame, failure).length > 0);
-  const failedTests = failures.map((failure) => componentsAtFault(blame, failure));
-  const passedTests = comparablePasses(view, failures, kind).map((testCase) => levelsOf(testCase, kind));
-  const failureRateOf = (isCounted: (components: readonly string[]) => boolean): number => {
-    const failed = failedTests.filter(isCounted).length;
-    const passed = passedTests.filter(isCounted).length;
-    return failed === 0 ? 0 : failed / (failed + passed);
-  };
-
-  const rateOfOthers = failureRateOf((components) => components.length > 0 && intersection(components, suspects).length === 0);
+  const { kind, suspects } = blame;
+  const outcomes = outcomesOf(blame);
+  const rateOfOthers = failureRateOf(outcomes.filter(({ components }) => intersection(components, suspects).length === 0));
   const isNoWorseThanOthers = (suspect: string): boolean => {
-    const usesSuspect = (components: readonly string[]): boolean => components.includes(suspect);
-    if (rateOfOthers > 0) return failureRateOf(usesSuspect) <= rateOfOthers;
-    // The others never fail. The suspect is as good only if it never fails either, and has passed at least one test.
-    return !failedTests.some(usesSuspect) && passedTests.some(usesSuspect);
+    const ofSuspect = outcomes.filter(({ components }) => components.includes(suspect));
+    // A suspect that took part in none of these tests is cleared only if the others fail.
+    return ofSuspect.length === 0 ? rateOfOthers > 0 : failureRateOf(ofSuspect) <= rateOfOthers;
   };
   // One such suspect is usually enough to refute the claim. But of several routes with the same broken provider, some may still work by
   // failover, so routes are cleared only all together.
   return kind === 'route' ? suspects.every(isNoWorseThanOthers) : suspects.some(isNoWorseThanOthers);
+}
+
+const failureRateOf = (outcomes: readonly Outcome[]): number =>
+  outcomes.length === 0 ? 0 : outcomes.filter(({ hasFailed }) => hasFailed).length / outcomes.length;
+
+/** Returns the claim's failures, and the same tests where they passed. A test without a component of the blamed kind is left out. */
+function outcomesOf(blame: Blame): readonly Outcome[] {
+  const failures = blame.failures.filter((failure) => componentsAtFault(blame, failure).length > 0);
+  const passes = passesDifferingOnlyIn(blame.kind, blame.view, failures);
+  return [
+    ...failures.map((failure) => ({ components: componentsAtFault(blame, failure), hasFailed: true })),
+    ...passes.map((pass) => ({ components: levelsOf(pass, blame.kind), hasFailed: false })),
+  ].filter(({ components }) => components.length > 0);
 }
 
 /** True if the test case compared a node with the others, and found that it differs. */
@@ -72,9 +79,8 @@ export function componentsAtFault({ kind, suspects }: Blame, failure: JudgedCase
  * Returns the passed test cases that differ from one of the failures in nothing but a component of this kind.
  * @example For a chat that failed on `aisbf-3` and the kind `node`, these are the same chats on `aisbf-1` and `aisbf-2`, if they passed.
  */
-export function comparablePasses(view: RunView, failures: readonly JudgedCase[], kind: VerifiedKind): readonly JudgedCase[] {
-  // Only the kind of the suspect matters here, so it needs no name (`level`).
-  const fieldsToMatch = fieldsIndependentOf([{ factor: kind, level: '' }]);
+export function passesDifferingOnlyIn(kind: FactorName, view: RunView, failures: readonly JudgedCase[]): readonly JudgedCase[] {
+  const fieldsToMatch = fieldsIndependentOf([{ factor: kind }]);
   const keyOf = ({ cell }: JudgedCase): string => caseKeyBy(fieldsToMatch, cell);
   const failedKeys = new Set(failures.map(keyOf));
   const checks = unique(failures.map(({ cell }) => cell.check));

@@ -1,6 +1,6 @@
 import { intersection, isEqual, partition } from 'es-toolkit';
 import { httpResponseOf } from '../../contracts/http-response.js';
-import { casesWithIds, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
+import { casesWithIds, isFailedCase, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { isSkippedForProvider } from '../claims/declared-routes.js';
@@ -11,14 +11,7 @@ import { directCallsToProvider, isCompleted } from '../facts/provider-calls.js';
 import { isOnUnknownNode } from '../facts/spec-cases.js';
 import type { Claim } from '../rule.js';
 import { evidenceIdsOf, hasSuspect, suspectsOf } from './claim-helpers.js';
-import {
-  type Blame,
-  comparablePasses,
-  componentsAtFault,
-  failsNoMoreThanOthers,
-  VERIFIED_KINDS,
-  type VerifiedKind,
-} from './verify-rates.js';
+import { type Blame, componentsAtFault, failsNoMoreThanOthers, passesDifferingOnlyIn, VERIFIABLE_SUSPECT_KINDS } from './verify-rates.js';
 
 /** Each of these is a sufficient reason to clear the suspects. A `Blame` holds a claim's suspects of one `kind`, and their `failures`. */
 const REFUTATIONS = [failsNoMoreThanOthers, failsMostlyWithoutSuspects, failsOnlyOnSomePaths, isOtherProviderFailing, hasNoFailedChat];
@@ -29,7 +22,7 @@ const REFUTATIONS = [failsNoMoreThanOthers, failsMostlyWithoutSuspects, failsOnl
  * @example A claim says that `aisbf-3` cannot reach `beta`, but the same chats fail on all 3 nodes. That clears the node.
  */
 export function hasRefutedSuspect(view: RunView, claim: Claim): boolean {
-  const suspectedKinds = VERIFIED_KINDS.filter((kind) => hasSuspect(claim, kind));
+  const suspectedKinds = VERIFIABLE_SUSPECT_KINDS.filter((kind) => hasSuspect(claim, kind));
   return suspectedKinds.some((kind) => {
     const isClearedBy = (caseIds: readonly CaseId[]): boolean => {
       const blame = { view, claim, kind, suspects: suspectsOf(claim, kind), failures: failuresAmong(view, caseIds) };
@@ -40,7 +33,7 @@ export function hasRefutedSuspect(view: RunView, claim: Claim): boolean {
   });
 }
 
-/** If no test failed, the inconclusive (`unknown`) ones count, since a node's refusal has that result. A skipped test never counts. */
+/** If no test failed, the inconclusive (`unknown`) ones count, such as the chats with a provider that a node has paused. */
 function failuresAmong(view: RunView, caseIds: readonly CaseId[]): readonly JudgedCase[] {
   const cases = casesWithIds(view, caseIds);
   const failed = cases.filter(isFailedCase);
@@ -53,8 +46,9 @@ function failuresAmong(view: RunView, caseIds: readonly CaseId[]): readonly Judg
  */
 function failsMostlyWithoutSuspects(blame: Blame): boolean {
   const { view, claim, kind, failures, suspects } = blame;
-  // Only a user's own rule makes claims without `wording`. It may know of a dependency that the test cases do not show.
-  if (claim.wording === undefined || failures.length === 0) return false;
+  // A user's own rule may know of a dependency that the test cases do not show.
+  const isFromUsersRule = claim.wording === undefined;
+  if (isFromUsersRule || failures.length === 0) return false;
   const [withSuspects, others] = partition(failures, (failure) => {
     const hiddenNodes = kind === 'node' ? failingNodesBehindBalancer(view, failure) : [];
     return intersection([...componentsAtFault(blame, failure), ...hiddenNodes], suspects).length > 0;
@@ -81,18 +75,19 @@ function failingNodesBehindBalancer(view: RunView, { cell, verdict }: JudgedCase
  * balancer or directly. The path is then the better explanation.
  * @example A claim blames the only token, which `aisbf-3` rejects, and which `aisbf-1` and `aisbf-2` accept.
  */
-function failsOnlyOnSomePaths({ view, claim, kind, suspects, failures }: Blame): boolean {
+function failsOnlyOnSomePaths(blame: Blame): boolean {
+  const { view, claim, kind, suspects, failures } = blame;
   const blamesPathAlready = hasSuspect(claim, 'node') || hasSuspect(claim, 'entry');
-  const areFailuresRepeatable = failures.every((failure) => isFailedCase(failure) && !mayFailAtRandom(view, kind, failure));
-  if (blamesPathAlready || !areFailuresRepeatable) return false;
+  if (blamesPathAlready) return false;
+  if (!failures.every(isFailedCase) || mayBeIntermittent(blame)) return false;
   const usesSuspect = (testCase: JudgedCase): boolean => intersection(levelsOf(testCase, kind), suspects).length > 0;
   // If another token, route or provider passes the same test on the failing path, the path alone explains nothing.
-  const passesWithoutSuspects = comparablePasses(view, failures, kind).some((testCase) => !usesSuspect(testCase));
+  const passesWithoutSuspects = passesDifferingOnlyIn(kind, view, failures).some((testCase) => !usesSuspect(testCase));
   if (passesWithoutSuspects) return false;
 
   const doesOutcomeDependOn = (pathKind: 'node' | 'entry'): boolean => {
     const failingPaths = failures.flatMap((failure) => levelsOf(failure, pathKind));
-    const passes = comparablePasses(view, failures, pathKind).filter(usesSuspect);
+    const passes = passesDifferingOnlyIn(pathKind, view, failures).filter(usesSuspect);
     const passingPaths = passes.flatMap((testCase) => levelsOf(testCase, pathKind));
     if (failingPaths.length === 0 || passingPaths.length === 0) return false;
     return intersection(failingPaths, passingPaths).length === 0;
@@ -101,32 +96,33 @@ function failsOnlyOnSomePaths({ view, claim, kind, suspects, failures }: Blame):
 }
 
 /**
- * True if a pass of the same chat elsewhere would not clear the suspect. A token's quota (`tier-blocked`) may run out between two chats.
- * For other suspects, the provider may fail or delay any single call.
+ * True if the suspects may fail one chat and serve the next, so that a chat which passed proves nothing in their favour.
+ * A token does so when its quota runs out (`tier-blocked`). A route or a provider does so because any single call may fail or time out.
  */
-function mayFailAtRandom(view: RunView, kind: VerifiedKind, failure: JudgedCase): boolean {
-  const chat = decisiveChat(view, failure);
-  if (chat === undefined) return false;
-  if (kind === 'identity') return chat.reading.meaning.code === 'tier-blocked';
-  return timedOut(failure) || chat.reading.meaning.reachedProvider;
+function mayBeIntermittent({ view, kind, failures }: Blame): boolean {
+  return failures.filter(isFailedCase).some((failure) => {
+    const failedChat = decisiveChat(view, failure);
+    if (failedChat === undefined) return false;
+    const { code, reachedProvider } = failedChat.reading.meaning;
+    return kind === 'identity' ? code === 'tier-blocked' : reachedProvider || timedOut(failure);
+  });
 }
 
 /**
  * True if all calls to the suspected providers completed, and the failing route has another provider whose calls did not.
  * @example A route over `alpha` and `beta` fails, and a claim blames `beta`. Direct chats complete with `beta`, and fail with `alpha`.
  */
-function isOtherProviderFailing({ view, kind, suspects, failures }: Blame): boolean {
-  if (kind !== 'provider') return false;
-  if (failures.some((failure) => isFailedCase(failure) && mayFailAtRandom(view, kind, failure))) return false;
-  const hasFailedCall = (provider: string): boolean =>
-    chatsOf(view).some((chat) => chat.request.factors.provider === provider && !isCompleted(chat));
-  const isProvenToWork = (provider: string): boolean => directCallsToProvider(view, provider).length > 0 && !hasFailedCall(provider);
+function isOtherProviderFailing(blame: Blame): boolean {
+  const { view, kind, suspects, failures } = blame;
+  if (kind !== 'provider' || mayBeIntermittent(blame)) return false;
   // A failed test that can reach only the suspects leaves no other provider to blame.
   if (failures.some((failure) => isEqual(providersOf(failure), suspects))) return false;
-  if (!suspects.every(isProvenToWork)) return false;
-  // The suspects have no failed call, so a provider that has one is another.
-  return unique(failures.flatMap(providersOf)).some(hasFailedCall);
+  const failingProviders = new Set(failedChatsOf(view).map(({ request }) => request.factors.provider));
+  const isProvenToWork = (provider: string): boolean => directCallsToProvider(view, provider).length > 0 && !failingProviders.has(provider);
+  return suspects.every(isProvenToWork) && failures.flatMap(providersOf).some((provider) => failingProviders.has(provider));
 }
+
+const failedChatsOf = (view: RunView) => chatsOf(view).filter((chat) => !isCompleted(chat));
 
 /**
  * True if the claim explains only skipped tests, and no failed chat involved its suspects. The runner skips tests to protect a provider
@@ -137,7 +133,7 @@ function hasNoFailedChat({ view, claim, kind, suspects, failures }: Blame): bool
   // A claim that stands alone rests on what nodes report about themselves, and needs no failed request.
   if (failures.length > 0 || claim.standsAlone) return false;
   if (!casesWithIds(view, claim.explains).some(isSkippedForProvider)) return false;
-  const failedChats = chatsOf(view).filter((chat) => !isCompleted(chat));
+  const failedChats = failedChatsOf(view);
   const usedByFailedChats = failedChats.flatMap((chat) => (kind === 'provider' ? reachableProvidersOf(chat) : chat.request.factors[kind]));
   return intersection(usedByFailedChats, suspects).length === 0;
 }

@@ -1,34 +1,31 @@
-import { uniqBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import type { RunView } from '../../judge/run-view.js';
 import { hasMainTitle } from '../claims/describe-finding.js';
 import { chatsOf } from '../facts/chats.js';
 import { sentExchanges } from '../facts/exchanges.js';
-import { isCompleted } from '../facts/provider-calls.js';
 import type { FindingId } from '../findings/catalogue.js';
 import type { Claim } from '../rule.js';
 import { failuresOf, suspectsOf } from './claim-helpers.js';
-import { VERIFIED_KINDS } from './verify-rates.js';
+import { uncachedCompletions } from './controls/compared-calls.js';
+import { VERIFIABLE_SUSPECT_KINDS } from './verify-rates.js';
 
 type FindSuccesses = (view: RunView) => readonly Exchange[];
 
 const okResponsesFrom = (view: RunView, target: 'node' | 'balancer'): readonly Exchange[] =>
   sentExchanges(view).filter(({ request, http }) => request.to.kind === target && http?.status === 200);
 
-/** The response to a repeated prompt may have come from a cache, so only the first completion of each prompt counts. */
-const uncachedCompletions: FindSuccesses = (view) =>
-  uniqBy(chatsOf(view).filter(isCompleted), ({ request }) => JSON.stringify(request.body));
+const completions: FindSuccesses = (view) => uncachedCompletions(chatsOf(view));
 
 /** The title of each of these findings says that no request of some kind succeeds. Its function returns the successes of that kind. */
-const SUCCESSES_DENIED_BY: Readonly<Record<string, FindSuccesses>> = {
+const SUCCESSES_THAT_CONTRADICT: Readonly<Record<string, FindSuccesses>> = {
   'nothing-responds': (view) => okResponsesFrom(view, 'node'),
   'node-unreachable': (view) => okResponsesFrom(view, 'node'),
   'balancer-unreachable': (view) => okResponsesFrom(view, 'balancer'),
-  'every-chat-fails': uncachedCompletions,
-  'node-completions-fail': uncachedCompletions,
-  'provider-down': uncachedCompletions,
-  'token-unknown-everywhere': uncachedCompletions,
-  'tier-blocks-user': uncachedCompletions,
+  'every-chat-fails': completions,
+  'node-completions-fail': completions,
+  'provider-down': completions,
+  'token-unknown-everywhere': completions,
+  'tier-blocks-user': completions,
 } satisfies Partial<Record<FindingId, FindSuccesses>>;
 
 /**
@@ -37,7 +34,7 @@ const SUCCESSES_DENIED_BY: Readonly<Record<string, FindSuccesses>> = {
  * @example A claim says that `aisbf-2` is unreachable. A request to it failed at second 1, and one that was sent at second 4 got a `200`.
  */
 export function isTitleContradicted(view: RunView, claim: Claim): boolean {
-  const findSuccesses = SUCCESSES_DENIED_BY[claim.finding.id];
+  const findSuccesses = SUCCESSES_THAT_CONTRADICT[claim.finding.id];
   if (findSuccesses === undefined) return false;
   // A variant of a finding may have a title of its own, which need not deny every success.
   if (claim.wording !== undefined && !hasMainTitle(claim.wording)) return false;
@@ -56,7 +53,7 @@ export function isTitleContradicted(view: RunView, claim: Claim): boolean {
 
 /** True if the request used a suspect of each kind that the claim has, such as both a suspected node and a suspected provider. */
 function involvesSuspectsOf(claim: Claim, { request }: Exchange): boolean {
-  return VERIFIED_KINDS.every((kind) => {
+  return VERIFIABLE_SUSPECT_KINDS.every((kind) => {
     const suspects = suspectsOf(claim, kind);
     return suspects.length === 0 || suspects.includes(request.factors[kind] ?? '');
   });

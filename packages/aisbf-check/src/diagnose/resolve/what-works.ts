@@ -1,4 +1,4 @@
-import { intersection, uniqBy } from 'es-toolkit';
+import { intersection, isNotNil, uniqBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import { casesWithIds, failedWith, groupedBy, isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -11,7 +11,7 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { uncachedChatCommand } from '../phrases/follow-up.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
-import { absorbing, failuresOf, type PassFunction, replacing, suspectsOf } from './claim-helpers.js';
+import { absorbing, failuresOf, type ReviseClaims, replacing, suspectsOf } from './claim-helpers.js';
 import {
   affectsChat,
   type DifferingSetting,
@@ -22,6 +22,7 @@ import {
   isProviderSetting,
   mayAffectAnyRequest,
   mayCauseFailure,
+  settingNameOf,
   settingOf,
 } from './differing-settings.js';
 
@@ -31,57 +32,59 @@ import {
  * @example Only `aisbf-1` has a new endpoint for `beta`, and chats with `beta` fail on `aisbf-2` and `aisbf-3`. The claims (proposed
  * findings) about the drift and about the failed chats become one claim: the configuration of `aisbf-2` and `aisbf-3` differs.
  */
-export const preferWhatWorks: PassFunction = (view, proposed) => {
+export const preferWhatWorks: ReviseClaims = (view, proposed) => {
   // This pass does not apply to a run that was made from several machines (vantage points).
   if (view.vantages !== undefined) return proposed;
   const differences = proposed.flatMap((claim) => differencesOf(view, claim)).filter(isOfSetting);
+  const settings = uniqBy(differences, settingNameOf).map((difference) => settingOf(view, difference));
   let claims = proposed;
-  // `cell.part` names the compared item, so each setting is handled once.
-  for (const difference of uniqBy(differences, ({ cell }) => cell.part)) {
-    claims = blameNodesWhereRequestsFail(view, claims, settingOf(view, difference));
-  }
+  for (const setting of settings) claims = blameNodesWhereRequestsFail(view, claims, setting);
   return claims;
 };
 
 function blameNodesWhereRequestsFail(view: RunView, claims: readonly Claim[], setting: DifferingSetting): readonly Claim[] {
-  const isAboutSetting = (claim: Claim): boolean => differencesOf(view, claim).some(({ cell }) => cell.part === setting.item);
+  const isAboutSetting = (claim: Claim): boolean => differencesOf(view, claim).map(settingNameOf).includes(setting.name);
   const driftClaims = claims.filter(isAboutSetting);
   const restsOnlyOnVote = driftClaims.length > 0 && driftClaims.every((claim) => isDecidedByMajority(view, claim));
   if (!restsOnlyOnVote) return claims;
 
-  const possibleSymptoms = claims.filter((claim) => mayBeSymptomOf(view, setting, claim));
-  const failures = [...possibleSymptoms.flatMap((claim) => failuresOf(view, claim)), ...failuresUnderDrift(view, setting, driftClaims)];
-  const sides = splitNodesByOutcome(view, setting, failures);
+  const candidates = claims.filter((claim) => mayBeSymptomOf(view, setting, claim));
+  const sides = splitNodesByOutcome(view, setting, failuresLinkedTo(view, setting, candidates, driftClaims));
   if (sides === undefined) return claims;
   const isFailingNode = (node: string): boolean => sides.failingNodes.includes(node);
 
-  // If the vote has blamed only failing nodes, all that is left to do is to merge the symptoms. That is not done for a setting such as the
-  // version, which is linked to the failures only by being on the same nodes: those may just as well have two separate faults.
-  const isVoteConfirmed = driftClaims.flatMap((claim) => suspectsOf(claim, 'node')).every(isFailingNode);
-  if (isVoteConfirmed && mayAffectAnyRequest(setting)) return claims;
+  // A wrong vote is always corrected. After a right vote, symptoms are merged only if the diff names their provider or route: another
+  // version, for example, has only its nodes in common with them, and those nodes may have two separate faults.
+  const isVoteWrong = !driftClaims.flatMap((claim) => suspectsOf(claim, 'node')).every(isFailingNode);
+  const isAboutProvidersOrRoutes = !mayAffectAnyRequest(setting);
+  if (!isVoteWrong && !isAboutProvidersOrRoutes) return claims;
 
-  const symptoms = possibleSymptoms.filter((claim) => nodesInvolvedIn(view, claim).every(isFailingNode));
-  const cause = makeClaim('inventory', {
+  const symptoms = candidates.filter((claim) => nodesInvolvedIn(view, claim).every(isFailingNode));
+  const explains = [...driftClaims.flatMap((claim) => differencesOf(view, claim)), ...symptoms.flatMap((claim) => failuresOf(view, claim))];
+  const formerClaims = [...driftClaims, ...symptoms];
+  return replacing(claims, formerClaims, absorbing(claimAgainstFailingNodes(view, setting, sides, explains), formerClaims));
+}
+
+function claimAgainstFailingNodes(view: RunView, setting: DifferingSetting, sides: Sides, explains: readonly JudgedCase[]): Claim {
+  return makeClaim('inventory', {
     finding: {
-      id: setting.item === 'version' ? 'node-other-version' : 'node-config-differs',
+      id: setting.name === 'version' ? 'node-other-version' : 'node-config-differs',
       variants: ['fails-there'],
       values: { working: joinNamesShort(sides.workingNodes), setting: displayNameOf(setting) },
     },
     suspects: sides.failingNodes.map(nodeSuspect),
     facts: [],
     next: sides.failedCall && uncachedChatCommand(view, sides.failedCall.request),
-    explains: [...driftClaims.flatMap((claim) => differencesOf(view, claim)), ...symptoms.flatMap((claim) => failuresOf(view, claim))],
+    explains,
   });
-  const formerClaims = [...driftClaims, ...symptoms];
-  return replacing(claims, formerClaims, absorbing(cause, formerClaims));
 }
 
 /** False if something better than a vote has chosen the suspects: a value in the cluster file, or a route that needs what they lack. */
 function isDecidedByMajority(view: RunView, driftClaim: Claim): boolean {
   // Only a user's own rule makes claims without `wording`, and its reasons are unknown.
   if (driftClaim.wording === undefined) return false;
-  // A vote has the default wording (undefined), or the variant `no-majority` after a tie. Any other variant states a better reason.
-  const statesReason = driftClaim.wording.variants.some((variant) => variant !== undefined && variant !== 'no-majority');
+  // A variant of the finding's text states why these nodes are blamed. A vote has no variant, or `no-majority` after a tie.
+  const statesReason = driftClaim.wording.variants.filter(isNotNil).some((variant) => variant !== 'no-majority');
   const contradictsClusterFile = failuresOf(view, driftClaim).some((failure) => failedWith(failure, 'not-as-declared'));
   return !statesReason && !contradictsClusterFile;
 }
@@ -95,10 +98,11 @@ function mayBeSymptomOf(view: RunView, setting: DifferingSetting, claim: Claim):
   return isProviderSetting(setting) && suspectsOf(claim, 'provider').some((provider) => setting.mentionedIds.has(provider));
 }
 
-/** Returns the failed requests that earlier passes have already put under the drift, as far as the setting can cause them. */
-function failuresUnderDrift(view: RunView, setting: DifferingSetting, driftClaims: readonly Claim[]): readonly JudgedCase[] {
-  const failures = driftClaims.flatMap((claim) => casesWithIds(view, claim.explains)).filter(isFailedCase);
-  return failures.filter((failure) => !isDifference(failure) && mayCauseFailure(view, setting, failure));
+/** Returns the failures of the candidates, and the failed requests that the drift claims already list as effects of the setting. */
+function failuresLinkedTo(view: RunView, setting: DifferingSetting, candidates: readonly Claim[], driftClaims: readonly Claim[]) {
+  const listedFailures = driftClaims.flatMap((claim) => casesWithIds(view, claim.explains)).filter(isFailedCase);
+  const knownEffects = listedFailures.filter((failure) => !isDifference(failure) && mayCauseFailure(view, setting, failure));
+  return [...candidates.flatMap((claim) => failuresOf(view, claim)), ...knownEffects];
 }
 
 /** Returns the nodes that the claim suspects, and those on which its tests failed without going through the balancer. */

@@ -18,7 +18,7 @@ export interface DisabledProvider {
   readonly by: 'hand' | 'usage-limit' | 'cooldown' | undefined;
   readonly facts: readonly string[];
   /** Set if the stores were read, and do not hold what the nodes give as the reason. */
-  readonly isDeniedByStores?: boolean;
+  readonly isAbsentFromStores?: boolean;
 }
 
 /** The Redis key of a cooldown expires this much later than the cooldown itself. */
@@ -75,7 +75,7 @@ export function whyDisabled(
     const response = responseToRead(read);
     return response?.kind === 'sql' && !response.rows.some((row) => row['provider_id'] === provider);
   };
-  if (code === 'manually-disabled') return { by: 'hand', facts: [], isDeniedByStores: lacksProvider(switches) };
+  if (code === 'manually-disabled') return { by: 'hand', facts: [], isAbsentFromStores: lacksProvider(switches) };
   // The date is invalid if no row of a usage limit exists.
   const until = new Date(1000 * Number(providerRowIn(limits)?.['disabled_until']));
   if (!Number.isNaN(until.getTime()))
@@ -84,8 +84,8 @@ export function whyDisabled(
   const cooldownResponse = responseToRead(cooldown);
   const ttl = cooldownResponse?.kind === 'redis' ? (cooldownResponse.ttl ?? 0) : 0;
   if (ttl > 0) return { by: 'cooldown', facts: [`Redis: the cooldown ends in ${Math.max(0, ttl - KEY_OUTLIVES_SECONDS)} s`] };
-  const isDeniedByStores = isGlobal && lacksProvider(switches) && lacksProvider(limits) && cooldownResponse !== undefined;
-  return { by: detail.includes('cooldown') ? 'cooldown' : undefined, facts: [], isDeniedByStores };
+  const isAbsentFromStores = isGlobal && lacksProvider(switches) && lacksProvider(limits) && cooldownResponse !== undefined;
+  return { by: detail.includes('cooldown') ? 'cooldown' : undefined, facts: [], isAbsentFromStores };
 }
 
 export const saysDisabled = ({ code }: ChatMeaning): boolean => code === 'in-cooldown' || code === 'manually-disabled';

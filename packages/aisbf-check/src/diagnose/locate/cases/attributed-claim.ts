@@ -154,7 +154,7 @@ const describePossiblyAffected = ({ doubtful }: Attribution): readonly string[] 
 
 const RULE = 'attribution';
 
-export const isAttributed = ({ rule }: Claim): boolean => rule === RULE;
+export const isStatistical = ({ rule }: Claim): boolean => rule === RULE;
 
 /** Converts a statistical attribution to a claim, so that it is counted, waived and reported like the claims of rules. */
 export function attributedClaim(view: RunView, initialAttribution: Attribution): Claim {

@@ -1,4 +1,4 @@
-import { isEqual, partition, uniqBy } from 'es-toolkit';
+import { intersection, isEqual, partition, uniqBy } from 'es-toolkit';
 import type { Exchange } from '../../../contracts/exchange.js';
 import { dataNumber, failedWith } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
@@ -32,63 +32,65 @@ type ChatFilter = (chat: Exchange) => boolean;
  * @example `aisbf-3` is suspected. `beta` returns an error to a chat through that node, and completes 2 different prompts
  * through `aisbf-1`. Then `atSuspects.failed` has 1 call, and `elsewhere.passed` has 2.
  */
-export function compareCalls(
-  view: RunView,
-  provider: string,
-  failures: readonly JudgedCase[],
-  involvesSuspects: ChatFilter,
-): ComparedCalls {
-  // A node that completes no chat at all says nothing about the provider, so its calls are left out unless they are the suspected ones.
-  const isOnBrokenNode: ChatFilter = (chat) => brokenNodes(view).has(nodeOfChat(chat) ?? '');
-  const calls = chatsOf(view)
-    .filter((chat) => reachableProvidersOf(chat).includes(provider))
-    .filter((chat) => involvesSuspects(chat) || !isOnBrokenNode(chat));
-  const [suspectCalls, otherCalls] = partition(calls, involvesSuspects);
+export function compareCalls(view: RunView, provider: string, failures: readonly JudgedCase[], isAtSuspects: ChatFilter): ComparedCalls {
+  const calls = informativeCallsTo(view, provider, isAtSuspects);
+  const [suspectCalls, otherCalls] = partition(calls, isAtSuspects);
   // If the balancer does not say which node served a call, that node may have been a suspect, so the call is no control.
   const controls = otherCalls.filter((chat) => nodeOfChat(chat) !== undefined);
-
   // A route may reach several providers. This is true only if no other provider can have written the response.
   const isFromProvider: ChatFilter = (chat) => isEqual(possibleRespondersOf(view, chat), [provider]);
-  // If the suspects got errors, a slow or expensive call is a separate fault, so the only limit is the time-out.
-  const exceedsLimits = suspectCalls.some(isProviderError) ? hasTimedOut : limitFilterFor(failures);
-  const hasFailed: ChatFilter = (chat) => isFromProvider(chat) && (isProviderError(chat) || exceedsLimits(chat));
-  // The response to a repeated prompt may have come from a node's cache, so only the first completion of each prompt can pass.
-  const firstCompletions = new Set(uniqBy(calls.filter(isCompleted), ({ request }) => JSON.stringify(request.body)));
-  const passesAmong = (chats: readonly Exchange[]): readonly Exchange[] =>
-    chats.filter((chat) => firstCompletions.has(chat)).filter((chat) => isFromProvider(chat) && !exceedsLimits(chat));
+  const failsWithoutError = failureTestFor(suspectCalls, failures);
 
-  const failedAtSuspects = suspectCalls.filter(hasFailed);
-  const errorsAtSuspects = new Set(failedAtSuspects.filter(isProviderError).map(errorKeyOf));
-  const failedElsewhere = controls.filter((control) =>
-    isProviderError(control) ? isSimilarError(control, errorsAtSuspects, isFromProvider) : hasFailed(control),
-  );
-
-  // AISBF retries a failed call unless it is streamed. If only streams failed, a plain chat that passed may have hidden the same error.
-  const didOnlyStreamsFail = failedAtSuspects.length > 0 && failedAtSuspects.every(isStreamWithError);
-  const comparableControls = didOnlyStreamsFail ? controls.filter(isStream) : controls;
+  const failedAtSuspects = suspectCalls.filter(isFromProvider).filter((chat) => isProviderError(chat) || failsWithoutError(chat));
+  const [controlsWithError, controlsWithoutError] = partition(controls, isProviderError);
+  const failedElsewhere = [
+    ...errorsSimilarTo(failedAtSuspects, controlsWithError, isFromProvider),
+    ...controlsWithoutError.filter(isFromProvider).filter(failsWithoutError),
+  ];
+  const passes = uncachedCompletions(calls).filter((chat) => isFromProvider(chat) && !failsWithoutError(chat));
   return {
-    atSuspects: { failed: failedAtSuspects, passed: passesAmong(suspectCalls) },
-    elsewhere: { failed: failedElsewhere, passed: passesAmong(comparableControls) },
+    atSuspects: { failed: failedAtSuspects, passed: intersection(suspectCalls, passes) },
+    elsewhere: { failed: failedElsewhere, passed: intersection(controlsThatWouldShow(failedAtSuspects, controls), passes) },
   };
 }
 
-/** True if the error that a control got shows that the provider has the same trouble without the suspects. */
-function isSimilarError(control: Exchange, errorsAtSuspects: ReadonlySet<string>, isFromProvider: ChatFilter): boolean {
+/** A node that completes no chat at all says nothing about the provider, so its calls are left out unless they are the suspected ones. */
+function informativeCallsTo(view: RunView, provider: string, isAtSuspects: ChatFilter): readonly Exchange[] {
+  const calls = chatsOf(view).filter((chat) => reachableProvidersOf(chat).includes(provider));
+  return calls.filter((chat) => isAtSuspects(chat) || !brokenNodes(view).has(nodeOfChat(chat) ?? ''));
+}
+
+/** The response to a repeated prompt may have come from a node's cache, so only the first completion of each prompt counts. */
+export const uncachedCompletions = (calls: readonly Exchange[]) =>
+  uniqBy(calls.filter(isCompleted), ({ request }) => JSON.stringify(request.body));
+
+/** AISBF retries a failed call unless it is streamed. If only streams failed, a plain chat that passed may have hidden the same error. */
+function controlsThatWouldShow(failedCalls: readonly Exchange[], controls: readonly Exchange[]): readonly Exchange[] {
+  const didOnlyStreamsFail = failedCalls.length > 0 && failedCalls.every(isStreamWithError);
+  return didOnlyStreamsFail ? controls.filter(isStream) : controls;
+}
+
+/** Returns the controls whose error shows that the provider has the same trouble without the suspects. */
+function errorsSimilarTo(failedAtSuspects: readonly Exchange[], controls: readonly Exchange[], isFromProvider: ChatFilter) {
+  const errorsAtSuspects = new Set(failedAtSuspects.filter(isProviderError).map(errorKeyOf));
   // The calls at the suspects only exceeded limits, and an error is another kind of failure.
-  if (errorsAtSuspects.size === 0) return false;
-  // The very same error counts even if the route has several providers that could have written it.
-  if (errorsAtSuspects.has(errorKeyOf(control))) return true;
-  // A different error also shows that the provider is unreliable, unless the request itself provoked it.
-  return isFromProvider(control) && !isErrorAboutRequest(control);
+  if (errorsAtSuspects.size === 0) return [];
+  return controls.filter((control) => {
+    // The very same error counts even if the route has several providers that could have written it.
+    if (errorsAtSuspects.has(errorKeyOf(control))) return true;
+    // A different error also shows that the provider is unreliable, unless the request itself provoked it.
+    return isFromProvider(control) && !isErrorAboutRequest(control);
+  });
 }
 
 /**
- * Returns a filter that applies the limits of these failed test cases to any chat. Most chats have no limits of their own.
- * @example A test case failed because its chat exceeded a limit of 5000 ms.
- * The filter then accepts every chat that took longer, or timed out.
+ * Decides what counts as a failed call besides an error: either only a time-out, or failing in the way that the test cases failed.
+ * @example A test case failed because its chat exceeded a limit of 5000 ms. Every chat that took longer, or timed out, then fails too.
  */
-function limitFilterFor(failures: readonly JudgedCase[]): ChatFilter {
-  // Without a failed test case there are no limits, and a time-out is the only way to exceed one.
+function failureTestFor(suspectCalls: readonly Exchange[], failures: readonly JudgedCase[]): ChatFilter {
+  // If the suspects got errors, a slow or expensive call is a separate fault.
+  if (suspectCalls.some(isProviderError)) return hasTimedOut;
+  // The limits come from the failed test cases, because most chats have none of their own.
   if (failures.length === 0) return hasTimedOut;
   const maxMs = lowestLimit(failures, 'too-slow');
   const maxTokens = lowestLimit(failures, 'too-expensive');

@@ -10,7 +10,7 @@ import { providerSuspect } from '../../facts/suspects.js';
 import { suspectsLocationPhrase } from '../../phrases/counts-sentence.js';
 import { uncachedChatCommand } from '../../phrases/follow-up.js';
 import type { Claim } from '../../rule.js';
-import { explainedBy, failuresOf, highestSeverity } from '../claim-helpers.js';
+import { explainedBy, failuresOf, highestSeverity, withFacts, withRivals } from '../claim-helpers.js';
 import type { ComparedCalls } from './compared-calls.js';
 
 /**
@@ -31,24 +31,26 @@ export function claimAgainstProvider(
   const failedCalls = [...calls.atSuspects.failed, ...calls.elsewhere.failed];
   const passedCalls = [...calls.atSuspects.passed, ...calls.elsewhere.passed];
   const passes = passedCalls.length === 0 ? 'none passed' : `${passedCalls.length} passed through ${nodeNamesOf(passedCalls)}`;
-  const facts = [`${plural(failedCalls.length, 'call')} to ${provider} failed through ${nodeNamesOf(failedCalls)}, and ${passes}`];
-  const areSuspectsRuledOut = calls.elsewhere.failed.length > 0;
-  if (!areSuspectsRuledOut) facts.push(`there were too few calls to tell whether it fails only ${suspectsLocationPhrase(formerSuspects)}`);
-  // The alternative explanation (a rival) is that the provider fails only in combination with the former suspects.
-  const rival = [...formerSuspects, providerSuspect(provider)];
+  // The claim's rule is named after the controls, which are the calls elsewhere.
   const claim = makeClaim('controls', {
-    finding: showsMixedResults(calls)
+    finding: isProvenIntermittent(calls)
       ? intermittentFinding(failures, failedCalls.length, wentIntoCooldown(view, provider))
-      : notComparedFinding(formerSuspects),
+      : fallbackFinding(formerSuspects),
     suspects: [providerSuspect(provider)],
-    facts,
+    facts: [`${plural(failedCalls.length, 'call')} to ${provider} failed through ${nodeNamesOf(failedCalls)}, and ${passes}`],
     next: failedCalls[0] && uncachedChatCommand(view, failedCalls[0].request),
     explains: [],
     // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
-    ...(!areSuspectsRuledOut && { attribution: 'ambiguous', rivals: [rival] }),
   });
-  // The claim takes its test cases and its severity from the former claims.
+  const providerClaim = withCasesAndSeverityOf(formerClaims, claim);
+  if (calls.elsewhere.failed.length > 0) return providerClaim;
+  // The alternative explanation (a rival) is that the provider fails only in combination with the former suspects.
+  const uncertainClaim = withRivals(providerClaim, [[...formerSuspects, providerSuspect(provider)]]);
+  return withFacts(uncertainClaim, `there were too few calls to tell whether it fails only ${suspectsLocationPhrase(formerSuspects)}`);
+}
+
+function withCasesAndSeverityOf(formerClaims: readonly Claim[], claim: Claim): Claim {
   return { ...claim, explains: [...explainedBy(formerClaims)], finding: { ...claim.finding, severity: highestSeverity(formerClaims) } };
 }
 
@@ -57,8 +59,8 @@ const nodeNamesOf = (chats: readonly Exchange[]): string =>
     .toSorted()
     .join(', ');
 
-/** True if calls both failed and passed at the suspects, or did both elsewhere. Only that shows that the provider is intermittent. */
-function showsMixedResults({ atSuspects, elsewhere }: ComparedCalls): boolean {
+/** True if calls both failed and passed at the suspects, or did both elsewhere. */
+function isProvenIntermittent({ atSuspects, elsewhere }: ComparedCalls): boolean {
   // The suspects always have a failed call, or they would not have been suspected.
   if (atSuspects.passed.length > 0) return true;
   return elsewhere.failed.length > 0 && elsewhere.passed.length > 0;
@@ -76,8 +78,11 @@ function intermittentFinding(failures: readonly JudgedCase[], failedCallCount: n
   return { id, variant: hasFailedOnce ? 'once' : undefined };
 }
 
-/** Its title reads "Calls to provider beta failed; nodes could not be compared", or "tokens" if a token (`identity`) was suspected. */
-function notComparedFinding(suspects: readonly Suspect[]): NamedFinding {
+/**
+ * The title for all other cases, including that every call failed everywhere: "Calls to provider beta failed; nodes could not be compared".
+ * It says "tokens" if a token (`identity`) was suspected.
+ */
+function fallbackFinding(suspects: readonly Suspect[]): NamedFinding {
   const compared = suspects.some(({ factor }) => factor === 'identity') ? 'tokens' : 'nodes';
   return { id: 'provider-intermittent', variant: 'not-compared', values: { compared, where: suspectsLocationPhrase(suspects) } };
 }

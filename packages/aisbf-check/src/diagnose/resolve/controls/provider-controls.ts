@@ -11,7 +11,7 @@ import { commonPermanentCause } from '../../facts/provider-calls.js';
 import { possibleRespondersOf } from '../../facts/responding-providers.js';
 import { nodeSuspect } from '../../facts/suspects.js';
 import type { Claim } from '../../rule.js';
-import { failuresOf, groupUnderCause, type PassFunction, replacing, suspectsOf, withFacts, withRivals } from '../claim-helpers.js';
+import { failuresOf, groupUnderCause, type ReviseClaims, replacing, suspectsOf, withFacts, withRivals } from '../claim-helpers.js';
 import { type ComparedCalls, compareCalls } from './compared-calls.js';
 import { claimAgainstProvider } from './provider-claim.js';
 import { isBeyondChance } from './significance.js';
@@ -23,7 +23,7 @@ import { isBeyondChance } from './significance.js';
  * @example 2 calls to `beta` get a transient error, through `aisbf-2` and `aisbf-3`, and 2 pass through `aisbf-1`. That may be chance,
  * so `beta` is blamed, and the two nodes are reported as an alternative.
  */
-export const requireControlsForProviders: PassFunction = (view, proposed) => {
+export const requireControlsForProviders: ReviseClaims = (view, proposed) => {
   // This pass does not apply to a run that was made from several machines (vantage points).
   if (view.vantages !== undefined) return proposed;
   let claims = proposed;
@@ -49,7 +49,7 @@ function isOnSuspectedPath(chat: Exchange, claim: Claim): boolean {
   });
 }
 
-/** Returns the provider for whose failures the claim blames a path. Returns undefined if it blames no path, or the provider is unclear. */
+/** Returns `beta` for the claim "`beta` fails on `aisbf-3`". Returns undefined if it blames no path, or the provider is unclear. */
 function providerFailingOnPath(view: RunView, claim: Claim): string | undefined {
   if (pathSuspectsOf(claim).length === 0) return undefined;
   const suspected = suspectsOf(claim, 'provider');

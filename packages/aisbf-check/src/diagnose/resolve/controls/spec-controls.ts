@@ -7,7 +7,7 @@ import { commonPermanentCause } from '../../facts/provider-calls.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { claimsWithoutScope, isSpecClaim } from '../../specs/spec-claims.js';
-import { failuresOf, type PassFunction, suspectsOf, withFacts, withRivals } from '../claim-helpers.js';
+import { failuresOf, type ReviseClaims, suspectsOf, withFacts, withRivals } from '../claim-helpers.js';
 import { isBeyondChance } from './significance.js';
 
 /**
@@ -15,7 +15,7 @@ import { isBeyondChance } from './significance.js';
  * so a spec can fail on one node by chance. Unless the counts rule that out, the spec is reported, with the nodes as an alternative.
  * @example 1 spec gets a wrong answer on `aisbf-2`, and passes on the other 2 nodes: no node is blamed. If 3 specs do so, `aisbf-2` is.
  */
-export const requireControlsForSpecs: PassFunction = (view, claims) => {
+export const requireControlsForSpecs: ReviseClaims = (view, claims) => {
   // This pass does not apply to a run that was made from several machines (vantage points).
   if (view.vantages !== undefined) return claims;
   return claims.flatMap((claim) => {
@@ -43,11 +43,11 @@ function hasOnlyTransientProviderErrors(view: RunView, claim: Claim): boolean {
 
 function doCountsConfirmNodes(view: RunView, claim: Claim): boolean {
   const { inside: onSuspectedNodes, outside: onOtherNodes } = evidenceOf(view, claim);
-  if (onOtherNodes.failed > 0) return false;
-  const passesOnOtherNodes = onOtherNodes.of;
+  const { failed: failuresOnOtherNodes, of: testsOnOtherNodes } = onOtherNodes;
+  if (failuresOnOtherNodes > 0) return false;
   // The more ways there are to pick that many nodes, the likelier it is that some pick has all failures by chance.
   const waysToPickNodes = binomialCoefficient(probedNodesOf(view).length, new Set(suspectsOf(claim, 'node')).size);
-  return isBeyondChance(onSuspectedNodes, passesOnOtherNodes, waysToPickNodes);
+  return isBeyondChance(onSuspectedNodes, testsOnOtherNodes, waysToPickNodes);
 }
 
 /** Returns one claim for each failed spec. It blames no component, and keeps the former suspects as an alternative (a rival). */

@@ -5,7 +5,7 @@ import { disabledInMysql } from '../../facts/disabled-in-mysql.js';
 import { providerStatuses } from '../../facts/provider-status.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
-import { failuresOf, groupUnderCause, passOverEachClaim, suspectsOf } from '../claim-helpers.js';
+import { claimByClaim, failuresOf, groupUnderCause, suspectsOf } from '../claim-helpers.js';
 import { isAboutRefusedProvider } from './own-cooldowns.js';
 
 /**
@@ -14,7 +14,7 @@ import { isAboutRefusedProvider } from './own-cooldowns.js';
  * @example `staging` shares our prefix, and our nodes refuse `beta`, although no call of this run failed there. The claim (proposed
  * finding) about `beta` becomes part of the claim against `staging`.
  */
-export const groupRefusalsUnderNeighbour = passOverEachClaim((view, claims, claim) => {
+export const groupRefusalsUnderNeighbour = claimByClaim((view, claims, claim) => {
   if (!isAboutRefusedProvider(claim)) return claims;
   const providers = suspectsOf(claim, 'provider');
   const neighbourClaim = claims.find((other) => showsNeighbourInOurPrefix(view, other));
@@ -23,7 +23,7 @@ export const groupRefusalsUnderNeighbour = passOverEachClaim((view, claims, clai
   return groupUnderCause(claims, neighbourClaim, [claim], fact);
 });
 
-/** True if the run found a neighbour's provider state (`state-in-ours`) or cached responses (`writes-into-ours`) under our prefix. */
+/** True if the claim reports a neighbour's provider state (`state-in-ours`) or cached responses (`writes-into-ours`) under our prefix. */
 const showsNeighbourInOurPrefix = (view: RunView, claim: Claim): boolean =>
   failuresOf(view, claim).some(failsWith('state-in-ours', 'writes-into-ours'));
 

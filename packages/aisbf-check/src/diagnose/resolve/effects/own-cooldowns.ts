@@ -4,7 +4,7 @@ import { decisiveChat } from '../../facts/chats.js';
 import { isCooldownRefusalOf, type OwnCooldown, ownCooldownsOf } from '../../facts/own-cooldowns.js';
 import type { Claim } from '../../rule.js';
 import { isSpecClaim } from '../../specs/spec-claims.js';
-import { groupUnderCause, passOverEachClaim, suspectsOf } from '../claim-helpers.js';
+import { claimByClaim, groupUnderCause, suspectsOf } from '../claim-helpers.js';
 import { wasServedByFallback } from './failover.js';
 
 /**
@@ -13,7 +13,7 @@ import { wasServedByFallback } from './failover.js';
  * @example Every chat fails on `aisbf-3`, and the run's own chats there start a cooldown of `beta`. Then `aisbf-2` refuses the routes that
  * need `beta`. The claim (proposed finding) against `aisbf-2` becomes part of the claim against `aisbf-3`.
  */
-export const groupCooldownUnderItsCause = passOverEachClaim((view, claims, claim) => {
+export const groupCooldownUnderItsCause = claimByClaim((view, claims, claim) => {
   const cooldowns = cooldownsThatExplain(view, claim);
   const isCause = (candidate: Claim): boolean => cooldowns.some((cooldown) => explainsStartOf(candidate, cooldown));
   // A claim that explains the start of the cooldown is no effect of it.

@@ -12,11 +12,11 @@ import {
 } from '../../facts/chats.js';
 import { possibleRespondersOf } from '../../facts/responding-providers.js';
 import { isBareServerError } from '../../facts/stated-error.js';
-import { isAttributed } from '../../locate/cases/attributed-claim.js';
+import { isStatistical } from '../../locate/cases/attributed-claim.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { isSpecClaim } from '../../specs/spec-claims.js';
-import { groupUnderCause, hasSuspect, passOverEachClaim, suspectsOf } from '../claim-helpers.js';
+import { claimByClaim, groupUnderCause, hasSuspect, suspectsOf } from '../claim-helpers.js';
 import { hasFailedBefore, wasServedByFallback } from './failover.js';
 
 /**
@@ -33,7 +33,7 @@ type Mechanism = 'cooldown' | 'fallback' | 'same-error' | 'no-reason';
  * @example One claim says that `beta` fails some calls. Another says that a spec (a user's YAML test) fails, on an answer that `gamma`
  * gave in place of `beta`. Only `beta` is reported, and its evidence names the spec.
  */
-export const groupSymptomsUnderProvider = passOverEachClaim((view, claims, effect) => {
+export const groupSymptomsUnderProvider = claimByClaim((view, claims, effect) => {
   if (!isSymptom(effect)) return claims;
   const failures = casesWithIds(view, effect.explains).filter(isFailedCase);
   if (failures.length === 0) return claims;
@@ -48,8 +48,7 @@ export const groupSymptomsUnderProvider = passOverEachClaim((view, claims, effec
 /** True if the claim says what fails but not why: a spec, a user's expectation of a route, or a correlation that names no provider. */
 function isSymptom(claim: Claim): boolean {
   if (isSpecClaim(claim) || claim.finding.id === 'route-expectation-fails') return true;
-  const isCorrelation = isAttributed(claim);
-  return isCorrelation && !hasSuspect(claim, 'provider');
+  return isStatistical(claim) && !hasSuspect(claim, 'provider');
 }
 
 /** Returns how the providers that `cause` suspects led to one failure of `effect`, or undefined if they did not. */
@@ -58,8 +57,7 @@ function mechanismOf(view: RunView, cause: Claim, effect: Claim, failure: Judged
   if (chat === undefined || !mayBeOnSuspectedNode(cause, chat)) return undefined;
   const providers = suspectsOf(cause, 'provider').filter((provider) => reachableProvidersOf(chat).includes(provider));
   if (wasRefusedForCooldown(view, chat, providers)) return 'cooldown';
-  // Here the provider fails only the requests of a spec. It works for other chats, so only the cooldown above can affect them.
-  if (isSpecClaim(cause)) return undefined;
+  if (!failsChatsInGeneral(cause)) return undefined;
   if (providers.some((provider) => wasServedByFallback(view, failure, chat, provider))) return 'fallback';
 
   // The last two mechanisms need proof from other chats that the provider fails.
@@ -68,9 +66,13 @@ function mechanismOf(view: RunView, cause: Claim, effect: Claim, failure: Judged
   const hasSameError = (call: Exchange): boolean => errorKeyOf(call) === errorKeyOf(chat);
   if (mayHaveFailedAtProvider(chat) && providerErrors.some(hasSameError)) return 'same-error';
   // A missing error message is weak evidence, so it never overrules a claim that suspects a component of its own.
-  const blamesNoComponent = effect.finding.culprits.every(({ factor }) => factor === 'spec');
-  return blamesNoComponent && mayHideProviderError(chat) ? 'no-reason' : undefined;
+  const { culprits: suspects } = effect.finding;
+  const suspectsComponent = suspects.some(({ factor }) => factor !== 'spec');
+  return !suspectsComponent && mayHideProviderError(chat) ? 'no-reason' : undefined;
 }
+
+/** False for a claim such as `Spec "a" fails with provider beta`. `beta` then works for other chats, so only its cooldown affects them. */
+const failsChatsInGeneral = (providerClaim: Claim): boolean => !isSpecClaim(providerClaim);
 
 /** False only if the claim is limited to some nodes, and the chat is known to have gone through another. */
 function mayBeOnSuspectedNode(claim: Claim, chat: Exchange): boolean {
@@ -97,8 +99,8 @@ function otherFailedCalls(view: RunView, providers: readonly string[], effect: C
 }
 
 /**
- * AISBF does not pass on every error of a provider. An error within a stream leaves the stream empty. And a route may ask a model where
- * to send the chat, which a direct chat never does. An error of that model becomes a server error without a message.
+ * AISBF hides a provider's error in two cases. An error within a stream leaves the stream empty. And some routes make an extra call, in
+ * which a model chooses who gets the chat. If that call fails, the client gets a server error without a message.
  */
 function mayHideProviderError(chat: Exchange): boolean {
   if (isEmptyStream(chat)) return true;

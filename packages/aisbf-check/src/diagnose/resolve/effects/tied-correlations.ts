@@ -1,10 +1,10 @@
 import { isEqual } from 'es-toolkit';
 import type { RunView } from '../../../judge/run-view.js';
 import type { Suspect } from '../../../model/finding.js';
-import { isAttributed } from '../../locate/cases/attributed-claim.js';
+import { isStatistical } from '../../locate/cases/attributed-claim.js';
 import type { Claim } from '../../rule.js';
 import { mayChangeResponses } from '../../specs/explained-tests.js';
-import { failuresOf, groupUnderCause, passOverEachClaim } from '../claim-helpers.js';
+import { claimByClaim, failuresOf, groupUnderCause } from '../claim-helpers.js';
 
 /**
  * Breaks the tie when statistics cannot tell several suspects apart: if a rule has already found a fault in one of them, that fault
@@ -12,11 +12,10 @@ import { failuresOf, groupUnderCause, passOverEachClaim } from '../claim-helpers
  * @example Some failures correlate equally well with `aisbf-2` and with `beta`, and a rule reports an error on `aisbf-2`.
  * Only that error is reported, and it explains those failures too.
  */
-export const groupTiesUnderKnownFault = passOverEachClaim((view, claims, claim) => {
-  // A claim (proposed finding) is "attributed" if it comes from statistics. Its `rivals` are the sets of suspects that fit as well as its
-  // first choice, the `culprits`.
+export const groupTiesUnderKnownFault = claimByClaim((view, claims, claim) => {
+  // The `rivals` of a claim (proposed finding) are the sets of suspects that fit as well as its first choice, the `culprits`.
   const { culprits, rivals } = claim.finding;
-  const isTie = isAttributed(claim) && rivals.length > 0;
+  const isTie = isStatistical(claim) && rivals.length > 0;
   if (!isTie) return claims;
   const blamesOneTiedSet = (other: Claim): boolean => [culprits, ...rivals].some((suspects) => blamesAll(other, suspects));
   const cause = claims.find((other) => isKnownFault(view, other) && blamesOneTiedSet(other));
@@ -30,6 +29,6 @@ function blamesAll({ finding }: Claim, suspects: readonly Suspect[]): boolean {
 
 /** True if a rule made the claim, it is more than a warning, and its fault can change a response, unlike a wrong clock or certificate. */
 function isKnownFault(view: RunView, claim: Claim): boolean {
-  if (isAttributed(claim) || claim.finding.severity === 'warning') return false;
+  if (isStatistical(claim) || claim.finding.severity === 'warning') return false;
   return mayChangeResponses(failuresOf(view, claim));
 }

@@ -7,7 +7,7 @@ import { isCompleted } from '../../facts/provider-calls.js';
 import { specsUnsentAfterHang } from '../../facts/unsent-specs.js';
 import type { Claim } from '../../rule.js';
 import { involvesClaimSuspects } from '../../specs/claim-suspects.js';
-import { evidenceIdsOf, hasSuspect, type PassFunction, suspectsOf, withFacts } from '../claim-helpers.js';
+import { evidenceIdsOf, hasSuspect, type ReviseClaims, suspectsOf, withFacts } from '../claim-helpers.js';
 
 /**
  * Once chats hang, the runner stops sending the tests of specs (a user's YAML tests). This pass gives each unsent test to the first claim
@@ -15,7 +15,7 @@ import { evidenceIdsOf, hasSuspect, type PassFunction, suspectsOf, withFacts } f
  * @example Chats hang on all 3 nodes, and 20 specs are not sent to them. The claim that every chat fails then explains those tests, and
  * says "chats hang, so 60 tests could not be sent".
  */
-export const attachUnsentSpecs: PassFunction = (view, claims) => {
+export const attachUnsentSpecs: ReviseClaims = (view, claims) => {
   const unassigned = new Set(specsUnsentAfterHang(view));
   if (unassigned.size === 0) return claims;
   return claims.map((claim) => {
@@ -26,7 +26,7 @@ export const attachUnsentSpecs: PassFunction = (view, claims) => {
   });
 };
 
-/** A warning is too mild for that. Every chat waits for a provider and for Redis. Any other suspect needs a test that timed out. */
+/** Every chat waits for a provider and for Redis. Any other suspect needs a test that timed out. A mere warning explains no hang. */
 function mayHangChats(view: RunView, claim: Claim): boolean {
   if (claim.finding.severity === 'warning') return false;
   if (claim.finding.id === 'every-chat-fails') return true;
@@ -36,7 +36,7 @@ function mayHangChats(view: RunView, claim: Claim): boolean {
 
 function withUnsentTests(view: RunView, claim: Claim, tests: readonly JudgedCase[]): Claim {
   const explains = unique([...claim.explains, ...tests.map(({ id }) => id)]);
-  // `restsOn` lists the test cases that show the cause itself. The unsent tests are only effects, so they are not added there.
+  // `restsOn` (the evidence of the cause) defaults to `explains`. It is set here so that the unsent tests, mere effects, stay out of it.
   const extended = { ...claim, explains, restsOn: evidenceIdsOf(claim) };
   return withFacts(extended, `chats hang, so ${plural(tests.length, 'test')} could not be sent`, ...redisHint(view, claim));
 }

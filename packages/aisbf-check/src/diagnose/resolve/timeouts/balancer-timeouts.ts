@@ -10,7 +10,7 @@ import { isCompleted } from '../../facts/provider-calls.js';
 import { nodeSuspect, providerSuspect } from '../../facts/suspects.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
-import { failuresOf, groupUnderCause, type PassFunction, suspectsOf, suspectsOnly } from '../claim-helpers.js';
+import { failuresOf, groupUnderCause, type ReviseClaims, suspectsOf, suspectsOnly } from '../claim-helpers.js';
 import { timedOutRequests } from './timed-out-requests.js';
 
 /** A healthy node serves chats one after the other, so a request may wait for as long as this many chats take. */
@@ -22,7 +22,7 @@ const MAX_CHATS_IN_QUEUE = 2;
  * @example 2 of 40 requests through the balancer time out. Both times `aisbf-2` is silent, and the other nodes respond.
  * The claim (proposed finding) against the balancer becomes part of one against `aisbf-2`.
  */
-export const blameSilentNodesBehindBalancer: PassFunction = (view, claims) => {
+export const blameSilentNodesBehindBalancer: ReviseClaims = (view, claims) => {
   const balancerClaims = claims.filter((claim) => pointsAtBalancer(view, claim));
   if (balancerClaims.length === 0) return claims;
   const timeouts = timedOutRequests(view).filter(isThroughBalancer);

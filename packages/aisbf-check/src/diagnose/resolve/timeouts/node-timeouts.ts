@@ -6,21 +6,13 @@ import { timedOut } from '../../facts/node-states.js';
 import { providerSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
 import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
-import {
-  failuresOf,
-  groupUnderCause,
-  passOverEachClaim,
-  replacing,
-  suspectsOf,
-  suspectsOnly,
-  withFacts,
-  withRivals,
-} from '../claim-helpers.js';
+import { claimByClaim, failuresOf, groupUnderCause, replacing, suspectsOf, suspectsOnly, withFacts, withRivals } from '../claim-helpers.js';
 import { findStalledStoreClaim } from './stalled-store.js';
+import { hasOnlyTimeouts } from './timed-out-requests.js';
 
 /** Decides whether a node is at fault, for each claim (proposed finding) whose failures are all time-outs. */
-export const decideNodeTimeouts = passOverEachClaim((view, claims, claim) => {
-  if (blamesSomeNodes(view, claim) && hasOnlyTimeouts(view, claim)) return doubtUncomparedNode(view, claims, claim);
+export const decideNodeTimeouts = claimByClaim((view, claims, claim) => {
+  if (blamesSomeNodes(view, claim) && hasOnlyTimeouts(view, claim)) return requireComparisonOfNodes(view, claims, claim);
   if (suspectsOnly(claim, 'spec') && hasOnlyTimeouts(view, claim)) return groupSpecUnderStalledNode(view, claims, claim);
   return claims;
 });
@@ -29,18 +21,13 @@ export const decideNodeTimeouts = passOverEachClaim((view, claims, claim) => {
 const blamesSomeNodes = (view: RunView, claim: Claim): boolean =>
   suspectsOnly(claim, 'node') && suspectsOf(claim, 'node').length < probedNodesOf(view).length;
 
-function hasOnlyTimeouts(view: RunView, claim: Claim): boolean {
-  const failures = failuresOf(view, claim);
-  return failures.length > 0 && failures.every(timedOut);
-}
-
 /**
  * Leaves the claim against a node as it is if the same request passed on another node. Without that comparison, the node may just be
  * waiting for a provider or a store (MySQL or Redis), so the claim is absorbed by another or becomes uncertain.
  * @example Chats with `beta` time out on `aisbf-1`, and were not sent to the other nodes. If another claim blames `beta` or a stalled
  * store, that claim takes over the time-outs. Otherwise `aisbf-1` stays the suspect, and `beta` is reported as an alternative.
  */
-function doubtUncomparedNode(view: RunView, claims: readonly Claim[], nodeClaim: Claim): readonly Claim[] {
+function requireComparisonOfNodes(view: RunView, claims: readonly Claim[], nodeClaim: Claim): readonly Claim[] {
   const timeouts = failuresOf(view, nodeClaim);
   if (timeouts.some((timeout) => passesOnSomeNode(view, timeout))) return claims;
 

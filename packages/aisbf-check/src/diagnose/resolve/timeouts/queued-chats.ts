@@ -4,7 +4,7 @@ import type { RunView } from '../../../judge/run-view.js';
 import { decisiveChat, nodeOfChat, reachableProvidersOf } from '../../facts/chats.js';
 import { sentExchanges } from '../../facts/exchanges.js';
 import type { Claim } from '../../rule.js';
-import { failuresOf, groupUnderCause, passOverEachClaim, suspectsOf, suspectsOnly } from '../claim-helpers.js';
+import { claimByClaim, failuresOf, groupUnderCause, suspectsOf, suspectsOnly } from '../claim-helpers.js';
 import { failedChatsToSuspects, timedOutRequests } from './timed-out-requests.js';
 
 /**
@@ -13,15 +13,15 @@ import { failedChatsToSuspects, timedOutRequests } from './timed-out-requests.js
  * @example A chat with `alpha` times out on `aisbf-1`. The node responds to nothing more, and the next chat, with `beta`, times out too.
  * The claim (proposed finding) against `beta` becomes part of the claim against `alpha`.
  */
-export const groupQueuedChatsUnderProvider = passOverEachClaim((view, claims, claim) => {
+export const groupQueuedChatsUnderProvider = claimByClaim((view, claims, claim) => {
   // A queued chat can be mistaken for a fault of its provider, or of its spec (a user's YAML test).
   const mayBeMistaken = suspectsOnly(claim, 'provider') || suspectsOnly(claim, 'spec');
   if (!mayBeMistaken) return claims;
   const chatsOfFailures = failuresOf(view, claim).map((failure) => decisiveChat(view, failure));
   const chats = [...chatsOfFailures, ...failedChatsToSuspects(view, claim)];
   if (chats.length === 0 || !chats.every(isChatWithoutResponse)) return claims;
-  const blockedAllChats = (other: Claim): boolean => chats.every((chat) => wasQueuedBehind(view, chat, suspectsOf(other, 'provider')));
-  const cause = claims.find((other) => other !== claim && blockedAllChats(other));
+  const didBlockAllChats = (other: Claim): boolean => chats.every((chat) => wasQueuedBehind(view, chat, suspectsOf(other, 'provider')));
+  const cause = claims.find((other) => other !== claim && didBlockAllChats(other));
   if (cause === undefined) return claims;
   return groupUnderCause(claims, cause, [claim], 'other chats timed out on a node that had not responded since one of these calls');
 });
@@ -35,13 +35,13 @@ function wasQueuedBehind(view: RunView, chat: Exchange, providers: readonly stri
   // A chat that may call one of these providers itself needs no queue to explain its time-out.
   const mayCallThoseProviders = intersection(reachableProvidersOf(chat), providers).length > 0;
   if (node === undefined || mayCallThoseProviders) return false;
-  const requestsToNode = sentExchanges(view).filter((request) => nodeOfChat(request) === node);
+  const requestsToNode = sentExchanges(view).filter((sent) => nodeOfChat(sent) === node);
   const timeouts = intersection(requestsToNode, timedOutRequests(view));
   if (!timeouts.includes(chat)) return false;
 
   // A request was sent at `fromMs`, and ended at `toMs`. It has `http` only if it got a response.
-  const earlierResponses = requestsToNode.filter(({ http, toMs }) => http !== undefined && toMs < chat.toMs);
-  const hasRespondedSince = (sinceMs: number): boolean => earlierResponses.some(({ toMs }) => toMs > sinceMs);
+  const responsesUntilTimeout = requestsToNode.filter(({ http, toMs }) => http !== undefined && toMs < chat.toMs);
+  const hasRespondedSince = (sinceMs: number): boolean => responsesUntilTimeout.some(({ toMs }) => toMs > sinceMs);
   return timeouts
     .filter(({ request }) => providers.includes(request.factors.provider ?? ''))
     .some((blocker) => blocker.toMs <= chat.fromMs && !hasRespondedSince(blocker.toMs));

@@ -3,9 +3,9 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { Observation } from '../../../model/observation.js';
 import { unreachableNodes } from '../../facts/node-states.js';
 import { isSlowOrTimedOut } from '../../facts/store-effects.js';
-import { isAttributed } from '../../locate/cases/attributed-claim.js';
+import { isStatistical } from '../../locate/cases/attributed-claim.js';
 import type { Claim } from '../../rule.js';
-import { failuresOf, groupUnderCause, hasSuspect, type PassFunction, suspectsOf } from '../claim-helpers.js';
+import { failuresOf, groupUnderCause, hasSuspect, type ReviseClaims, suspectsOf } from '../claim-helpers.js';
 import { failedChatsToSuspects, timedOutRequests } from './timed-out-requests.js';
 
 /**
@@ -14,7 +14,7 @@ import { failedChatsToSuspects, timedOutRequests } from './timed-out-requests.js
  * @example Our own query to MySQL times out, and so do requests to `aisbf-1`, `aisbf-2` and `aisbf-3`. The claims (proposed findings)
  * about those requests become part of the claim against MySQL.
  */
-export const groupDelaysUnderStore: PassFunction = (view, claims) => {
+export const groupDelaysUnderStore: ReviseClaims = (view, claims) => {
   // The balancer ("entry") does not use a store, so the claims against it stay as they are.
   const candidates = claims.filter((claim) => !hasSuspect(claim, 'entry'));
   const storeClaim = findStalledStoreClaim(view, candidates);
@@ -29,8 +29,8 @@ export const groupDelaysUnderStore: PassFunction = (view, claims) => {
 export const findStalledStoreClaim = (view: RunView, claims: readonly Claim[]): Claim | undefined =>
   claims.find((claim) => hasEvidenceAgainstStore(claim) && isStoreStalled(view, claim));
 
-/** A rule names a store on that store's own evidence. An attributed claim comes from statistics, and is only a correlation. */
-const hasEvidenceAgainstStore = (claim: Claim): boolean => hasSuspect(claim, 'store') && !isAttributed(claim);
+/** A rule names a store on that store's own evidence. A statistical claim is only a correlation. */
+const hasEvidenceAgainstStore = (claim: Claim): boolean => hasSuspect(claim, 'store') && !isStatistical(claim);
 
 function isStoreStalled(view: RunView, claim: Claim): boolean {
   // The code `slow` is about the store itself, whereas `too-slow` below is about a request to a node.
@@ -42,7 +42,7 @@ function isStoreStalled(view: RunView, claim: Claim): boolean {
 
 const isStoreTimeout = ({ outcome }: Observation): boolean => outcome.kind === 'unanswered' && outcome.class === 'store-timeout';
 
-/** True if a request timed out or exceeded its latency limit on every node. A node that never responded is down and not just delayed. */
+/** True if a request timed out or exceeded its latency limit on every node. One node that never responded makes it false: it is down. */
 function areAllNodesDelayed(view: RunView): boolean {
   const nodesWithTimeouts = timedOutRequests(view).map(({ request }) => request.factors.node);
   const slowCases = view.cells.filter((testCase) => failedWith(testCase, 'too-slow'));

@@ -3,9 +3,10 @@ import { wasGivenUp } from '../../../contracts/given-up.js';
 import type { RunView } from '../../../judge/run-view.js';
 import { chatsOf } from '../../facts/chats.js';
 import { sentExchanges } from '../../facts/exchanges.js';
+import { timedOut } from '../../facts/node-states.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import type { Claim } from '../../rule.js';
-import { suspectsOf } from '../claim-helpers.js';
+import { failuresOf, suspectsOf } from '../claim-helpers.js';
 
 // A request that times out does not say where it waited, so any component on its path may seem to fail.
 // The passes in this folder move the blame to the component that it waited for.
@@ -23,10 +24,15 @@ export const timedOutRequests = (view: RunView): readonly Exchange[] =>
   });
 
 /**
- * Returns the failed chats that were addressed to the claim's suspected providers. Before a run tests a route, it sends such a chat to
- * each of the route's providers. These chats belong to no test case, and may be all the evidence that a claim has.
+ * Returns the failed chats that were addressed to the claim's suspected providers. They include the chats that a run sends to each
+ * provider before it tests a route. Those belong to no test case, and may be all the evidence that a claim has.
  */
 export function failedChatsToSuspects(view: RunView, claim: Claim): readonly Exchange[] {
   const providers = suspectsOf(claim, 'provider');
   return chatsOf(view).filter((chat) => providers.includes(chat.request.factors.provider ?? '') && !isCompleted(chat));
+}
+
+export function hasOnlyTimeouts(view: RunView, claim: Claim): boolean {
+  const failures = failuresOf(view, claim);
+  return failures.length > 0 && failures.every(timedOut);
 }

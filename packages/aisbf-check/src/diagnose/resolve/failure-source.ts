@@ -1,0 +1,49 @@
+import { dataNumber, failedWith, hasCode, isOfCheck, type ResultCode, servingNodeOf } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { RequestSeries } from '../../patterns/series.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
+import { isBasedOnFailureIn } from '../facts/failure-patterns.js';
+import { neededStores } from '../facts/needed-stores.js';
+
+/**
+ * A place at which requests fail, with all requests (`samples`) through it. Its `site` is one component or the two ends of a link.
+ * A component is a node, the balancer or a store (MySQL or Redis).
+ */
+export type Source = RequestSeries;
+
+export type Component = Source['site'][0];
+
+/** Checks report these codes when a row or key is missing, as it is after a failed write or read. */
+const MISSING_DATA_CODES: readonly ResultCode[] = [
+  'key-nowhere',
+  'not-served-from-cache',
+  'keys-vanish',
+  'usage-not-written',
+  'usage-lost',
+  'login-failed',
+];
+
+/**
+ * True if a request of the test case failed at the source, or if the test case uses the source and its result suggests such a failure.
+ * @example MySQL is the source, and a login to the dashboard fails with `login-failed`. The login reads MySQL, so it is affected.
+ */
+export function isAffectedBy(view: RunView, testCase: JudgedCase, source: Source): boolean {
+  if (isBasedOnFailureIn(testCase, source)) return true;
+  if (!source.site.every((component) => usesComponent(view, testCase, component))) return false;
+  // The `author` is the component that wrote the response.
+  const isErrorOfUnknownOrigin = dataNumber(testCase, 'status') >= 500 && testCase.basis?.author === 'unknown';
+  if (isErrorOfUnknownOrigin || isBlockedByOtherFailure(testCase)) return true;
+  const endsAtStore = source.site.at(-1)?.kind === 'store';
+  const isStoreSymptom = failedWith(testCase, ...MISSING_DATA_CODES) || hasCode(testCase, 'store-unreachable', 'query-failed');
+  return endsAtStore && isStoreSymptom;
+}
+
+function usesComponent(view: RunView, testCase: JudgedCase, { kind, id }: Component): boolean {
+  if (kind === 'node') return servingNodeOf(testCase) === id;
+  const isBalancer = kind !== 'store';
+  if (isBalancer) return testCase.cell.entry === 'balancer';
+  // A login to the dashboard reads the account from MySQL.
+  if (id === 'mysql' && isOfCheck(testCase, 'dashboard-session')) return true;
+  const { byCheck, byToken } = neededStores(view, testCase);
+  return [...byCheck, ...byToken].some((store) => store === id);
+}
