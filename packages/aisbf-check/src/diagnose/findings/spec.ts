@@ -99,7 +99,7 @@ export const specFailsOnComponent = {
       title: '{specsFail} differently on {suspects}',
       firstCheck: 'Compare the configuration, release and database of {suspects} with a node that accepts the request.',
     },
-    completions: {
+    'wrong-replies': {
       firstCheck: 'Compare the route on {suspects}, and any proxy between there and its providers, with a node on which the spec passes.',
     },
     // The spec tests something that varies between runs, so one failure does not prove a fault.

@@ -1,4 +1,3 @@
-import { isSubset } from 'es-toolkit';
 import { casesWithIds, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -6,31 +5,36 @@ import { isSkippedForProvider } from '../claims/declared-routes.js';
 import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
 import type { Claim } from '../rule.js';
 import { involvesClaimSuspects, suspectNames } from './claim-suspects.js';
-import { type KnownFault, testsExplainedBy } from './explained-tests.js';
+import { testsExplainedBy } from './explained-tests.js';
 import { claimsForFailedTests } from './unexplained-failures.js';
 
 // A claim is a finding that a built-in rule proposes, with the ids of the test cases that it `explains`. Specs are the user's own tests.
 // If they fail because of a fault that already has a claim, they are added to that claim, so that one fault gives one finding.
 
-type ExplainedTests = (fault: KnownFault) => readonly JudgedCase[];
+interface Fault {
+  readonly claim: Claim;
+  /** The failed tests from which the rule made the claim. */
+  readonly ownFailures: readonly JudgedCase[];
+  /** The failed tests of specs that this fault can have caused. */
+  readonly possibleEffects: readonly JudgedCase[];
+  /** True if no built-in check shows the fault, because the rule found it in the chats of specs alone. */
+  readonly isShownOnlyBySpecs: boolean;
+}
 
-/** Rules also read the chats of specs. True if the fault has failed tests, and none of them belongs to a built-in check. */
-const isShownOnlyBySpecs = (view: RunView, { failures }: KnownFault): boolean =>
-  failures.length > 0 && failures.every((failure) => specOfCase(view, failure) !== undefined);
+function faultOf(view: RunView, claim: Claim, failingSpecs: readonly (readonly JudgedCase[])[]): Fault {
+  const failures = casesWithIds(view, claim.explains).filter(isFailedCase);
+  // A warning does not fail the run, so it must not absorb a failed test.
+  const isWarning = claim.finding.severity === 'warning';
+  const possibleEffects = isWarning ? [] : failingSpecs.flatMap((tests) => testsExplainedBy(view, { claim, failures }, tests));
+  const isShownOnlyBySpecs = failures.length > 0 && failures.every((failure) => specOfCase(view, failure) !== undefined);
+  return { claim, ownFailures: failures, possibleEffects, isShownOnlyBySpecs };
+}
 
-/**
- * Drops each fault that only specs show, if a faulty node explains all of its failures.
- *
- * @example A built-in check shows that aisbf-3 uses the wrong database. A claim that rests only on failed specs on aisbf-3 is dropped.
- */
-function withoutEffectsOfFaultyNodes(view: RunView, faults: readonly KnownFault[], explainedTests: ExplainedTests): readonly KnownFault[] {
-  const blamesNode = ({ claim }: KnownFault): boolean => suspectNames(claim, 'node').length > 0;
-  const nodeFaults = faults.filter((fault) => blamesNode(fault) && !isShownOnlyBySpecs(view, fault));
-  return faults.filter((fault) => {
-    if (!isShownOnlyBySpecs(view, fault)) return true;
-    const isEffectOfNode = nodeFaults.some((nodeFault) => isSubset(explainedTests(nodeFault), fault.failures));
-    return !isEffectOfNode;
-  });
+/** True for a fault that rests only on specs that fail because of one node, such as a node that a check found on the wrong database. */
+function isEffectOfFaultyNode(fault: Fault, allFaults: readonly Fault[]): boolean {
+  if (!fault.isShownOnlyBySpecs) return false;
+  const faultsOfNodes = allFaults.filter((other) => !other.isShownOnlyBySpecs && suspectNames(other.claim, 'node').length > 0);
+  return faultsOfNodes.some(({ possibleEffects }) => fault.ownFailures.every((failure) => possibleEffects.includes(failure)));
 }
 
 /** Adds failed tests to what a claim explains. They are only effects, so the evidence for the claim (`restsOn`) stays as it was. */
@@ -68,24 +72,19 @@ function withSkippedTests(view: RunView, claim: Claim): Claim {
  */
 export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (casesBySpec(view).size === 0) return claims;
-  const testsOfFailingSpecs = [...casesBySpec(view).values()].filter((tests) => tests.some(isFailedCase));
-  const explainedTests = memoizePerObject((fault: KnownFault) => {
-    // A warning does not fail the run, so it must not absorb a failed test.
-    if (fault.claim.finding.severity === 'warning') return [];
-    return testsOfFailingSpecs.flatMap((tests) => testsExplainedBy(view, fault, tests));
-  });
-  const allFaults = claims.map((claim) => ({ claim, failures: casesWithIds(view, claim.explains).filter(isFailedCase) }));
-  const faults = withoutEffectsOfFaultyNodes(view, allFaults, explainedTests);
+  const failingSpecs = [...casesBySpec(view).values()].filter((tests) => tests.some(isFailedCase));
+  const allFaults = claims.map((claim) => faultOf(view, claim, failingSpecs));
+  const faults = allFaults.filter((fault) => !isEffectOfFaultyNode(fault, allFaults));
 
-  const alreadyExplained = new Set(faults.flatMap(({ failures }) => failures));
+  const alreadyExplained = new Set(faults.flatMap(({ ownFailures }) => ownFailures));
   return faults.map((fault) => {
-    const effects = explainedTests(fault).filter((test) => !alreadyExplained.has(test));
+    const effects = fault.possibleEffects.filter((test) => !alreadyExplained.has(test));
     for (const test of effects) alreadyExplained.add(test);
     const claim = withSkippedTests(view, withEffects(fault.claim, effects));
-    if (!isShownOnlyBySpecs(view, fault)) return claim;
+    if (!fault.isShownOnlyBySpecs) return claim;
     // Without this claim, its tests would be reported as `Spec "a" fails`. The user may have waived that finding, or accepted it in a
     // baseline. Listing it under `replaced` makes the waiver or baseline apply to this claim too.
-    const tests = new Set([...fault.failures, ...effects]);
+    const tests = new Set([...fault.ownFailures, ...effects]);
     return { ...claim, replaced: claimsForFailedTests(view, (test) => tests.has(test)) };
   });
 }

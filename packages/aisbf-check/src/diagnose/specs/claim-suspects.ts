@@ -46,6 +46,6 @@ export function involvesClaimSuspects(view: RunView, test: JudgedCase, claim: Cl
   if (providers.length > 0 && !mayInvolveProviders(test, providers)) return false;
   const routes = suspectNames(claim, 'route');
   if (routes.length > 0 && !callsRoutes(view, test, routes)) return false;
-  const otherSuspects = claim.finding.culprits.filter(({ factor }) => ALWAYS_KNOWN_KINDS.includes(factor));
-  return involvesSuspects(test, otherSuspects);
+  const alwaysKnownSuspects = claim.finding.culprits.filter(({ factor }) => ALWAYS_KNOWN_KINDS.includes(factor));
+  return involvesSuspects(test, alwaysKnownSuspects);
 }

@@ -31,9 +31,9 @@ export interface FailedChat {
    * A rotation is a route over several models, its members. If the run also sent this request to each member separately, this has the
    * text of each error that it got, by `PROVIDER/MODEL`. Otherwise it is empty.
    */
-  readonly memberErrors: ReadonlyMap<string, unknown>;
-  /** The expectation that the completion missed. It is undefined if the chat got an error and no completion. */
-  readonly missed: ExpectationKind | undefined;
+  readonly memberErrors: ReadonlyMap<string, string>;
+  /** The expectation that the reply missed. It is undefined if the test failed otherwise, for example with an error and no reply. */
+  readonly missedExpectation: ExpectationKind | undefined;
 }
 
 // `content`, `contentSchema` and `contentJson` test the text of the reply. `json`, `body` and `schema` test the whole HTTP response, so
@@ -45,5 +45,5 @@ export const TEXT_EXPECTATIONS: readonly ExpectationKind[] = ['content', 'conten
 /** These expectations can fail because of the tool calls of a reply. */
 export const TOOL_EXPECTATIONS: readonly ExpectationKind[] = ['toolCall', 'noToolCall', 'noOtherToolCall', 'finishReason', 'json'];
 
-export const missedOneOf = ({ missed }: FailedChat, kinds: readonly ExpectationKind[]): boolean =>
-  missed !== undefined && kinds.includes(missed);
+export const missedOneOf = ({ missedExpectation }: FailedChat, kinds: readonly ExpectationKind[]): boolean =>
+  missedExpectation !== undefined && kinds.includes(missedExpectation);

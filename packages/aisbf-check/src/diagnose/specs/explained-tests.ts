@@ -18,7 +18,7 @@ import type { Claim } from '../rule.js';
 import { involvesClaimSuspects, suspectNames } from './claim-suspects.js';
 
 /** A fault that a built-in rule has found, such as a node on the wrong database. */
-export interface KnownFault {
+interface KnownFault {
   /** The proposed finding, which names the suspects. */
   readonly claim: Claim;
   /** The failed test cases that the claim explains so far. */
@@ -47,7 +47,7 @@ export function testsExplainedBy(view: RunView, fault: KnownFault, tests: readon
     if (alsoFailsWithoutSuspects) return false;
     return comparisonPointsToFault || showsErrorOfFault(failure, fault);
   });
-  // A failure through the balancer may have come from any node. A suspect node explains it only beside a failure on a known node.
+  // A failure through the balancer may come from any node. A suspect node explains it only if it also explains one on a known node.
   const isOnlyGuess = suspectNodes.length > 0 && explained.every(isOnUnknownNode);
   return isOnlyGuess ? [] : explained;
 }
@@ -75,13 +75,13 @@ function showsErrorOfFault(test: JudgedCase, { claim, failures }: KnownFault): b
   // A failing provider shows as its error, or as the node's refusal to call it for a while (a cooldown).
   const blamesProvider = suspectNames(claim, 'provider').length > 0;
   if (blamesProvider) return isProviderCode(test.verdict.code) || hasCode(test, 'in-cooldown');
-  // Where a node gives no response, the balancer responds with an error of its own, such as 502.
+  // Where a node gives no response, the balancer sends an error of its own, such as 502. `basis` is the failed response.
   const gotErrorOfBalancer = test.basis?.author === 'balancer';
   if (gotErrorOfBalancer && failures.some((failure) => hasCode(failure, 'no-answer'))) return true;
   return failures.some((failure) => hasSameError(test, failure));
 }
 
-/** True if both tests failed with the same HTTP status. The `basis` of a test describes the response that made it fail. */
+/** True if both tests failed with the same HTTP status. */
 function hasSameError(test: JudgedCase, knownFailure: JudgedCase): boolean {
   if (knownFailure.basis === undefined) return false;
   if (knownFailure.basis.status !== test.basis?.status) return false;

@@ -4,8 +4,7 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import { nodesOfFailedStep } from '../facts/spec-cases.js';
 
 // A spec is a test that the user writes, and it runs once on each node. Its later steps may run on other nodes, as in "write here, then
-// read on all others". So each failed step involves a pair of nodes: the start node of its test, and the node on which the step ran.
-// In a spec that stays on one node, both are the same.
+// read on all others". So each failed step involves a pair of nodes, often the same twice: where its test started, and where it ran.
 
 /** A pair of equal nodes is returned as one node. So is a pair whose start node is unknown, because the balancer did not name it. */
 function nodePairsOf(failure: JudgedCase): readonly (readonly string[])[] {
@@ -23,28 +22,29 @@ function nodeInEveryPair(failures: readonly JudgedCase[]): string | undefined {
 const failsAwayFromStartNode = (failure: JudgedCase): boolean =>
   nodesOfFailedStep(failure).some((stepNode) => stepNode !== servingNodeOf(failure));
 
+/** Returns the nodes on which a failed step passed, if it ran on several. */
+const nodesWhereStepPassed = (failures: readonly JudgedCase[]): readonly string[] =>
+  failures.flatMap((failure) => dataStrings(failure, 'passedOn')).filter((target) => target !== 'balancer');
+
 /**
- * Decides which nodes the failures of a spec depend on. The result is empty if the passed tests do not set any nodes apart.
+ * Decides whether to blame the node that takes part in every failure between nodes. Some pass must show that the spec itself is right.
  *
- * @example A spec fails on aisbf-2, and passes on aisbf-1 and aisbf-3: `['aisbf-2']`. It fails on all three: `[]`.
+ * @example aisbf-2 has a stale cache, so it fails to read what the others wrote. It is blamed although the test that starts on it passes.
  */
-export function nodesThatSeparate(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly string[] {
+const isAtFaultBetweenNodes = (node: string, failures: readonly JudgedCase[], passes: readonly JudgedCase[]): boolean =>
+  passes.length > 0 || nodesWhereStepPassed(failures).some((other) => other !== node);
+
+/** True if a whole test or the failed step passes on some node, and never on a suspect. */
+function passesOnlyOnOtherNodes(suspects: readonly string[], failures: readonly JudgedCase[], passes: readonly JudgedCase[]): boolean {
+  const passingNodes = [...passes.flatMap(({ cell }) => cell.node ?? []), ...nodesWhereStepPassed(failures)];
+  return passingNodes.length > 0 && intersection(passingNodes, suspects).length === 0;
+}
+
+/** Returns the nodes that a spec's failures depend on: aisbf-2 if it fails there and passes on aisbf-1, and none if it fails on both. */
+export function nodesToBlame(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly string[] {
   const commonNode = nodeInEveryPair(failures);
+  const failsBetweenNodes = commonNode !== undefined && failures.some(failsAwayFromStartNode);
+  if (failsBetweenNodes) return isAtFaultBetweenNodes(commonNode, failures, passes) ? [commonNode] : [];
   const suspects = commonNode === undefined ? unique(failures.flatMap(nodesOfFailedStep)) : [commonNode];
-
-  // A node with a stale cache fails to read what others wrote, but passes the test that starts on it. So if steps fail across nodes and
-  // one node is in every pair, any passed test is enough to blame that node, even its own.
-  const isFaultAcrossNodes = commonNode !== undefined && failures.some(failsAwayFromStartNode);
-  if (isFaultAcrossNodes && passes.length > 0) return suspects;
-
-  // Otherwise something must pass on another node: a whole test that started there, or the very step that failed on the suspects.
-  const startNodesOfPasses = passes.flatMap(({ cell }) => cell.node ?? []);
-  const targetsWhereStepPassed = failures.flatMap((failure) => dataStrings(failure, 'passedOn'));
-  const passingTargets = [...startNodesOfPasses, ...targetsWhereStepPassed];
-  const passesOnOtherNode = passingTargets.some((target) => target !== 'balancer' && !suspects.includes(target));
-  if (!passesOnOtherNode) return [];
-  // As above, a pass on the suspect itself does not clear it of a fault across nodes.
-  if (isFaultAcrossNodes) return suspects;
-  const passesOnSuspect = passingTargets.some((target) => suspects.includes(target));
-  return passesOnSuspect ? [] : suspects;
+  return passesOnlyOnOtherNodes(suspects, failures, passes) ? suspects : [];
 }

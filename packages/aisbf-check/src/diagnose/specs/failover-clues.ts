@@ -16,11 +16,14 @@ import { possibleServingProviders } from './wrong-replies.js';
 // to the next if that one fails. So a wrong reply may come from a fallback, while the real problem is the member that did not reply.
 // This file finds clues to that: hints for the finding about a failed chat. The `variant` of a clue selects the advice.
 
+/** False for a chat that got an error instead of a reply. */
+const gotUnexpectedReply = ({ missedExpectation }: FailedChat): boolean => missedExpectation !== undefined;
+
 /** Says what the run knows about why a preferred member did not reply. */
-function describeSkippedMember({ view, chat, memberErrors }: FailedChat, member: Member): string {
+function describePassedOverMember({ view, chat, memberErrors }: FailedChat, member: Member): string {
   const name = memberName(member);
-  const error = memberErrors.get(name);
-  if (typeof error === 'string') return `sent to ${name} directly, the request got ${error}`;
+  const errorWhenCalledDirectly = memberErrors.get(name);
+  if (errorWhenCalledDirectly !== undefined) return `sent to ${name} directly, the request got ${errorWhenCalledDirectly}`;
   const completesOtherChats = chatsOf(view).some((other) => isCompleted(other) && modelOfChat(other) === name);
   if (!completesOtherChats) return `the response does not say why ${name} did not answer`;
   const toolsOrImages = joinAllNames(optionalPartsOf(chat.request.body));
@@ -35,10 +38,9 @@ function describeSkippedMember({ view, chat, memberErrors }: FailedChat, member:
  * the variant `spare`, which means fallback. It gives `spare-after-error` if the same request, sent to `alpha/large` itself, got an error.
  */
 export function replyFromFallbackClue(failed: FailedChat): Clue | undefined {
-  const { view, test, chat, missed, memberErrors } = failed;
-  const gotNoCompletion = missed === undefined;
+  const { view, test, chat, memberErrors } = failed;
   // These two expectations ask whether the node accepts the request, whichever member replies.
-  if (gotNoCompletion || missedOneOf(failed, ['refused', 'status'])) return undefined;
+  if (!gotUnexpectedReply(failed) || missedOneOf(failed, ['refused', 'status'])) return undefined;
   const rejectsThisRequest = (member: Member): boolean => memberErrors.has(memberName(member));
   const mayHaveReplied = (member: Member): boolean =>
     possibleServingProviders(view, test).includes(member.provider) && !rejectsThisRequest(member);
@@ -48,7 +50,7 @@ export function replyFromFallbackClue(failed: FailedChat): Clue | undefined {
   if (firstPreferred === undefined) return undefined;
   return {
     variant: preferredMembers.every(rejectsThisRequest) ? 'spare-after-error' : 'spare',
-    facts: preferredMembers.map((member) => describeSkippedMember(failed, member)),
+    facts: preferredMembers.map((member) => describePassedOverMember(failed, member)),
     // The advice names all preferred members, and the title only the provider of the first.
     values: { preferred: joinNamesShort(preferredMembers.map(memberName)), provider: firstPreferred.provider },
   };
@@ -68,16 +70,15 @@ function passesOnlyWithOtherProviders({ view, test }: FailedChat, provider: stri
  * @example No node lists its rotations. A spec passes where alpha replies, and fails where beta replies, so beta may be a fallback.
  */
 export function possibleFallbackClue(failed: FailedChat): Clue | undefined {
-  const { view, chat, missed } = failed;
+  const { view, chat } = failed;
   const { servedBy } = chat.reading.meaning;
-  const gotNoCompletion = missed === undefined;
-  if (gotNoCompletion || servedBy === undefined) return undefined;
+  if (!gotUnexpectedReply(failed) || servedBy === undefined) return undefined;
   const callsOneProvider = chat.request.chat?.kind === 'direct';
   const areMembersKnown = nodeListings(view).some(({ rotations }) => rotations.size > 0);
   if (callsOneProvider || areMembersKnown) return undefined;
-  // Either sign suggests that the route was not meant to use this provider for such a request.
-  const cannotGetToolsOrImages = droppedForOllamaClue(failed) !== undefined;
-  const seemsWrongProvider = cannotGetToolsOrImages || passesOnlyWithOtherProviders(failed, servedBy);
+  // Nodes send no tools or images to an Ollama provider, so a route was hardly meant to use one for a chat that needs them.
+  const lostToolsOrImages = droppedForOllamaClue(failed) !== undefined;
+  const seemsWrongProvider = lostToolsOrImages || passesOnlyWithOtherProviders(failed, servedBy);
   return seemsWrongProvider ? { variant: 'unlisted-member', facts: [] } : undefined;
 }
 

@@ -30,50 +30,51 @@ export function expectationFacts(failures: readonly JudgedCase[]): readonly stri
 }
 
 /**
- * Names the providers of several replies. An uncertain reply is left out if a provider that is already named may have written it.
+ * Takes, for each reply, the providers that may have written it. An uncertain reply is left out if a certain one shares a provider.
  *
  * @example `[['alpha'], ['alpha', 'beta'], ['beta', 'gamma']]` gives the items "alpha" and "beta or gamma". Alpha may have written the
  * second reply, so that one is left out.
  */
-function providerList(replies: readonly PossibleProviders[]): string {
-  const certain = unique(replies.filter((providers) => providers.length === 1).flat());
-  const notYetCovered = replies.filter((providers) => intersection(providers, certain).length === 0);
+function providerList(providersPerReply: readonly PossibleProviders[]): string {
+  const certain = unique(providersPerReply.filter((providers) => providers.length === 1).flat());
+  const notYetCovered = providersPerReply.filter((providers) => intersection(providers, certain).length === 0);
   const alternatives = unique(notYetCovered.map((providers) => providers.join(' or ')));
   return [...certain, ...alternatives].join(', ');
 }
 
-/** Returns the quoted names of the specs that passed everywhere, and came from the same template (`each` in YAML) as the failed one. */
-function passingSiblings(view: RunView, failure: JudgedCase | undefined): readonly string[] {
+/** A template (`each` in YAML) makes one spec for each item of a list. This names those beside the failed spec that passed everywhere. */
+function passingSiblingFacts(view: RunView, failure: JudgedCase | undefined): readonly string[] {
   const failedSpec = failure && specOfCase(view, failure);
   if (failedSpec === undefined) return [];
-  return [...casesBySpec(view).values()].flatMap((tests) => {
+  const names = [...casesBySpec(view).values()].flatMap((tests) => {
     const spec = tests[0] && specOfCase(view, tests[0]);
     if (spec === undefined || !areFromSameTemplate(failedSpec, spec)) return [];
     return tests.every(isPassedCase) ? `"${spec.name}"` : [];
   });
+  return names.length === 0 ? [] : [`other specs of the same "each" passed: ${joinNamesShort(names)}`];
+}
+
+/** A rotation is a route over several providers, its members. The run may have sent its failed chat to each of them separately. */
+function failingMemberFacts(wrongReplies: readonly JudgedCase[]): readonly string[] {
+  const members = unique(wrongReplies.flatMap((failure) => dataStrings(failure, 'failingMembers')));
+  return members.length === 0 ? [] : [`when sent to each member separately, it fails with ${members.join(', ')}`];
 }
 
 /**
- * Says which providers gave the wrong replies, and with which the same request passes. If it passes with none, the facts instead name
- * the specs that passed in the template of the first failure.
+ * Says which providers gave the wrong replies, and what passes in comparison: the same request with other providers, or else similar specs.
  *
  * @example "answered by beta; the same request passes with alpha"
  */
 export function providerFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
   const wrongReplies = failures.filter((failure) => hasWrongReply(view, failure) && !isResponseWrittenByNode(view, failure));
-  const wrongFrom = wrongReplies.map((failure) => possibleServingProviders(view, failure));
+  if (wrongReplies.length === 0) return passingSiblingFacts(view, failures[0]);
+  const providersOfWrongReplies = wrongReplies.map((failure) => possibleServingProviders(view, failure));
+  const answeredBy = `answered by ${providerList(providersOfWrongReplies)}`;
   const comparisons = unique(wrongReplies.map((failure) => repliesToSameRequest(view, failure)));
-  const rightFrom = comparisons.flatMap((replies) => replies.rightFrom);
-  // The run may have sent the chat of a rotation to each of its providers (members) separately.
-  const failingMembers = unique(wrongReplies.flatMap((failure) => dataStrings(failure, 'failingMembers')));
-  const siblings = rightFrom.length === 0 ? passingSiblings(view, failures[0]) : [];
-
-  const facts: string[] = [];
-  const passesWith = rightFrom.length === 0 ? '' : `; the same request passes with ${providerList(rightFrom)}`;
-  if (wrongFrom.length > 0) facts.push(`answered by ${providerList(wrongFrom)}${passesWith}`);
-  if (failingMembers.length > 0) facts.push(`when sent to each member separately, it fails with ${failingMembers.join(', ')}`);
-  if (siblings.length > 0) facts.push(`other specs of the same "each" passed: ${joinNamesShort(siblings)}`);
-  return facts;
+  const providersOfRightReplies = comparisons.flatMap(({ rightFrom }) => rightFrom);
+  const memberFacts = failingMemberFacts(wrongReplies);
+  if (providersOfRightReplies.length === 0) return [answeredBy, ...memberFacts, ...passingSiblingFacts(view, failures[0])];
+  return [`${answeredBy}; the same request passes with ${providerList(providersOfRightReplies)}`, ...memberFacts];
 }
 
 /** Says what shows that the first response came from a cache, and whether nodes return such responses too or only the balancer. */
@@ -91,11 +92,7 @@ export function cacheFacts(view: RunView, failures: readonly JudgedCase[]): read
 
 const wasRepeated = ({ repeats }: JudgedCase): boolean => repeats !== undefined;
 
-/**
- * Counts the failed repeats on each node. It reports one spec, because one stands for all that share a cause.
- *
- * @example "failed repeats: 0 of 3 on aisbf-1, 3 of 3 on aisbf-2, 0 of 3 on aisbf-3"
- */
+/** Counts the failed repeats on each node, as in "3 of 3 on aisbf-2". It reports one spec, which stands for all that share a cause. */
 export function repeatFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
   const specName = failures.find(wasRepeated)?.cell.part ?? '';
   const repeated = (casesBySpec(view).get(specName) ?? []).filter(wasRepeated);

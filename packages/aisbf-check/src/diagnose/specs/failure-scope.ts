@@ -5,7 +5,7 @@ import type { Suspect } from '../../model/finding.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import { isOnUnknownNode, nodesOfFailedStep } from '../facts/spec-cases.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../facts/suspects.js';
-import { nodesThatSeparate } from './failing-nodes.js';
+import { nodesToBlame } from './failing-nodes.js';
 import { attemptsOf, failsSometimes, isConfirmedByRepeats, mayVary } from './repeat-counts.js';
 
 /**
@@ -14,7 +14,7 @@ import { attemptsOf, failsSometimes, isConfirmedByRepeats, mayVary } from './rep
  */
 export interface FailureScope {
   /**
-   * Most kinds name what the failures depend on. These three also blame nodes:
+   * Most kinds name what the failures depend on. `scopesAcrossSpecs` adds the two kinds of cache. These three also blame nodes:
    * - `differently`: the spec fails everywhere, but only these nodes reject the request
    * - `may-vary`: the spec fails only on these nodes, but that may be chance
    * - `no-response`: the connections to these nodes fail
@@ -40,8 +40,6 @@ export interface ScopedFailures {
   readonly failures: readonly JudgedCase[];
   readonly scope: FailureScope | undefined;
 }
-
-export const isCacheScope = ({ kind }: FailureScope): boolean => kind === 'cache' || kind === 'balancer-cache';
 
 /** True if a failed test passed when the run repeated it, and the repeats show no significant difference from the passed tests. */
 const looksRandom = (failures: readonly JudgedCase[], passes: readonly JudgedCase[]): boolean =>
@@ -72,7 +70,7 @@ const isStraightToNode = ({ cell }: JudgedCase): boolean => cell.entry === 'dire
 function scopeByComparison(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): FailureScope | undefined {
   const isRandom = looksRandom(failures, passes);
   const failuresOnKnownNodes = failures.filter((failure) => !isOnUnknownNode(failure));
-  const nodes = isRandom ? [] : nodesThatSeparate(failuresOnKnownNodes, passes).map(nodeSuspect);
+  const nodes = isRandom ? [] : nodesToBlame(failuresOnKnownNodes, passes).map(nodeSuspect);
   // A rotation chooses a provider for each chat, so even failures that look random can depend on the provider.
   const providers = providersThatSeparate([...failures, ...passes]).map(providerSuspect);
   if (providers.length > 0) return { kind: 'provider', suspects: providers, rivals: nodes.length > 0 ? [nodes] : [] };
@@ -104,7 +102,7 @@ function hasConnectionError(test: JudgedCase): boolean {
   return failedWith(test, 'no-answer') && !timedOutAfterConnecting;
 }
 
-/** Blames the nodes if every failure is a failed connection. Tests through the balancer are excepted, as it returns an error of its own. */
+/** Blames the nodes if every failure is a failed connection. A test through the balancer may get any error: the balancer sends its own. */
 function scopeOfConnectionErrors(failures: readonly JudgedCase[]): FailureScope | undefined {
   const nodes = unique(failures.filter(hasConnectionError).flatMap(nodesOfFailedStep));
   const hasNoOtherErrors = failures.every((failure) => hasConnectionError(failure) || isThroughBalancer(failure));

@@ -28,7 +28,7 @@ function needsAnotherRound(view: RunView, test: JudgedCase, repliesVary: boolean
 /**
  * Plans the next round for the failures of one spec, which must consist of a single chat. Returns undefined if no round is needed or allowed.
  *
- * @param isRequested whether the user asked for the comparison. Otherwise it is made only for a spec that fails intermittently.
+ * @param isRequested whether the user gave `--disambiguate` and allowed `spends`. Otherwise only an intermittent failure gets a round.
  * @example A rotation over alpha and beta always replies wrongly, and names no provider. On request, one round sends the chat to both.
  * If only beta replies wrongly, it is blamed, and no second round is planned.
  */

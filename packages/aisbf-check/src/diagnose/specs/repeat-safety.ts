@@ -34,7 +34,7 @@ export function risksFailedProvider(view: RunView, test: JudgedCase): boolean {
 /**
  * Decides whether repeating this test could start a cooldown of a provider that has already failed. One more failed stream, or one more
  * failed chat to a rotation (a route over several providers), is enough for that. An unstreamed chat to one provider is safe: a single
- * failure starts no cooldown, and the runner sends no further ones to that node.
+ * failure starts no cooldown, and after one, the runner stops repeating on that node.
  */
 export function mayStartCooldown(view: RunView, test: JudgedCase): boolean {
   const chat = decisiveChat(view, test)?.request.chat;

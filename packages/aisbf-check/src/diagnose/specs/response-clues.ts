@@ -11,7 +11,6 @@ import { earlyEndClue, shortPromptClue } from './truncation-clues.js';
 import { failedAssertionOf } from './wrong-replies.js';
 
 // A clue is something that a failed chat shows about itself, such as a reply that was cut off. It tells the user where to look first.
-// This file collects the clues for a finding about several failed tests.
 
 type ClueReader = (failed: FailedChat) => Clue | undefined;
 
@@ -28,9 +27,6 @@ const RESPONSE_READERS: readonly ClueReader[] = [
   shortPromptClue,
 ];
 
-/** These find the parts of a request that AISBF does not pass on to the provider. */
-const DROPPED_PART_READERS: readonly ClueReader[] = [droppedForOllamaClue, droppedFieldClue];
-
 /** True if the test gave up at its time limit while the stream was still delivering. The first `evidence` is the failed request. */
 function timedOutWhileStreaming(view: RunView, failure: JudgedCase): boolean {
   const [requestKey = ''] = failure.verdict.evidence;
@@ -41,12 +37,13 @@ function timedOutWhileStreaming(view: RunView, failure: JudgedCase): boolean {
 function failedChatsOf(view: RunView, failures: readonly JudgedCase[]): readonly FailedChat[] {
   // To find out why a rotation replied wrongly, the run may send the chat to each of its models (members) separately. It does that for
   // only one test of a spec, so the other tests share the errors that this one recorded.
-  const memberErrors = new Map(failures.flatMap((failure) => Object.entries(dataObject(failure, 'memberErrors'))));
+  const recordedErrors = failures.flatMap((failure) => Object.entries(dataObject(failure, 'memberErrors')));
+  const memberErrors = new Map(recordedErrors.map(([member, error]) => [member, String(error)]));
   return failures.flatMap((test) => {
     const chat = decisiveExchange(view, test);
     if (chat?.request.chat === undefined) return [];
-    const missed = isCompleted(chat) ? failedAssertionOf(view, test)?.kind : undefined;
-    return { view, test, chat, memberErrors, missed };
+    const missedExpectation = isCompleted(chat) ? failedAssertionOf(view, test)?.kind : undefined;
+    return { view, test, chat, memberErrors, missedExpectation };
   });
 }
 
@@ -60,23 +57,24 @@ function sharedClue(chats: readonly FailedChat[], read: ClueReader): Clue | unde
 /**
  * Returns the clues that all these failures have, the strongest first. A clue in only some of them would mislead about the others.
  *
- * @param withDroppedParts whether to look for parts of the request that AISBF drops. All nodes drop the same, so that cannot explain why a
- * spec fails on only one of them.
  * @example The replies on 3 nodes all end with `finish_reason: "length"`, which gives the clue `cut-off`. If only 2 do, there is no clue.
  */
-export function cluesOf(view: RunView, failures: readonly JudgedCase[], { withDroppedParts = false } = {}): readonly Clue[] {
+export function cluesInResponse(view: RunView, failures: readonly JudgedCase[], readers = RESPONSE_READERS): readonly Clue[] {
   if (failures.length === 0) return [];
   // An unfinished stream has no complete response, so no other clue can be read from it.
   if (failures.every((failure) => timedOutWhileStreaming(view, failure))) return [{ variant: 'still-streaming', facts: [] }];
   const chats = failedChatsOf(view, failures);
   // A failure without a chat has no clue, so no clue is common to all.
   if (chats.length < failures.length) return [];
-  const readers = withDroppedParts ? [...RESPONSE_READERS, ...DROPPED_PART_READERS] : RESPONSE_READERS;
   return readers.flatMap((read) => sharedClue(chats, read) ?? []);
 }
 
+/** Like {@link cluesInResponse}, but also looks for parts of the request that AISBF does not pass on to the provider. */
+export const cluesInResponseOrRequest = (view: RunView, failures: readonly JudgedCase[]): readonly Clue[] =>
+  cluesInResponse(view, failures, [...RESPONSE_READERS, droppedForOllamaClue, droppedFieldClue]);
+
 /** Nodes pass no tools or images on to an Ollama provider. Returns which of the two can explain all these failures, if any. */
 export const droppedPartOf = (view: RunView, failures: readonly JudgedCase[]): 'tools' | 'images' | undefined => {
-  const variants = cluesOf(view, failures, { withDroppedParts: true }).map(({ variant }) => variant);
+  const variants = cluesInResponseOrRequest(view, failures).map(({ variant }) => variant);
   return variants.find((variant) => variant === 'tools' || variant === 'images');
 };

@@ -51,19 +51,19 @@ export function resultAsCall(
   return mayLackRole({ identity, model }, result) ? explainUnknownRoute(view, model, result) : result;
 }
 
+const missedOnlyExpectation = (test: JudgedCase): boolean => !hasError(test);
+
 /** True if the test got a well-formed completion, even one that was too slow or had the wrong content. */
 export function gotCompletion(view: RunView, test: JudgedCase): boolean {
   if (isPassedCase(test)) return true;
   const chat = decisiveChat(view, test);
   if (chat === undefined || !isCompleted(chat)) return false;
-  const missedOnlyExpectation = !hasError(test);
-  return missedOnlyExpectation || hasCode(test, 'too-slow');
+  return missedOnlyExpectation(test) || hasCode(test, 'too-slow');
 }
 
 /** True for a failure that a plain, short chat to the same route would not have had. */
 function failedForReasonOfSpec(view: RunView, spec: Spec, test: JudgedCase): boolean {
-  const missedOnlyExpectation = !hasError(test);
-  if (missedOnlyExpectation) return true;
+  if (missedOnlyExpectation(test)) return true;
   const setsOwnTimeout = spec.steps.some(({ timeoutMs }) => timeoutMs !== undefined);
   if (setsOwnTimeout && timedOut(test)) return true;
   // The node reacted to this very request: it blocked the prompt, for example, or split it into parts.
@@ -93,11 +93,11 @@ const completedChats = memoizePerObject((view: RunView) => {
 
 /** True if a completed chat shows that the route of a failed chat works, or at least the provider that returned the error. */
 function showsRouteWorks(completed: Exchange, failed: Exchange): boolean {
-  const { identity, provider } = completed.request.factors;
+  const { identity, provider: workingProvider } = completed.request.factors;
   const isSameCall = modelOfChat(completed) === modelOfChat(failed) && identity === failed.request.factors.identity;
   if (isSameCall) return true;
   // A chat with another model or identity counts only if its provider is the one that returned the error.
-  const canReachOnlyThatProvider = isEqual(reachableProvidersOf(failed), [provider]);
+  const canReachOnlyThatProvider = isEqual(reachableProvidersOf(failed), [workingProvider]);
   return canReachOnlyThatProvider && isProviderError(failed);
 }
 

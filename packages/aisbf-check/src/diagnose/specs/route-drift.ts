@@ -18,7 +18,7 @@ function callsOneRoute(view: RunView, test: JudgedCase): boolean {
 }
 
 /** True if the same identity passes on some node, and the route is known to have other members on every such node. */
-function hasOtherMembersThanPasses(failure: JudgedCase, passes: readonly JudgedCase[]): boolean {
+function differsFromPassingNodes(failure: JudgedCase, passes: readonly JudgedCase[]): boolean {
   const failingMembers = membersKeyOf(failure);
   const comparablePasses = passes.filter(({ cell }) => cell.identity === failure.cell.identity);
   if (failingMembers === undefined || comparablePasses.length === 0) return false;
@@ -35,6 +35,6 @@ export function nodesWithOtherMembers(view: RunView, failures: readonly JudgedCa
   // A test through the balancer lists the members of all nodes, so it cannot show which node differs.
   const directFailures = failures.filter(goesStraightToNode);
   const directPasses = tests.filter(goesStraightToNode).filter(isPassedCase);
-  const hasDrifted = directFailures.every((failure) => callsOneRoute(view, failure) && hasOtherMembersThanPasses(failure, directPasses));
+  const hasDrifted = directFailures.every((failure) => callsOneRoute(view, failure) && differsFromPassingNodes(failure, directPasses));
   return hasDrifted ? unique(directFailures.flatMap(nodesOfFailedStep)) : [];
 }

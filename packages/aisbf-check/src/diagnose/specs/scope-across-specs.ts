@@ -30,10 +30,9 @@ function scopeOfCachedResponses(view: RunView, failures: readonly JudgedCase[], 
   const failingTargets = failures.flatMap((failure) => dataStrings(failure, 'failedOn'));
   const failsOnlyThroughBalancer = failingTargets.every((target) => target === 'balancer');
   if (failsOnlyThroughBalancer && passesWithoutBalancer(view, failures)) return { kind: 'balancer-cache', suspects: [balancerSuspect] };
-  // `scopesOf` groups the failures by identity. All cached responses get one scope, and it is taken from the first group alone.
-  const [firstGroup] = scopesOf(failures, tests);
-  const suspects = firstGroup?.scope?.suspects ?? [];
-  const nodes = suspects.filter(({ factor }) => factor === 'node');
+  // `scopesOf` judges each API token separately. Cached responses get a single scope, so only the first token's result is used.
+  const [ofFirstToken] = scopesOf(failures, tests);
+  const nodes = ofFirstToken?.scope?.suspects.filter(({ factor }) => factor === 'node') ?? [];
   return { kind: 'cache', suspects: nodes.length > 0 ? nodes : [wholeClusterSuspect] };
 }
 
@@ -48,15 +47,17 @@ function regroupByProvider(view: RunView, { failures, scope }: ScopedFailures): 
   });
 }
 
+// A route over several providers chooses one for each chat, so a bad provider may by chance hit only the balancer or only one node.
+// Such a node has the scope `may-vary`, until sending the spec several more times confirms it.
+const mayHideBadProvider = ({ kind }: FailureScope): boolean => kind === 'balancer' || kind === 'may-vary';
+
+/** Replaces a scope if the rest of the run shows a better one: nodes whose route differs from the others, or else a provider. */
 function refineScope(view: RunView, scoped: ScopedFailures, tests: readonly JudgedCase[]): readonly ScopedFailures[] {
   const { failures, scope } = scoped;
   // If the route has other providers on the failing nodes than elsewhere, the configuration of those nodes is at fault, and no provider.
   const driftedNodes = nodesWithOtherMembers(view, failures, tests);
   if (driftedNodes.length > 0) return [{ failures, scope: { kind: 'node', suspects: driftedNodes.map(nodeSuspect) } }];
-  // A route over several providers chooses one for each chat. So a bad provider may by chance hit only the balancer, or only a node that
-  // no repeats have confirmed (`may-vary`). Evidence against a provider therefore overrides those two scopes.
-  const isWeakScope = scope === undefined || scope.kind === 'may-vary' || scope.kind === 'balancer';
-  return isWeakScope ? regroupByProvider(view, scoped) : [scoped];
+  return scope === undefined || mayHideBadProvider(scope) ? regroupByProvider(view, scoped) : [scoped];
 }
 
 /**

@@ -9,15 +9,17 @@ import type { Claim } from '../rule.js';
 import { cachedResponseOf } from './cached-responses.js';
 import type { Clue } from './clue.js';
 import { cacheFacts, expectationFacts, providerFacts, repeatFacts } from './failure-facts.js';
-import { type FailureScope, isCacheScope } from './failure-scope.js';
+import type { FailureScope } from './failure-scope.js';
 import { nextCommand } from './next-command.js';
 import { failsSometimes } from './repeat-counts.js';
-import { cluesOf } from './response-clues.js';
+import { cluesInResponse, cluesInResponseOrRequest } from './response-clues.js';
 import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
 
 // A claim is a proposed finding. This file builds the two kinds of claim about specs, the tests that users write in YAML:
-// - with a scope, which is the component that the failures depend on: `Spec "a" fails on aisbf-2`
+// - with a scope, which is the component that the failures depend on: `Spec "a" fails on aisbf-2`. Its `kind` is, for example, `node`,
+//   `provider` (the request passes with other providers) or `provider-error` (every failure is an error of a provider).
 // - without a scope, so that the spec itself is the suspect: `Spec "a" fails`
+// A suspect has a type (`factor`) and a name (`level`), as in `{ factor: 'node', level: 'aisbf-2' }`.
 // A claim gets its title and advice from a list of variants, in which a later variant overrides an earlier one.
 
 const RULE = 'specs';
@@ -46,11 +48,7 @@ function servingProvidersText(view: RunView, failures: readonly JudgedCase[]): s
   return joinAllNames(unique(providers));
 }
 
-/**
- * Returns what both kinds of claim have: the lines of evidence (`facts`), the command to run next, and the tests that they explain.
- *
- * @param sourceFacts the lines that say which provider or cache the responses came from
- */
+/** Returns what both kinds of claim have. `facts` are lines of evidence, and `sourceFacts` name the provider or cache that responded. */
 function commonParts(view: RunView, failures: readonly JudgedCase[], clues: readonly Clue[], sourceFacts: readonly string[]) {
   const clueFacts = clues.flatMap(({ facts }) => facts);
   return {
@@ -70,7 +68,7 @@ interface Wording {
 
 function claimAgainstSpec(view: RunView, failures: readonly JudgedCase[], wording: Wording | undefined): Claim {
   const [name = ''] = specNamesOf(failures);
-  const clues = cluesOf(view, failures, { withDroppedParts: true });
+  const clues = cluesInResponseOrRequest(view, failures);
   const defaultVariant = failures.some(failsSometimes) ? 'varies' : undefined;
   return makeClaim(RULE, {
     ...commonParts(view, failures, clues, providerFacts(view, failures)),
@@ -93,19 +91,17 @@ export function claimsWithoutScope(view: RunView, failures: readonly JudgedCase[
   return [...failuresBySpec.values()].map((ofSpec) => claimAgainstSpec(view, ofSpec, wording));
 }
 
-/** The `kind` of a scope is also a variant. This returns a variant with more specific advice, if all failures fit one. */
+/** Each `kind` of scope has a variant of the same name. For three of them, this returns a more specific one if all failures fit it. */
 function specificVariantOf(view: RunView, failures: readonly JudgedCase[], { kind }: FailureScope) {
-  if (kind === 'cache') {
-    const responses = failures.map((failure) => cachedResponseOf(view, failure));
-    // AISBF leaves images and files out of its cache key, so it mixes up requests that differ only in those.
-    if (responses.every((cached) => cached?.differsOnlyInAttachments)) return 'cache-key';
-    if (responses.every((cached) => cached?.ageMs !== undefined)) return 'old-answer';
-  }
   const hasEmptyReply = (failure: JudgedCase): boolean => decisiveExchange(view, failure)?.reading.meaning.isEmpty === true;
   if (kind === 'provider-error' && failures.every(hasEmptyReply)) return 'empty-answer';
-  // If a node completes the chats but gets wrong replies, the advice points to its route and providers, and not to its database.
-  if (kind === 'node' && failures.every((failure) => hasWrongReply(view, failure))) return 'completions';
-  return undefined;
+  // If a node gets wrong replies and no errors, the advice points to its route and providers, and not to its database.
+  if (kind === 'node' && failures.every((failure) => hasWrongReply(view, failure))) return 'wrong-replies';
+  if (kind !== 'cache') return undefined;
+  const responses = failures.map((failure) => cachedResponseOf(view, failure));
+  // AISBF leaves images and files out of its cache key, so it mixes up requests that differ only in those.
+  if (responses.every((cached) => cached?.differsOnlyInAttachments)) return 'cache-key';
+  return responses.every((cached) => cached?.ageMs !== undefined) ? 'old-answer' : undefined;
 }
 
 /** Returns the phrases from which each variant builds its title, such as "2 specs fail" and "2 specs fail on aisbf-2". */
@@ -118,12 +114,12 @@ function titlePhrases(failures: readonly JudgedCase[], { suspects }: FailureScop
 }
 
 /** Returns the clues for a scope, and the facts about where the responses came from. */
-function evidenceOfScope(view: RunView, failures: readonly JudgedCase[], scope: FailureScope) {
-  // A cached response was written for another request, so it holds no clue about this one.
-  if (isCacheScope(scope)) return { clues: [], sourceFacts: cacheFacts(view, failures) };
-  // Whether AISBF drops a part of a request, such as its tools, can depend on the provider, but not on a node or an identity.
-  if (scope.kind !== 'provider') return { clues: cluesOf(view, failures), sourceFacts: [] };
-  return { clues: cluesOf(view, failures, { withDroppedParts: true }), sourceFacts: providerFacts(view, failures) };
+function evidenceOfScope(view: RunView, failures: readonly JudgedCase[], { kind }: FailureScope) {
+  // A response from the cache of the nodes or of the balancer was written for another request, so it holds no clue about this one.
+  if (kind === 'cache' || kind === 'balancer-cache') return { clues: [], sourceFacts: cacheFacts(view, failures) };
+  // Whether AISBF drops a part of a request, such as its tools, can depend on the provider, but not on a node or a token.
+  if (kind === 'provider') return { clues: cluesInResponseOrRequest(view, failures), sourceFacts: providerFacts(view, failures) };
+  return { clues: cluesInResponse(view, failures), sourceFacts: [] };
 }
 
 /**

@@ -8,8 +8,8 @@ import { isConfirmedByRepeats, mayBeChance } from './repeat-counts.js';
 import { roundOnMembers } from './repeat-on-members.js';
 import { roundWithControls } from './repeat-with-controls.js';
 
-// A cause is a finding with the ids of the test cases (`cells`) that it explains. It is uncertain if it has rivals, which are other
-// components that fit the failures equally well, or if only failure rates point to it (`isCorrelation`). Repeats can settle that.
+// A cause is a finding with the ids of the test cases (`cells`) that it explains. It is uncertain if other components (rivals) fit the
+// failures equally well, or if only failure rates point to it (`isCorrelation`). Repeating the user's tests (specs) can settle that.
 
 /** If this many specs fail alike, chance is ruled out without any repeat. */
 const SPECS_THAT_RULE_OUT_CHANCE = 3;
@@ -17,7 +17,6 @@ const SPECS_THAT_RULE_OUT_CHANCE = 3;
 type FailuresOfSpec = readonly JudgedCase[];
 
 const specNameOf = ({ cell }: JudgedCase): string | undefined => cell.part;
-
 const hasRivals = ({ finding }: Cause): boolean => finding.rivals.length > 0;
 
 /** Returns the failed tests of a cause, with one list for each spec. A cached response is left out, because it would only come again. */
@@ -27,34 +26,35 @@ function failuresBySpec(view: RunView, cause: Cause, allSpecTests: ReadonlySet<J
   return [...groupedBy(uncached, specNameOf).values()];
 }
 
-function isSpecConfirmed(view: RunView, failures: FailuresOfSpec): boolean {
+function isAlreadyConfirmed(view: RunView, failures: FailuresOfSpec): boolean {
   const [specName = ''] = failures.map(specNameOf);
   return isConfirmedByRepeats(failures, casesBySpec(view).get(specName) ?? []);
 }
 
-/** Decides whether an uncertain cause needs a comparison with passed tests. It needs none once repeats have confirmed it. */
-function needsControls(view: RunView, cause: Cause, failingSpecs: readonly FailuresOfSpec[]): boolean {
-  if (failingSpecs.some((failures) => isSpecConfirmed(view, failures))) return false;
-  if (hasRivals(cause)) return true;
-  if (failingSpecs.length >= SPECS_THAT_RULE_OUT_CHANCE) return false;
-  // Only the first spec would be repeated. That is worthwhile for wrong replies, late replies and time-outs, which may be chance.
+/** True if only a few specs fail, and the first (which would be repeated) with only wrong replies, late replies or time-outs. */
+function mayBeBadLuck(failingSpecs: readonly FailuresOfSpec[]): boolean {
   const [ofFirstSpec = []] = failingSpecs;
-  return ofFirstSpec.every(mayBeChance);
+  return failingSpecs.length < SPECS_THAT_RULE_OUT_CHANCE && ofFirstSpec.every(mayBeChance);
+}
+
+/** Controls are passed tests that are repeated beside the failed ones. They can tell a suspect from its rivals, or from bad luck. */
+function needsControls(view: RunView, cause: Cause, failingSpecs: readonly FailuresOfSpec[]): boolean {
+  if (failingSpecs.some((failures) => isAlreadyConfirmed(view, failures))) return false;
+  return hasRivals(cause) || mayBeBadLuck(failingSpecs);
 }
 
 /**
- * Chooses the next round of tests to repeat, for the first uncertain cause that a round can help with. It prefers to repeat failed tests
- * beside passed ones (controls). Otherwise it sends a failed chat to each model (member) of its rotation.
+ * Chooses the next round of tests to repeat, for the first uncertain cause that a round can help with. It prefers a round with controls.
+ * Otherwise, if the failed chat went to a route over several models (members), it may send that chat to each of them.
  *
- * @param comparesMembers whether even a spec that fails every time is sent to the members of its rotation
- * @example One spec got a wrong reply on aisbf-2 only, so it is repeated there and on two other nodes. If three specs fail like that,
- * they get no such round, but a chat to a rotation may still be sent to its members.
+ * @param mayPayForRepeats whether the user gave `--disambiguate` and allowed `spends`. Without that, fewer chats are sent to members.
+ * @example One spec got a wrong reply on aisbf-2 only, so it is repeated there and on two other nodes.
  */
 export function specTestsToRepeat(
   view: RunView,
   causes: readonly Cause[],
   maxRequests: number,
-  comparesMembers: boolean,
+  mayPayForRepeats: boolean,
 ): Repetition | undefined {
   const allSpecTests = new Set(specCases(view));
   const uncertainCauses = causes.filter((cause) => hasRivals(cause) || cause.isCorrelation === true);
@@ -63,7 +63,7 @@ export function specTestsToRepeat(
     // The specs share their cause, so it is enough to repeat the first.
     const [failures = []] = failingSpecs;
     const withControls = needsControls(view, cause, failingSpecs) ? roundWithControls(view, failures, maxRequests) : undefined;
-    const round = withControls ?? roundOnMembers(view, failures, maxRequests, comparesMembers);
+    const round = withControls ?? roundOnMembers(view, failures, maxRequests, mayPayForRepeats);
     if (round !== undefined) return round;
   }
   return undefined;

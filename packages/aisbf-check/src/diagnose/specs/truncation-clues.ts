@@ -50,7 +50,7 @@ const WORD = /\S+/g;
  * Recognizes a prompt that reached the provider shorter than it was sent. A word is at least one token, so a provider that got the whole
  * prompt counts at least as many tokens as the prompt has words.
  *
- * @example The request has 100 words, and the response says `prompt_tokens: 9`.
+ * @example The request has 100 words, and the response says `prompt_tokens: 9`. That gives the clue `short-prompt`.
  */
 export function shortPromptClue(failed: FailedChat): Clue | undefined {
   const { http, request, reading } = failed.chat;

@@ -51,7 +51,7 @@ function sharesTokenOrNode({ cell: test }: JudgedCase, { cell: other }: JudgedCa
  * @example A spec expects 403 for alice and passes, but only because aisbf-3 says "Invalid authentication token". If another test of
  * alice, or another test on aisbf-3, fails with that error, the warning is redundant.
  */
-function isTokenWarningRedundant(view: RunView, test: JudgedCase): boolean {
+function hasRedundantTokenWarning(view: RunView, test: JudgedCase): boolean {
   const warnsOfToken = warningsIn(test.verdict).some(({ cause }) => cause === 'unknown-token');
   if (!warnsOfToken) return false;
   const relatedFailures = view.cells.filter((other) => isFailedCase(other) && sharesTokenOrNode(test, other));
@@ -68,7 +68,7 @@ interface PlacedWarning extends SpecWarning {
 function warningsToReport(view: RunView, spec: Spec): readonly PlacedWarning[] {
   const tests = casesBySpec(view).get(spec.name);
   if (tests === undefined || spec.skip !== undefined) return [];
-  const testsToReport = tests.filter((test) => !isTokenWarningRedundant(view, test));
+  const testsToReport = tests.filter((test) => !hasRedundantTokenWarning(view, test));
   return warningsOfSpec(spec, testsToReport).map((warning) => ({
     ...warning,
     specName: spec.name,

@@ -5,8 +5,8 @@ import { suspectsName } from '../../model/fingerprint.js';
 import { itemFailuresWithoutControl, itemsAsSpecs } from '../facts/consistency-items.js';
 import { casesBySpec } from '../facts/spec-cases.js';
 import type { Claim } from '../rule.js';
-import { type FailureScope, isCacheScope, type ScopedFailures } from './failure-scope.js';
-import { cluesOf } from './response-clues.js';
+import type { FailureScope, ScopedFailures } from './failure-scope.js';
+import { cluesInResponse } from './response-clues.js';
 import { scopesAcrossSpecs } from './scope-across-specs.js';
 import { claimsWithoutScope, claimWithScope } from './spec-claims.js';
 
@@ -19,7 +19,8 @@ import { claimsWithoutScope, claimWithScope } from './spec-claims.js';
  */
 function groupKeyOf({ failures, scope }: ScopedFailures): string {
   if (scope === undefined) return `spec ${failures[0]?.cell.part}`;
-  return `${isCacheScope(scope) ? 'cache' : 'component'} ${suspectsName(scope.suspects)}`;
+  const isCache = scope.kind === 'cache' || scope.kind === 'balancer-cache';
+  return `${isCache ? 'cache' : 'component'} ${suspectsName(scope.suspects)}`;
 }
 
 /**
@@ -34,7 +35,7 @@ function strongestScope(group: readonly ScopedFailures[]): FailureScope | undefi
 /** True if the scope blames a provider for responses that the node wrote itself, such as "400: Prompt blocked by local security policy". */
 function blamesProviderWrongly(view: RunView, failures: readonly JudgedCase[], scope: FailureScope): boolean {
   const blamesProvider = scope.suspects.some(({ factor }) => factor === 'provider');
-  return blamesProvider && cluesOf(view, failures).some(({ clearsProviders }) => clearsProviders);
+  return blamesProvider && cluesInResponse(view, failures).some(({ clearsProviders }) => clearsProviders);
 }
 
 function claimsForGroup(view: RunView, group: readonly ScopedFailures[]): readonly Claim[] {
@@ -65,7 +66,7 @@ export function claimsForFailedTests(view: RunView, needsClaim: (test: JudgedCas
 export function claimsForSpecs(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
   const isUnexplained = ({ id }: JudgedCase): boolean => !explained.has(id);
   // An item under `consistency` in the cluster file is shorthand for a spec. The built-in rules handle one that fails on only some nodes.
-  // One that passes on no node may itself be wrong, so it is reported like a spec.
+  // One that passes on no node (has no control) may itself be wrong, so it is reported like a spec.
   const isUnexplainedItem = (test: JudgedCase): boolean => isUnexplained(test) && itemFailuresWithoutControl(view).has(test.id);
   return [...claimsForFailedTests(view, isUnexplained), ...claimsForFailedTests(itemsAsSpecs(view), isUnexplainedItem)];
 }
