@@ -10,8 +10,8 @@ import { shareableAssessment } from './shareable-assessment.js';
  * assessmentFor({ url: 'https://reports.example' }, run) // the same findings, with placeholders for those prompts and answers
  */
 export function assessmentFor(to: Destination, assessment: Assessment): Assessment {
-  // The destination `service` stands for a reporter that delivers its report by itself.
   const isUrl = typeof to === 'object' && 'url' in to;
+  // The destination `service` stands for a reporter that delivers its report by itself.
   const isOtherService = to === 'service' || isUrl;
   const mayShareTexts = assessment.view.ctx.cluster.shareChatTexts === true;
   return isOtherService && !mayShareTexts ? shareableAssessment(assessment) : assessment;

@@ -24,9 +24,9 @@ const AROUND_NAMES = /^Spec "|" fails$| and \d+ others$|, | and | or |"/;
 
 /** True if a value has only public names, such as those of the cluster file, and our own words around them. */
 function isMadeOfNames(value: string, facts: PublicFacts): boolean {
-  if (facts.isName(value) || IN_PLACE_OF_NAMES.test(value)) return true;
+  if (facts.isPublicName(value) || IN_PLACE_OF_NAMES.test(value)) return true;
   const names = value.split(AROUND_NAMES).filter((part) => part !== '');
-  return names.every(facts.isName);
+  return names.every(facts.isPublicName);
 }
 
 /**

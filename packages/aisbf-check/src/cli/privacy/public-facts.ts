@@ -20,7 +20,7 @@ export interface PublicFacts {
   /** True for a request that a user wrote, and for any other chat that received the reply to such a request. */
   isPrivate(observation: Observation): boolean;
   /** True for a name from the cluster file, a route or provider that the run called, or a string in the response to a built-in GET. */
-  isName(text: string): boolean;
+  isPublicName(text: string): boolean;
   /** True if a built-in request received the same body, error message or header line. */
   wasReceived(text: string): boolean;
   /** Returns a number that stands for a private text: 1 for the first text, 2 for the next one. Equal texts get equal numbers. */
@@ -109,19 +109,19 @@ export function publicFactsOf(record: RunRecord): PublicFacts {
   // A faulty cache or balancer may answer a built-in chat with a reply that was meant for a user's chat.
   const gotPrivateReply = (observation: Observation): boolean => replyIdentifiers(observation).some((id) => privateReplies.has(id));
   const isPrivate = (observation: Observation): boolean => isWrittenByUser(observation) || gotPrivateReply(observation);
-  const builtIn = observations.filter((observation) => !isPrivate(observation));
+  const nonPrivate = observations.filter((observation) => !isPrivate(observation));
 
   // `factors` holds the names of a request's node, identity, route and providers.
   const calledNames = observations.flatMap(({ question }) => textsIn(question.factors));
   const names = new Set([...clusters.flatMap(namesInCluster), ...calledNames]);
   // The responses to built-in GET requests include the lists of providers and models.
-  const getBodies = once(() => builtIn.flatMap((observation) => bodyOfGet(observation) ?? []));
+  const getBodies = once(() => nonPrivate.flatMap((observation) => bodyOfGet(observation) ?? []));
   const isStringInGetBody = (text: string): boolean => getBodies().some((body) => body.includes(JSON.stringify(text)));
-  const received = once(() => new Set(receivedTexts(builtIn)));
+  const received = once(() => new Set(receivedTexts(nonPrivate)));
   const numbers = new Map<string, number>();
   return {
     isPrivate,
-    isName: memoize((text: string) => names.has(text) || isStringInGetBody(text)),
+    isPublicName: memoize((text: string) => names.has(text) || isStringInGetBody(text)),
     wasReceived: (text) => received().has(text),
     numberOf(text) {
       const number = numbers.get(text) ?? numbers.size + 1;
@@ -131,4 +131,4 @@ export function publicFactsOf(record: RunRecord): PublicFacts {
   };
 }
 
-export const nameOrRemoved = (text: string, facts: PublicFacts): string => (facts.isName(text) ? text : TEXT_REMOVED);
+export const nameOrRemoved = (text: string, facts: PublicFacts): string => (facts.isPublicName(text) ? text : TEXT_REMOVED);

@@ -7,6 +7,7 @@ import type { Finding } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { Assessment } from '../../report/assessment.js';
 import { buildDocument } from '../../report/build-document.js';
+import type { Document } from '../../report/document.js';
 import { assessView, settleAssessment } from '../../run/assess.js';
 import { type PublicFacts, publicFactsOf } from './public-facts.js';
 import { withoutRoutePrompts } from './shareable-cluster.js';
@@ -14,7 +15,9 @@ import { shareableFinding } from './shareable-finding.js';
 import { shareableRecord } from './shareable-record.js';
 import { shareableCase } from './shareable-result.js';
 
-// A run is first judged, which gives each test case (`cells`) a result, and then diagnosed, which gives the findings.
+// The `record` of a run has its requests and responses. Judging it gives a `view`, with a result for each test case (`cells`). Diagnosing
+// that gives an assessment, whose `document` has the findings and the verdict. This file does both again without the private texts.
+// The second pass only supplies safe words. What passed, what failed and why is always taken from the original.
 
 /** If merged runs got different responses to one request, the key of the later one ends with this, as in `KEY (part 2)`. */
 const PART_SUFFIX = / \(part \d+\)$/;
@@ -28,10 +31,7 @@ function createKeyTranslator(original: RunView, rejudged: RunView, facts: Public
   return (key) => shareableKeys.get(key.replace(PART_SUFFIX, '')) ?? `#${facts.numberOf(key)}`;
 }
 
-/**
- * Gives each test case its original result back. Without its answer, a spec that expects `30 days` would fail even if it really passed.
- * @param rejudged the same run, judged from its shareable record
- */
+/** Gives each test case its original result back. Without its answer, a spec that expects `30 days` would fail even if it passed. */
 function withOriginalResults<View extends RunView>(original: RunView, rejudged: View, facts: PublicFacts): View {
   const { record, ctx, vantages } = rejudged;
   const run = { view: rejudged, facts, keyOf: createKeyTranslator(original, rejudged, facts) };
@@ -55,24 +55,28 @@ function diagnoseWithoutTexts(original: Assessment, facts: PublicFacts): Assessm
   return original.assessAgain?.(view) ?? assessView(view, { now: new Date(record.started.at) });
 }
 
-/** Builds an assessment with the findings, verdict and exit code of the original, in the words of the second diagnosis. */
+/** Puts the original findings, reworded, into the second assessment. */
 function withOriginalFindings(original: Assessment, shareable: Assessment, facts: PublicFacts): Assessment {
-  const { view } = shareable;
-  // These hold only the ids of test cases and fixed codes, so they are safe.
-  const { explained = new Set(), standings = new Map() } = original;
   // Reports compare findings by identity, so each finding is reworded only once.
   const reword = memoizePerObject((finding: Finding) => shareableFinding(finding, { original, shareable, facts }));
   const findings = original.document.findings.map(reword);
   const causes = new Map([...original.causes].map(([caseId, findingsOfCase]) => [caseId, findingsOfCase.map(reword)]));
-  const assessment = { view, causes, explained, standings, document: { ...shareable.document, findings } };
+  // These hold no texts: the ids of the test cases that a finding explains, and for each test a code such as `passed` or `waived`.
+  const { explained = new Set(), standings = new Map() } = original;
+  return { view: shareable.view, causes, explained, standings, document: { ...shareable.document, findings } };
+}
 
-  // The document is the summary that `--json` prints. It is built again, because parts such as its list of specs quote the findings.
+/** Builds the rest of the document again, because parts of it depend on the findings, which have just been replaced. */
+function rebuildDocument(assessment: Assessment, original: Document): Document {
+  const { view, causes, explained = new Set() } = assessment;
+  const { findings, comparison } = assessment.document;
   const causeList = [...causes].flatMap(([caseId, findingsOfCase]) => findingsOfCase.map((finding) => ({ finding, cells: [caseId] })));
-  // A settlement says which tests and findings fail the run.
-  const settlement = { ...settleAssessment(assessment, {}), exitCode: original.document.exitCode };
-  const options = { checks: view.checks ?? [], record: original.document.record, comparison: shareable.document.comparison };
+  // The document quotes the tests that fail the run, so those are chosen (settled) from the shareable view. That uses the default options
+  // and not the run's `--fail-on`, so the exit code, the verdict and the counts are copied from the original.
+  const settlement = { ...settleAssessment(assessment, {}), exitCode: original.exitCode };
+  const options = { checks: view.checks ?? [], record: original.record, comparison };
   const document = buildDocument(view, { findings, explained, causes: causeList }, options, settlement);
-  return { ...assessment, document: { ...document, ...pick(original.document, ['verdict', 'tests', 'spent']) } };
+  return { ...document, ...pick(original, ['verdict', 'tests', 'spent']) };
 }
 
 const hasUsersRequests = ({ specs, routes }: Cluster): boolean =>
@@ -80,12 +84,11 @@ const hasUsersRequests = ({ specs, routes }: Cluster): boolean =>
 
 /**
  * Returns the form of a run that another service may get: the same results, findings and verdict, without the users' prompts and answers.
- * It does not search sentences for private texts. It writes them again from a record that lacks those texts.
- * @example
- * A spec that got the answer `No, Erika` still fails, with `expected the content to contain "30 days", got [text removed] (...)`.
+ * @example A spec that got the answer `No, Erika` still fails, with `expected the content to contain "30 days", got [text removed] (...)`.
  */
 export const shareableAssessment = memoizePerObject((original: Assessment): Assessment => {
   if (!hasUsersRequests(original.view.ctx.cluster)) return original;
   const facts = publicFactsOf(original.view.record);
-  return withOriginalFindings(original, diagnoseWithoutTexts(original, facts), facts);
+  const assessment = withOriginalFindings(original, diagnoseWithoutTexts(original, facts), facts);
+  return { ...assessment, document: rebuildDocument(assessment, original.document) };
 });

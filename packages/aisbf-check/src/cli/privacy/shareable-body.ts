@@ -54,7 +54,7 @@ function failoverFields(http: HttpResponse, { failedOver, servedBy }: ChatMeanin
 
 function shareableCompletion(http: HttpResponse, meaning: ChatMeaning, facts: PublicFacts) {
   const { model = '', promptTokens, completionTokens } = reportedUsage(http);
-  const isPublicModel = facts.isName(model) || model.split('/').every(facts.isName);
+  const isPublicModel = facts.isPublicName(model) || model.split('/').every(facts.isPublicName);
   const message = shareableMessage(http, meaning, facts);
   const finishReason = completionDetails(http).finishReason?.toLowerCase();
   const standardFinishReason = FINISH_REASONS.find((known) => known === finishReason) ?? null;
@@ -69,23 +69,28 @@ function shareableCompletion(http: HttpResponse, meaning: ChatMeaning, facts: Pu
   };
 }
 
+/** An error report lists either the providers that failed or, if none was tried, those that were skipped. It may also list none. */
+function hasTriedProviders({ failedProviders, skippedProviders, reachedProvider }: ChatMeaning): boolean {
+  if (failedProviders !== undefined) return true;
+  if (skippedProviders !== undefined) return false;
+  return reachedProvider;
+}
+
 /**
- * A rotation is a route over several providers. If none of them answers, a node returns a completion whose text is an error report.
- * This writes such a report again. The diagnosis reads only whether a count is above 0, so every such count becomes 1.
+ * A rotation is a route over several providers. If none of them answers, a node returns a completion whose text is an error report, with
+ * counts of attempts and failures. This writes such a report again. The diagnosis reads only whether a count is above 0, so it becomes 1.
  * @example
  * All providers in rotation 'quick' failed after 1 attempts.
  * • alpha: failures: 1
  */
 function shareableRotationFailure(http: HttpResponse, reading: ResponseReading, facts: PublicFacts) {
-  const { failedProviders, skippedProviders, countedProviders = [], reachedProvider, lastError, detail: headline } = reading.meaning;
-  // The report lists the providers either as failed, after attempts, or as skipped, without any. It may also have no list at all.
-  const listedProviders = failedProviders ?? skippedProviders;
-  const hadAttempts = listedProviders === undefined ? reachedProvider : failedProviders !== undefined;
+  const { failedProviders, skippedProviders, countedProviders: withFailureCount = [], lastError, detail: headline } = reading.meaning;
+  const listedProviders = failedProviders ?? skippedProviders ?? [];
+  const hadAttempts = hasTriedProviders(reading.meaning);
   const rotation = nameOrRemoved(ROTATION_NAME.exec(headline)?.[1] ?? '', facts);
   const lines = [`All providers in rotation '${rotation}' failed${hadAttempts ? ' after 1 attempts' : ''}.`];
-  for (const provider of listedProviders?.filter(facts.isName) ?? []) {
-    const hasFailureCount = countedProviders.includes(provider);
-    lines.push(`• ${provider}: ${hasFailureCount ? 'failures: 1' : TEXT_REMOVED}`);
+  for (const provider of listedProviders.filter(facts.isPublicName)) {
+    lines.push(`• ${provider}: ${withFailureCount.includes(provider) ? 'failures: 1' : TEXT_REMOVED}`);
   }
   if (lastError !== undefined) lines.push('**Last error:**', shareableError(errorTextIn(reading), facts));
   return {
@@ -137,9 +142,9 @@ export function shareableBody(request: ProbeRequest, http: HttpResponse, facts: 
   const reading = interpretResponse(request, { kind: 'answered', answer: http });
   const json = shareableJson(http, reading, facts);
   if (json === undefined) {
-    const { words: bodyAsPlainText, isFromGateway: isFromBalancerOrProxy } = reading;
-    const isErrorOfNode = http.status >= 400 && !isFromBalancerOrProxy;
-    return isErrorOfNode ? shareableError(bodyAsPlainText, facts) : TEXT_REMOVED;
+    // The body is a web page or plain text, and `words` is its text without markup. A gateway is a balancer or a proxy.
+    const isErrorOfNode = http.status >= 400 && !reading.isFromGateway;
+    return isErrorOfNode ? shareableError(reading.words, facts) : TEXT_REMOVED;
   }
   return isEventStream(http) ? `data: ${JSON.stringify(json)}\n\ndata: [DONE]\n\n` : JSON.stringify(json);
 }

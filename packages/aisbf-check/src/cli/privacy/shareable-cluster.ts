@@ -17,12 +17,11 @@ export const shareableWarning = (warning: SpecWarning): SpecWarning => ({
 
 /** A position in a spec file holds the text of its line, which may be a prompt. */
 const withoutLineText = (at: SourceLocation): SourceLocation => ({ ...at, text: '' });
-
-const withBarePosition = <T extends { readonly at: SourceLocation }>(part: T): T => ({ ...part, at: withoutLineText(part.at) });
+const withoutLineTextIn = <T extends { readonly at: SourceLocation }>(part: T): T => ({ ...part, at: withoutLineText(part.at) });
 
 /**
  * Replaces what a step of a spec sends with a numbered placeholder. Equal steps get equal numbers, so that the diagnosis can still tell
- * which specs send the same. An HTTP request carries the placeholder in a made-up header.
+ * which specs send the same. An HTTP request carries it in a made-up header, and a chat gets placeholders for its texts.
  * @example `{ kind: 'sql', statement: 'SELECT name FROM users' }` becomes `{ kind: 'sql', statement: '[redacted:text1]' }`.
  */
 function shareableAction(action: Action, facts: PublicFacts): Action {
@@ -49,8 +48,8 @@ function shareableAction(action: Action, facts: PublicFacts): Action {
 function shareableStep(step: SpecStep, facts: PublicFacts): SpecStep {
   return forService(step, SPEC_STEP_FIELDS, {
     action: shareableAction(step.action, facts),
-    expect: step.expect.map(withBarePosition),
-    captures: step.captures.map(withBarePosition),
+    expect: step.expect.map(withoutLineTextIn),
+    captures: step.captures.map(withoutLineTextIn),
     at: withoutLineText(step.at),
   });
 }
@@ -65,7 +64,7 @@ function shareableSpec(spec: Spec, facts: PublicFacts): Spec {
 }
 
 /** A short form is an entry of the cluster file that abbreviates a spec, such as a route. `keys` has the positions of its expectations. */
-const shareableShortForm = (form: ShortForm): ShortForm => ({ ...withBarePosition(form), keys: mapValues(form.keys, withoutLineText) });
+const shareableShortForm = (form: ShortForm): ShortForm => ({ ...withoutLineTextIn(form), keys: mapValues(form.keys, withoutLineText) });
 
 /**
  * Returns the cluster without the requests of its specs, for another service such as Slack. The routes keep their prompts for now, because

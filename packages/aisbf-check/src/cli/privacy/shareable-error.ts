@@ -32,10 +32,10 @@ function withoutPrivateName(match: RegExpExecArray, facts: PublicFacts): string 
 }
 
 /**
- * Replaces a message by the provider's status that it quotes and by its kind, as far as it has them. The result imitates the way in which
+ * Replaces a message by the provider's status that it quotes and by its error class, each if known. The result imitates the way in which
  * a node quotes a provider, so that the diagnosis can read both again.
  */
-function describeKind(text: string): string {
+function describeStatusAndClass(text: string): string {
   const fields = errorFieldsInText(text);
   const status = fields.status ? `Error code: ${fields.status} - ` : '';
   const errorClass = classifyError(fields);
@@ -44,7 +44,7 @@ function describeKind(text: string): string {
 }
 
 /**
- * Decides what another service may get of an error message, which may quote a private request: its fixed beginning and its kind.
+ * Decides what another service may get of an error message, which may quote a private request: its fixed beginning and its class.
  * A message stays whole if one of this tool's own requests received it too, because it then cannot come from a user's request.
  * @example
  * `Provider 'Erika' not found` becomes `Provider '[text removed]' not found`.
@@ -53,8 +53,8 @@ function describeKind(text: string): string {
 export function shareableError(text: string, facts: PublicFacts): string {
   if (text === '' || facts.wasReceived(text)) return text;
   const match = FIXED_BEGINNINGS.map((pattern) => pattern.exec(text)).find((found) => found !== null);
-  if (match === undefined) return describeKind(text);
+  if (match === undefined) return describeStatusAndClass(text);
   const beginning = withoutPrivateName(match, facts);
   const isWholeText = match[0] === text;
-  return isWholeText ? beginning : `${beginning.trimEnd()} ${describeKind(text)}`;
+  return isWholeText ? beginning : `${beginning.trimEnd()} ${describeStatusAndClass(text)}`;
 }

@@ -24,7 +24,7 @@ const PROVIDER_OR_ROUTE = /(?:: |,)(?:provider|route) ([^,]+)/g;
 
 function hasOnlyPublicNames(fingerprint: string, facts: PublicFacts): boolean {
   const names = [...fingerprint.matchAll(PROVIDER_OR_ROUTE)].map(([, name = '']) => name);
-  return names.every(facts.isName);
+  return names.every(facts.isPublicName);
 }
 
 /** Returns the shareable reasons why the test cases (`cells`) that a finding explains did not pass. */

@@ -28,7 +28,7 @@ const MODEL_SEPARATOR = /[/:]/;
  * @example `/api/u/alice/orders?id=7` becomes `/api/u/alice/[redacted:text]?[redacted:text]`.
  */
 export function shareablePath(path: string, facts: PublicFacts): string {
-  const isPublic = (segment: string): boolean => isReleasedWord(segment) || facts.isName(segment);
+  const isPublic = (segment: string): boolean => isReleasedWord(segment) || facts.isPublicName(segment);
   const [withoutQuery = ''] = path.split(QUERY_OR_FRAGMENT, 1);
   const segments = withoutQuery.split('/').map((segment) => (segment === '' || isPublic(segment) ? segment : REMOVED_PART));
   const query = withoutQuery === path ? '' : `?${REMOVED_PART}`;
@@ -50,7 +50,7 @@ function promptPlaceholder(fields: Record<string, unknown>, facts: PublicFacts):
 
 function isPublicModel(model: unknown, facts: PublicFacts): model is string {
   if (typeof model !== 'string') return false;
-  return facts.isName(model) || model.split(MODEL_SEPARATOR).every(facts.isName);
+  return facts.isPublicName(model) || model.split(MODEL_SEPARATOR).every(facts.isPublicName);
 }
 
 /**

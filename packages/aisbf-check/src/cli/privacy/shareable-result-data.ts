@@ -18,11 +18,11 @@ function onlyNumbersAndNames(value: Json, facts: PublicFacts): Json {
   if (typeof value === 'string') return nameOrRemoved(value, facts);
   if (isJsonList(value)) return value.map((item) => onlyNumbersAndNames(item, facts));
   if (!isJsonObject(value)) return value;
-  const publicEntries = Object.entries(value).filter(([key]) => facts.isName(key));
+  const publicEntries = Object.entries(value).filter(([key]) => facts.isPublicName(key));
   return Object.fromEntries(publicEntries.map(([key, item]) => [key, onlyNumbersAndNames(item, facts)]));
 }
 
-/** Keeps or drops each field as `RESULT_DATA_FIELDS` says. One that it marks `rewrite`, or lacks, keeps only its numbers and names. */
+/** Keeps or drops each field as `RESULT_DATA_FIELDS` says. A field with `rewrite` or without a rule keeps only numbers and names. */
 function applyFieldRules(data: ResultData, facts: PublicFacts): ResultData {
   const filtered: Record<string, Json> = {};
   for (const [field, value] of Object.entries(data)) {

@@ -145,7 +145,7 @@ const RESPONSE_FIELDS = {
   convergence: CONVERGENCE_RESPONSE_FIELDS,
 };
 
-/** Prepares an outcome that is not private for a service. It and its response (`answer`) lose only the fields that have no row. */
+/** Prepares a non-private outcome for a service. It and its response (`answer`) lose only the fields that have no row. */
 export function withKnownOutcomeFields(outcome: Outcome): Outcome {
   const known = withoutUnknownFields(outcome, OUTCOME_FIELDS[outcome.kind]);
   if (known.kind !== 'answered') return known;

@@ -24,9 +24,9 @@ export const REWRITE = { service: 'rewrite', export: 'rewrite' } as const;
 export const DROP = { service: 'drop', export: 'drop' } as const;
 
 /** The names of the fields that have the rule `Wanted` for one audience. */
-type FieldsWith<Table, For extends Audience, Wanted extends Rule> = {
-  [Field in keyof Table]: Table[Field] extends Readonly<Record<For, Wanted>> ? Field : never;
-}[keyof Table];
+type FieldsWith<Rules, For extends Audience, Wanted extends Rule> = {
+  [Field in keyof Rules]: Rules[Field] extends Readonly<Record<For, Wanted>> ? Field : never;
+}[keyof Rules];
 
 /**
  * The last arguments of a filter: an object with a replacement for each of `Fields`, or nothing if no field is to be rewritten.
