@@ -11,11 +11,11 @@ export interface Mechanism {
 
 const ROWS: readonly (readonly [name: string, file: string, code: string, off: Mechanism['off'], seed: number])[] = [
   ['turns', 'scheduler/node-turns.ts', 'disturb(ledgers, turn, rival)', false, 2236],
-  ['model-alone', 'scheduler/node-turns.ts', 'ledgers.needsModelAlone.get(chatKindOf(request))', undefined, 2236],
+  ['model-alone', 'scheduler/node-turns.ts', 'ledgers.needsTurnsAtModel.get(chatKindOf(request))', undefined, 2236],
   ['backlog', 'targets/backlog.ts', 'hasBeenQuickSinceLastFailure(ledger)', false, 98],
   ['abandoned-work', 'targets/backlog.ts', 'wasGivenUp(request, outcome)', false, 21],
   ['repeat-alone', 'transports/send-http.ts', 'hasFailedUnderOwnLoad(ledgers, active, outcome, fromMs)', false, 10_078],
-  ['time-behind-chat', 'targets/extended-timeouts.ts', 'extensionBehindOwnChatMs(ledgers, active, sentMs, limitMs)', 0, 2236],
+  ['time-behind-chat', 'targets/extended-timeouts.ts', 'extensionBehindChatsMs(ledgers, active, sentMs, reachedTimeoutMs)', 0, 2236],
   ['time-for-queue', 'targets/extended-timeouts.ts', "isSlow(longestMs, 'chat')", false, 116],
   ['second-limit', 'targets/extended-timeouts.ts', '!hasTimedOut(ledger)', false, 116],
   ['short-time-outs', 'transports/resend-if-blocked.ts', 'shortenedTimeoutMs(ledgers, request)', undefined, 73],

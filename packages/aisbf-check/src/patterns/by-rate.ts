@@ -28,14 +28,10 @@ function countMisses(samples: readonly Sample[], burst: number, perSecond: numbe
     previousMs = fromMs;
     const predictsRejection = tokens < 1;
     if (predictsRejection !== failed) misses += 1;
-    // The bucket follows the real outcome and not the prediction, so that one miss does not cause many more.
-    if (failed) {
-      // A rejection proves that no whole token was left, so only the fraction is kept.
-      tokens %= 1;
-    } else {
-      // A success takes a token. If the simulated bucket had none, it may owe at most one.
-      tokens = Math.max(-1, tokens - 1);
-    }
+    // The bucket follows the real outcome, so that one miss does not cause many more. A rejection proves that no whole token was left.
+    if (failed) tokens %= 1;
+    // A request that was accepted a little early borrows its token: 0.9 becomes -0.1. The floor keeps such debts from piling up.
+    else tokens = Math.max(-1, tokens - 1);
   }
   return misses;
 }
@@ -45,7 +41,11 @@ function countRarerOutcome(samples: readonly Sample[]): number {
   return Math.min(failures, samples.length - failures);
 }
 
-/** Tries many buckets, and estimates the probability that the best one would predict random failures equally well. */
+/**
+ * Tries many buckets, and estimates the probability that the best one would predict random failures equally well. The estimate is
+ * corrected for the number of rates that are tried, but not for the burst sizes.
+ * @example 10 of 24 requests fail, and the best bucket has 1 miss: p = (24 choose 1) × 185 rates / (24 choose 10) = 0.002.
+ */
 function logPValueOfBestBucket(samples: readonly Sample[], acceptedAtFirst: number): number {
   let misses = Number.POSITIVE_INFINITY;
   for (const share of BURST_SHARES) {
@@ -53,10 +53,9 @@ function logPValueOfBestBucket(samples: readonly Sample[], acceptedAtFirst: numb
     for (const rate of RATES) misses = Math.min(misses, countMisses(samples, burst, rate));
   }
   if (misses > MAX_MISS_SHARE * countRarerOutcome(samples)) return NO_EVIDENCE;
-  // Among n requests, (n choose misses) sequences of outcomes differ from a prediction in that many places, and each rate makes its own
-  // prediction. The p-value is their number, divided by all the ways to place the failures.
-  const logWaysAsGood = logChoose(samples.length, misses) + Math.log(RATES.length);
-  return logWaysAsGood - logChoose(samples.length, failuresIn(samples).length);
+  const logWaysToPlaceMisses = logChoose(samples.length, misses);
+  const logWaysToPlaceFailures = logChoose(samples.length, failuresIn(samples).length);
+  return logWaysToPlaceMisses + Math.log(RATES.length) - logWaysToPlaceFailures;
 }
 
 const WINDOW_MS = 2000;
@@ -81,7 +80,6 @@ function logPValueOfBusyWindow(samples: readonly Sample[]): number {
 
 /**
  * Detects a rate limit that does not say 429, from the times at which requests were accepted and rejected.
- *
  * @example In a burst of 24 requests, the first 5 succeed. From then on, about 5 succeed in each second and the others fail.
  */
 export const detectFailuresByRate: PatternDetector = (samples) => {

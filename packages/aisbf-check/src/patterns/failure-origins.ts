@@ -57,7 +57,7 @@ function originsAtBalancer(allSeries: readonly RequestSeries[]): readonly Reques
   if (countFailures(seriesAt(allSeries, 'node'), bypassesBalancer) > 0) return [];
   const balancer = seriesAt(allSeries, 'balancer');
   const balancerFailures = countFailures(balancer, anyRequest);
-  // A link is blamed only if it has every failure of the balancer. Being an outlier adds that it has enough failures, and a healthy peer.
+  // A link is blamed only if it has every failure of the balancer. As an outlier, it also has enough failures and a healthy peer.
   const outlierLinks = outliersAmong(seriesAt(allSeries, 'balancer,node'), anyRequest);
   const linksWithAllFailures = outlierLinks.filter((link) => countFailures([link], anyRequest) === balancerFailures);
   if (linksWithAllFailures.length > 0) return linksWithAllFailures;

@@ -32,7 +32,6 @@ const countGaps = (samples: readonly Sample[]): number => samples.length - failu
 
 /**
  * This is a one-sided runs test. It returns the logarithm of the probability that random failures would form this few streaks or fewer.
- *
  * @example For `..xxx.....`, one streak fits into any of 8 gaps, and there are 120 ways to place 3 failures among 10 requests: p = 8/120.
  */
 function logPValueOfStreaks(samples: readonly Sample[]): number {
@@ -42,16 +41,17 @@ function logPValueOfStreaks(samples: readonly Sample[]): number {
   const logWaysToCut = logChoose(failures - 1, streaks - 1);
   const logWaysToPlace = logChoose(countGaps(samples), streaks);
   // Each smaller number of streaks is counted as if it had as many orders. That multiplies by s, and errs on the safe side.
-  const logWaysAtLeastAsGood = logWaysToCut + logWaysToPlace + Math.log(streaks);
-  return logWaysAtLeastAsGood - logChoose(samples.length, failures);
+  const logWaysWithAsFewStreaks = logWaysToCut + logWaysToPlace + Math.log(streaks);
+  return logWaysWithAsFewStreaks - logChoose(samples.length, failures);
 }
 
 /** If a component is down, several requests in a row fail. */
 const MIN_STREAK_LENGTH = 2;
+/** Outages must form at most this share of the streaks that random failures would. */
+const MAX_SHARE_OF_RANDOM_STREAKS = 0.5;
 
 /**
  * Detects periods in which every request fails. A component that drops requests at random would produce many short streaks instead.
- *
  * @example `.....xxxxx.....` fits, and `..x..x.x...x..x` does not.
  */
 export const detectOutages: PatternDetector = (samples) => {
@@ -61,8 +61,7 @@ export const detectOutages: PatternDetector = (samples) => {
   if (averageStreakLength < MIN_STREAK_LENGTH) return undefined;
   // A random failure begins a streak if it comes first or follows a success, which has the probability gaps / requests.
   const streaksIfRandom = (failures * countGaps(samples)) / samples.length;
-  const looksRandom = streaks > streaksIfRandom / 2;
-  if (looksRandom) return undefined;
+  if (streaks > MAX_SHARE_OF_RANDOM_STREAKS * streaksIfRandom) return undefined;
   const outageCount = countOutages(samples);
   const countText = outageCount === 1 ? 'one outage' : `${outageCount} outages`;
   const detail = streaks === 1 ? 'all in a row' : `in ${countText}`;
@@ -73,9 +72,14 @@ export const detectOutages: PatternDetector = (samples) => {
 const MAX_STRAY_FAILURES = 2;
 
 /**
+ * True if the next-to-last request succeeded after an earlier one had failed. At most one failure follows, which is no lasting outage.
+ * @example Four requests are sent together and end as `.xx.`. A fifth fails later. No new request succeeded, but this is no stop either.
+ */
+const hasSuccessJustBeforeEnd = (samples: readonly Sample[]): boolean => samples.at(-2)?.failed === false && failuresIn(samples).length > 1;
+
+/**
  * Detects a component that failed at some moment and never recovered: after the first failure had ended, every new request failed too.
- *
- * @example `...xxx` fits. `..x.xx` does not, because it recovered once, and `.....x` is too little evidence.
+ * @example Of requests that are sent one after the other, `...xxx` fits. `..x.xx` recovered once, and `.....x` is too little evidence.
  */
 export const detectPermanentStop: PatternDetector = (samples) => {
   const failures = failuresIn(samples);
@@ -84,9 +88,7 @@ export const detectPermanentStop: PatternDetector = (samples) => {
   const hasTooLittleEvidence = laterSamples.length === 0 && failures.length <= MAX_STRAY_FAILURES;
   const hasRecovered = laterSamples.some(({ failed }) => !failed);
   if (hasTooLittleEvidence || hasRecovered) return undefined;
-  // A success that was in flight with the first failure is no recovery. But in `..xx.x`, only one failure follows it, which is too few.
-  const nextToLastSucceeded = samples.at(-2)?.failed === false;
-  if (failures.length > 1 && nextToLastSucceeded) return undefined;
+  if (hasSuccessJustBeforeEnd(samples)) return undefined;
   const lastSuccessEndMs = samples.findLast(({ failed }) => !failed)?.toMs ?? 0;
   const detail = `including every one sent after the first ${(lastSuccessEndMs / 1000).toFixed(1)} s of the run`;
   // A random streak could lie in any gap. This streak lies in the last, so the p-value is divided by the number of gaps.
@@ -98,7 +100,6 @@ const SAME_MOMENT_MS = 500;
 
 /**
  * Decides whether components began to fail one after the other. A shared dependency would have stopped them all at once.
- *
  * @example Beginnings at 1,000, 3,000 and 5,000 ms are staggered. Those at 1,000, 1,020 and 5,000 ms are not.
  */
 export function areStaggered(beginsMs: readonly number[]): boolean {

@@ -65,7 +65,7 @@ const hangs = ({ lost }: Exchange): boolean => lost === 'headers-timeout';
 interface Dependency {
   readonly component: Component;
   readonly failed: boolean;
-  /** The groups that the call belongs to, as in a sample. */
+  /** Labels such as `reads` or `streams`, by which a report can say that "specifically the streams" fail. */
   readonly kinds: readonly string[];
 }
 
@@ -96,8 +96,7 @@ function providerCallOf(exchange: Exchange): Dependency | undefined {
 
 /** A call counts both for the dependency and for the node's link to it, because either may be at fault. */
 function samplesOfDependency(exchange: Exchange, node: Component, { component, failed, kinds }: Dependency): readonly SiteSample[] {
-  const hasErrorText = failed || failsBeforeHandling(exchange);
-  const { key, fromMs, toMs, errorText = '' } = sampleOf(exchange, hasErrorText);
+  const { key, fromMs, toMs, errorText = '' } = sampleOf(exchange, failed);
   const sample = { key, fromMs, toMs, failed, errorText, exchange, kinds };
   return [
     { site: [component], sample },
@@ -118,17 +117,17 @@ function isAttributable(exchange: Exchange): boolean {
 function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSample[] {
   if (!isAttributable(exchange)) return [];
   const { request, path } = exchange;
-  // A request that no node handled counts as failed at each site from the balancer to the node.
-  const clientSample = sampleOf(exchange, failsBeforeHandling(exchange));
+  // This sample says whether the request was delivered to a node. If not, it failed at each site from the balancer to the node.
+  const deliverySample = sampleOf(exchange, failsBeforeHandling(exchange));
   const node = path.find(({ kind }) => kind === 'node');
   // The balancer did not say which node it chose, so nothing is known about the sites behind it.
-  if (node === undefined) return [{ site: [BALANCER], sample: clientSample }];
+  if (node === undefined) return [{ site: [BALANCER], sample: deliverySample }];
 
   const balancerSites: readonly Site[] = request.to.kind === 'node' ? [] : [[BALANCER], [BALANCER, node]];
-  const balancerSamples = balancerSites.map((site) => ({ site, sample: clientSample }));
+  const balancerSamples = balancerSites.map((site) => ({ site, sample: deliverySample }));
   // An internal error counts against the node only if MySQL cannot have caused it.
   const isNodeError = isInternalError(exchange) && !needsTokenLookup(request, cluster);
-  const nodeSample = isNodeError ? sampleOf(exchange, true) : clientSample;
+  const nodeSample = isNodeError ? sampleOf(exchange, true) : deliverySample;
   const dependencies = compact([tokenLookupOf(exchange, cluster), providerCallOf(exchange)]);
   const dependencySamples = dependencies.flatMap((dependency) => samplesOfDependency(exchange, node, dependency));
   return [...balancerSamples, { site: [node], sample: nodeSample }, ...dependencySamples];

@@ -5,7 +5,7 @@ import { overlapsOrJustPrecedes, spanLengthMs, type TimeSpan } from './time-span
 export const MIN_SLOW_RESPONSES = 6;
 
 /**
- * Callers demand this many slow responses instead if the node is busy with the chats of applications. About every second request has to
+ * Callers demand this many slow responses instead if the node is busy with the chats of applications. About half of the requests have to
  * wait there, so chance makes 20 in a row wait once in a million tries.
  */
 export const MIN_WAITS_IF_BUSY = 20;

@@ -20,7 +20,7 @@ export interface Split {
 
 /**
  * Decides whether the failures are limited to the requests with a property. Returns undefined if too many other requests fail.
- * The p-value is an estimate from above for that of Fisher's exact test, with a Bonferroni correction.
+ * The p-value is an upper bound on that of Fisher's exact test, with a Bonferroni correction.
  *
  * @param propertyCount how many properties the caller tests. The more properties are tested, the more likely one fits by chance.
  * @example All 3 writes among 10 requests fail, and nothing else does. Only 1 of the 120 ways to place 3 failures fits so well. So p is

@@ -25,7 +25,7 @@ export const spanLengthMs = ({ fromMs, toMs }: TimeSpan): number => toMs - fromM
 
 export const overlaps = (a: TimeSpan, b: TimeSpan): boolean => a.fromMs < b.toMs && b.fromMs < a.toMs;
 
-/** Requests that are sent concurrently start within this time of each other. */
+/** A request that ended at most this long before another began counts as concurrent with it. */
 const SAME_MOMENT_MS = 250;
 
 /** True if `other` overlaps `span`, or ended just before `span` began. Both then ran under the same load. */

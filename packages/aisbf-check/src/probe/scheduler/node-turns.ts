@@ -40,7 +40,7 @@ const isControl = ({ chat, step, factors }: HttpRequest): boolean =>
 function disturb(ledgers: Ledgers, first: Turn, second: Turn): boolean {
   if (first.request.chat?.atOnce && second.request.chat?.atOnce) return false;
   const either = (holds: (turn: Turn) => boolean | undefined): boolean => holds(first) === true || holds(second) === true;
-  if (mayShareProvider(first.request, second.request) && either(({ request }) => ledgers.needsModelAlone.get(chatKindOf(request))))
+  if (mayShareProvider(first.request, second.request) && either(({ request }) => ledgers.needsTurnsAtModel.get(chatKindOf(request))))
     return true;
   if (mayShareProvider(first.request, second.request) && either(({ request }) => isFirstTimedCall(ledgers, request))) return true;
   if (!mayShareNode(first.request, second.request)) return false;
@@ -100,16 +100,16 @@ export function takeTurn(ledgers: Ledgers, request: HttpRequest, isAlone: boolea
 }
 
 /** Call this when a chat is sent, and the result when it has completed. */
-export function timeModel({ needsModelAlone, clock }: Ledgers, request: HttpRequest, limitMs: number): () => void {
+export function timeModel({ needsTurnsAtModel, clock }: Ledgers, request: HttpRequest, limitMs: number): () => void {
   const [kind, sentMs] = [chatKindOf(request), clock.now()];
-  const hadModelAlone = needsModelAlone.get(kind) === true;
+  const hadModelAlone = needsTurnsAtModel.get(kind) === true;
   return () => {
     const tookMs = clock.now() - sentMs;
     const allowedMs = request.chat?.lateAfterMs ?? request.step?.lateAfterMs ?? limitMs;
     // A late chat of a route is repeated, so that route needs no margin.
     const safeMs = request.chat?.lateAfterMs ?? allowedMs / MIN_CALLS_WITHIN_LIMIT;
-    if (request.chat?.atOnce || tookMs < Math.max(SLOW_CHAT_MS, safeMs) || needsModelAlone.get(kind) === false) return;
+    if (request.chat?.atOnce || tookMs < Math.max(SLOW_CHAT_MS, safeMs) || needsTurnsAtModel.get(kind) === false) return;
     // Taking turns does not help a model that is late even alone.
-    needsModelAlone.set(kind, !(hadModelAlone && tookMs > allowedMs));
+    needsTurnsAtModel.set(kind, !(hadModelAlone && tookMs > allowedMs));
   };
 }

@@ -42,7 +42,7 @@ function stallsOf(ledgers: Ledgers, ledger: Ledger): readonly Stall[] {
   const [queueMs, isAlwaysSlow] = [longestQueueMs(ledgers, ledger), hasOnlySlowResponses(ledger)];
   const startOf = (ended: EndedRequest): number | undefined => {
     const { request, sentMs, status = 0, waitedMs, silentSinceMs } = ended;
-    if (request.step !== undefined || ended.mayBeOwnFault || request.kind === 'tls') return undefined;
+    if (request.step !== undefined || ended.mayBeCausedByRun || request.kind === 'tls') return undefined;
     if (ended.failure !== undefined) return isTimedOut(ended) || ended.failure.class === 'store-timeout' ? sentMs : undefined;
     if (request.kind !== 'http') return undefined;
     // Chats that are sent concurrently delay each other, and a request that is padded to a large size may be slow to upload.

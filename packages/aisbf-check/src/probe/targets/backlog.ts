@@ -33,7 +33,7 @@ export function noteBacklog(ledgers: Ledgers, send: SendSideProbe, request: Http
   const untilMs = ledgers.clock.now() + tookMs;
   for (const node of possibleTargetsOf(request, ledgers.cluster)) {
     const ledger = ledgers.of(node);
-    // The wait ends when a stuck node responds at all, or when another responds quickly. It is futile if the node did not do so before.
+    // The wait ends when a stuck node responds at all, or any other node responds quickly. It is futile if the node did not do so before.
     const mayCatchUp = isAbandoned ? hasRespondedToLastRequest(ledger) : hasBeenQuickSinceLastFailure(ledger);
     if (!mayCatchUp) continue;
     ledger.stuckOn = isAbandoned ? request : undefined;

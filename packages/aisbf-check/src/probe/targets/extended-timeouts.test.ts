@@ -20,7 +20,7 @@ it.each([
   send(read('a'), 40_000);
   send(read('b'), otherMs);
   wait(11_000);
-  expect(extensionMs(ledgers, { request: read('a'), limitMs: 11_000 }, 40_000 + otherMs, 11_000)).toBe(moreMs);
+  expect(extensionMs(ledgers, { request: read('a'), headersTimeoutMs: 11_000 }, 40_000 + otherMs, 11_000)).toBe(moreMs);
 });
 
 it.each([

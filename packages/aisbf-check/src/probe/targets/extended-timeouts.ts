@@ -6,25 +6,26 @@ import { mayShareProvider } from '../scheduler/node-turns.js';
 import { type ActiveRequest, type EndedRequest, gotResponse, hasTimedOut, isChat, type Ledger, type Ledgers } from './ledger.js';
 
 // Extends the time-out of a request that may only be waiting in a queue. An AISBF node may serve nothing else during a chat, so a read can
-// wait for many seconds on a healthy node. A ledger is the run's log of its requests to one target. The parameter `limitMs` is the time-out
-// that was reached: that for the headers, or that for the whole request. A request's own `limitMs` is always that for the headers.
+// wait for many seconds on a healthy node. A ledger is the run's log of its requests to one target.
 
 /** A request behind a pending chat checks this often whether that chat has ended. */
 const RECHECK_MS = 500;
+/** A chat that was sent up to this much later (1 s) may still have reached the model first. */
+const MAX_OVERTAKING_MS = SLOW_CHAT_MS;
 
 /**
  * Returns how much longer to wait for a request that has reached its time-out, or 0 to give it up.
  * @example A read has waited its 11 s, and another node has needed 6 s for a response. The read gets 4 × 6 s = 24 s more.
  */
-export function extensionMs(ledgers: Ledgers, active: ActiveRequest<HttpRequest>, sentMs: number, limitMs: number): number {
+export function extensionMs(ledgers: Ledgers, active: ActiveRequest<HttpRequest>, sentMs: number, reachedTimeoutMs: number): number {
   const { request } = active;
-  const behindOwnChatMs = extensionBehindOwnChatMs(ledgers, active, sentMs, limitMs);
+  const behindChatsOfRunMs = extensionBehindChatsMs(ledgers, active, sentMs, reachedTimeoutMs);
   // A request that is no chat also gets time for the chats of applications, unless the user has chosen its time-out.
-  if (request.chat !== undefined || hasUserSetTimeout(ledgers, request)) return behindOwnChatMs;
+  if (request.chat !== undefined || hasUserSetTimeout(ledgers, request)) return behindChatsOfRunMs;
   // The time-out of the read begins after the queue, but a read never gets more time than a chat.
-  const allowedMs = Math.min(DEFAULT_CHAT_TIMEOUT_MS, timeForApplicationsMs(ledgers, active) + limitMs);
+  const allowedMs = Math.min(DEFAULT_CHAT_TIMEOUT_MS, timeForApplicationsMs(ledgers, active) + reachedTimeoutMs);
   const waitedMs = ledgers.clock.now() - sentMs;
-  return Math.max(behindOwnChatMs, allowedMs - waitedMs);
+  return Math.max(behindChatsOfRunMs, allowedMs - waitedMs);
 }
 
 function hasUserSetTimeout({ cluster }: Ledgers, request: HttpRequest): boolean {
@@ -36,12 +37,12 @@ function hasUserSetTimeout({ cluster }: Ledgers, request: HttpRequest): boolean 
 function timeForApplicationsMs(ledgers: Ledgers, active: ActiveRequest<HttpRequest>): number {
   const { limits, allow } = ledgers.cluster;
   const ledger = ledgers.of(active.request);
-  // Before the run has seen any slow response, an application's long chat looks like a hang. A run that may send paid chats (`spends`)
-  // observes its nodes for `observeMs`, and can tell the two apart later. So it doubles the time-out, until the target has timed out once.
+  // An application's long chat looks like a hang. A run that may send paid chats (`spends`) can tell the two apart by observing its nodes.
   const observesNodes = allow.includes('spends') && limits.observeMs > 0;
-  const getsSecondPeriod = observesNodes && !hasTimedOut(ledger);
-  const secondPeriodMs = getsSecondPeriod ? (active.limitMs ?? 0) : 0;
-  return Math.max(longestQueueMs(ledgers, ledger), secondPeriodMs);
+  // Such a run waits twice as long, until the target has timed out once.
+  const waitsTwice = observesNodes && !hasTimedOut(ledger);
+  const secondTimeoutMs = waitsTwice ? (active.headersTimeoutMs ?? 0) : 0;
+  return Math.max(longestQueueMs(ledgers, ledger), secondTimeoutMs);
 }
 
 /**
@@ -62,33 +63,33 @@ export function longestQueueMs(ledgers: Ledgers, ledger: Ledger): number {
  * @example
  * A read with a time-out of 11 s was sent to `aisbf-1` together with a chat. When the chat completes after 13 s, the read has 11 s left.
  */
-function extensionBehindOwnChatMs(ledgers: Ledgers, own: ActiveRequest<HttpRequest>, sentMs: number, limitMs: number): number {
+function extensionBehindChatsMs(ledgers: Ledgers, waiting: ActiveRequest<HttpRequest>, sentMs: number, reachedTimeoutMs: number): number {
   const nowMs = ledgers.clock.now();
   const isChatThatMayBlock = (other: ActiveRequest): boolean => {
     if (!isChat(other) || other.sentMs === undefined) return false;
-    const wasSentLongAgo = nowMs - other.sentMs >= SLOW_CHAT_MS;
-    const wasSentBeforeTimeout = other.sentMs < sentMs + limitMs;
-    return wasSentLongAgo && wasSentBeforeTimeout;
+    const isOldEnoughToBeSlow = nowMs - other.sentMs >= SLOW_CHAT_MS;
+    const wasSentBeforeTimeout = other.sentMs < sentMs + reachedTimeoutMs;
+    return isOldEnoughToBeSlow && wasSentBeforeTimeout;
   };
-  const sameNode = ledgers.sharingNodeWith(own.request);
-
-  // A pending chat counts only if it has a longer time-out. With equal ones, requests to a hanging node would extend each other forever.
-  const pending = sameNode.flatMap((ledger) => [...ledger.active]);
-  const withLongerTimeout = pending.filter((other) => other !== own && (other.limitMs ?? 0) > limitMs);
-  const behindPendingMs = withLongerTimeout.some(isChatThatMayBlock) ? RECHECK_MS : 0;
-
+  const sameNode = ledgers.sharingNodeWith(waiting.request);
+  const isBehindPendingChat = pendingWithLongerTimeout(sameNode, waiting, reachedTimeoutMs).some(isChatThatMayBlock);
   const endedOnNode = sameNode.flatMap(slowResponsesOf).filter(isChatThatMayBlock);
-  const endedAhead = [...endedOnNode, ...chatsAheadAtModel(ledgers, own.request, sentMs)];
-  const behindEndedMs = endedAhead.map(({ endMs }) => endMs + limitMs - nowMs);
-  return behindEndedMs.reduce((longest, ms) => Math.max(longest, ms), behindPendingMs);
+  const endedAhead = [...endedOnNode, ...chatsAheadAtModel(ledgers, waiting.request, sentMs)];
+  const timesLeftMs = endedAhead.map(({ endMs }) => endMs + reachedTimeoutMs - nowMs);
+  return timesLeftMs.reduce((longest, ms) => Math.max(longest, ms), isBehindPendingChat ? RECHECK_MS : 0);
+}
+
+/** If an equal time-out were enough, requests to a hanging node would extend each other forever. */
+function pendingWithLongerTimeout(sameNode: readonly Ledger[], waiting: ActiveRequest, timeoutMs: number): readonly ActiveRequest[] {
+  const pending = sameNode.flatMap((ledger) => [...ledger.active]);
+  return pending.filter((other) => other !== waiting && (other.headersTimeoutMs ?? 0) > timeoutMs);
 }
 
 /** Returns the ended chats that this chat may have waited for, because a model may serve one call at a time, from whichever node. */
 function chatsAheadAtModel(ledgers: Ledgers, request: HttpRequest, sentMs: number): readonly EndedRequest[] {
   if (request.chat === undefined) return [];
   const mayHaveBeenAhead = (other: EndedRequest): boolean => {
-    // A chat that was sent up to 1 s later may have overtaken this one.
-    const mayHaveArrivedFirst = other.sentMs < sentMs + SLOW_CHAT_MS;
+    const mayHaveArrivedFirst = other.sentMs < sentMs + MAX_OVERTAKING_MS;
     const mayCallSameModel = other.request.kind === 'http' && mayShareProvider(other.request, request);
     return mayHaveArrivedFirst && mayCallSameModel;
   };

@@ -72,21 +72,21 @@ export function doAllNodesHang(ledgers: Ledgers): boolean {
 }
 
 /**
- * Returns the chats that have timed out in a row on each node, up to its latest chat. The result is empty unless every node has such a
- * chat. A node that has never responded to anything is ignored.
+ * Returns the latest time-outs of all nodes if chats hang on each of them, and otherwise nothing. A node that never responded is ignored.
  * @example A chat timed out on both `aisbf-1` and `aisbf-2`, so both chats are returned. Once `aisbf-2` completes a chat, none is.
  */
 function chatsHangingOnEveryNode({ hasChatTimedOut, nodes, cluster }: Ledgers): readonly EndedRequest[] {
   if (!hasChatTimedOut) return [];
   const respondingNodes = nodes.filter(({ ended }) => ended.some(gotResponse));
-  // This includes the time-outs that a user's route or spec has set, which `isTimedOut` would partly leave out.
-  const hasHung = ({ mayBeOwnFault, failure }: EndedRequest): boolean => !mayBeOwnFault && isTimeout(failure?.class ?? '');
-  const timeoutsByNode = respondingNodes.map((node) => takeRightWhile(chatsIfAnyTrouble(node), hasHung));
-  // Such a time-out may be so short that a healthy model misses it. So each node also needs a chat that waited the general time-out.
-  const fullWaitMs = FULL_WAIT_SHARE * chatTimeouts(cluster.limits, []).headersTimeoutMs.ms;
-  const waitedInFull = ({ waitedMs }: EndedRequest): boolean => waitedMs >= fullWaitMs;
-  return timeoutsByNode.every((chats) => chats.some(waitedInFull)) ? timeoutsByNode.flat() : [];
+  const timeoutsByNode = respondingNodes.map((node) => takeRightWhile(chatsIfAnyTrouble(node), hasTimedOutByItself));
+  // A user's route may set a time-out so short that a healthy model misses it. Only the time-out that applies without routes shows a hang.
+  const timeoutWithoutRoutesMs = chatTimeouts(cluster.limits, []).headersTimeoutMs.ms;
+  const hasHung = ({ waitedMs }: EndedRequest): boolean => waitedMs >= FULL_WAIT_SHARE * timeoutWithoutRoutesMs;
+  return timeoutsByNode.every((chats) => chats.some(hasHung)) ? timeoutsByNode.flat() : [];
 }
+
+/** True for a time-out of any length, unless the load of this run may have caused it. */
+const hasTimedOutByItself = ({ failure, mayBeCausedByRun }: EndedRequest): boolean => !mayBeCausedByRun && isTimeout(failure?.class ?? '');
 
 /**
  * Decides whether the providers of the hung chats are suspected, or the nodes themselves.

@@ -3,8 +3,7 @@ import { destinationName, targetName } from '../../model/key.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
-import { isSlow } from '../../patterns/slow-thresholds.js';
-import { isExpensive } from '../../patterns/standstills.js';
+import { isExpensive, SLOW_CHAT_MS } from '../../patterns/standstills.js';
 import type { LoadMonitor } from './local-machine/load-monitor.js';
 import { ResponseTimes } from './response-times.js';
 
@@ -14,21 +13,23 @@ import { ResponseTimes } from './response-times.js';
 // A chat, a model listing or a login is "expensive": it can block the only event loop of a node for seconds. Other requests are "cheap".
 // A spec is a test that the user wrote, and only its requests have a `step`.
 
+/** A wait of 1 s is slow for any request to a node or the balancer, because it may have been blocked by a chat. */
+const SLOW_WAIT_MS = SLOW_CHAT_MS;
+
 export type Failure = Extract<Outcome, { kind: 'unanswered' }>;
 
 /** A request that the scheduler has admitted to its target. It is in flight, or about to be sent. */
 export interface ActiveRequest<T extends ProbeRequest = ProbeRequest> {
   readonly request: T;
-  /** True if the scheduler holds back the requests that would queue behind this one on its node, until it ends. */
-  readonly isExclusive?: boolean;
-  /** This is stricter: all other requests to its node are held back, even if the user allows more concurrency. */
+  /** True if no other request may go to its node meanwhile, as when a failed request is repeated without the run's load. */
   readonly isAlone?: boolean;
+  /** True if the request `isAlone` or is expensive. By default, an expensive one has its node to itself too (see `limits.perNode`). */
+  readonly isExclusive?: boolean;
   /** True if the request is cheap and hangs, so other requests no longer wait for it. */
   isOverdue?: true;
   /** Set while the request is in flight. */
   sentMs?: number | undefined;
-  /** The time-out for the headers. */
-  limitMs?: number;
+  headersTimeoutMs?: number;
 }
 
 /** The timing and status of a request that has ended. The body of its response is not kept. */
@@ -41,14 +42,14 @@ export interface EndedRequest {
   readonly status: number | undefined;
   /** The time until the headers of the response, or until the failure. */
   readonly waitedMs: number;
-  /** From this time until `endMs`, no target responded to anything. It is never before `sentMs`. */
+  /** From this time until `endMs`, no target responded to anything, so the whole run may have stalled. It is never before `sentMs`. */
   readonly silentSinceMs: number;
-  /** The share of the wait, from 0 to 1, in which this process was not waiting for a CPU. It is 1 for a quick response. */
+  /** The share of the wait (0 to 1) that is held against the target. For the rest, this process was waiting for a CPU. */
   readonly unstarvedShare: number;
   /** True for a chat that completed after the latency limit of its route. */
   readonly isLate: boolean;
-  /** True if this run may itself have caused the failure or delay, which is then not held against the target. */
-  readonly mayBeOwnFault: boolean;
+  /** True if this run may itself have caused the failure, delay or gateway's 502, which is then not held against the target. */
+  readonly mayBeCausedByRun: boolean;
 }
 
 export interface Ledger {
@@ -58,12 +59,12 @@ export interface Ledger {
   readonly active: Set<ActiveRequest>;
   /** The requests in the order in which they ended. */
   readonly ended: EndedRequest[];
-  /** The part of `ended` that failed, was late, or took a second or more. Most decisions read only this, which keeps large runs cheap. */
+  /** The part of `ended` that failed, was late, took 1 s or more, or `mayBeCausedByRun`. Reading only this keeps large runs cheap. */
   readonly failedOrSlow: EndedRequest[];
   /** The longest wait on this target that a healthy cluster can explain (`isNormalWait`). */
   longestWaitMs: number;
-  /** True once a request has timed out with no other of this run ahead of it. Later time-outs are then not put down to our load either. */
-  hasFailedAlone?: true;
+  /** Once this is set, later time-outs are not put down to the run's load either. */
+  hasTimedOutWithoutOurLoad?: true;
   /** The expensive request that the run gave up, if the node has responded to nothing since. */
   stuckOn?: HttpRequest | undefined;
   /** Resolves when the node has served the requests that piled up behind our last long request. */
@@ -84,9 +85,9 @@ export const gotResponse = ({ failure }: EndedRequest): boolean => failure === u
  * Decides whether a request says anything about the health of its target.
  * @example A read that times out after the default 11 s does. The step of a user's spec that fails with its own `timeoutMs: 50` does not.
  */
-export function countsAgainstTarget({ request, failure, mayBeOwnFault }: EndedRequest): boolean {
+export function countsAgainstTarget({ request, failure, mayBeCausedByRun }: EndedRequest): boolean {
   const failedWithOwnTimeout = failure !== undefined && request.step?.timeoutMs !== undefined;
-  return !mayBeOwnFault && !failedWithOwnTimeout;
+  return !mayBeCausedByRun && !failedWithOwnTimeout;
 }
 
 /** True for a time-out that counts against the target. */
@@ -125,7 +126,7 @@ export class Ledgers {
   /** The active requests with `isExclusive`. Only these can hold up a cheap request, and reading all others would slow down a large run. */
   readonly exclusiveRequests = new Set<ActiveRequest<HttpRequest>>();
   /** For each kind of chat (chats that call the same models), whether its model is so slow that only one node at a time may call it. */
-  readonly needsModelAlone = new Map<string, boolean>();
+  readonly needsTurnsAtModel = new Map<string, boolean>();
   /** The kinds of chat of which at least one has ended. */
   readonly endedChatKinds = new Set<string>();
   /** The keys of the requests that are needed to test the user's specs and routes. */
@@ -168,17 +169,16 @@ export class Ledgers {
   }
 
   /** Notes that a request has ended. One that was not sent (`withheld`) says nothing about its target. */
-  record(request: ProbeRequest, outcome: Outcome, sentMs: number, { isLate = false, mayBeOwnFault = false } = {}): void {
+  record(request: ProbeRequest, outcome: Outcome, sentMs: number, { isLate = false, mayBeCausedByRun = false } = {}): void {
     if (outcome.kind === 'withheld') return;
     const endMs = this.clock.now();
     const http = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
     const failure = outcome.kind === 'unanswered' ? outcome : undefined;
     const waitedMs = http?.headersMs ?? endMs - sentMs;
-    // Only requests to nodes and to the balancer have a destination (`to`). The slow reply of a store does not count here.
-    const tookSecondOrMore = 'to' in request && isSlow(waitedMs, 'chat');
-    // A gateway's 502 is a response, but it is kept with the failures if this run may have caused it.
-    const hasFailed = failure !== undefined || mayBeOwnFault;
-    const isFailedOrSlow = hasFailed || tookSecondOrMore || isLate;
+    const goesToStore = !('to' in request);
+    const isSlow = !goesToStore && waitedMs >= SLOW_WAIT_MS;
+    const hadTrouble = failure !== undefined || mayBeCausedByRun;
+    const isFailedOrSlow = hadTrouble || isSlow || isLate;
     const ended: EndedRequest = {
       request,
       sentMs,
@@ -189,7 +189,7 @@ export class Ledgers {
       silentSinceMs: Math.max(sentMs, this.#lastResponseMs),
       unstarvedShare: isFailedOrSlow ? this.#unstarvedShare(sentMs, endMs) : 1,
       isLate,
-      mayBeOwnFault,
+      mayBeCausedByRun,
     };
     const ledger = this.of(request);
     ledger.ended.push(ended);

@@ -11,10 +11,8 @@ import type { ActiveRequest, EndedRequest, Ledgers } from './ledger.js';
 
 /** Another request explains a long wait only if both were in flight together for more than this time, which is 1 s. */
 const MIN_OVERLAP_MS = SLOW_CHAT_MS;
-/** A wait below this is too short to demand that overlap. */
-const SHORT_WAIT_MS = 2 * MIN_OVERLAP_MS;
-/** Times are rounded, so two requests that seem less than this apart may have overlapped. */
-const ROUNDING_MS = 1;
+/** This overlap is enough if any will do. Times are rounded, so two requests that seem less than 1 ms apart may have overlapped. */
+const ANY_OVERLAP_MS = -1;
 /** With these statuses, a gateway says that it has stopped waiting for the node. */
 const GATEWAY_GAVE_UP: ReadonlySet<number | undefined> = new Set([502, 504]);
 
@@ -46,8 +44,8 @@ export function hasFailedUnderOwnLoad(ledgers: Ledgers, active: ActiveRequest<Ht
   if (how === 'closed') return wasDelayedByUs;
   // The request has timed out. A target that has once done so without our load is unhealthy, so none of its later time-outs is excused.
   const ledger = ledgers.of(request);
-  if (!wasDelayedByUs) ledger.hasFailedAlone = true;
-  return ledger.hasFailedAlone !== true;
+  if (!wasDelayedByUs) ledger.hasTimedOutWithoutOurLoad = true;
+  return ledger.hasTimedOutWithoutOurLoad !== true;
 }
 
 function failureThatLoadCanCause(request: HttpRequest, outcome: Outcome): FailedRequest['how'] | undefined {
@@ -88,15 +86,19 @@ function mayHaveBeenAhead(other: OtherRequest, failed: FailedRequest): boolean {
  * Decides whether the two requests were in flight together for long enough to explain the failure.
  * @example A chat timed out after 60 s. A chat that was in flight for its first 50 s explains that, but one that took 3 s does not.
  */
-function hasOverlappedEnough(other: OtherRequest, { request, sentMs, endMs, how }: FailedRequest): boolean {
+function hasOverlappedEnough(other: OtherRequest, failed: FailedRequest): boolean {
   if (other.sentMs === undefined) return false;
-  // The time-out of a chat starts again when the chat ahead of it ends. So only the second half of its wait is examined.
+  const overlapMs = (other.endMs ?? failed.endMs) - Math.max(other.sentMs, examinedFromMs(failed));
+  // Only a node that was blocked for a while explains a dropped connection.
+  if (failed.how === 'closed') return overlapMs > MIN_OVERLAP_MS;
+  const isWaitTooShortForMinOverlap = failed.endMs - failed.sentMs < 2 * MIN_OVERLAP_MS;
+  return overlapMs > (isWaitTooShortForMinOverlap ? ANY_OVERLAP_MS : MIN_OVERLAP_MS);
+}
+
+/** A chat's time-out is extended to make up for the chats that end ahead of it. So its early wait, taken as the first half, is ignored. */
+function examinedFromMs({ request, sentMs, endMs, how }: FailedRequest): number {
   const isChatTimeout = request.chat !== undefined && how === 'timed-out';
-  const examinedFromMs = isChatTimeout ? (sentMs + endMs) / 2 : sentMs;
-  const overlapMs = (other.endMs ?? endMs) - Math.max(other.sentMs, examinedFromMs);
-  // A dropped connection always needs the full overlap, because only a node that was blocked for a while explains it.
-  const isAnyOverlapEnough = how !== 'closed' && endMs - sentMs < SHORT_WAIT_MS;
-  return overlapMs > (isAnyOverlapEnough ? -ROUNDING_MS : MIN_OVERLAP_MS);
+  return isChatTimeout ? (sentMs + endMs) / 2 : sentMs;
 }
 
 /**
@@ -108,7 +110,7 @@ export function hasWaitedAtModel(ledgers: Ledgers, request: HttpRequest, sentMs:
   const wasAhead = (other: EndedRequest): boolean => {
     if (other.request.kind !== 'http' || other.failure !== undefined) return false;
     // If the other chat exceeded its limit without waiting for one of ours, the model is too slow even for one call.
-    const showsSlowModel = other.isLate && !other.mayBeOwnFault;
+    const showsSlowModel = other.isLate && !other.mayBeCausedByRun;
     if (showsSlowModel) return false;
     const hasOverlapped = other.endMs > sentMs + MIN_OVERLAP_MS;
     return hasOverlapped && mayShareProvider(other.request, request);

@@ -28,11 +28,10 @@ export class ProviderGuard {
   readonly #unknownProviders = new UnknownProviderGuard();
   /** The links on which a chat completed after its latency limit. */
   readonly #lateChats = new LateChats();
-  /**
-   * The target that first got each declared route, such as `rotation/support`, and each call. A call is one test of a route, such as
-   * `spec greets as admin`, and has the same name on all targets.
-   */
-  readonly #firstTargets = new Map<string, string>();
+  /** The declared routes that the run has called, such as `rotation/support`. */
+  readonly #calledRoutes = new Set<string>();
+  /** A call is one test of a declared route, such as `spec greets as admin`. The run tries the same call on each target. */
+  readonly #firstTargetByCall = new Map<string, string>();
   /** The declared routes that have failed, each with the target on which it failed (`routeOnTarget`). */
   readonly #failedRoutes = new Set<string>();
 
@@ -72,19 +71,21 @@ export class ProviderGuard {
   #isSentDespiteRisk(request: HttpRequest, riskyLinks: readonly ProviderLink[], links: readonly ProviderLink[]): boolean {
     const declared = request.chat?.declared;
     if (declared === undefined || !isDeclaredRouteCall(request)) return false;
-    const hasRouteFailedHere = this.#failedRoutes.has(routeOnTarget(declared.route, request));
-    if (hasRouteFailedHere) return false;
+    if (this.#wasRouteTriedEnough(declared.route, request, riskyLinks)) return false;
+    const isNewCall = !this.#firstTargetByCall.has(declared.call);
+    const isTargetOfCall = isNewCall || this.#isFirstTargetOfCall(request);
     const hasSaferTarget = riskyLinks.some(({ provider }) => this.#worksInTimeOnSomeNode(provider));
-    if (hasSaferTarget) return false;
     // The nodes may still hold the count of an earlier run, and this run must not add to it.
     const haveAllFailedInEarlierRun = links.every(({ lastFailure }) => lastFailure?.kind === 'earlier-run');
-    if (haveAllFailedInEarlierRun) return false;
+    const isRiskJustified = !hasSaferTarget && !haveAllFailedInEarlierRun;
+    return isTargetOfCall && isRiskJustified;
+  }
+
+  #wasRouteTriedEnough(route: string, request: HttpRequest, riskyLinks: readonly ProviderLink[]): boolean {
+    if (this.#failedRoutes.has(routeOnTarget(route, request))) return true;
     // A node serves nothing else while it waits for a slow member. So such a route gets one call in all, and not one for each spec.
     const hasSlowMember = riskyLinks.some(({ name, lastFailure }) => lastFailure?.kind === 'time-out' || this.#lateChats.has(name));
-    const wasRouteCalled = this.#firstTargets.has(declared.route);
-    if (hasSlowMember && wasRouteCalled) return false;
-    const firstTargetOfCall = this.#firstTargets.get(declared.call);
-    return firstTargetOfCall === undefined || firstTargetOfCall === destinationName(request.to);
+    return hasSlowMember && this.#calledRoutes.has(route);
   }
 
   /** Another cluster is no safer target, because a chat there does not test this cluster's route. */
@@ -110,10 +111,9 @@ export class ProviderGuard {
 
   /**
    * Decides whether a declared route failed only because of this run, and so deserves a second call. Call this before `record`.
-   * If our direct chat has raised a broken member's count, the route's first try starts its cooldown, and AISBF wastes all further tries
-   * on that member. A second call skips it, as the calls of applications do.
    * @example
-   * A direct chat has failed on `alpha`, and `beta` works. The rotation over both fails, and its error counts failures only for `alpha`.
+   * Our direct chat has raised the count of the broken `alpha` to 2. A rotation's first try then starts its cooldown, and AISBF keeps
+   * retrying `alpha` instead of the working `beta`. The result is true: a second call skips `alpha`, as the calls of applications do.
    */
   wasSpoiledByDirectChat(request: HttpRequest, targets: readonly string[], result: ChatResult | undefined): boolean {
     const links = this.#linksOf(request, targets);
@@ -157,15 +157,15 @@ export class ProviderGuard {
     const target = destinationName(to);
     if (to.kind === 'neighbour') this.#neighbours.add(target);
     if (chat?.declared === undefined) return;
-    for (const name of [chat.declared.route, chat.declared.call]) {
-      if (!this.#firstTargets.has(name)) this.#firstTargets.set(name, target);
-    }
+    const { route, call } = chat.declared;
+    this.#calledRoutes.add(route);
+    if (!this.#firstTargetByCall.has(call)) this.#firstTargetByCall.set(call, target);
   }
 
   /**
    * Updates the counts with the result of a chat.
    * @param targets the node that served the chat, or all that may have served it
-   * @example A direct chat over `alpha` on `aisbf-3` gets the provider's 500, so that link's count rises by 2. A completion sets it to 0.
+   * @example A direct chat over `alpha` on `aisbf-3` gets a 500. AISBF counts that as 2 failures of the link. A completion sets it to 0.
    */
   record(request: HttpRequest, targets: readonly string[], result: ChatResult): void {
     const { chat } = request;
@@ -216,18 +216,18 @@ export class ProviderGuard {
       const link = this.#link(answeredBy, node);
       if (isWorking(link)) link.failures = 0;
     }
-    // If it is unknown which member responded, one that was passed over may even be in cooldown by now. Its reset chat would reveal that.
-    // So its count is raised to just below the limit, which makes the reset chat due. Doing so once for each declared call is enough.
-    const needsResetAtOnce = answeredBy === undefined && this.#isFirstTargetOfCall(request);
+    // If it is unknown which member responded, one that was passed over may be in cooldown, which a reset chat would reveal. Adding 2
+    // makes `takeResets` return that chat. Once for each call is enough.
+    const forcesResetChat = answeredBy === undefined && this.#isFirstTargetOfCall(request);
     for (const { provider, failures, reset } of passedOver) {
       const link = this.#link(provider, node);
-      link.failures += needsResetAtOnce ? COOLDOWN_FAILURES - 1 : failures;
+      link.failures += forcesResetChat ? COOLDOWN_FAILURES - 1 : failures;
       link.resetChat = reset;
     }
   }
 
   #isFirstTargetOfCall({ chat, to }: HttpRequest): boolean {
-    return chat?.declared !== undefined && this.#firstTargets.get(chat.declared.call) === destinationName(to);
+    return chat?.declared !== undefined && this.#firstTargetByCall.get(chat.declared.call) === destinationName(to);
   }
 
   /** Returns a link for each provider of the chat on each target. */

@@ -9,8 +9,12 @@ import type { LateChats } from './late-chats.js';
 
 // Decides whether one chat is safe for one provider on one node. Each node counts the failures of each provider, and a completed chat sets
 // that count to 0. At 3 (`COOLDOWN_FAILURES`), the node disables the provider on all nodes, for applications too: a cooldown.
-//
 // A direct chat names one provider. A route (a rotation or an autoselect) chooses among several providers, its members.
+//
+//   What happens to a chat (a stream counts more)    Count if direct   Count in a route
+//   The node refuses it, and calls no provider       0                 0
+//   The provider rejects it, as with status 400      2                 1
+//   The provider is broken: down or out of reach     2                 4
 
 /** What the run knows about one provider on one target, such as `alpha` on `aisbf-3`. */
 export interface ProviderLink {
@@ -25,14 +29,14 @@ export interface ProviderLink {
   directChat?: 'completed' | 'refused';
   /** The last failure that a chat showed. A completed direct chat clears it. */
   lastFailure?: LinkFailure | undefined;
-  /** A direct chat that sets the count to 0 again. It is set when a route may have hidden a rejection by trying its next member. */
+  /** A direct chat that the runner can send to bring the count back to 0. It is set after a route may have passed over this provider. */
   resetChat?: HttpRequest | undefined;
 }
 
 interface LinkFailure {
   /** The words between provider and target in a reason, as in "alpha already failed a chat with status 500 on aisbf-3". */
   readonly description: string;
-  /** With `needs-stream`, the provider rejects only chats that are not streamed. */
+  /** `needs-stream`: the provider rejects only chats that are not streamed. `earlier-run`: it failed in a previous run of this tool. */
   readonly kind: 'cooldown' | 'time-out' | 'needs-stream' | 'error' | 'earlier-run';
 }
 
@@ -66,36 +70,35 @@ function isPlainDirectChat({ to, chat }: HttpRequest): boolean {
   return chat.stream !== true;
 }
 
+const canAffordFailure = ({ failures }: ProviderLink, request: HttpRequest): boolean =>
+  isPlainDirectChat(request) && failures + failuresIfBroken({ kind: 'direct' }) < COOLDOWN_FAILURES;
+
 /**
- * Returns why a chat could harm this link, or undefined if it is safe. A chat is safe if its failure would start no cooldown, or if the
- * provider is known to work on this node.
- * @example
- * The first direct chat to `alpha` on `aisbf-3` is safe, because its failure would count 2 of 3. If it fails with a 500, the next one
- * gets "alpha already failed a chat with status 500 on aisbf-3".
+ * Returns why a chat could harm this link, or undefined if it is safe. The provider has either failed here, or works, or is untested.
+ * @example The first direct chat to `alpha` on `aisbf-3` is safe, because its failure would count 2 of 3. After a 500, the next is not.
  */
 export function riskOf(link: ProviderLink, request: HttpRequest, lateChats: LateChats): string | undefined {
   const { provider, target, lastFailure } = link;
-  const isPlain = isPlainDirectChat(request);
-  // Lateness is considered only if the link has no failure. A failure is judged below.
-  const isTooSlow = lastFailure === undefined && !lateChats.allows(link.name, request, isPlain);
-  if (isTooSlow) return `${provider} already completed a chat too late on ${target}`;
-
-  const countIfItFails = link.failures + failuresIfBroken({ kind: 'direct' });
-  const canAffordFailure = isPlain && countIfItFails < COOLDOWN_FAILURES;
-  if (canAffordFailure) return undefined;
-
   if (lastFailure !== undefined) {
-    return isHarmlessAfter(lastFailure, provider, request) ? undefined : `${provider} ${lastFailure.description} on ${target}`;
+    const isSafe = canAffordFailure(link, request) || isHarmlessAfter(lastFailure, provider, request);
+    return isSafe ? undefined : `${provider} ${lastFailure.description} on ${target}`;
   }
+  // A provider that has missed the user's latency limit gets few further chats, because each one blocks the node.
+  const isTooSlow = !lateChats.allows(link.name, request, isPlainDirectChat(request));
+  if (isTooSlow) return `${provider} already completed a chat too late on ${target}`;
+  if (canAffordFailure(link, request)) return undefined;
+  return isWorking(link) ? riskIfWorking(link, request) : riskIfUntested(link, request);
+}
 
-  if (isWorking(link)) {
-    // If the link has a reset chat, the runner sends that first, so the count is no danger.
-    const isCountTooHigh = wouldRejectionStartCooldown(link, request) && link.resetChat === undefined;
-    return isCountTooHigh ? `${provider} may have rejected the last chats on ${target}` : undefined;
-  }
+function riskIfWorking(link: ProviderLink, request: HttpRequest): string | undefined {
+  const willBeResetFirst = link.resetChat !== undefined;
+  if (willBeResetFirst || !wouldRejectionStartCooldown(link, request)) return undefined;
+  return `${link.provider} may have rejected the last chats on ${link.target}`;
+}
 
-  // The provider is untested here. If the node refused the direct chat, a route may have the API key or the user role that it lacked.
-  const isOnlyTestableByRoute = link.directChat === 'refused' && isDeclaredRouteCall(request);
+function riskIfUntested({ provider, target, directChat }: ProviderLink, request: HttpRequest): string | undefined {
+  // If the node refused the direct chat, a route may have the API key or the user role that it lacked.
+  const isOnlyTestableByRoute = directChat === 'refused' && isDeclaredRouteCall(request);
   if (isOnlyTestableByRoute) return undefined;
   return `${provider} has not completed a direct chat on ${target}, and one failure of this chat could put it into cooldown`;
 }
@@ -111,7 +114,7 @@ function isHarmlessAfter(failure: LinkFailure, provider: string, request: HttpRe
   if (failure.kind === 'needs-stream') return request.chat?.stream === true;
   // For a provider that a user has added to their own account, a node starts the count at 0 on each request. Only a stream reaches 3 alone.
   const isUserProviderError = failure.kind === 'error' && isUserProviderName(provider);
-  // The body is read, because specs do not set `chat.stream` for such a provider.
+  // `chat.stream` is unset if a user's test (a spec) streams from such a provider, so only the body tells.
   const isStream = isPlainObject(request.body) && request.body['stream'] === true;
   return isUserProviderError && !isStream;
 }
@@ -122,14 +125,11 @@ function isHarmlessAfter(failure: LinkFailure, provider: string, request: HttpRe
  */
 export function wouldRejectionStartCooldown({ failures }: ProviderLink, request: HttpRequest): boolean {
   const { chat } = request;
-  const hasEarlierRejections = failures !== 0;
-  if (chat === undefined || !hasEarlierRejections) return false;
+  if (chat === undefined || failures === 0) return false;
   return mayBeRejected(request, chat) && failures + failuresIfRejected(chat) >= COOLDOWN_FAILURES;
 }
 
-/**
- * A provider that has completed one built-in chat accepts the others too. It may still reject a stream, or a request that the user wrote.
- */
+/** A provider that has completed one built-in chat accepts the others too. It may still reject a stream, or a user's own request. */
 function mayBeRejected({ step }: HttpRequest, chat: ChatHarm): boolean {
   const isFromSpec = step !== undefined;
   // A route that the user declared may have its own prompt, unless a built-in one (`variant`) replaces it.

@@ -9,7 +9,7 @@ function refusedBy(admits: (nowMs: number) => boolean, limit = TOO_MANY): number
   let pace: RateLimitPace | undefined;
   let [nowMs, admitted, refused] = [0, 0, 0];
   while (admitted + refused < 80) {
-    const waitMs = pace?.reserveSlot(nowMs) ?? 0;
+    const waitMs = pace?.tryReserveSlot(nowMs) ?? 0;
     nowMs += Math.max(1, waitMs);
     if (waitMs > 0) continue;
     if (admits(nowMs)) {
@@ -68,5 +68,5 @@ it('a 503 that comes at any pace becomes the result', () => {
 it('nothing is sent before Retry-After', () => {
   const pace = new RateLimitPace(60, 0);
   expect(pace.recordRejected({ ...TOO_MANY, retryAfterMs: 59_000 }, 0, 10)).toBe(true);
-  expect(pace.reserveSlot(10)).toBe(59_000);
+  expect(pace.tryReserveSlot(10)).toBe(59_000);
 });

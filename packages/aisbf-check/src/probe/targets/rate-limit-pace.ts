@@ -39,7 +39,7 @@ export class RateLimitPace {
   }
 
   /** Returns 0 if a request may be sent now, and reserves that slot. Otherwise returns how long to wait. */
-  reserveSlot(nowMs: number): number {
+  tryReserveSlot(nowMs: number): number {
     const hasPacingEnded = this.#hasGivenUp || nowMs > this.#untilMs;
     if (hasPacingEnded) return 0;
     if (nowMs < this.#nextSlotMs) return this.#nextSlotMs - nowMs;

@@ -26,15 +26,15 @@ export class RateLimits {
     return this.#pacesOf(request).length > 0;
   }
 
-  /** Waits until each limit has a slot for the request. Returns false at once if that would be later than `latestMs`. */
+  /** Waits until each limit has a slot, or the run is aborted. Returns false at once if that would be later than `latestMs`. */
   async waitForSlot(request: HttpRequest, latestMs: number): Promise<boolean> {
     for (const pace of this.#pacesOf(request)) {
       // Another request may take the slot during the pause, so the reservation is tried again after it.
-      let waitMs = pace.reserveSlot(this.now());
+      let waitMs = pace.tryReserveSlot(this.now());
       while (waitMs > 0 && !this.signal.aborted) {
         if (this.now() + waitMs > latestMs) return false;
         await pause(waitMs, this.signal);
-        waitMs = pace.reserveSlot(this.now());
+        waitMs = pace.tryReserveSlot(this.now());
       }
     }
     return true;

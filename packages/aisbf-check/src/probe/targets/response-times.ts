@@ -10,7 +10,7 @@ interface Statistics {
   count: number;
 }
 
-/** Response times are grouped by endpoint, and into these two groups. Every request that is no chat counts as a read. */
+/** Response times fall into these two groups. Every request that is no chat counts as a read, and reads are also grouped by endpoint. */
 export const ALL_READS = 'reads';
 export const ALL_CHATS = 'chats';
 

@@ -53,7 +53,7 @@ export function isAlwaysSlow(ledgers: Ledgers, ledger: Ledger): boolean {
 /** On a busy cluster, reads may be slow only because they queue behind the chats of applications. */
 function mayHaveQueued(ledgers: Ledgers, ledger: Ledger, quickestMs: number): boolean {
   if (quickestMs > longestQueueMs(ledgers, ledger)) return false;
-  // Reads that overlap wait in one queue, and count once. Meeting a queue on 20 separate occasions (`MIN_WAITS_IF_BUSY`) is no chance.
+  // Reads that overlap wait in one queue, and count once. Meeting a queue on 20 separate occasions (`MIN_WAITS_IF_BUSY`) is no coincidence.
   const reads = ledger.ended.filter(isComparableRead);
   const waits = reads.map(({ sentMs, endMs }) => ({ fromMs: sentMs, toMs: endMs }));
   return countSeparateIncidents(waits) < MIN_WAITS_IF_BUSY;

@@ -26,8 +26,8 @@ const MIN_TIMEOUTS_OF_NODE_ITSELF = 2;
 export function knownFailure(ledgers: Ledgers, request: HttpRequest | TlsRequest): Outcome | undefined {
   const { cluster } = ledgers;
   const ledger = ledgers.of(request);
-  const hasNeverFailed = ledger.failedOrSlow.every(gotResponse);
-  if (hasNeverFailed) return undefined;
+  const hasAlwaysResponded = ledger.failedOrSlow.every(gotResponse);
+  if (hasAlwaysResponded) return undefined;
   // This leaves out the failures that the run itself may have caused.
   const history = ledger.ended.filter(countsAgainstTarget);
   const hasNeverResponded = !history.some(gotResponse);
@@ -44,9 +44,9 @@ export function knownFailure(ledgers: Ledgers, request: HttpRequest | TlsRequest
 function decisiveFailure(history: readonly EndedRequest[], { limits }: Cluster): Failure | undefined {
   const unreachable = history.find(({ failure }) => UNREACHABLE.has(failure?.class));
   if (unreachable !== undefined) return unreachable.failure;
-  const maxTimeouts = Math.max(MIN_TIMEOUTS_TO_GIVE_UP, limits.perNode);
+  const timeoutsNeeded = Math.max(MIN_TIMEOUTS_TO_GIVE_UP, limits.perNode);
   const timeouts = history.filter(isTimedOut);
-  return timeouts[maxTimeouts - 1]?.failure;
+  return timeouts[timeoutsNeeded - 1]?.failure;
 }
 
 /**

@@ -42,7 +42,7 @@ async function sendOnce(
   const endSideProbe = startSideProbe(ledgers, session.sendSideProbe, request);
   const noteCompletion = request.chat && timeModel(ledgers, request, limitMs);
   const isUninterruptible = !session.signal.aborted && session.uninterruptible.has(request.key);
-  Object.assign(active, { sentMs, limitMs });
+  Object.assign(active, { sentMs, headersTimeoutMs: limitMs });
   const { outcome, thrown } = await session.http
     .send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, isUninterruptible })
     .catch((error: unknown): HttpAttempt => ({ outcome: outcomeOfThrown(error) }));

@@ -194,7 +194,7 @@ async function send(session: Session, active: ActiveRequest<HttpRequest>, option
       const hasWaited = isLate && hasWaitedAtModel(ledgers, request, fromMs);
       if (doubted === undefined) informProviderGuard(session, request, outcome, isLate && !hasWaited);
       noteBacklog(ledgers, session.sendSideProbe, request, outcome, toMs - fromMs);
-      ledgers.record(request, outcome, fromMs, { isLate, mayBeOwnFault: doubted !== undefined || hasWaited });
+      ledgers.record(request, outcome, fromMs, { isLate, mayBeCausedByRun: doubted !== undefined || hasWaited });
       return doubted ?? { outcome, fromMs, sent, late: isLate };
     }
     await pause(retryPauseMs, session.signal);

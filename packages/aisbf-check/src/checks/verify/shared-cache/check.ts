@@ -17,6 +17,8 @@ const CHECK = 'shared-cache';
 /** Reading another node's entry takes a second node, and a cache in Redis. */
 const canTestRead = ({ cluster }: CheckContext): boolean => probedNodes(cluster).length > 1 && !isResponseCacheInMysql(cluster);
 
+const isSpecCase = ({ node }: TestCase): boolean => node === undefined;
+
 /**
  * Lists the test cases, which are named by their `part`:
  * - `write`, for each node: a chat through the node leaves an entry in the declared Redis.
@@ -47,12 +49,11 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
     if (redis === undefined) return missingSettingReason('redis');
     return redis.responseCache === false ? 'redis.responseCache is false: there is no shared response cache' : undefined;
   },
-  // A report shows the check as skipped if a test case has no result. This exempts the test cases of specs, which have no node.
-  isBeyondTitle: ({ node }) => node === undefined,
-  // Without `read` test cases, only half of the title is tested. Reports give this reason, whichever condition of `canTestRead` is unmet.
+  // The title makes no claim about specs, so the check can pass even if their test cases are skipped.
+  isBeyondTitle: isSpecCase,
+  // Without `read` test cases, only half of the title is tested, and reports show the check as skipped with this reason.
   untested: (ctx) => (canTestRead(ctx) ? undefined : 'reading a shared entry requires a second node'),
-  // The only permission needed is `spends`, which allows chats that cost money.
-  needs: () => [['spends']],
+  needs: () => [['spends']], // This permission allows chats that cost money.
   cells: listTestCases,
   // These two give the most requests that a test case can send, for the run's budget.
   worstCase,

@@ -73,7 +73,7 @@ function* isolateWithThirdNode(ctx: CheckContext, miss: Pair, hits: readonly Pai
   const writeTests = yield* judgeCacheWriteOnAllNodes(ctx);
   const thirdNode = hits.find((hit) => !involves(miss, hit.writer))?.writer;
   if (thirdNode === undefined) return undefined;
-  // A write test has an `entry` only if it passed. If that of the reader did not, it already reports the reader's problem.
+  // A write test has an `entry` only if it passed. If the reader's write test failed, that test already reports the problem.
   const hasReaderWritten = writeTests.get(reader)?.entry !== undefined;
   const entry = writeTests.get(thirdNode)?.entry;
   if (!hasReaderWritten || entry === undefined) return undefined;

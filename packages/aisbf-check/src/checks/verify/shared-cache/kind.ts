@@ -7,7 +7,7 @@ import type { TestResult } from '../../../model/test-result.js';
  */
 export interface SharedCacheKind {
   readonly code:
-    | 'cached-in-redis' // The cluster file declares the cache to be in MySQL.
+    | 'cached-in-redis' // The entry is in Redis, although the cluster file declares the cache to be in MySQL.
     | 'key-elsewhere' // The entry is in Redis, but under another prefix.
     | 'key-nowhere' // The entry is not in the declared Redis.
     | 'ttl-missing'

@@ -62,7 +62,7 @@ function* failIfMuchShorter(ctx: CheckContext, node: string, passed: CacheResult
   if (lifetime === undefined) return passed;
   const otherLifetimes = [...lifetimeByNode].filter(([otherNode]) => otherNode !== node);
   const otherTtls = otherLifetimes.map(([, { remaining }]) => remaining);
-  // The usual TTL is the longest allowed one. A node whose TTL is too long must not make the others look too short.
+  // The usual TTL is the longest of the other nodes, within the maximum. A TTL that is too long must not make the others look too short.
   const maxAllowed = ctx.cluster.redis?.maxTtlSeconds ?? 0;
   const usual = Math.max(0, ...otherTtls.filter((otherTtl) => otherTtl <= maxAllowed));
   // The upper bound is compared, so that an entry which was only read late does not fail its node.

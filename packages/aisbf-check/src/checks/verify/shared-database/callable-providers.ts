@@ -10,7 +10,7 @@ import { asIdentity, getRequest, toNode } from '../../../engine/probes/http.js';
 import { answered } from '../../../engine/responses.js';
 import { notApplicable } from '../../../engine/results.js';
 import { listedProviderModels } from './listed-models.js';
-import { userChatOnGlobalRoute } from './member-chat.js';
+import { adminChatOnIndirectRoute } from './member-chat.js';
 
 /** Without a global token, each tested provider costs a chat on each node. */
 const MAX_PROVIDERS_TO_CHAT_WITH = 3;
@@ -51,7 +51,7 @@ const hasGlobalToken = (ctx: CheckContext): boolean => globalIdentities(ctx.clus
 /** Returns a user who may call providers directly, if chats are both needed and allowed. */
 function userForChats(ctx: CheckContext): Identity | undefined {
   if (hasGlobalToken(ctx) || !isEffectAllowed(ctx, 'spends')) return undefined;
-  return userChatOnGlobalRoute(ctx)?.identity;
+  return adminChatOnIndirectRoute(ctx)?.identity;
 }
 
 function* readHealthPage(ctx: CheckContext, node: string): Judging<NodeProviders> {

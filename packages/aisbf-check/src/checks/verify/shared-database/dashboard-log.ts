@@ -13,7 +13,7 @@ import { withoutResponse } from '../../../engine/without-response.js';
 import { saltedSeed } from '../../../model/cache-marker.js';
 import { destinationName, digest } from '../../../model/key.js';
 import type { HttpResponse } from '../../../model/observation.js';
-import type { Destination, HttpRequest, SqlRequest } from '../../../model/probe-request.js';
+import type { BracketRequest, Destination, HttpRequest, SqlRequest } from '../../../model/probe-request.js';
 import { type DatabaseResult, decidedBy } from './kind.js';
 import { type Lag, lagResult, possibleLag, rowWaitMs } from './replica.js';
 
@@ -22,6 +22,8 @@ import { type Lag, lagResult, possibleLag, rowWaitMs } from './replica.js';
 
 /** The table has no index on the query string, so only its newest rows are searched. */
 const SEARCHED_ROWS = 5000;
+/** Labels the lookup that follows the row of a later request. Run records store this text as part of the query's key. */
+const LAST_LOOKUP = 'after the control';
 
 /** What became of one request for a dashboard page. */
 export interface DashboardRequest {
@@ -32,11 +34,9 @@ export interface DashboardRequest {
   readonly servedBy?: HttpResponse['servedBy'];
 }
 
-/**
- * A dashboard request leaves a row, so it needs the same permission as a chat (`spends`). `legacyStores` is set while replaying a run of an
- * older version of this tool, which sent no such request.
- */
-export const mayRequestDashboard = (ctx: CheckContext): boolean => ctx.legacyStores === undefined && isEffectAllowed(ctx, 'spends');
+const replaysOlderVersion = (ctx: CheckContext): boolean => ctx.legacyStores !== undefined;
+/** A dashboard request leaves a row, so it needs the same permission as a chat (`spends`). Older versions of this tool sent none. */
+export const mayRequestDashboard = (ctx: CheckContext): boolean => !replaysOlderVersion(ctx) && isEffectAllowed(ctx, 'spends');
 
 const WHY_UNPROVEN = {
   unreadable: 'the account of mysql.url cannot read id and metadata of dashboard_events',
@@ -45,7 +45,6 @@ const WHY_UNPROVEN = {
 
 /**
  * Decides whether a node uses the declared database, by the log row of a dashboard request. It runs once for each node.
- *
  * @example `aisbf-3` serves `GET /dashboard/api/auth-check?aisbf-check=MARKER`, and after 5 s no row of `dashboard_events` holds the
  * marker. Unless `mysql.url` may be a lagging replica, the node fails with `usage-not-written`.
  */
@@ -58,13 +57,12 @@ export const proveByDashboardLog = sharedAcrossCases(nameAsKey, function* (ctx, 
   if (state === 'not-logged')
     return fail('usage-not-written', `a request to ${node} left no log row in the declared database`, evidence, data);
   const reason = `no log row proves that ${node} uses the declared database, because ${WHY_UNPROVEN[state]}`;
-  // The result advises a route that leads directly to a provider, whose chat could prove it instead. `visit` records what went wrong.
+  // A chat could prove it instead, so the user is asked to declare a route directly to a provider. `visit` is the stored name of `state`.
   return skippedForMissingSetting('directRoute', reason, evidence, { visit: state });
 });
 
 /**
  * Requests a dashboard page, and decides whether it was logged. It reports `not-logged` only if the row cannot be on its way to a replica.
- *
  * @param label tells several requests to one destination apart
  */
 export function* requestDashboard(ctx: CheckContext, to: Destination, label = 0): Judging<DashboardRequest> {
@@ -76,7 +74,7 @@ export function* requestDashboard(ctx: CheckContext, to: Destination, label = 0)
   if (lag === undefined) return requested;
   // A replica applies rows in order. Once the row of a later request has arrived, this row has either arrived too, or was never written.
   const laterRequest = yield* waitForLaterRow(ctx, to, marker, lag);
-  const lastLookup = logRowQuery(marker, 'after the control');
+  const lastLookup = logRowQuery(marker, LAST_LOOKUP);
   const { outcome } = yield* observe(lastLookup);
   const evidence = [...requested.evidence, ...laterRequest.evidence, lastLookup.key];
   const rows = sqlResponseOf(outcome)?.rows;
@@ -111,15 +109,7 @@ function* requestAndWaitForRow(ctx: CheckContext, to: Destination, label: number
   const page = yield* attempt(answered(request));
   if (page.kind === 'ended' || !isVisitResponse(page.value.view)) return { state: 'unserved', evidence: [request.key] };
   const query = logRowQuery(marker);
-  // A bracket is a probe that reads a store around HTTP requests (`stimuli`). This one has none, and only repeats the query until it finds
-  // a row (`key-exists`). Its last poll is then `satisfied`.
-  const polling = bracketRequest({
-    title: `log row of a dashboard request through ${destinationName(to)}`,
-    effect: 'read',
-    factors: request.factors,
-    stimuli: [],
-    after: [{ read: query, until: { kind: 'key-exists' }, withinMs: rowWaitMs(ctx) }],
-  });
+  const polling = pollUntilRowExists(ctx, query, request);
   const { outcome } = yield* observe(polling);
   const evidence = [request.key, polling.key];
   const lastPoll = stepResultsOf(outcome)?.after[0];
@@ -127,9 +117,19 @@ function* requestAndWaitForRow(ctx: CheckContext, to: Destination, label: number
     return { state: lastPoll.satisfied ? 'logged' : 'not-logged', evidence, servedBy: page.value.http.servedBy };
   const failure = withoutResponse(query, lastPoll?.outcome ?? outcome);
   // An outage ends the test case. Any other failure, such as a missing grant, only means that the log cannot be read.
-  if (failure?.code === 'store-unreachable') end({ ...failure, evidence: [polling.key] });
+  if (failure?.code === 'store-unreachable') return end({ ...failure, evidence: [polling.key] });
   return { state: 'unreadable', evidence };
 }
+
+/** Builds a probe that repeats the query. Its last poll is `satisfied` if it found a row in time. */
+const pollUntilRowExists = (ctx: CheckContext, query: SqlRequest, { to, factors }: HttpRequest): BracketRequest =>
+  bracketRequest({
+    title: `log row of a dashboard request through ${destinationName(to)}`,
+    effect: 'read',
+    factors,
+    stimuli: [], // The probe sends no HTTP request of its own.
+    after: [{ read: query, until: { kind: 'key-exists' }, withinMs: rowWaitMs(ctx) }],
+  });
 
 /** Returns a hash that is unique to this run, destination and label. */
 const markerOf = (ctx: CheckContext, to: Destination, label: number | string): string =>

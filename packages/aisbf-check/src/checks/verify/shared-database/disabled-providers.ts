@@ -26,8 +26,8 @@ export function disabledProvidersCost(ctx: CheckContext): Cost {
 export function* judgeDisabledProviders(ctx: CheckContext): Judging<DatabaseResult> {
   const { value: disabled, evidence } = yield* readDisabledProviders(ctx);
   if (disabled.length === 0) return pass('MySQL disables no provider that a node could go on calling', evidence);
-  const nodes = yield* readCallableProviders(ctx, disabled);
   // Nodes that did not show which providers they call are omitted.
+  const nodes = yield* readCallableProviders(ctx, disabled);
   if (nodes.length === 0)
     return notApplicable('inconclusive', 'no node showed whether it calls disabled providers; add a global token', evidence);
   const called = disabled.filter((provider) => nodesThatCall(provider, nodes).length > 0);

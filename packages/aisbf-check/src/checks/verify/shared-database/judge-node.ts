@@ -17,7 +17,6 @@ import { proveByWrittenRow } from './written-row-proof.js';
  * 1. Existing token: the node must know a user token of that database. A copy would know it too, so this proof can only fail a node.
  * 2. Canary row: the node must know a random token that the run has just inserted. If this proof works, it decides.
  * 3. Written row: a request to the node must leave a row in that database. This proof stands in if no canary row can be inserted.
- *
  * @example `aisbf-3` uses a copy of the database. It knows the token of `admin`, but not the canary row, so it fails with `row-not-seen`
  * and `knowsDeclaredToken: true`. If the run may chat but not insert rows, the node fails with `usage-not-written` instead.
  */
@@ -26,28 +25,30 @@ export function* judgeNode(ctx: CheckContext, node: string): Judging<DatabaseRes
     return notApplicable('inconclusive', `only a user's token shows which database ${node} uses, and ${AUTHENTICATION_OFF}`);
 
   const existingToken = yield* proveByExistingToken(ctx, node);
-  // This is undefined if the node knows the token. Otherwise it is a failure, or the reason why the proof could not run.
-  const tokenProblem = existingToken.problem;
-
-  // This is undefined if the run has no canary row. It has the status `unknown` if the proof was tried and is inconclusive.
   const canary = yield* proveByCanaryRow(ctx, node, existingToken.isKnown);
+  if (canary === undefined) return yield* judgeWithoutCanary(ctx, node, existingToken);
   // A canary row that something else deleted says nothing about the node, and must not hide that the node misses an existing token.
-  if (canary?.code === 'row-vanished') return tokenProblem?.code === 'token-unknown' ? tokenProblem : canary;
-  const isCanaryFinal = canary !== undefined && canary.status !== 'unknown';
-  if (isCanaryFinal) return withTokenKnowledge(canary, existingToken);
-  if (tokenProblem?.status === 'fail') return tokenProblem;
+  if (canary.code === 'row-vanished') return existingToken.problem?.code === 'token-unknown' ? existingToken.problem : canary;
+  if (canary.status === 'unknown') return yield* judgeCanaryError(ctx, node, existingToken, canary);
+  return withTokenKnowledge(canary, existingToken);
+}
 
-  const lacksCanaryRow = canary === undefined || MYSQL_ERRORS.includes(canary.code);
-  const writtenRow = lacksCanaryRow ? yield* proveByWrittenRow(ctx, node) : undefined;
-  if (canary !== undefined && outweighsWrittenRow(canary, writtenRow)) return canary;
-
-  // Only the written row can still pass or fail the node. Without it, the other two results say why their proofs did not decide.
-  const result = writtenRow ?? canary ?? tokenProblem;
+/** `existingToken.problem` is a failure, or the reason why that proof could not run. It is undefined if the node knows the token. */
+function* judgeWithoutCanary(ctx: CheckContext, node: string, existingToken: ExistingTokenProof): Judging<DatabaseResult> {
+  if (existingToken.problem?.status === 'fail') return existingToken.problem;
+  const result = (yield* proveByWrittenRow(ctx, node)) ?? existingToken.problem;
   return result === undefined ? unprovenResult(ctx, node) : withTokenKnowledge(result, existingToken);
 }
 
 /** With these codes, no canary row was inserted: the INSERT failed, MySQL was unreachable, or it denied the account. */
-const MYSQL_ERRORS: readonly DatabaseResult['code'][] = ['query-failed', 'store-unreachable', 'store-access'];
+const NOT_INSERTED: readonly DatabaseResult['code'][] = ['query-failed', 'store-unreachable', 'store-access'];
+
+function* judgeCanaryError(ctx: CheckContext, node: string, token: ExistingTokenProof, error: DatabaseResult): Judging<DatabaseResult> {
+  if (token.problem?.status === 'fail') return token.problem;
+  if (!NOT_INSERTED.includes(error.code)) return withTokenKnowledge(error, token);
+  const writtenRow = yield* proveByWrittenRow(ctx, node);
+  return outweighsWrittenRow(error, writtenRow) ? error : withTokenKnowledge(writtenRow ?? error, token);
+}
 
 /** Adds whether the node knows an existing token. The diagnosis needs that to tell a copy of the database from an empty SQLite file. */
 const withTokenKnowledge = (result: DatabaseResult, { isKnown }: ExistingTokenProof): DatabaseResult =>
@@ -58,7 +59,6 @@ const DROPPED_CONNECTION = /ECONNRESET|Connection lost/;
 
 /**
  * Decides whether the MySQL error that prevented the canary row is reported in place of the written-row proof.
- *
  * @example The account of `mysql.writeUrl` lacks a grant, and a chat leaves its usage row. The missing grant is reported, not the pass.
  */
 function outweighsWrittenRow(canaryError: DatabaseResult, writtenRow: DatabaseResult | undefined): boolean {
@@ -69,7 +69,7 @@ function outweighsWrittenRow(canaryError: DatabaseResult, writtenRow: DatabaseRe
   return wasDropped && writtenRow?.code === 'usage-not-written';
 }
 
-/** Returns the permissions that would each let a node pass with this cluster file: `mutates` for a canary row, `spends` for a written row. */
+/** Returns the permissions that would each let a node pass: `mutates` allows inserting a canary row, and `spends` causing a written row. */
 export function permissionsForProof(ctx: CheckContext): readonly Effect[] {
   const permissions: Effect[] = [];
   if (settingMissingForCanary(ctx) === undefined) permissions.push('mutates');

@@ -16,7 +16,7 @@ import type { CountedChat } from './usage-rows.js';
 const isAdminUser = ({ kind, role }: Identity): boolean => kind === 'user' && role === 'admin';
 
 /** Returns a chat on the first declared rotation or autoselect that is global (no user's own) and has an admin user among its callers. */
-export function userChatOnGlobalRoute(ctx: CheckContext): Chat | undefined {
+export function adminChatOnIndirectRoute(ctx: CheckContext): Chat | undefined {
   for (const route of callableRoutes(ctx)) {
     const model = ctx.contract.parseModel(route.model);
     if (model?.kind !== 'rotation' && model?.kind !== 'autoselect') continue;
@@ -28,15 +28,15 @@ export function userChatOnGlobalRoute(ctx: CheckContext): Chat | undefined {
 }
 
 /**
- * Sends a chat on a declared rotation or autoselect, and returns an unsent direct chat with the member that served it. That chat always
- * writes a usage row to MySQL, while a rotation writes one only for some types of provider.
+ * Sends a chat on a declared rotation or autoselect, and returns an unsent direct chat with the member that served it. A direct chat
+ * always writes a usage row to MySQL, while a rotation writes one only for some types of provider.
  * Returns undefined if there is no such route, or the member cannot be identified. Ends the test case if the route's chat cannot be sent.
  *
  * @example The route's response names the model `chat-model`, and the node lists both `alpha/chat-model` and `beta/chat-model`. If the
  * route is known to reach only `beta`, the chat goes to `beta/chat-model`. If its providers are unknown, there is no chat.
  */
 export function* chatWithMember(ctx: CheckContext, node: string): Judging<CountedChat | undefined> {
-  const routeChat = userChatOnGlobalRoute(ctx);
+  const routeChat = adminChatOnIndirectRoute(ctx);
   if (routeChat === undefined) return undefined;
   const request = yield* sendChat(ctx, toNode(node), routeChat);
   const response = httpResponseOf(yield* observe(request));
