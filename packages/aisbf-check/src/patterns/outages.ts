@@ -72,12 +72,6 @@ export const detectOutages: PatternDetector = (samples) => {
 const MAX_STRAY_FAILURES = 2;
 
 /**
- * True if the next-to-last request succeeded after an earlier one had failed. At most one failure follows, which is no lasting outage.
- * @example Four requests are sent together and end as `.xx.`. A fifth fails later. No new request succeeded, but this is no stop either.
- */
-const hasSuccessJustBeforeEnd = (samples: readonly Sample[]): boolean => samples.at(-2)?.failed === false && failuresIn(samples).length > 1;
-
-/**
  * Detects a component that failed at some moment and never recovered: after the first failure had ended, every new request failed too.
  * @example Of requests that are sent one after the other, `...xxx` fits. `..x.xx` recovered once, and `.....x` is too little evidence.
  */
@@ -88,7 +82,10 @@ export const detectPermanentStop: PatternDetector = (samples) => {
   const hasTooLittleEvidence = laterSamples.length === 0 && failures.length <= MAX_STRAY_FAILURES;
   const hasRecovered = laterSamples.some(({ failed }) => !failed);
   if (hasTooLittleEvidence || hasRecovered) return undefined;
-  if (hasSuccessJustBeforeEnd(samples)) return undefined;
+  // A success that was sent together with the first failures is no recovery. But if it is the next-to-last request, as in `.xx.x`,
+  // at most one failure follows it, which does not show a lasting stop.
+  const hasSuccessJustBeforeEnd = samples.at(-2)?.failed === false && failures.length > 1;
+  if (hasSuccessJustBeforeEnd) return undefined;
   const lastSuccessEndMs = samples.findLast(({ failed }) => !failed)?.toMs ?? 0;
   const detail = `including every one sent after the first ${(lastSuccessEndMs / 1000).toFixed(1)} s of the run`;
   // A random streak could lie in any gap. This streak lies in the last, so the p-value is divided by the number of gaps.

@@ -46,10 +46,12 @@ function patternReportedByChecks(view: RunView, claim: Claim): PatternName | und
   return patterns.length >= failures.length / 2 ? patterns[0] : undefined;
 }
 
-/** Translates 2 of the health check's own names for patterns. It finds them in wrong responses too, which a series counts as successes. */
+/**
+ * Translates the patterns `size` and `workers`, which the check `node-health` reports. That check also notices wrong responses, whereas
+ * a series knows only errors. So the check is needed where a node's worker processes differ in anything but errors.
+ */
 function healthPatternOf(testCase: JudgedCase): PatternName | undefined {
   if (dataFieldIs(testCase, 'pattern', 'size')) return 'by-size';
-  // A node's worker processes respond differently. If some of them simply return errors, the series shows that itself.
   const doWorkersDiffer = dataFieldIs(testCase, 'pattern', 'workers');
   const someWorkerReturnsErrors = dataFieldIs(testCase, 'differsIn', 'errors');
   return doWorkersDiffer && !someWorkerReturnsErrors ? 'by-worker' : undefined;

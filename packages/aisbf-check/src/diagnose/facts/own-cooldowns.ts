@@ -59,7 +59,8 @@ function chatThatStartedCooldown(view: RunView, provider: string, chats: readonl
 }
 
 /**
- * Returns the first failed call that is known to start a cooldown: it is the second on its node, or its response announces the cooldown.
+ * Returns the first chat that is known to start a cooldown: the provider failed in it for the second time on that node, or its response
+ * announces the cooldown. The chat itself may have completed, if its rotation failed over to another provider.
  * @example On aisbf-1, a chat with a broken alpha fails. A rotation that prefers alpha then completes through beta, and is returned.
  */
 function certainStart(view: RunView, provider: string, chats: readonly Exchange[]): Exchange | undefined {
@@ -67,7 +68,7 @@ function certainStart(view: RunView, provider: string, chats: readonly Exchange[
   const failovers = chats.filter((chat) => isCertainFailoverFrom(view, provider, chat));
   // A node counts no failures against a provider that a user has configured.
   const areFailuresCounted = !provider.startsWith('user/');
-  // Failovers alone prove no call, because a node also passes over a provider that is already in cooldown.
+  // The earlier failure must be a visible one. A failover could also mean that the provider was in cooldown already, and was not called.
   const followsFailureOnSameNode = (chat: Exchange): boolean =>
     failures.some((failure) => nodeOfChat(failure) === nodeOfChat(chat) && endsBefore(failure, chat));
   const announcesCooldown = (chat: Exchange): boolean => statedEndMsIn(provider, chat) !== undefined;

@@ -28,17 +28,20 @@ export const mergeBySource: ReviseClaims = (view, proposed) => {
  * source accounts for entirely. It also takes the affected test cases (failed, inconclusive or skipped) that no other claim explains.
  */
 function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Source): readonly Claim[] {
+  // First, find the test cases that the source may have affected, and the claims about them.
   const affectedCases = view.cells.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
   if (failuresAt(source, affectedCases).length === 0) return claims;
   const affectedIds = new Set(affectedCases.map(({ id }) => id));
   const relatedClaims = claims.filter(({ explains }) => explains.some((id) => affectedIds.has(id)));
   if (relatedClaims.some(blamesSetting)) return claims;
 
+  // Second, choose the claim that stays, and the claims that it absorbs.
   const symptoms = relatedClaims.filter((claim) => isFullyAffected(view, claim, affectedIds));
   const sourceClaim = bestClaimAgainstSource(view, relatedClaims, symptoms, source);
   const [claimsToMerge, otherClaims] = partition(claims, (claim) => claim === sourceClaim || symptoms.includes(claim));
   if (claimsToMerge.length === 0 && isAlreadyReported(source, affectedCases, claims)) return claims;
 
+  // Third, give it their test cases, and the affected ones that are left.
   const explainedByOthers = explainedBy(otherClaims);
   const unexplainedIds = [...affectedIds].filter((id) => !explainedByOthers.has(id));
   const explains = unique([...explainedBy(claimsToMerge), ...unexplainedIds]);

@@ -29,7 +29,9 @@ interface KnownFault {
  * Decides which failed tests of one spec (a test that the user wrote) are effects of a known fault. All of this must hold for such a test:
  * 1. It involves the fault's suspects.
  * 2. No test without the suspects fails in the same way.
- * 3. The spec passes without the suspects, or the test got the same kind of error as the fault is known to cause.
+ * 3. It got the kind of error that the fault is known to cause. Or the spec passes without the suspects, and the fault is one that can
+ *    change a response.
+ * If the suspect is a node, at least one of these tests must also be known to have reached it.
  *
  * @param tests all tests of the spec
  * @example aisbf-3 is known to use the wrong database. That explains a spec that fails there and passes on aisbf-1. It does not explain

@@ -32,9 +32,9 @@ export function risksFailedProvider(view: RunView, test: JudgedCase): boolean {
 }
 
 /**
- * Decides whether repeating this test could start a cooldown of a provider that has already failed. One more failed stream, or one more
- * failed chat to a rotation (a route over several providers), is enough for that. An unstreamed chat to one provider is safe: a single
- * failure starts no cooldown, and after one, the runner stops repeating on that node.
+ * Decides whether repeating this test could start a cooldown of a provider that has already failed for some spec.
+ * - On released nodes, a single failure starts one if the chat is streamed, or goes to a rotation (a route over several providers).
+ * - A plain chat to one provider must fail twice on the same node. The runner does not send the second, so this kind may be repeated.
  */
 export function mayStartCooldown(view: RunView, test: JudgedCase): boolean {
   const chat = decisiveChat(view, test)?.request.chat;
