@@ -61,12 +61,12 @@ test.for<[Setup, string[], string[] | undefined, boolean]>([
 });
 
 test.for<[number, string]>([
-  [12, '"route r10" and "route r11".'],
-  [14, '"route r11" and 2 more.'],
-])('the notice on %d excluded routes ends with %s', async ([length, ending]) => {
+  [1, 'The filter excludes "route r0" in the cluster file. To run it: '],
+  [14, 'The filter excludes 14 specs in the cluster file. To run them: '],
+])('the notice on %d excluded routes says: %s', async ([length, notice]) => {
   const routes = Array.from({ length }, (_, index) => ({ id: `r${index}`, model: `p/m${index}` }));
   const { job, scope } = await aJob({ clusterKeys: `routes: ${JSON.stringify(routes)}`, namePattern: /^a / });
-  expect(filterNotices(await scope(), job)).toEqual([expect.stringContaining(ending)]);
+  expect(filterNotices(await scope(), job)).toEqual([expect.stringContaining(notice)]);
 });
 
 test('a run of specs alone says what it did not test', async () => {
