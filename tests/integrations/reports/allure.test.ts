@@ -93,7 +93,7 @@ describe('Allure results of a stored run on a faulty cluster', () => {
     const result = resultOf('shared-database/n3/-/-/-/-');
     expect(result).toMatchObject({
       status: 'failed',
-      statusDetails: { message: expect.stringContaining('n3 does not see the test row') },
+      statusDetails: { message: expect.stringContaining('n3 does not see the canary row') },
     });
     expect(result.statusDetails.trace).toContain('curl -sS -i');
     const [finding] = attached(folder, result, 'finding: ');

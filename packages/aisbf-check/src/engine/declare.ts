@@ -18,7 +18,7 @@ export const DECLARATIONS = {
   mysql: declaration('mysql', 'MySQL', 'mysql: { url: "$' + '{MYSQL_URL}" }'),
   writeUrl: declaration(
     'mysql.writeUrl',
-    'MySQL account that may write test rows',
+    'MySQL account that may write canary rows',
     'mysql: { url: "$' + '{MYSQL_URL}", writeUrl: "$' + '{MYSQL_WRITE_URL}" }',
   ),
   redis: declaration('redis', 'Redis', 'redis: { url: "$' + '{REDIS_URL}" }'),

@@ -40,7 +40,7 @@ function databaseObstacle(ctx: CheckContext): Obstacle | undefined {
     return isEffectAllowed(ctx, 'spends') ? undefined : { why: 'the test writes a log row', advice: NEEDS_SPENDS.advice };
   if (canChat && isEffectAllowed(ctx, 'spends')) return undefined;
   if (settingMissingForCanary(ctx) === undefined)
-    return isEffectAllowed(ctx, 'mutates') ? undefined : { why: 'that requires a test row', advice: 'add --allow mutates' };
+    return isEffectAllowed(ctx, 'mutates') ? undefined : { why: 'that requires a canary row', advice: 'add --allow mutates' };
   if (canChat) return NEEDS_SPENDS;
   const forTestRow = [
     ...(ctx.cluster.mysql?.writeUrl === undefined ? ['mysql.writeUrl'] : []),

@@ -46,7 +46,7 @@ function* judgeCanaryProbe(ctx: CheckContext, node: string): Judging<DatabaseRes
   if (steps === undefined) return withoutResponse(probe, outcome);
   if (insertedRowCount(steps) !== 1) {
     const { problems } = steps;
-    const reason = `no test row could be inserted into the declared database: ${problems.join('; ') || 'it was not there'}`;
+    const reason = `no canary row could be inserted into the declared database: ${problems.join('; ') || 'it was not there'}`;
     return unknown('query-failed', reason, [probe.key], { ...decidedBy('canary-row'), problems });
   }
   return yield* judgeTokenResponse(node, canary);
@@ -63,7 +63,7 @@ function* judgeTokenResponse(node: string, canary: Canary): Judging<DatabaseResu
   const evidence = [request.key, canary.probe.key];
   const { refusal } = response.reading;
   if (refusal === 'user-token-on-global-path')
-    return pass(`${node} sees the test row in the declared database`, evidence, decidedBy('canary-row'));
+    return pass(`${node} sees the canary row in the declared database`, evidence, decidedBy('canary-row'));
   if (refusal === 'unknown-token') return yield* judgeUnknownToken(node, canary, response.http.status, evidence);
   return judgeUnexpectedResponse(node, response, evidence);
 }
@@ -80,7 +80,7 @@ function* judgeUnknownToken(
   if (wasGoneBeforeCleanUp) return canaryVanishedResult(canary.probe.key);
   // Every node rejects the tokens of a deactivated user, so the row proves nothing.
   if (yield* isDeactivated(canary.owner)) return undefined;
-  const reason = `${node} does not see the test row in the declared database`;
+  const reason = `${node} does not see the canary row in the declared database`;
   return fail('row-not-seen', reason, evidence, { ...decidedBy('canary-row'), status });
 }
 
@@ -93,6 +93,6 @@ function judgeUnexpectedResponse(
   if (isAccepted(status)) return authenticationOffResult(node, status, evidence);
   const data = { ...decidedBy('canary-row'), status, expected: 403, ...omitUndefined({ refusal }) };
   // The code `garbage` stands for a malformed response: here the right status with a wrong body.
-  if (status === 403) return fail('garbage', `${node} rejects the test token with an unexpected message`, evidence, data);
-  return fail('unexpected-status', `${node} returns ${status} for the test token`, evidence, data);
+  if (status === 403) return fail('garbage', `${node} rejects the canary token with an unexpected message`, evidence, data);
+  return fail('unexpected-status', `${node} returns ${status} for the canary token`, evidence, data);
 }

@@ -79,4 +79,4 @@ function isOwnerMissing(outcome: Outcome): boolean {
 
 /** Builds the failure for a canary row that something else deleted. It has a code of its own, because no node is at fault. */
 export const canaryVanishedResult = (key: string): TestResult<{ readonly code: 'row-vanished'; readonly data: ProbeKind['data'] }> =>
-  fail('row-vanished', 'a test row in user_api_tokens disappeared before this run could delete it', [key]);
+  fail('row-vanished', 'a canary row in user_api_tokens disappeared before this run could delete it', [key]);

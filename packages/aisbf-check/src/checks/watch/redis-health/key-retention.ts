@@ -61,13 +61,13 @@ export function* judgeKeyRetention(ctx: CheckContext): Judging<TestResult<RedisH
   const { forMs } = watch;
   if (gone > 0 || recheck.lostAgesMs.length > 0) return keysLostResult(watch, recheck.lostAgesMs, allEvidence);
   if (watch.denied.includes('TTL'))
-    return notApplicable('not-permitted', 'no test key was looked up: the account in redis.url may not send TTL', allEvidence, {
+    return notApplicable('not-permitted', 'no canary key was looked up: the account in redis.url may not send TTL', allEvidence, {
       denied: watch.denied,
     });
   const testedKeys = written + entries.length;
   if (testedKeys > 0) return pass(`${testedKeys} keys stayed in Redis for ${forMs} ms`, allEvidence, { forMs });
   if (watch.denied.includes('SET'))
-    return notApplicable('not-permitted', 'no test key was written: the account in redis.url may not send SET', allEvidence, {
+    return notApplicable('not-permitted', 'no canary key was written: the account in redis.url may not send SET', allEvidence, {
       denied: watch.denied,
     });
   return notApplicable('inconclusive', 'this run wrote no key to Redis, so key loss could not be tested', allEvidence, {

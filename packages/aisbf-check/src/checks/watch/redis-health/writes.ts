@@ -67,7 +67,7 @@ export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthK
   if (firstError !== undefined && writes.words.every(isAccountError))
     return notApplicable(
       'not-permitted',
-      `no test key was written, because Redis rejected the account in redis.url: ${firstError}`,
+      `no canary key was written, because Redis rejected the account in redis.url: ${firstError}`,
       evidence,
       {
         denied: ['SET'],
@@ -82,8 +82,8 @@ export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthK
     return fail('writes-refused', `Redis refuses writes: ${refusal.words}`, evidence, data);
   }
   if (denied.includes('SET'))
-    return notApplicable('not-permitted', 'no test key was written: the account in redis.url may not send SET', evidence, { denied });
-  if (!isEffectAllowed(ctx, 'mutates')) return mutatesNotAllowed('testing writes to Redis requires a test key');
-  if (writes.tried === 0) return notApplicable('not-permitted', 'the run ended before a test key was written', evidence, { denied });
+    return notApplicable('not-permitted', 'no canary key was written: the account in redis.url may not send SET', evidence, { denied });
+  if (!isEffectAllowed(ctx, 'mutates')) return mutatesNotAllowed('testing writes to Redis requires a canary key');
+  if (writes.tried === 0) return notApplicable('not-permitted', 'the run ended before a canary key was written', evidence, { denied });
   return pass(`Redis accepted ${writes.tried} writes`, evidence, { tried: writes.tried, refused: 0, forMs });
 }

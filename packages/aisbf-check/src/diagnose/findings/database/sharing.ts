@@ -51,7 +51,7 @@ function missingRowFacts(match: Match): readonly (string | undefined)[] {
     dataFieldIs(testCase, 'rung', 'visit'),
   );
   return [
-    factIfDefined`a test row written to the declared database is not visible to ${nodesWith('row-not-seen')}`,
+    factIfDefined`a canary row written to the declared database is not visible to ${nodesWith('row-not-seen')}`,
     factIfDefined`a token that is active in the declared database is unknown to ${nodesWith('token-unknown')}`,
     factIfDefined`a completion through ${nodeNames(chats)} wrote no usage row there`,
     factIfDefined`a request to ${nodeNames(visits)} left no log row in the declared database`,
