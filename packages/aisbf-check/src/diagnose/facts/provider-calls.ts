@@ -33,7 +33,7 @@ const callsByProvider = memoizePerObject((view: RunView) => {
   return groupedBy(exchanges.filter(isDirectCall), (call) => call.request.factors.provider);
 });
 
-/** Returns the chats that were addressed to this provider, and got a response. A node that is to blame for all its chats is left out. */
+/** Returns the chats that were addressed to this provider, and got a response. It skips a node that is itself the cause of all its failed chats. */
 export const directCallsToProvider = (view: RunView, provider: string): readonly ExchangeWithResponse[] =>
   callsByProvider(view).get(provider) ?? [];
 

@@ -72,7 +72,7 @@ function isFullyAffected(view: RunView, claim: Claim, affectedIds: ReadonlySet<C
   return (failures.length > 0 ? failures : evidence).every(({ id }) => affectedIds.has(id));
 }
 
-/** Of the claims that already blame the source, returns the one with the most failed requests there. It will absorb the symptoms. */
+/** Returns the existing claim against the source that has the most failed requests there. That claim will absorb the symptoms. */
 function bestClaimAgainstSource(view: RunView, claims: readonly Claim[], symptoms: readonly Claim[], source: Source): Claim | undefined {
   const countFailuresAtSource = (claim: Claim): number => failuresAt(source, casesWithIds(view, evidenceIdsOf(claim))).length;
   // A symptom may name the source although none of its requests failed there. It then only guesses, and is no candidate.

@@ -55,7 +55,7 @@ function failureThatLoadCanCause(request: HttpRequest, outcome: Outcome): Failed
   return outcome.kind === 'unanswered' ? 'timed-out' : 'gateway-gave-up';
 }
 
-/** Of the requests that have ended, only the failed and slow ones can have blocked the node. */
+/** A request that has ended can have blocked the node only if it failed or was slow. */
 function otherRequestsOnSameNode(ledgers: Ledgers, own: ActiveRequest<HttpRequest>): readonly OtherRequest[] {
   const sameNode = ledgers.sharingNodeWith(own.request);
   const active = sameNode.flatMap((ledger) => [...ledger.active]);
