@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
-import { assessmentFor } from '../../../packages/aisbf-check/src/cli/privacy/assessment-for.js';
 import { describeFinding } from '../../../packages/aisbf-check/src/diagnose/claims/describe-finding.js';
 import { fingerprintOf } from '../../../packages/aisbf-check/src/model/fingerprint.js';
+import { assessmentFor } from '../../../packages/aisbf-check/src/privacy/assessment-for.js';
 import { documentSchema } from '../../../packages/aisbf-check/src/report/document-schema.js';
 import { loadReporter, reportFormats } from '../../../packages/aisbf-check/src/report/registry.js';
 import { completion, type Reply, type Respond, runSpecs } from '../../probe/specs/scripted-cluster.js';

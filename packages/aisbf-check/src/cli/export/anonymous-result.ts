@@ -2,9 +2,9 @@ import { omit } from 'es-toolkit';
 import { warningsIn } from '../../diagnose/specs/unclear-specs.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { Json, ResultData, TestResult } from '../../model/test-result.js';
-import { mayShareConditions } from '../privacy/fields/expect-keys.js';
-import { RESULT_DATA_FIELDS, RESULT_FIELDS, UNMET_EXPECTATION_FIELDS } from '../privacy/fields/results.js';
-import { forExport, inOrderOf } from '../privacy/fields/rules.js';
+import { mayShareConditions } from '../../privacy/fields/expect-keys.js';
+import { RESULT_DATA_FIELDS, RESULT_FIELDS, UNMET_EXPECTATION_FIELDS } from '../../privacy/fields/results.js';
+import { forExport, inOrderOf } from '../../privacy/fields/rules.js';
 import type { Alias, Aliases } from './aliases.js';
 import { withoutMessage } from './anonymous-specs.js';
 

@@ -2,8 +2,8 @@ import { omit } from 'es-toolkit';
 import type { Cluster, Waiver } from '../../cluster-file/cluster.js';
 import { withoutRoute } from '../../diagnose/specs/equal-requests.js';
 import type { Action, SourceLocation, Spec, SpecStep, SpecWarning } from '../../model/spec.js';
-import { SPEC_FIELDS, SPEC_STEP_FIELDS } from '../privacy/fields/cluster.js';
-import { forExport } from '../privacy/fields/rules.js';
+import { SPEC_FIELDS, SPEC_STEP_FIELDS } from '../../privacy/fields/cluster.js';
+import { forExport } from '../../privacy/fields/rules.js';
 import { type Aliases, REMOVED } from './aliases.js';
 
 /** A position in a spec file holds the text of its line. */

@@ -10,11 +10,11 @@ import { allChecks } from '../../checks/registry.js';
 import { tls } from '../../checks/verify/tls/check.js';
 import { defineCheck } from '../../engine/check.js';
 import { fail } from '../../engine/results.js';
+import { mapTexts } from '../../privacy/map-texts.js';
 import type { RunRecord } from '../../record/events.js';
 import { mergeRecords } from '../../record/merge-records.js';
 import { recordOf } from '../../record/reader.js';
 import { type Assessment, assess } from '../../run/assess.js';
-import { mapTexts } from '../privacy/map-texts.js';
 import { exportRecord } from './export-record.js';
 import { publicWords } from './public-words.js';
 

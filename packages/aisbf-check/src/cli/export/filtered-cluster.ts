@@ -1,9 +1,9 @@
 import { isIPv6 } from 'node:net';
 import type { Cluster, Route } from '../../cluster-file/cluster.js';
 import { hostOf, urlAt } from '../../cluster-file/dns-names.js';
-import { CLUSTER_FIELDS, ROUTE_EXPECT_FIELDS } from '../privacy/fields/cluster.js';
-import { forExport, inOrderOf } from '../privacy/fields/rules.js';
-import { mapTexts, textsIn } from '../privacy/map-texts.js';
+import { CLUSTER_FIELDS, ROUTE_EXPECT_FIELDS } from '../../privacy/fields/cluster.js';
+import { forExport, inOrderOf } from '../../privacy/fields/rules.js';
+import { mapTexts, textsIn } from '../../privacy/map-texts.js';
 import type { WordFilter } from './word-filter.js';
 
 /** The values of these keys of the cluster file, at any depth, are ids or come from a fixed set. They bypass the word filter. */

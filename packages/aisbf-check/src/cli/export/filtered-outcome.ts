@@ -22,8 +22,8 @@ import {
   TLS_RESPONSE_FIELDS,
   UNANSWERED_FIELDS,
   WITHHELD_FIELDS,
-} from '../privacy/fields/outcomes.js';
-import { forExport } from '../privacy/fields/rules.js';
+} from '../../privacy/fields/outcomes.js';
+import { forExport } from '../../privacy/fields/rules.js';
 import { filteredBody } from './filtered-body.js';
 import type { WordFilter } from './word-filter.js';
 

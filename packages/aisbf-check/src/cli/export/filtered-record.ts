@@ -1,6 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Observation } from '../../model/observation.js';
-import type { RunEnded, RunRecord, RunStarted } from '../../record/events.js';
 import {
   DECIDED_FIELDS,
   ENDED_FIELDS,
@@ -9,10 +8,11 @@ import {
   PLANNED_FIELDS,
   REPEATED_FIELDS,
   STARTED_FIELDS,
-} from '../privacy/fields/events.js';
-import { withKnownProbeFields } from '../privacy/fields/probes.js';
-import { forExport } from '../privacy/fields/rules.js';
-import { mapTexts, textsIn } from '../privacy/map-texts.js';
+} from '../../privacy/fields/events.js';
+import { withKnownProbeFields } from '../../privacy/fields/probes.js';
+import { forExport } from '../../privacy/fields/rules.js';
+import { mapTexts, textsIn } from '../../privacy/map-texts.js';
+import type { RunEnded, RunRecord, RunStarted } from '../../record/events.js';
 import { filteredAddresses, filteredCluster, keptClusterValues } from './filtered-cluster.js';
 import { filteredOutcome } from './filtered-outcome.js';
 import { namesIn, type WordFilter, wordFilter } from './word-filter.js';

@@ -7,8 +7,8 @@ import {
   REDIS_REQUEST_FIELDS,
   SQL_REQUEST_FIELDS,
   STEP_OPTION_FIELDS,
-} from '../privacy/fields/probes.js';
-import { forExport, inOrderOf } from '../privacy/fields/rules.js';
+} from '../../privacy/fields/probes.js';
+import { forExport, inOrderOf } from '../../privacy/fields/rules.js';
 import { type Aliases, REMOVED } from './aliases.js';
 
 /** True if a segment of a path may stay. The diagnosis recognises the endpoints of AISBF by their paths. */

@@ -3,11 +3,11 @@ import { allChecks } from '../../checks/registry.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { TestResult } from '../../model/test-result.js';
+import { JUDGED_FIELDS } from '../../privacy/fields/events.js';
+import { RESULT_FIELDS } from '../../privacy/fields/results.js';
+import { forExport, withoutUnknownFields } from '../../privacy/fields/rules.js';
+import { mapTexts } from '../../privacy/map-texts.js';
 import type { Judged } from '../../record/events.js';
-import { JUDGED_FIELDS } from '../privacy/fields/events.js';
-import { RESULT_FIELDS } from '../privacy/fields/results.js';
-import { forExport, withoutUnknownFields } from '../privacy/fields/rules.js';
-import { mapTexts } from '../privacy/map-texts.js';
 import type { WithAnyJson } from './filtered-record.js';
 import type { WordFilter } from './word-filter.js';
 

@@ -23,7 +23,7 @@ export async function putReports(
     if (address === undefined) return;
     // The HTTP client is loaded only here, because most runs send no report and start sooner without it.
     const { causeAndAdvice, sendRequest, startTimeLimit, withRetries } = await import('../../report/outbound/index.js');
-    const { assessmentFor } = await import('../privacy/assessment-for.js');
+    const { assessmentFor } = await import('../../privacy/assessment-for.js');
     const { reporter, to } = output;
     const { id, title } = reporter;
     const headers = { 'content-type': `${CONTENT_TYPES[id] ?? 'text/plain'}; charset=utf-8` };

@@ -72,7 +72,7 @@ export async function printReports({ reports }: Outputs, assessment: Assessment,
 export async function sendReports({ reports }: Outputs, assessment: Assessment, io: Io): Promise<void> {
   for (const { reporter, to } of reports) {
     if (to !== 'service' || reporter.send === undefined) continue;
-    const { assessmentFor } = await import('../privacy/assessment-for.js');
+    const { assessmentFor } = await import('../../privacy/assessment-for.js');
     const outcomeMessage = await reporter.send(assessmentFor(to, assessment)).catch(messageOf);
     io.stderr.write(`${outcomeMessage}\n`);
   }

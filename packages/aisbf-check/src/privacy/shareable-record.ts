@@ -1,8 +1,8 @@
 import { pick } from 'es-toolkit';
-import type { Cluster } from '../../cluster-file/cluster.js';
-import type { Observation } from '../../model/observation.js';
-import type { ProbeRequest } from '../../model/probe-request.js';
-import type { RunEnded, RunRecord } from '../../record/events.js';
+import type { Cluster } from '../cluster-file/cluster.js';
+import type { Observation } from '../model/observation.js';
+import type { ProbeRequest } from '../model/probe-request.js';
+import type { RunEnded, RunRecord } from '../record/events.js';
 import { DECIDED_FIELDS, ENDED_FIELDS, OBSERVATION_FIELDS, PLANNED_FIELDS, REPEATED_FIELDS, STARTED_FIELDS } from './fields/events.js';
 import { withKnownOutcomeFields } from './fields/outcomes.js';
 import { withKnownProbeFields } from './fields/probes.js';

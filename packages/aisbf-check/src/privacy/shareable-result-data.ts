@@ -1,8 +1,8 @@
 import { mapValues, omit } from 'es-toolkit';
-import { innermostMessage } from '../../contracts/error-message.js';
-import { warningsIn } from '../../diagnose/specs/unclear-specs.js';
-import { isJsonList, isJsonObject } from '../../model/json-value.js';
-import type { Json, ResultData, TestResult } from '../../model/test-result.js';
+import { innermostMessage } from '../contracts/error-message.js';
+import { warningsIn } from '../diagnose/specs/unclear-specs.js';
+import { isJsonList, isJsonObject } from '../model/json-value.js';
+import type { Json, ResultData, TestResult } from '../model/test-result.js';
 import { mayShareConditions } from './fields/expect-keys.js';
 import { RESULT_DATA_FIELDS, UNMET_EXPECTATION_FIELDS } from './fields/results.js';
 import { forService, ruleOf } from './fields/rules.js';

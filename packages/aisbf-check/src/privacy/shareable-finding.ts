@@ -1,8 +1,8 @@
 import { pick, uniq } from 'es-toolkit';
-import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
-import { didNotPass } from '../../judge/result-queries.js';
-import type { Finding, Suspect } from '../../model/finding.js';
-import { fingerprintOf } from '../../model/fingerprint.js';
+import { rerunDiagnoseCommand } from '../diagnose/phrases/follow-up.js';
+import { didNotPass } from '../judge/result-queries.js';
+import type { Finding, Suspect } from '../model/finding.js';
+import { fingerprintOf } from '../model/fingerprint.js';
 import { FINDING_FIELDS } from './fields/results.js';
 import { forService } from './fields/rules.js';
 import { type Diagnoses, shareableTexts } from './finding-texts.js';

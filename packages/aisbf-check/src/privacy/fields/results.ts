@@ -1,7 +1,7 @@
-import type { ChatData } from '../../../engine/chat/chat-result.js';
-import type { Finding } from '../../../model/finding.js';
-import type { SpecKind, UnmetExpectation } from '../../../model/spec-result.js';
-import type { ProbeData, TestResult } from '../../../model/test-result.js';
+import type { ChatData } from '../../engine/chat/chat-result.js';
+import type { Finding } from '../../model/finding.js';
+import type { SpecKind, UnmetExpectation } from '../../model/spec-result.js';
+import type { ProbeData, TestResult } from '../../model/test-result.js';
 import { DROP, type FieldRules, KEEP, REWRITE } from './rules.js';
 
 // Each row says what becomes of a field before it goes to another `service`, such as Slack, or into an `export` of the run for a ticket.

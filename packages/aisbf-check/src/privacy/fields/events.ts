@@ -1,5 +1,5 @@
-import type { Observation } from '../../../model/observation.js';
-import type { ContractDecided, Judged, Observed, Planned, Repeated, RunEnded, RunStarted } from '../../../record/events.js';
+import type { Observation } from '../../model/observation.js';
+import type { ContractDecided, Judged, Observed, Planned, Repeated, RunEnded, RunStarted } from '../../record/events.js';
 import { DROP, type FieldRules, KEEP, REWRITE } from './rules.js';
 
 // Each row says what becomes of a field before it goes to another `service`, such as Slack, or into an `export` of the run for a ticket.

@@ -1,5 +1,5 @@
-import type { Assessment } from '../../report/assessment.js';
-import type { Destination } from '../../report/reporter.js';
+import type { Assessment } from '../report/assessment.js';
+import type { Destination } from '../report/reporter.js';
 import { shareableAssessment } from './shareable-assessment.js';
 
 /**

@@ -8,7 +8,7 @@ import type {
   SqlResponse,
   StoreWatch,
   TlsResponse,
-} from '../../../model/observation.js';
+} from '../../model/observation.js';
 import { DROP, type FieldRules, KEEP, REWRITE, withoutUnknownFields } from './rules.js';
 
 // Each row says what becomes of a field before it goes to another `service`, such as Slack, or into an `export` of the run for a ticket.

@@ -1,5 +1,5 @@
-import { errorFieldsInText } from '../../diagnose/facts/stated-error.js';
-import { classifyError, codeOfClass } from '../../model/error-classes.js';
+import { errorFieldsInText } from '../diagnose/facts/stated-error.js';
+import { classifyError, codeOfClass } from '../model/error-classes.js';
 import { nameOrRemoved, type PublicFacts, TEXT_REMOVED } from './public-facts.js';
 
 /**

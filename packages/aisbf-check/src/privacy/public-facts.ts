@@ -1,13 +1,13 @@
 import { memoize, once } from 'es-toolkit';
-import type { Cluster } from '../../cluster-file/cluster.js';
-import { errorTextIn } from '../../contracts/error-message.js';
-import { hasResponse, httpExchanges } from '../../contracts/exchange.js';
-import { httpResponseOf } from '../../contracts/http-response.js';
-import { interpretResponse } from '../../contracts/reading.js';
-import type { Observation } from '../../model/observation.js';
-import type { ProbeRequest } from '../../model/probe-request.js';
-import type { Spec } from '../../model/spec.js';
-import type { RunRecord } from '../../record/events.js';
+import type { Cluster } from '../cluster-file/cluster.js';
+import { errorTextIn } from '../contracts/error-message.js';
+import { hasResponse, httpExchanges } from '../contracts/exchange.js';
+import { httpResponseOf } from '../contracts/http-response.js';
+import { interpretResponse } from '../contracts/reading.js';
+import type { Observation } from '../model/observation.js';
+import type { ProbeRequest } from '../model/probe-request.js';
+import type { Spec } from '../model/spec.js';
+import type { RunRecord } from '../record/events.js';
 import { textsIn } from './map-texts.js';
 
 export const TEXT_REMOVED = '[text removed]';

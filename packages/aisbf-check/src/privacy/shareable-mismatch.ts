@@ -1,16 +1,16 @@
 import { compact } from 'es-toolkit';
-import { completionDetails } from '../../contracts/completion-details.js';
-import { exchangeOf, hasResponse } from '../../contracts/exchange.js';
-import { bodyBytes } from '../../contracts/http-response.js';
-import type { CheckContext } from '../../engine/check.js';
-import { plural } from '../../judge/result-queries.js';
-import type { Observation } from '../../model/observation.js';
-import type { SourceLocation, Spec, SpecStep } from '../../model/spec.js';
-import type { TestResult } from '../../model/test-result.js';
-import { conditionText } from '../../specs/expect/condition-text.js';
-import { type Mismatch, mismatch } from '../../specs/expect/mismatch.js';
-import { evaluateStatus } from '../../specs/expect/status.js';
-import { missingResponse } from '../../specs/missing-response.js';
+import { completionDetails } from '../contracts/completion-details.js';
+import { exchangeOf, hasResponse } from '../contracts/exchange.js';
+import { bodyBytes } from '../contracts/http-response.js';
+import type { CheckContext } from '../engine/check.js';
+import { plural } from '../judge/result-queries.js';
+import type { Observation } from '../model/observation.js';
+import type { SourceLocation, Spec, SpecStep } from '../model/spec.js';
+import type { TestResult } from '../model/test-result.js';
+import { conditionText } from '../specs/expect/condition-text.js';
+import { type Mismatch, mismatch } from '../specs/expect/mismatch.js';
+import { evaluateStatus } from '../specs/expect/status.js';
+import { missingResponse } from '../specs/missing-response.js';
 import { TEXT_REMOVED } from './public-facts.js';
 
 // An observation is one request (`question`) with its outcome. Those in this file have already lost the users' prompts and answers.

@@ -1,5 +1,5 @@
-import type { Cluster, Expectation } from '../../../cluster-file/cluster.js';
-import type { Spec, SpecStep } from '../../../model/spec.js';
+import type { Cluster, Expectation } from '../../cluster-file/cluster.js';
+import type { Spec, SpecStep } from '../../model/spec.js';
 import { type FieldRules, KEEP, REWRITE } from './rules.js';
 
 // Each row says what becomes of a field before it goes to another `service`, such as Slack, or into an `export` of the run for a ticket.

@@ -1,7 +1,7 @@
 import { mapValues, pick } from 'es-toolkit';
-import type { Cluster, Route } from '../../cluster-file/cluster.js';
-import { redactedAs } from '../../model/redacted.js';
-import type { Action, ShortForm, SourceLocation, Spec, SpecStep, SpecWarning } from '../../model/spec.js';
+import type { Cluster, Route } from '../cluster-file/cluster.js';
+import { redactedAs } from '../model/redacted.js';
+import type { Action, ShortForm, SourceLocation, Spec, SpecStep, SpecWarning } from '../model/spec.js';
 import { CLUSTER_FIELDS, ROUTE_EXPECT_FIELDS, SPEC_FIELDS, SPEC_STEP_FIELDS } from './fields/cluster.js';
 import { forService } from './fields/rules.js';
 import type { PublicFacts } from './public-facts.js';

@@ -1,7 +1,7 @@
-import { bodyBytes } from '../../contracts/http-response.js';
-import { failureText } from '../../model/failure-text.js';
-import type { HttpResponse, Outcome, Response } from '../../model/observation.js';
-import type { ProbeRequest } from '../../model/probe-request.js';
+import { bodyBytes } from '../contracts/http-response.js';
+import { failureText } from '../model/failure-text.js';
+import type { HttpResponse, Outcome, Response } from '../model/observation.js';
+import type { ProbeRequest } from '../model/probe-request.js';
 import {
   ANSWERED_FIELDS,
   HTTP_RESPONSE_FIELDS,

@@ -1,14 +1,14 @@
 import { isPlainObject } from 'es-toolkit';
-import { completionDetails, reportedUsage } from '../../contracts/completion-details.js';
-import type { ChatMeaning } from '../../contracts/contract.js';
-import { errorTextIn } from '../../contracts/error-message.js';
-import { responseView } from '../../contracts/http-response.js';
-import { providerErrorIn } from '../../contracts/provider-error.js';
-import { interpretResponse, type ResponseReading } from '../../contracts/reading.js';
-import { refusalWordingOf } from '../../contracts/refusals.js';
-import { isEventStream } from '../../contracts/stream-events.js';
-import type { HttpResponse } from '../../model/observation.js';
-import type { ProbeRequest } from '../../model/probe-request.js';
+import { completionDetails, reportedUsage } from '../contracts/completion-details.js';
+import type { ChatMeaning } from '../contracts/contract.js';
+import { errorTextIn } from '../contracts/error-message.js';
+import { responseView } from '../contracts/http-response.js';
+import { providerErrorIn } from '../contracts/provider-error.js';
+import { interpretResponse, type ResponseReading } from '../contracts/reading.js';
+import { refusalWordingOf } from '../contracts/refusals.js';
+import { isEventStream } from '../contracts/stream-events.js';
+import type { HttpResponse } from '../model/observation.js';
+import type { ProbeRequest } from '../model/probe-request.js';
 import { nameOrRemoved, type PublicFacts, TEXT_REMOVED } from './public-facts.js';
 import { shareableError } from './shareable-error.js';
 

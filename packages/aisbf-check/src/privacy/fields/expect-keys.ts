@@ -1,4 +1,4 @@
-import type { ExpectKey } from '../../../specs/file/read-assertions.js';
+import type { ExpectKey } from '../../specs/file/read-assertions.js';
 import { type Audience, DROP, type FieldRules, ruleOf } from './rules.js';
 
 /** The rule for conditions that quote only the spec. A service may know what a spec expects, but an export holds no text of a spec. */

@@ -1,9 +1,9 @@
 import { mapValues, pick } from 'es-toolkit';
-import { describeFinding } from '../../diagnose/claims/describe-finding.js';
-import { suspectNames } from '../../diagnose/phrases/suspect-names.js';
-import type { Finding, Suspect } from '../../model/finding.js';
-import { fingerprintOf } from '../../model/fingerprint.js';
-import type { Assessment } from '../../report/assessment.js';
+import { describeFinding } from '../diagnose/claims/describe-finding.js';
+import { suspectNames } from '../diagnose/phrases/suspect-names.js';
+import type { Finding, Suspect } from '../model/finding.js';
+import { fingerprintOf } from '../model/fingerprint.js';
+import type { Assessment } from '../report/assessment.js';
 import { type PublicFacts, TEXT_REMOVED } from './public-facts.js';
 
 /** The title of a finding (a diagnosed problem), its likely causes, and what an operator should check first. */

@@ -1,11 +1,11 @@
 import { expect, expectTypeOf, test } from 'vitest';
-import { aSpec } from '../../../../testing/report/specs.js';
-import { healthy } from '../../../../testing/stored/records.js';
-import type { Finding } from '../../../model/finding.js';
-import type { Observation } from '../../../model/observation.js';
-import type { ProbeRequest } from '../../../model/probe-request.js';
-import type { RunRecord } from '../../../record/events.js';
-import { filteredEvents, filterFor } from '../../export/filtered-record.js';
+import { aSpec } from '../../../testing/report/specs.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { filteredEvents, filterFor } from '../../cli/export/filtered-record.js';
+import type { Finding } from '../../model/finding.js';
+import type { Observation } from '../../model/observation.js';
+import type { ProbeRequest } from '../../model/probe-request.js';
+import type { RunRecord } from '../../record/events.js';
 import { publicFactsOf } from '../public-facts.js';
 import { shareableRecord } from '../shareable-record.js';
 import { mayShareConditions } from './expect-keys.js';

@@ -8,8 +8,8 @@ import type {
   RedisRequest,
   SqlRequest,
   TlsRequest,
-} from '../../../model/probe-request.js';
-import type { StepOptions } from '../../../model/step-options.js';
+} from '../../model/probe-request.js';
+import type { StepOptions } from '../../model/step-options.js';
 import { DROP, type FieldRules, KEEP, REWRITE, withoutUnknownFields } from './rules.js';
 
 // Each row says what becomes of a field before it goes to another `service`, such as Slack, or into an `export` of the run for a ticket.
