@@ -1,5 +1,5 @@
 import type { Comparison } from '../changes/against/comparison.js';
-import type { Difference } from '../compare/difference.js';
+import type { Difference } from '../differences/difference.js';
 import type { Finding } from '../model/finding.js';
 import type { ObserverHealth } from '../model/observer-health.js';
 import type { Rollout } from '../model/rollout.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { aFinding } from '../../testing/report/a-view.js';
-import type { Difference } from '../compare/difference.js';
+import type { Difference } from '../differences/difference.js';
 import { renderFinding } from './finding-text.js';
 import { styleOf } from './style.js';
 

@@ -1,5 +1,5 @@
 import { COMPARISON_FINDINGS } from '../changes/against/comparison.js';
-import type { Difference } from '../compare/difference.js';
+import type { Difference } from '../differences/difference.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Finding, Waived } from '../model/finding.js';
 import { shellQuote } from '../model/shell-quote.js';

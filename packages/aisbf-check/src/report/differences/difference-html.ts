@@ -1,5 +1,5 @@
 import { html } from 'hono/html';
-import type { Difference } from '../../compare/difference.js';
+import type { Difference } from '../../differences/difference.js';
 import type { Markup } from '../html/markup.js';
 import { MARKS } from '../words.js';
 import { differenceText } from './difference-text.js';

@@ -1,4 +1,4 @@
-import type { Difference } from '../../compare/difference.js';
+import type { Difference } from '../../differences/difference.js';
 import { markdownRow, markdownText } from '../markdown-text.js';
 import { MARKS } from '../words.js';
 import { differenceText } from './difference-text.js';

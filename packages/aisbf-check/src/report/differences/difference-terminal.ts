@@ -1,4 +1,4 @@
-import type { Difference } from '../../compare/difference.js';
+import type { Difference } from '../../differences/difference.js';
 import type { Style } from '../style.js';
 import { wrap } from '../wrap.js';
 import { COMPARED_LABEL, differenceText } from './difference-text.js';

@@ -1,5 +1,5 @@
 import { partition } from 'es-toolkit';
-import type { ComparedResponse, Difference, RequestOutline, RespondingTarget } from '../../compare/difference.js';
+import type { ComparedResponse, Difference, RequestOutline, RespondingTarget } from '../../differences/difference.js';
 import { failureText } from '../../model/failure-text.js';
 import { memoizePerObject } from '../../model/once.js';
 import { shortenInMiddle } from '../../model/shortened.js';

@@ -1,7 +1,7 @@
 import { uniqBy } from 'es-toolkit';
-import type { Difference } from '../../compare/difference.js';
-import { findDifferences } from '../../compare/find-differences.js';
 import type { Settlement } from '../../diagnose/policy/settle.js';
+import type { Difference } from '../../differences/difference.js';
+import { findDifferences } from '../../differences/find-differences.js';
 import { groupedBy, isPassedCase } from '../../judge/result-queries.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';

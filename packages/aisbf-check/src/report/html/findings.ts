@@ -1,5 +1,5 @@
 import { html } from 'hono/html';
-import type { Difference } from '../../compare/difference.js';
+import type { Difference } from '../../differences/difference.js';
 import { changeLines } from '../../model/change-lines.js';
 import type { Finding } from '../../model/finding.js';
 import { differenceTables } from '../differences/difference-html.js';
