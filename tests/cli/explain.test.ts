@@ -4,8 +4,8 @@ import { listPages } from '../../packages/aisbf-check/src/cli/explain/list-pages
 import { allPages } from '../../packages/aisbf-check/src/cli/explain/pages.js';
 import { resolveQuery } from '../../packages/aisbf-check/src/cli/explain/run.js';
 import { symptomRows } from '../../packages/aisbf-check/src/cli/explain/symptom-pages.js';
-import { UsageError } from '../../packages/aisbf-check/src/cli/process/exit-codes.js';
 import { catalogue } from '../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
+import { UsageError } from '../../packages/aisbf-check/src/run/exit-codes.js';
 import { aWorkspace } from './command-line.js';
 
 const pages = allPages();

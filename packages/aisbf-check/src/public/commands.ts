@@ -18,7 +18,6 @@ export {
 export { parseDuration } from '../cli/options/timeout.js';
 export { shortPath } from '../cli/output/short-path.js';
 export { checkWritable } from '../cli/output/writable.js';
-export { EXIT, UsageError } from '../cli/process/exit-codes.js';
 export { type Interrupt, onInterrupt } from '../cli/process/interrupt.js';
 export type { Io } from '../cli/process/io.js';
 export type { CommandKit, CommandPackage } from '../cli/registry/command-kit.js';
@@ -36,3 +35,4 @@ export { readableCaseId } from '../report/specs/readable-id.js';
 export { type Style, styleOf, takesColor } from '../report/style.js';
 export { terminalText } from '../report/terminal-text.js';
 export { plural } from '../report/words.js';
+export { EXIT, UsageError } from '../run/exit-codes.js';

@@ -4,8 +4,8 @@ import { addressesOf } from '../../cluster-file/addresses.js';
 import type { Check } from '../../engine/check.js';
 import { isRecordFileName, RECORDS_FOLDER } from '../../record/file-name.js';
 import { scopeOf } from '../../record/scope-of-run.js';
+import { runsIn } from '../../run/stored/stored-runs.js';
 import { lastGreenBefore } from './last-green.js';
-import { runsIn } from './stored-runs.js';
 
 export interface Retention {
   readonly clusterName: string;

@@ -6,7 +6,7 @@ import { readRecord } from '../../record/reader.js';
 import { RecordError } from '../../record/record-error.js';
 import { type Narrowed, scopeOf } from '../../record/scope-of-run.js';
 import { type Assessment, assessOnItsDay } from '../../run/assess.js';
-import { isExport, isRunOf, runsIn, type StoredRun } from './stored-runs.js';
+import { isExport, isRunOf, runsIn, type StoredRun } from '../../run/stored/stored-runs.js';
 
 const FULL_SCOPE = '';
 

@@ -3,14 +3,14 @@ import { type ClusterState, stateOf } from '../../changes/state.js';
 import { type ClusterPlaces, isSameCluster } from '../../cluster-file/addresses.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { type Assessment, assessOnItsDay } from '../../run/assess.js';
+import { UsageError } from '../../run/exit-codes.js';
+import { readNamedRecord } from '../../run/stored/named-record.js';
+import { isExport, isRunOf, runsIn } from '../../run/stored/stored-runs.js';
 import { checksHere } from '../inputs/local-checks.js';
 import { clusterHere } from '../inputs/local-cluster.js';
-import { readNamedRecord } from '../inputs/named-record.js';
-import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 import { type ChangesDocument, type ComparedRun, changesText } from './changes-text.js';
 import { judgeStoredRun, lastGreenBefore, type RunArchive, runsBefore } from './last-green.js';
-import { isExport, isRunOf, runsIn } from './stored-runs.js';
 
 export interface ChangesOptions {
   readonly folder: string;

@@ -13,8 +13,8 @@ import type { PlanDocument } from '../../report/plan-document.js';
 import { renderPlan } from '../../report/plan-text.js';
 import { proxyDocument } from '../../report/proxy-text.js';
 import { selectionOf } from '../../run/run-checks.js';
+import { possibleContracts, type Selected } from '../../run/selected.js';
 import { type Io, reportStyle } from '../process/io.js';
-import { possibleContracts, type Selected } from './select.js';
 
 interface PlanOptions {
   /** Whether the run may repeat requests to tell causes apart. By default it may, unless it is one shard of a larger run. */

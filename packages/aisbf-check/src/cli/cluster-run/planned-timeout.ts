@@ -1,7 +1,7 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { ShardOf } from '../../probe/shard.js';
+import type { Selected } from '../../run/selected.js';
 import { defaultTimeoutMs } from '../options/timeout.js';
-import type { Selected } from './select.js';
 
 /** Returns the default time limit of a run in milliseconds, which depends on the size of its plan. */
 export async function plannedTimeout(cluster: Cluster, selected: Selected, shard?: ShardOf): Promise<number> {

@@ -9,6 +9,7 @@ import type { ReportFormat } from '../../report/registry.js';
 import { specProgress } from '../../report/specs/spec-progress.js';
 import { plural } from '../../report/words.js';
 import { type RunChecksResult, runChecks, type Subject, subjectOf } from '../../run/run-checks.js';
+import { narrowedBy, type Selected } from '../../run/selected.js';
 import type { Waited } from '../../run/wait-for-nodes.js';
 import { type RunCommandOptions, recordPath } from '../options/run-options.js';
 import { assertValidShard } from '../options/shard-option.js';
@@ -31,7 +32,7 @@ import { addressLines } from './address-lines.js';
 import type { Reference } from './against/reference.js';
 import type { SeparateClusters } from './against/separate-clusters.js';
 import { plannedTimeout } from './planned-timeout.js';
-import { narrowedBy, type Selected, select } from './select.js';
+import { select } from './select.js';
 
 const DEFAULT_REPORTS = {
   diagnose: ['text'],
@@ -98,9 +99,13 @@ async function probeCluster(
   listeners: RunListeners | undefined,
 ): Promise<RunChecksResult> {
   // The import is lazy because it loads the evaluation code, which `--plan` does not need.
-  const { readBaseline } = await import('../inputs/baseline.js');
+  const { readBaseline } = await import('../../run/stored/baseline.js');
   const filters = narrowedBy(selected, options.vantage);
-  const baseline = await readBaseline(options.baseline, { cluster, checks: selected.checks, allChecks: checks, narrowedTo: filters }, io);
+  const baseline = await readBaseline(
+    options.baseline,
+    { cluster, checks: selected.checks, allChecks: checks, narrowedTo: filters },
+    io.cwd,
+  );
   const record = listeners && options.record !== undefined ? resolve(io.cwd, options.record) : recordPath(options.record, cluster, io);
   const timeoutMs = options.timeout ?? (await plannedTimeout(cluster, selected, options.shard));
   const progress = createProgress(io.stderr);

@@ -2,26 +2,14 @@ import { resolve } from 'node:path';
 import { uniq } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
-import type { Contract } from '../../contracts/contract.js';
-import { contractFor } from '../../contracts/registry.js';
 import type { Check } from '../../engine/check.js';
-import { omitUndefined } from '../../model/omit-undefined.js';
-import { declaredContract } from '../../probe/detect-contract.js';
 import { selectsAnyCase } from '../../probe/plan.js';
-import type { Narrowed } from '../../record/scope-of-run.js';
-import { type RunChecksOptions, selectionOf } from '../../run/run-checks.js';
+import { UsageError } from '../../run/exit-codes.js';
+import { selectionOf } from '../../run/run-checks.js';
+import { idsOf, possibleContracts, type Selected } from '../../run/selected.js';
 import { selectedSpecs } from '../../specs/select-specs.js';
 import { checksByShortForm } from '../../specs/short-forms.js';
 import type { SelectionOptions } from '../options/run-options.js';
-import { UsageError } from '../process/exit-codes.js';
-
-/** The checks, nodes, routes, identities and specs that a run is limited to, in the form that `runChecks` takes. */
-export interface Selected
-  extends Pick<RunChecksOptions, 'skipped' | 'namedChecks' | 'nodes' | 'routes' | 'identities' | 'specs' | 'quick'> {
-  readonly checks: readonly Check[];
-}
-
-export const idsOf = (things: readonly { readonly id: string }[]): readonly string[] => things.map(({ id }) => id);
 
 function assertNamesExist(kind: string, wanted: readonly string[] | undefined, validNames: readonly string[]): void {
   for (const name of wanted ?? []) {
@@ -49,14 +37,6 @@ function specNames(cluster: Cluster, { spec: wanted, tag }: SelectionOptions, cw
   );
   assertNamesExist('tag', tag, uniq(specs.flatMap((spec) => spec.tags)));
   return selectedSpecs(specs, { specs: names, tags: tag });
-}
-
-/** With `contract: auto`, the run detects the contract later, so every detectable contract is possible. */
-export function possibleContracts(cluster: Cluster): readonly Contract[] {
-  const declared = declaredContract(cluster);
-  if (declared !== undefined) return [declared.contract];
-  const ids = cluster.contract === 'auto' ? (['aisbf-0.99', 'playbook'] as const) : [cluster.contract];
-  return ids.map((id) => contractFor(id, cluster.release));
 }
 
 function leavesTestCases(cluster: Cluster, selected: Selected): boolean {
@@ -103,10 +83,4 @@ export function select(checks: readonly Check[], cluster: Cluster, options: Sele
     );
   }
   return selected;
-}
-
-/** Returns the selection and the vantage point in the form that a run record stores. */
-export function narrowedBy(selected: Selected, vantage: string | undefined): Narrowed {
-  const selection = selectionOf(selected);
-  return omitUndefined({ selection, vantage, quick: selected.quick });
 }

@@ -1,7 +1,7 @@
 import { terminalText } from '../../report/terminal-text.js';
 import { assessOnItsDay } from '../../run/assess.js';
+import { readNamedRecord } from '../../run/stored/named-record.js';
 import { checksHere } from '../inputs/local-checks.js';
-import { readNamedRecord } from '../inputs/named-record.js';
 import type { Io } from '../process/io.js';
 import { compareRuns } from './compare-runs.js';
 import { comparisonText } from './comparison-text.js';

@@ -8,7 +8,7 @@ import { withProxy } from '../../cluster-file/with-proxy.js';
 import { packageInfo } from '../../model/package-info.js';
 import { styleOf } from '../../report/style.js';
 import { terminalText } from '../../report/terminal-text.js';
-import { idsOf } from '../cluster-run/select.js';
+import { idsOf } from '../../run/selected.js';
 import { onInterrupt } from '../process/interrupt.js';
 import { type Io, reportStyle } from '../process/io.js';
 import { loadCommandPackage } from '../registry/command-packages.js';

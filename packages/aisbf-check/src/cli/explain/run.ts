@@ -1,6 +1,6 @@
 import { distance } from 'fastest-levenshtein';
 import { styleOf } from '../../report/style.js';
-import { UsageError } from '../process/exit-codes.js';
+import { UsageError } from '../../run/exit-codes.js';
 import { type Io, reportStyle } from '../process/io.js';
 import { forTerminal } from './for-terminal.js';
 import { hitLines, listPages } from './list-pages.js';

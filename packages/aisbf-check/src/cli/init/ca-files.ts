@@ -1,6 +1,6 @@
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { readConfigurationText, whyUnreadable } from '../../cluster-file/read-text.js';
-import { UsageError } from '../process/exit-codes.js';
+import { UsageError } from '../../run/exit-codes.js';
 import { type InitAnswers, isHttps } from './answers.js';
 
 async function assertCertificateFile(file: string, cwd: string): Promise<void> {

@@ -1,5 +1,5 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
-import { UsageError } from '../process/exit-codes.js';
+import { UsageError } from '../../run/exit-codes.js';
 import { type InitAnswers, splitCommaList } from './answers.js';
 import { parseNodesWithIds } from './node-list.js';
 

@@ -1,5 +1,5 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
-import { UsageError } from '../process/exit-codes.js';
+import { UsageError } from '../../run/exit-codes.js';
 import type { Io } from '../process/io.js';
 import { splitCommaList, type UserAnswer } from './answers.js';
 import type { DiscoveryInput } from './from-discovery.js';

@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { messageOf } from '../../record/record-error.js';
+import { UsageError } from '../../run/exit-codes.js';
 import { shortPath } from '../output/short-path.js';
-import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 import { vitestIncludes } from './vitest-includes.js';
 

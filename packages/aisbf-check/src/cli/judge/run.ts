@@ -1,9 +1,9 @@
 import type { RunRecord } from '../../record/events.js';
 import { assess } from '../../run/assess.js';
+import { readBaseline } from '../../run/stored/baseline.js';
+import { readNamedRecord } from '../../run/stored/named-record.js';
 import { withChanges } from '../changes/with-changes.js';
-import { readBaseline } from '../inputs/baseline.js';
 import { checksHere } from '../inputs/local-checks.js';
-import { readNamedRecord } from '../inputs/named-record.js';
 import type { ReportOptions } from '../options/report-options.js';
 import { outputsOf } from '../output/outputs.js';
 import { putReports } from '../output/put-reports.js';
@@ -32,7 +32,7 @@ export async function judgeAndReport(record: RunRecord, path: string | undefined
     );
   }
   const currentRun = { cluster: record.started.cluster, checks, allChecks: checks, narrowedTo: record.started };
-  const baseline = await readBaseline(options.baseline, currentRun, io);
+  const baseline = await readBaseline(options.baseline, currentRun, io.cwd);
   const run = assess(record, checks, { now: io.now(), recordPath: path, failOn: options.failOn, baseline });
   const assessment = run.document.findings.length === 0 ? run : await withChanges(run, checks, io);
   const all = options.all ?? false; // `--all` selects the long form of the reports.

@@ -5,11 +5,11 @@ import { RecordError } from '../../record/record-error.js';
 import { assertEnoughHeapToEvaluate, RecordTooLarge } from '../../record/record-limits.js';
 import { runEvents } from '../../record/run-events.js';
 import { RecordWriter } from '../../record/writer.js';
-import { readNamedRecord } from '../inputs/named-record.js';
+import { UsageError } from '../../run/exit-codes.js';
+import { readNamedRecord } from '../../run/stored/named-record.js';
 import { type JudgeOptions, judgeAndReport } from '../judge/run.js';
 import { shortPath } from '../output/short-path.js';
 import { checkWritable } from '../output/writable.js';
-import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 
 export interface MergeOptions extends JudgeOptions {

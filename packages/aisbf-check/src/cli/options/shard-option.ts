@@ -1,4 +1,4 @@
-import { UsageError } from '../process/exit-codes.js';
+import { UsageError } from '../../run/exit-codes.js';
 import type { RunCommandOptions } from './run-options.js';
 
 /** @throws {UsageError} if `--seed` is missing, so that the shards could not be merged */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { makeFolder } from '../../record/make-folder.js';
 import { allureEnvironment, allureRun } from '../../report/allure/run-view.js';
 import type { Assessment } from '../../report/assessment.js';
-import { OutputError } from '../process/exit-codes.js';
+import { OutputError } from '../../run/exit-codes.js';
 
 /** The names of the files that Allure writes. The first two kinds begin with a UUID. No other file in the folder may be removed. */
 const ALLURE_FILE_PATTERNS = [

@@ -2,8 +2,8 @@ import { devNull } from 'node:os';
 import { resolve } from 'node:path';
 import { loadReporter, type ReportFormat } from '../../report/registry.js';
 import type { Destination, Reporter } from '../../report/reporter.js';
+import { UsageError } from '../../run/exit-codes.js';
 import { type ReportOptions, type ReportRequest, requestedReports } from '../options/report-options.js';
-import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 import { isUrlDestination, originForMessages } from './report-address.js';
 

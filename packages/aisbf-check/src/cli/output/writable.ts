@@ -2,7 +2,7 @@ import { closeSync, existsSync, openSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { makeFolder } from '../../record/make-folder.js';
 import { messageOf } from '../../record/record-error.js';
-import { OutputError } from '../process/exit-codes.js';
+import { OutputError } from '../../run/exit-codes.js';
 
 /** Returns the error that writing to the path would cause, or undefined. It creates the folder, but leaves no new file behind. */
 export function whyNotWritable(path: string): unknown {

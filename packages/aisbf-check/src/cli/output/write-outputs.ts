@@ -5,7 +5,7 @@ import { makeFolder } from '../../record/make-folder.js';
 import { messageOf } from '../../record/record-error.js';
 import type { Assessment } from '../../report/assessment.js';
 import type { ReportContext } from '../../report/reporter.js';
-import { OutputError } from '../process/exit-codes.js';
+import { OutputError } from '../../run/exit-codes.js';
 import { type Io, reportStyle } from '../process/io.js';
 import { checkAllureFolder } from './allure-folder.js';
 import { fileOf, type Outputs } from './outputs.js';

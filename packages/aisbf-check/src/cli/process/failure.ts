@@ -2,8 +2,8 @@ import { inspect } from 'node:util';
 import { CommanderError } from 'commander';
 import { ClusterFileError } from '../../cluster-file/problem.js';
 import { terminalText } from '../../report/terminal-text.js';
+import { EXIT, UsageError } from '../../run/exit-codes.js';
 import { installCommand } from '../registry/not-installed.js';
-import { EXIT, UsageError } from './exit-codes.js';
 
 export interface Failure {
   readonly exitCode: number;

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { joinAllNames } from '../../diagnose/phrases/suspect-names.js';
-import { EXIT } from '../process/exit-codes.js';
+import { EXIT } from '../../run/exit-codes.js';
 
 /** The packages of this project. It does not own their names on the npm registry, so `npm install NAME` could fetch a stranger's code. */
 const OWN_PACKAGES: readonly string[] = ['aisbf-check', 'aisbf-check-lab', 'aisbf-check-nightly', 'fake-aisbf'];

@@ -1,8 +1,8 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { shellQuote } from '../../model/shell-quote.js';
+import { UsageError } from '../../run/exit-codes.js';
 import { clusterHere } from '../inputs/local-cluster.js';
-import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 
 function isWithin(folder: string, path: string): boolean {

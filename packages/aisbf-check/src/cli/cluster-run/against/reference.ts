@@ -9,11 +9,11 @@ import { withProxy } from '../../../cluster-file/with-proxy.js';
 import type { ConfigurationSnapshot } from '../../../model/configuration-snapshot.js';
 import { readStart } from '../../../record/reader.js';
 import { assessOnItsDay } from '../../../run/assess.js';
-import { isExport } from '../../changes/stored-runs.js';
-import { readNamedRecord } from '../../inputs/named-record.js';
+import { UsageError } from '../../../run/exit-codes.js';
+import { readNamedRecord } from '../../../run/stored/named-record.js';
+import { isExport } from '../../../run/stored/stored-runs.js';
 import type { RunCommandOptions } from '../../options/run-options.js';
 import { shortPath } from '../../output/short-path.js';
-import { UsageError } from '../../process/exit-codes.js';
 import type { Io } from '../../process/io.js';
 
 export interface Reference {

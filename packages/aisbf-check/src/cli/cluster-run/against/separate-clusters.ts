@@ -2,7 +2,7 @@ import { omit, partition } from 'es-toolkit';
 import { joinFirstNames } from '../../../changes/listed.js';
 import { addressesOf, normalizedAddress } from '../../../cluster-file/addresses.js';
 import type { Cluster, ClusterNode, Neighbour } from '../../../cluster-file/cluster.js';
-import { UsageError } from '../../process/exit-codes.js';
+import { UsageError } from '../../../run/exit-codes.js';
 import type { Reference } from './reference.js';
 
 /** No address of the candidate leads to the reference, and the reference lists none of the candidate's nodes. */

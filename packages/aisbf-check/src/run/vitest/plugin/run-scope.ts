@@ -1,8 +1,8 @@
-import { idsOf, type Selected } from '../../../cli/cluster-run/select.js';
 import type { Check } from '../../../engine/check.js';
 import { SPECS_CHECK } from '../../../model/spec.js';
 import { onlyCases } from '../../only-cases.js';
 import type { Subject } from '../../run-checks.js';
+import { idsOf, type Selected } from '../../selected.js';
 import { findByIdOrThrow } from '../suite-plan.js';
 import { checkTestName } from '../test-names.js';
 import type { FileSelection, RunJob, SelectedFile } from './protocol.js';

@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
 import { groupBy, isEqual, noop, sumBy } from 'es-toolkit';
-import { possibleContracts } from '../../../cli/cluster-run/select.js';
 import type { Check, CheckContext } from '../../../engine/check.js';
 import { groupedBy } from '../../../judge/result-queries.js';
 import { type CaseId, caseId } from '../../../model/case-id.js';
@@ -11,6 +10,7 @@ import { terminalText } from '../../../report/terminal-text.js';
 import { declaredTests } from '../../../specs/declared-tests.js';
 import { consistencySpecName, declaredSpecNameOf, routeSpecName } from '../../../specs/short-forms.js';
 import type { Subject } from '../../run-checks.js';
+import { possibleContracts } from '../../selected.js';
 import { fullTestName, specTestName } from '../test-names.js';
 import type { SelectedFile, TagSet } from './protocol.js';
 

@@ -1,6 +1,4 @@
 import { difference, groupBy } from 'es-toolkit';
-import { idsOf, narrowedBy } from '../../../cli/cluster-run/select.js';
-import { readBaseline } from '../../../cli/inputs/baseline.js';
 import { declaringFileOf, readClusterSource } from '../../../cluster-file/declaring-file.js';
 import { shortageOf } from '../../../cluster-file/dns-names.js';
 import type { CaseId } from '../../../model/case-id.js';
@@ -16,6 +14,8 @@ import { testFilesOf } from '../../../specs/file/spec-entries.js';
 import { settleAssessment } from '../../assess.js';
 import { onlyCases } from '../../only-cases.js';
 import { type Subject, subjectOf } from '../../run-checks.js';
+import { idsOf, narrowedBy } from '../../selected.js';
+import { readBaseline } from '../../stored/baseline.js';
 import { type Waited, waitForNodes } from '../../wait-for-nodes.js';
 import { CaseOutcomes, NOT_IN_RUN } from '../case-outcomes.js';
 import { findingTests } from '../finding-tests.js';
@@ -121,7 +121,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const noProbeLocation = undefined;
   const allChecks = checks;
   const currentRun = { cluster, checks, allChecks, narrowedTo: narrowedBy(narrowed, noProbeLocation) };
-  const baseline = await readBaseline(options.baseline, currentRun, { cwd: process.cwd() });
+  const baseline = await readBaseline(options.baseline, currentRun, process.cwd());
   const runOptions = { cluster, rollout, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const events: RunEvent[] = [];
   const run = await runInSession(sessionFolder, { ...runOptions, onEvent: (event) => void events.push(event) });

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { RunRecord } from '../../record/events.js';
 import { readRecord } from '../../record/reader.js';
 import { RecordError } from '../../record/record-error.js';
-import { UsageError } from '../process/exit-codes.js';
+import { UsageError } from '../exit-codes.js';
 
 /** @throws {UsageError} if the file is not a readable run record */
 export async function readNamedRecord(path: string, cwd: string): Promise<RunRecord> {
