@@ -5,6 +5,7 @@ import { judgeRecord } from '../judge/judge.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { memoizePerObject } from '../model/once.js';
+import type { RunRecord } from '../record/events.js';
 import type { Assessment } from '../report/assessment.js';
 import { buildDocument } from '../report/build-document.js';
 import type { Document } from '../report/document.js';
@@ -31,6 +32,15 @@ function createKeyTranslator(original: RunView, rejudged: RunView, facts: Public
   return (key) => shareableKeys.get(key.replace(PART_SUFFIX, '')) ?? `#${facts.numberOf(key)}`;
 }
 
+function recordWithoutRoutePrompts(record: RunRecord): RunRecord {
+  const { started, merged } = record;
+  return {
+    ...record,
+    started: { ...started, cluster: withoutRoutePrompts(started.cluster) },
+    ...(merged && { merged: { ...merged, parts: merged.parts.map(recordWithoutRoutePrompts) } }),
+  };
+}
+
 /** Gives each test case its original result back. Without its answer, a spec that expects `30 days` would fail even if it passed. */
 function withOriginalResults<View extends RunView>(original: RunView, rejudged: View, facts: PublicFacts): View {
   const { record, ctx, vantages } = rejudged;
@@ -39,7 +49,7 @@ function withOriginalResults<View extends RunView>(original: RunView, rejudged: 
   const cells = original.cells.map((testCase) => shareableCase(testCase, rejudgedCases.get(testCase.id), run));
   // The prompts of routes were still needed for judging, so they are removed only now.
   const cluster = withoutRoutePrompts(ctx.cluster);
-  const view = { ...rejudged, record: { ...record, started: { ...record.started, cluster } }, ctx: { ...ctx, cluster }, cells };
+  const view = { ...rejudged, record: recordWithoutRoutePrompts(record), ctx: { ...ctx, cluster }, cells };
   if (vantages === undefined) return view;
   // If several machines probed the cluster, `vantages` has a view for each of them.
   const pairs = zip(original.vantages ?? [], vantages);
