@@ -1,8 +1,8 @@
 import { uniqBy } from 'es-toolkit';
+import { chatResultOf, countsAgainstProvider, isUncounted } from '../engine/guard/chat-result.js';
+import type { FailedCall } from '../engine/guard/provider-guard.js';
 import type { RunRecord } from '../record/events.js';
 import { possibleTargetsOf } from './scheduler/required-locks.js';
-import { chatResultOf, countsAgainstProvider, isUncounted } from './targets/chat-result.js';
-import type { FailedCall } from './targets/provider-guard.js';
 
 /** A later run avoids these pairs of node and provider, because further failures would start a cooldown. */
 export function failedCalls({ started, observations }: Pick<RunRecord, 'started' | 'observations'>): readonly FailedCall[] {

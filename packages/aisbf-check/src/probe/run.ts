@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
 import type { Check, CheckContext } from '../engine/check.js';
 import { specRoutesOf } from '../engine/declared-routes.js';
+import type { FailedCall } from '../engine/guard/provider-guard.js';
 import { judgeCase } from '../engine/judge-case.js';
 import { PROBE_REVISION, recordedChoices } from '../engine/recorded-choices.js';
 import { type CaseId, caseId } from '../model/case-id.js';
@@ -35,7 +36,6 @@ import type { ShardOf } from './shard.js';
 import { isBalancerFine } from './spot-check.js';
 import { doAllNodesHang } from './targets/hanging-chats.js';
 import { inFlight, inFlightForAtLeast, waitingStateOf } from './targets/in-flight.js';
-import type { FailedCall } from './targets/provider-guard.js';
 import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-waiting.js';
 import { describeThrown } from './transports/error-codes.js';
 

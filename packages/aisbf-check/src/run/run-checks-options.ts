@@ -2,6 +2,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import type { EarlierCheck } from '../compat/earlier-check.js';
 import type { Baseline } from '../diagnose/policy/baseline.js';
 import type { Check } from '../engine/check.js';
+import type { FailedCall } from '../engine/guard/provider-guard.js';
 import type { ComparedClusters } from '../model/configuration-snapshot.js';
 import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
@@ -10,7 +11,6 @@ import type { TestCase } from '../model/test-case.js';
 import type { TestDataEvent } from '../model/test-data.js';
 import type { TestResult } from '../model/test-result.js';
 import type { ShardOf } from '../probe/shard.js';
-import type { FailedCall } from '../probe/targets/provider-guard.js';
 import type { RunEvent } from '../record/events.js';
 
 /** The options of `runChecks`. A run writes its probes and responses to a run record, from which the results are computed. */

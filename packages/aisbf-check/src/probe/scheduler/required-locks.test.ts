@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { baseCluster } from '../../../testing/checks/context.js';
+import { ProviderGuard } from '../../engine/guard/provider-guard.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
-import { ProviderGuard } from '../targets/provider-guard.js';
 import { chatLocks } from './required-locks.js';
 
 const chatTo = (to: Destination, who: string, group: string): HttpRequest => ({

@@ -1,4 +1,5 @@
 import { failoversOf } from '../../engine/chat/failover.js';
+import { chatResultOf, isLateCompletion } from '../../engine/guard/chat-result.js';
 import { valueFrom } from '../../engine/judging.js';
 import { confirmationRequest } from '../../engine/probes/confirmation-request.js';
 import { destinationName } from '../../model/key.js';
@@ -11,7 +12,6 @@ import { chatLocks, orderLock, possibleTargetsOf } from '../scheduler/required-l
 import { skipIfBudgetUsedUp } from '../scheduler/wait-budget.js';
 import type { SentProbe, Session } from '../session.js';
 import { noteBacklog, waitForBacklog } from '../targets/backlog.js';
-import { chatResultOf, isLateCompletion } from '../targets/chat-result.js';
 import { skipIfChatsHang } from '../targets/hanging-chats.js';
 import { mayBeIdleClose } from '../targets/idle-close.js';
 import type { ActiveRequest } from '../targets/ledger.js';

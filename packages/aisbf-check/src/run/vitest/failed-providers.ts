@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import type { FailedCall } from '../../probe/targets/provider-guard.js';
+import type { FailedCall } from '../../engine/guard/provider-guard.js';
 
 /** AISBF disables a provider for this long after repeated failures (the cooldown), and then forgets those failures. */
 const COOLDOWN_MS = 300_000;

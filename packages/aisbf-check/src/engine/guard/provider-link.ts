@@ -1,9 +1,9 @@
 import { isPlainObject } from 'es-toolkit';
 import { COOLDOWN_FAILURES, failuresIfBroken, failuresIfRejected } from '../../contracts/failure-counts.js';
-import { isUserProviderName } from '../../engine/probes/chat.js';
 import { failureText } from '../../model/failure-text.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
+import { isUserProviderName } from '../probes/chat.js';
 import type { ChatResult } from './chat-result.js';
 import type { LateChats } from './late-chats.js';
 

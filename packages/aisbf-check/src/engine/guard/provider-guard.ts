@@ -1,7 +1,7 @@
 import { COOLDOWN_FAILURES, failuresIfBroken } from '../../contracts/failure-counts.js';
-import type { Failover } from '../../engine/chat/failover.js';
 import { destinationName } from '../../model/key.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
+import type { Failover } from '../chat/failover.js';
 import { type ChatResult, countsAgainstProvider, isCompletion, isLateCompletion, isUncounted } from './chat-result.js';
 import { LateChats } from './late-chats.js';
 import { isDeclaredRouteCall, isWorking, linkFailureOf, type ProviderLink, riskOf, wouldRejectionStartCooldown } from './provider-link.js';
