@@ -21,6 +21,8 @@ export interface ClusterNode {
   readonly tls?: Tls;
   /** Marks the node as drained: it is not probed, and its absence is not a finding. */
   readonly drain?: Reprieve;
+  /** A drain whose last day had passed when the run began. The node is tested like any other. */
+  readonly expiredDrain?: Reprieve;
   /** True if the balancer may leave this node without traffic, false if the node must get traffic, and absent if that is unknown. */
   readonly standby?: boolean;
   /** The number of processes that serve this address. If it is not declared, finding several processes causes a warning. */

@@ -15,7 +15,7 @@ describe('a cluster file without problems', () => {
       entry: { url: 'https://ai.example', upstreamHeader: 'x-upstream', tls: { ca: '/etc/aisbf/ca.pem', serverName: 'ai' } },
       nodes: [
         { id: 'n1', url: 'http://10.0.0.1:17761' },
-        { id: 'n2', url: 'http://10.0.0.2:17761/below', drain: { reason: 'new disk', expires: '2026-12-31' } },
+        { id: 'n2', url: 'http://10.0.0.2:17761/below', drain: { reason: 'new disk', expires: '2999-12-31' } },
       ],
       mysql: { tls: { ca: '/etc/aisbf/db-ca.pem', cert: '/etc/aisbf/probe.pem', key: '/etc/aisbf/probe.key', serverName: 'db' } },
       redis: { tls: { ca: '/cache-ca.pem' }, cachePrefix: 'p:', responsePrefix: 'p:response:', maxTtlSeconds: 600 },

@@ -9,6 +9,7 @@ import { crossCheck } from './cross-checks.js';
 import { declaringFileOf, readClusterSource } from './declaring-file.js';
 import { didYouMean } from './did-you-mean.js';
 import { withPlaceholderNodes } from './dns-names.js';
+import { withDrainsAt } from './drains.js';
 import { likelyMistakes, unusableParameters } from './likely-mistakes.js';
 import { type NodeEntry, splitNodeEntries, urlOfEntry } from './node-entries.js';
 import { ClusterFileError, type Problem } from './problem.js';
@@ -87,7 +88,8 @@ interface LoadOptions extends Pick<ParseOptions, 'env' | 'checks' | 'warn'> {
 export async function loadClusterFile(path: string, { env, cwd, checks, warn }: LoadOptions): Promise<Cluster> {
   const source = await readClusterSource(path, cwd);
   const options = { file: path, env, readFile: readTokenText, checks, warn };
-  const { cluster, hasSpecs } = readCluster(source.yaml, options, resolve(cwd, dirname(path)));
+  const { cluster: declared, hasSpecs } = readCluster(source.yaml, options, resolve(cwd, dirname(path)));
+  const cluster = withDrainsAt(declared);
   if (!hasSpecs && cluster.consistency.length === 0) return withCurrentNodes(cluster);
   const { loadSpecs } = await import('../specs/file/load-specs.js');
   const { readShortForms } = await import('../specs/file/read-short-forms.js');

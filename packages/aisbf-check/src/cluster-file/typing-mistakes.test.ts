@@ -43,7 +43,7 @@ test.each([
 });
 
 test('a special space inside a text is kept', async () => {
-  const text = CLEAN.replace('drain', '').replace('"http://n1" }', '"http://n1", drain: { reason: "10\u00a0GB", expires: 2030-01-01 } }');
+  const text = CLEAN.replace('drain', '').replace('"http://n1" }', '"http://n1", drain: { reason: "10\u00a0GB", expires: 2999-01-01 } }');
   expect(await load(text)).toMatchObject({ nodes: [{ drain: { reason: '10\u00a0GB' } }] });
 });
 

@@ -3,6 +3,7 @@ import type { OnReference } from '../specs/file/load-specs.js';
 import type { Cluster } from './cluster.js';
 import { declaringFileOf } from './declaring-file.js';
 import { withPlaceholderNodes } from './dns-names.js';
+import { withDrainsAt } from './drains.js';
 import { ClusterFileError, parseCluster } from './load.js';
 import { readConfigurationText, whyUnreadable } from './read-text.js';
 import { readYaml } from './yaml-source.js';
@@ -84,7 +85,8 @@ export async function loadClusterWithoutSecrets(path: string, onReference?: OnRe
   const text = await readText(path);
   const written = readYaml(text).value;
   const env = Object.fromEntries(placeholdersIn(written));
-  const cluster = withPlaceholderNodes(parseCluster(text, { file: path, env, readFile: () => PLACEHOLDER }), USUAL_NODE_COUNT);
+  const declared = parseCluster(text, { file: path, env, readFile: () => PLACEHOLDER });
+  const cluster = withPlaceholderNodes(withDrainsAt(declared), USUAL_NODE_COUNT);
   const { readShortForms } = await import('../specs/file/read-short-forms.js');
   // This call only reports the mistakes of `consistency` items.
   readShortForms({ file: path, yaml: readYaml(text), cwd: process.cwd() }, cluster);

@@ -15,6 +15,7 @@ import { missingResults } from './facts/missing-results.js';
 import { withoutCases } from './facts/without-cases.js';
 import { isStatistical } from './locate/cases/attributed-claim.js';
 import { cappedByChecks } from './policy/check-severity.js';
+import { findingsOfExpiredDrains } from './policy/reprieve-findings.js';
 import { applyWaivers } from './policy/waivers.js';
 import { withCasesBlockedByChats } from './resolve/blocked-cases.js';
 import { explainedBy } from './resolve/claim-helpers.js';
@@ -54,7 +55,12 @@ export function diagnoseFully(
   const [redundantWarnings, specWarnings] = partition(findingsOfUnclearSpecs(view), (warning) =>
     isCoveredByDroppedFieldClaims(warning, claims),
   );
-  const findingsWithoutClaim = [...findingsOfMissingNodes(view.ctx.cluster), ...coverageFindingsOf(view), ...specWarnings];
+  const findingsWithoutClaim = [
+    ...findingsOfMissingNodes(view.ctx.cluster),
+    ...findingsOfExpiredDrains(view.ctx.cluster),
+    ...coverageFindingsOf(view),
+    ...specWarnings,
+  ];
   const reported = [...claimedFindings, ...findingsWithoutClaim.map((finding) => ({ finding }))];
   // A waiver also counts as used if it matches a finding that was left out because another says as much.
   const leftOut = () => [...redundantWarnings, ...claimsByRules(ruleView, rules, []).map(({ finding }) => finding)];

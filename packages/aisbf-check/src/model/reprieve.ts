@@ -4,3 +4,7 @@ export interface Reprieve {
   readonly link?: string;
   readonly expires: string;
 }
+
+export const utcDateOf = (time: Date): string => time.toISOString().slice(0, 'YYYY-MM-DD'.length);
+
+export const isExpired = ({ expires }: Reprieve, now: Date): boolean => utcDateOf(now) > expires;

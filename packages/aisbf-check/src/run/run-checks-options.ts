@@ -102,6 +102,6 @@ export interface RunChecksOptions {
    * called again for the first stage. A run with `shard` or `vantage` ignores this option, because merged records need equal plans.
    */
   readonly quick?: boolean | undefined;
-  /** The time that is written to the record, and that decides whether a waiver has expired. The default is the current time. */
+  /** The time that is written to the record, and that decides whether a waiver or drain has expired. The default is the current time. */
   readonly now?: Date | undefined;
 }

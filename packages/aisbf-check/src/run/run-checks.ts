@@ -2,6 +2,7 @@ import { loadBuiltInAndOwnChecks } from '../checks/own/load-own-checks.js';
 import { OwnCheckError } from '../checks/own/own-check-error.js';
 import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
+import { withDrainsAt } from '../cluster-file/drains.js';
 import { fileForCommands, findClusterFile } from '../cluster-file/find-cluster-file.js';
 import { loadClusterFile } from '../cluster-file/load.js';
 import { formatProblem } from '../cluster-file/problem.js';
@@ -37,11 +38,11 @@ export interface Subject {
   readonly checks: readonly Check[];
 }
 
-/** Loads the cluster and its checks, and applies the caller's permissions and proxy to the cluster. */
+/** Loads the cluster and its checks, and applies the caller's permissions, proxy and date to the cluster. */
 export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
   const { cluster, allow, proxy, env = process.env, cwd = process.cwd(), onWarning } = options;
   const checks = options.checks?.map(toCurrentCheck);
-  const applyOptions = (declared: Cluster): Cluster => withPermissions(withProxy(declared, proxy, env), allow);
+  const applyOptions = (declared: Cluster): Cluster => withDrainsAt(withPermissions(withProxy(declared, proxy, env), allow), options.now);
   if (typeof cluster === 'object') return { cluster: applyOptions(cluster), checks: checks ?? allChecks };
   const file = await findClusterFile({ option: cluster, env, cwd });
   // `require` in the cluster file lists check ids. Without all available checks the ids cannot be validated here, so the result reports unknown ids.

@@ -29,7 +29,7 @@ nodes:
     host: n2.example
     mysqlHost: 10.0.0.2
     upstream: pool-2
-    drain: { reason: new disk, link: "https://tickets.example/7", expires: 2026-12-31 }
+    drain: { reason: new disk, link: "https://tickets.example/7", expires: 2999-12-31 }
 identities:
   - { id: ops, kind: global, token: "\${OPS}" }
   - { id: alice, kind: user, username: alice, scope: both, role: user, token: { file: alice.token } }
@@ -60,7 +60,7 @@ allow: [spends, mutates]
 require: [node-health]
 budget: { requests: 100, completions: 0 }
 waivers:
-  - { finding: node-down, culprits: [n2], reason: known, expires: 2026-12-31 }
+  - { finding: node-down, culprits: [n2], reason: known, expires: 2999-12-31 }
 `;
 
 export function parse(text: string, env: Readonly<Record<string, string | undefined>> = ENV): Cluster {

@@ -9,7 +9,7 @@ import { planLabFor } from './user-lab.js';
 
 const CLUSTER = `
 entry: { url: "\${SCHEME}://lb.invalid" }
-nodes: ["\${NODE}", { id: second, url: "http://\${HOST}:\${PORT}", drain: { reason: repair, expires: 2099-01-01 } }]
+nodes: ["\${NODE}", { id: second, url: "http://\${HOST}:\${PORT}", drain: { reason: repair, expires: 2999-01-01 } }]
 identities:
   - { id: shop, username: shop-app, token: { file: missing.txt } }
   - { username: bob, token: "\${BOB}" }

@@ -1,5 +1,6 @@
 import { allChecks } from '../../checks/registry.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { findingsOfExpiredDrains } from '../../diagnose/policy/reprieve-findings.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { TestResult } from '../../model/test-result.js';
 import { runChecks } from '../../run/run-checks.js';
@@ -97,6 +98,7 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
     ...hostNameComplaints(cluster, resolutions),
     ...sameNodeComplaints(cluster, resolutions),
     ...cluster.nodes.map(({ id }) => nodeComplaint(id, cases)),
+    ...findingsOfExpiredDrains(cluster).map(({ title }): Complaint => ({ title: 'drain', state: 'note', detail: title })),
     ...caseComplaints(casesOfCheck(cases, 'tls'), tlsTitle),
     ...caseComplaints(casesOfCheck(cases, 'clock-skew'), ({ node, part }) => `clock of ${node ?? part}`),
     ...caseComplaints(reachCases, ({ node }) => `balancer to ${node}`),

@@ -80,7 +80,7 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
       ['entry: { url: "https://ai.example", upstreamHeader: x-upstream }'],
     ),
     [
-      '# Each node needs its direct address, which bypasses the balancer. For a node under repair, add drain: { reason: new disk, expires: 2030-01-31 }',
+      '# Each node needs its direct address, which bypasses the balancer. For a node under repair, add drain: { reason: new disk, expires: 2099-01-31 }',
       'nodes:',
       ...answers.nodes.map((node) => nodeLine(node, answers)),
     ].join('\n'),
@@ -136,7 +136,7 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
     section(
       'Known problems that are tolerated until a date. An expired waiver is a finding.',
       [],
-      ['waivers:', '  - { finding: node-unreachable, culprits: [n3], reason: new disk, expires: 2030-01-31 }'],
+      ['waivers:', '  - { finding: node-unreachable, culprits: [n3], reason: new disk, expires: 2099-01-31 }'],
     ),
   ];
   // Blank lines separate the sections. The first blank line is removed, so that the two opening comments stay together.

@@ -41,6 +41,13 @@ export const waiverExpired = {
   symptom: null,
   fix: 'harness',
   firstCheck: 'Repair the waived fault ({reason}), or remove the waiver from the cluster file.',
+  variants: {
+    drain: {
+      title: 'The drain of {node} expired on {date}',
+      severity: 'warning',
+      firstCheck: 'Remove `drain` from {node} in the cluster file. If the node is still out of service, set a later date.',
+    },
+  },
 } as const satisfies FindingDefinition;
 
 export const waiverUnused = {

@@ -1,6 +1,5 @@
 import { difference, differenceBy, intersection, isEqual, isSubset, zip } from 'es-toolkit';
 import type { Cluster, Waiver } from '../../cluster-file/cluster.js';
-import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { hostOf } from '../../cluster-file/dns-names.js';
 import { casesWithIds, isFailedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
@@ -8,20 +7,14 @@ import type { CaseId } from '../../model/case-id.js';
 import type { Finding, SpecFailure, Suspect } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
+import { isExpired, utcDateOf } from '../../model/reprieve.js';
 import { specNameOf } from '../../specs/short-forms.js';
-import { describeFinding } from '../claims/describe-finding.js';
-import type { NamedFinding } from '../claims/named-finding.js';
 import { expectationName, specFailuresIn, withUncovered } from '../describe/spec-failures.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
-import { catalogue, findDefinition } from '../findings/catalogue.js';
 import type { Claim } from '../rule.js';
 import { currentFindingId } from './finding-aliases.js';
+import { findingOfExpiredWaiver, findingOfUnusedWaiver } from './reprieve-findings.js';
 import { isUntested } from './untested-waivers.js';
-
-const utcDateOf = (time: Date): string => time.toISOString().slice(0, 'YYYY-MM-DD'.length);
-
-/** `expires` is the last day on which a waiver is valid, in UTC. */
-const isExpired = (waiver: Waiver, now: Date): boolean => utcDateOf(now) > waiver.expires;
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 
@@ -146,33 +139,6 @@ export function waivedPartsOf(view: RunView, claim: Claim, now: Date) {
   });
 }
 
-function unknownIdHint(id: string): readonly string[] {
-  if (findDefinition(currentFindingId(id)) !== undefined) return [];
-  const knownIds = catalogue.map((finding) => finding.id);
-  return [`no finding has the id ${id}${didYouMean(id, knownIds)}`];
-}
-
-function waiverFinding(finding: NamedFinding, waiver: Waiver): Finding {
-  return {
-    ...describeFinding(finding, []),
-    culprits: [],
-    about: [waiver.finding, ...waiver.culprits.toSorted(), ...(waiver.specs ?? []), ...(waiver.expectations ?? [])].join(' '),
-    evidence: {
-      inside: { failed: 0, of: 0 },
-      outside: { failed: 0, of: 0 },
-      facts: [
-        `it waives "${waiver.finding}"${waiver.culprits.length === 0 ? '' : ` for ${waiver.culprits.join(', ')}`} until ${waiver.expires}: ${waiver.reason}`,
-        ...unknownIdHint(waiver.finding),
-      ],
-    },
-    next: `aisbf-check explain ${waiver.finding}`,
-    checks: [],
-    attribution: 'attributed',
-    rivals: [],
-    waived: null,
-  };
-}
-
 /**
  * Marks the findings that a waiver in the cluster file tolerates; they stay listed. Adds a finding for each waiver that has expired or
  * matches nothing. A waiver whose subject was not tested is not reported as unused.
@@ -199,15 +165,11 @@ export function applyWaivers(
     const { reason, link, expires } = waiver;
     return { ...finding, waived: { reason, ...omitUndefined({ link }), expires, daysLeft: daysLeft(expires, now) } };
   });
-  const expiredFindings = cluster.waivers
-    .filter((waiver) => isExpired(waiver, now))
-    .map((waiver) =>
-      waiverFinding({ id: 'waiver-expired', values: { finding: waiver.finding, date: waiver.expires, reason: waiver.reason } }, waiver),
-    );
+  const expiredFindings = cluster.waivers.filter((waiver) => isExpired(waiver, now)).map(findingOfExpiredWaiver);
   const usedBy = (all: readonly Subject[]): readonly Waiver[] => all.flatMap((subject) => matchOf(cluster, subject, active).used);
   const reported = subjects.flatMap(withParts);
   const unmatched = difference(active, usedBy(reported)).filter((waiver) => !isUntested(view, waiver));
   const unusedWaivers = unmatched.length === 0 ? [] : difference(unmatched, usedBy(differenceBy(implied(), reported, fingerprintOf)));
-  const unusedFindings = unusedWaivers.map((waiver) => waiverFinding({ id: 'waiver-unused', values: { finding: waiver.finding } }, waiver));
+  const unusedFindings = unusedWaivers.map(findingOfUnusedWaiver);
   return [...marked, ...expiredFindings, ...unusedFindings];
 }
