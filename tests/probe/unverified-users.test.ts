@@ -25,6 +25,7 @@ afterAll(async () => {
 });
 
 const PASSWORD = 'made-up-password';
+const DESK = { id: 'desk', kind: 'dashboard', username: 'desk', password: `\${PASSWORD}` };
 
 const addUser = (username: string, hoursOld: number, isVerified: boolean) =>
   lab.mysql.root(
@@ -32,21 +33,22 @@ const addUser = (username: string, hoursOld: number, isVerified: boolean) =>
     [username, PASSWORD, Number(isVerified)],
   );
 
-/** Runs the checks that log in, and asserts that the run deleted nobody. */
+/** Runs the checks that log in, and asserts that the run deleted nobody but the passer-by. */
 async function run(keys: object, checkIds = ['dashboard-session', 'specs']) {
   const { host, port } = lab.mysql.endpoint;
   const NARROW = `mysql://narrow:made-up-narrow@${host}:${port}/${lab.spec.environments.production.schema}`;
   const file = join(folder, 'cluster.yaml');
   const { nodes, entry } = parse(lab.clusterFile);
-  const identities = [{ id: 'desk', kind: 'dashboard', username: 'desk', password: `\${PASSWORD}` }];
-  await writeFile(file, JSON.stringify({ nodes, entry, identities, specs: ['a.yaml'], limits: { observeMs: 0 }, ...keys }));
-  const before = await lab.mysql.root(`SELECT id FROM ${users}`);
+  await writeFile(file, JSON.stringify({ nodes, entry, identities: [DESK], specs: ['a.yaml'], limits: { observeMs: 0 }, ...keys }));
+  const listUsers = () => lab.mysql.root(`SELECT id FROM ${users} WHERE username <> 'passer-by'`);
+  const before = await listUsers();
   const checks = allChecks.filter(({ id }) => checkIds.includes(id));
   const { view, document } = await runAndReplay({ cluster: file, env: { ...lab.env, PASSWORD, NARROW }, checks });
-  expect(await lab.mysql.root(`SELECT id FROM ${users}`)).toEqual(before);
+  expect(await listUsers()).toEqual(before);
   const logins = view.record.observations.filter(({ question }) => question.kind === 'http' && question.path === '/dashboard/login');
   return {
     hasLoggedIn: logins.length > 0,
+    warns: document.findings.some(({ id, checks }) => id === 'coverage-too-small' && checks.length > 0),
     exitCode: document.exitCode,
     notTested: document.coverage?.notCovered.find(({ area }) => area === 'dashboard logins')?.sentence,
     reasons: [...new Set(view.cells.map(({ verdict }) => verdict.reason))],
@@ -55,18 +57,33 @@ async function run(keys: object, checkIds = ['dashboard-session', 'specs']) {
 
 const mysql = { url: `\${AISBF_MYSQL_URL}` };
 const narrow = { url: `\${NARROW}` };
-const noLogin = (words: string) => ({ hasLoggedIn: false, exitCode: 2, reasons: [expect.stringContaining(words)] });
-const PASSED = { hasLoggedIn: true, exitCode: 0 };
+const noLogin = (words: string) => ({ hasLoggedIn: false, warns: true, exitCode: 2, reasons: [expect.stringContaining(words)] });
+const PASSED = { hasLoggedIn: true, warns: false, exitCode: 0 };
 
 it.for([{ allow: [] }, { allow: ['mutates'] }])('an unverified account of 2 days gets no login with $allow', async ({ allow }) => {
   await addUser('desk', 48, false);
   expect(await run({ mysql, allow })).toEqual(noLogin('unverified user desk'));
 });
 
-it("no account logs in while AISBF would delete somebody else's sign-up", async () => {
+it("somebody else's stale sign-up does not stop a login", async () => {
+  await addUser('desk', 48, true);
+  await addUser('passer-by', 15 * 24, false);
+  expect(await run({ mysql })).toMatchObject(PASSED);
+});
+
+it('no account logs in while AISBF would delete the stale sign-up of another declared user', async () => {
   await addUser('desk', 48, true);
   await addUser('customer', 15 * 24, false);
-  expect(await run({ mysql })).toEqual(noLogin('users holds 1'));
+  const customer = { id: 'customer', kind: 'user', username: 'customer', token: `\${AISBF_TOKEN_ALICE}` };
+  expect(await run({ mysql, identities: [DESK, customer] })).toEqual(noLogin('the cluster file declares 1'));
+});
+
+it('a skipped login is a warning, unless a spec or a required check needs it', async () => {
+  await addUser('desk', 48, false);
+  const checks = ['dashboard-session', 'specs', 'node-models'];
+  expect(await run({ mysql, specs: [] }, checks)).toMatchObject({ hasLoggedIn: false, warns: true, exitCode: 0 });
+  expect(await run({ mysql }, checks)).toMatchObject({ exitCode: 2 });
+  expect(await run({ mysql, specs: [], require: ['dashboard-session'] }, checks)).toMatchObject({ exitCode: 2 });
 });
 
 it('the unverified test user saves nothing on the dashboard', async () => {

@@ -5,7 +5,7 @@ import type { CheckContext } from './check.js';
 import { soleCallersIn } from './sole-callers.js';
 
 /** A record states this number. Increase it when the checks send other probes, and keep the former ones for older records. */
-export const PROBE_REVISION = 6;
+export const PROBE_REVISION = 7;
 
 interface Start {
   readonly probes?: number | undefined;
@@ -20,7 +20,15 @@ interface PlannedCases {
 
 type Choices = Pick<
   CheckContext,
-  'soleCallers' | 'legacyStreams' | 'legacyChats' | 'legacyStores' | 'legacyControls' | 'legacyReads' | 'briefChats' | 'sharedChats'
+  | 'soleCallers'
+  | 'legacyStreams'
+  | 'legacyChats'
+  | 'legacyStores'
+  | 'legacyControls'
+  | 'legacyReads'
+  | 'legacyLogins'
+  | 'briefChats'
+  | 'sharedChats'
 >;
 
 const specNamesIn = ({ cells }: PlannedCases): ReadonlySet<string> =>
@@ -35,6 +43,7 @@ export function recordedChoices({ probes = 1, quick }: Start, planned: PlannedCa
     ...(probes < 4 && { legacyStores: true }),
     ...(probes < 5 && { legacyControls: true }),
     ...(probes < 6 && { legacyReads: true }),
+    ...(probes < 7 && { legacyLogins: true }),
     ...(probes >= 2 && quick === true && { briefChats: true }),
     ...(planned?.sharesChats === true && { sharedChats: { specs: specNamesIn(planned) } }),
   };

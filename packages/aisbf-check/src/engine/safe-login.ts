@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import type { DashboardAccount } from '../cluster-file/cluster.js';
 import type { Row } from '../model/observation.js';
 import type { SqlRequest } from '../model/probe-request.js';
@@ -11,7 +12,7 @@ import { withoutResponse } from './without-response.js';
 
 // A dashboard login deletes users whose `email_verified` is 0 (docs/internals/aisbf 6):
 // - the user who logs in, if the account is older than 24 hours
-// - whoever logs in, every sign-up that has not logged in for 14 days
+// - whoever logs in, every sign-up that has not logged in for 14 days. Any start of a node does that too, so only declared users count.
 
 /** A node compares `created_at` with its local time, which may be 14 hours ahead of MySQL's. */
 const EXPIRES_AT_LOGIN = 'is_active = 1 AND created_at < NOW() - INTERVAL 10 HOUR';
@@ -23,15 +24,19 @@ const COLUMNS = 'email_verified, created_at, created_by, last_login';
 /** The most statements that {@link whyNotLogIn} sends for an account. */
 export const LOGIN_SAFETY_READS = 2;
 
-/** The statement only counts, so that no customer's name reaches the record. */
-const endangeredUsersRequest = (username: string): SqlRequest => ({
-  ...sqlRequest({
+const countEndangered = (isStale: string): string =>
+  `SELECT COUNT(CASE WHEN username = ? AND ${EXPIRES_AT_LOGIN} THEN 1 END) AS own, COUNT(CASE WHEN ${isStale} THEN 1 END) AS stale FROM users WHERE email_verified = 0`;
+
+function endangeredUsersRequest({ cluster: { identities, dashboards = [] } }: CheckContext, username: string): SqlRequest {
+  const declared = uniq([username, ...[...identities, ...dashboards].flatMap((account) => account.username ?? [])]);
+  const request = sqlRequest({
     title: 'users that a login would delete',
-    sql: `SELECT COUNT(CASE WHEN username = ? AND ${EXPIRES_AT_LOGIN} THEN 1 END) AS own, COUNT(CASE WHEN ${IS_STALE_SIGN_UP} THEN 1 END) AS stale FROM users WHERE email_verified = 0`,
-    params: [username],
-  }),
-  isOptional: true,
-});
+    sql: countEndangered(`username IN (${declared.map(() => '?').join(', ')}) AND ${IS_STALE_SIGN_UP}`),
+    params: [username, ...declared],
+    asks: { sql: countEndangered(IS_STALE_SIGN_UP), params: [username] },
+  });
+  return { ...request, isOptional: true };
+}
 
 const userRequest = (username: string): SqlRequest => ({
   ...sqlRequest({
@@ -42,18 +47,18 @@ const userRequest = (username: string): SqlRequest => ({
   isOptional: true,
 });
 
-function resultIfEndangered({ own, stale }: Row, username: string, key: string): ProbeResult | undefined {
-  const notSent = (why: string) =>
-    notEvaluated('withheld', `no login was sent, because ${why}`, [key], { because: 'would-delete-account' });
+// `declare` keeps these skips from making the run inconclusive, unless the cluster file requires the check. They cause a warning.
+
+function resultIfEndangered(ctx: CheckContext, { own, stale }: Row, username: string, key: string): ProbeResult | undefined {
+  const data = { because: 'would-delete-account', ...(!ctx.legacyLogins && { declare: 'identities' }) } as const;
+  const notSent = (why: string) => notEvaluated('withheld', `no login was sent, because ${why}`, [key], data);
   if (Number(own) > 0)
     return notSent(`AISBF may delete the unverified user ${username} at its login; verify its address, or set users.email_verified to 1`);
   if (Number(stale) === 0) return undefined;
-  return notSent(
-    `at any login AISBF deletes unverified sign-ups of 14 days, and users holds ${stale}; set their email_verified to 1, or delete them`,
-  );
+  const holder = ctx.legacyLogins ? 'users holds' : 'the cluster file declares';
+  return notSent(`at any login AISBF deletes unverified sign-ups of 14 days, and ${holder} ${stale}; set their email_verified to 1`);
 }
 
-/** `declare` keeps this skip from deciding the verdict, unless the cluster file requires the check. */
 const needsPermission = (remedy: string): ProbeResult =>
   notEvaluated(
     'withheld',
@@ -75,7 +80,7 @@ function* isNoUser(username: string): Judging<boolean> {
 
 /**
  * Returns the result of a test case that must not log in, or undefined if it may. No permission allows a login that MySQL shows to delete
- * a user. If MySQL cannot tell, the login needs `mutates`.
+ * a declared user. If MySQL cannot tell, the login needs `mutates`.
  * @param account is left out for a login under a made-up name
  */
 export function* whyNotLogIn(ctx: CheckContext, account?: DashboardAccount): Judging<ProbeResult | undefined> {
@@ -83,10 +88,10 @@ export function* whyNotLogIn(ctx: CheckContext, account?: DashboardAccount): Jud
   const mayMutate = isEffectAllowed(ctx, 'mutates');
   if (ctx.cluster.mysql === undefined) return mayMutate ? undefined : needsPermission('declare mysql, so that the run can rule that out');
   const username = account?.username ?? '';
-  const request = endangeredUsersRequest(username);
+  const request = endangeredUsersRequest(ctx, username);
   const { outcome } = yield* observe(request);
   const counts = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows[0] : undefined;
-  if (counts !== undefined) return resultIfEndangered(counts, username, request.key);
+  if (counts !== undefined) return resultIfEndangered(ctx, counts, username, request.key);
   const failure = withoutResponse(request, outcome);
   if (outcome.kind === 'withheld') return failure;
   if (mayMutate) return undefined;

@@ -8,6 +8,9 @@ export const coverageTooSmall = {
   symptom: null,
   fix: 'harness',
   firstCheck: 'Add a user to the cluster file, such as {example}.',
+  variants: {
+    login: { title: 'A dashboard login was skipped, because it could delete a user', firstCheck: '{reason}.' },
+  },
 } as const satisfies FindingDefinition;
 
 export const shardFails = {

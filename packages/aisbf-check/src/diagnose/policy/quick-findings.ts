@@ -11,7 +11,6 @@ export const QUICK_FINDINGS: ReadonlySet<string> = new Set([
   'certificate-wrong-name',
   'clock-skew',
   'configuration-empty',
-  'coverage-too-small',
   'database-read-only',
   'database-unreachable',
   'identity-differs-from-database',

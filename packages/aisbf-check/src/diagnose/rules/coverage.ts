@@ -1,3 +1,4 @@
+import { uniq, upperFirst } from 'es-toolkit';
 import { isAuthenticationOff } from '../../engine/choices.js';
 import { DECLARATIONS } from '../../engine/declare.js';
 import type { RunView } from '../../judge/run-view.js';
@@ -5,9 +6,10 @@ import type { Finding, Suspect } from '../../model/finding.js';
 import { shellQuote } from '../../model/shell-quote.js';
 import { isFilteredOrShard } from '../../record/gaps.js';
 import { describeFinding } from '../claims/describe-finding.js';
+import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
 
 /** Only requests of users need the database. Without a user identity, a node that fell back to its own SQLite file looks healthy. */
-export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): readonly Finding[] {
+function missingUserFindings({ ctx: { cluster }, record }: RunView): readonly Finding[] {
   // A cluster without authentication has no user to declare; its report lists the database as not tested.
   if (isFilteredOrShard(record.started) || isAuthenticationOff(cluster)) return [];
   if (cluster.identities.some(({ kind }) => kind === 'user')) return [];
@@ -32,3 +34,31 @@ export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): reado
     },
   ];
 }
+
+function skippedLoginFindings(view: RunView): readonly Finding[] {
+  const skipped = view.cells.filter(
+    ({ verdict: { data } }) => data['isLoginUnchecked'] === true || data['because'] === 'would-delete-account',
+  );
+  const [first] = skipped;
+  if (first === undefined || view.ctx.legacyLogins) return [];
+  const suspects: readonly Suspect[] = [{ factor: 'setting', level: 'dashboard' }];
+  const checks = uniq(skipped.map(({ cell }) => cell.check));
+  return [
+    {
+      ...describeFinding({ id: 'coverage-too-small', variants: ['login'], values: { reason: upperFirst(first.verdict.reason) } }, suspects),
+      culprits: suspects,
+      evidence: {
+        inside: { failed: 0, of: 0 },
+        outside: { failed: 0, of: 0 },
+        facts: [`tests that need the login did not run: ${checks.join(', ')}`],
+      },
+      next: rerunDiagnoseCommand(view, { checks }),
+      checks,
+      attribution: 'attributed',
+      rivals: [],
+      waived: null,
+    },
+  ];
+}
+
+export const coverageFindingsOf = (view: RunView): readonly Finding[] => [...missingUserFindings(view), ...skippedLoginFindings(view)];
