@@ -13,6 +13,7 @@ import { judgeLifetime } from './lifetimes.js';
 import { judgeCacheWrite } from './write.js';
 
 const CHECK = 'shared-cache';
+const IN_MYSQL = 'the response cache is in MySQL, and aisbf-check does not read it there';
 
 /** Reading another node's entry takes a second node, and a cache in Redis. */
 const canTestRead = ({ cluster }: CheckContext): boolean => probedNodes(cluster).length > 1 && !isResponseCacheInMysql(cluster);
@@ -44,15 +45,17 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   notApplicable({ cluster }) {
     const { redis } = cluster;
     // The cache in MySQL is never read. But if a Redis is declared too, the check can show that no node caches there by mistake.
-    if (isResponseCacheInMysql(cluster))
-      return redis === undefined ? 'the response cache is in MySQL, and aisbf-check does not read it there' : undefined;
+    if (isResponseCacheInMysql(cluster)) return redis === undefined ? IN_MYSQL : undefined;
     if (redis === undefined) return missingSettingReason('redis');
     return redis.responseCache === false ? 'redis.responseCache is false: there is no shared response cache' : undefined;
   },
   // The title makes no claim about specs, so the check can pass even if their test cases are skipped.
   isBeyondTitle: isSpecCase,
   // Without `read` test cases, only half of the title is tested, and reports show the check as skipped with this reason.
-  untested: (ctx) => (canTestRead(ctx) ? undefined : 'reading a shared entry requires a second node'),
+  untested(ctx) {
+    if (isResponseCacheInMysql(ctx.cluster)) return IN_MYSQL;
+    return canTestRead(ctx) ? undefined : 'reading a shared entry requires a second node';
+  },
   needs: () => [['spends']], // This permission allows chats that cost money.
   cells: listTestCases,
   // These two give the most requests that a test case can send, for the run's budget.
