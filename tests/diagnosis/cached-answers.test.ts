@@ -50,12 +50,14 @@ async function gate(chat: object, keys: object = {}, spec: object = {}, env: obj
   };
 }
 
+const addOtherKeys = () => lab.redis.command('EVAL', "for n = 1, 2000 do redis.call('set', 'cart:' .. n, 1) end", '0');
+
 const parts = [
   { type: 'text', text: 'Grüße,' },
   { type: 'image_url', image_url: { url: 'data:,' } },
   { type: 'text', text: '世界' },
 ];
-const tools = [{ type: 'function', function: { name: 'get_order', parameters: { type: 'object' } } }];
+const tools = [{ type: 'function', function: { name: 'get_order', description: 'Größe 📦', parameters: { type: 'object' } } }];
 const afterToolCall = [
   { role: 'assistant', content: null, tool_calls: [{ id: 'c', type: 'function', function: { name: 'get_order', arguments: '{}' } }] },
   { role: 'tool', tool_call_id: 'c', content: 'shipped' },
@@ -67,10 +69,15 @@ test.each<[string, object, object?]>([
   ['a provider', { ...QUESTION, model: 'beta/chat-model' }],
   ['a chat with parameters', { ...QUESTION, temperature: 0.2, max_tokens: 50, tools, tool_choice: 'none' }],
   ['a chat with parts and a tool call', { ...QUESTION, messages: [{ role: 'user', content: parts }, ...afterToolCall] }],
-  ['a rotation, with limits.maxAnswerTokens', QUESTION, { limits: { maxAnswerTokens: 256 } }],
-])('an old answer of %s is found', async (_name, chat, keys) => {
+  ['a rotation, with limits.maxAnswerTokens', QUESTION, { maxAnswerTokens: 256 }],
+])('an old answer of %s is found among more keys than a scan covers', async (_name, chat, limits) => {
   await cacheOldAnswer(chat);
-  expect(await gate(chat, keys)).toEqual({ findings: ['cached-response-outdated'], unmarkedChats: 1, notTested: [] });
+  await addOtherKeys();
+  expect(await gate(chat, { limits: { ...limits, maxScannedKeys: 1 } })).toEqual({
+    findings: ['cached-response-outdated'],
+    unmarkedChats: 1,
+    notTested: [],
+  });
 });
 
 test("a spec's own text is not sent if the cache holds no answer to it", async () => {
@@ -83,6 +90,26 @@ const untested = (advice: string) => ({ unmarkedChats: 0, notTested: [expect.str
 test('an entry with other parameters is not tested', async () => {
   await cacheOldAnswer({ ...QUESTION, temperature: 0 });
   expect(await gate(QUESTION)).toEqual({ findings: [], ...untested("the application's temperature") });
+});
+
+test('a search that ends at the limit is reported', async () => {
+  await addOtherKeys();
+  expect(await gate(QUESTION, { limits: { maxScannedKeys: 1 } })).toEqual({ findings: [], ...untested('limits.maxScannedKeys') });
+});
+
+test('four specs need no more scans than one', async () => {
+  async function scansFor(names: readonly string[]) {
+    await lab.reset();
+    await lab.redis.command('CONFIG', 'RESETSTAT');
+    await gate(QUESTION, { specs: names.map((name) => ({ name, as: 'ops', chat: { model: QUESTION.model, prompt: name } })) });
+    return /cmdstat_scan:calls=(\d+)/.exec(String(await lab.redis.command('INFO', 'commandstats')))?.[1] ?? expect.unreachable();
+  }
+  expect(await scansFor(['a', 'b', 'c', 'd'])).toBe(await scansFor(['a']));
+});
+
+test('an old answer under another prefix than the declared one is found', async () => {
+  await cacheOldAnswer(QUESTION);
+  expect((await gate(QUESTION, { redis: { ...declared.redis, responsePrefix: 'other:' } })).findings).toContain('cached-response-outdated');
 });
 
 test('an entry that is about to expire is not tested', async () => {
@@ -101,8 +128,8 @@ test.each<[string, object, object, string]>([
   expect(await gate(QUESTION, keys, spec)).toMatchObject(untested(advice));
 });
 
-test('an entry is not tested with an account that may not scan', async () => {
-  await cacheOldAnswer(QUESTION);
+test('an entry with other parameters is not tested with an account that may not scan', async () => {
+  await cacheOldAnswer({ ...QUESTION, temperature: 0 });
   await lab.redis.command('ACL', 'SETUSER', 'no_scan', 'on', '>no-scan-password', '~*', '+@all', '-scan');
   const url = Object.assign(new URL(lab.env['AISBF_REDIS_URL'] ?? ''), { username: 'no_scan', password: 'no-scan-password' }).href;
   expect(await gate(QUESTION, {}, {}, { AISBF_REDIS_URL: url })).toMatchObject(untested('SCAN'));

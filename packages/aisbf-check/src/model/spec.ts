@@ -239,6 +239,7 @@ export interface Spec {
   readonly isUnmarked?: true;
   /** With `isUnmarked`: the probe key of the same chat with its marker. */
   readonly markedChat?: string;
+  readonly cacheEndpoint?: string;
 }
 
 /** An entry of `routes` or `consistency` in the cluster file. Such an entry is shorthand for a spec. Reports call it `route ID` or `consistency ID`. */

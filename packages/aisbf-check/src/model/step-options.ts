@@ -26,6 +26,8 @@ export interface StepOptions {
   readonly sendsFile?: true;
   /** Set on a chat that is sent only if the response cache is certain to answer it. It is the key of the same chat with a cache marker. */
   readonly markedChat?: string;
+  /** With `markedChat`: the provider's endpoint, if the cache key holds one. */
+  readonly cacheEndpoint?: string;
   /** Lets the runner evaluate the response before it is redacted. It is not recorded. */
   readonly source?: StepSource;
   /** Only older records have it. */

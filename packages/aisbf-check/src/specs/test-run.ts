@@ -141,7 +141,7 @@ export class TestRun {
       ...(changesCluster(spec) && { exclusiveTest: this.#id }),
       ...(callsProvider && expectsProviderError(step) && { mayFailProvider: true }),
       ...(timeLimitsOf(step).length > 0 && { isTimed: true, lateAfterMs: Math.min(...timeLimitsOf(step)) }),
-      ...omitUndefined({ timeoutMs, sendsFile: step.sendsFile, markedChat: spec.markedChat }),
+      ...omitUndefined({ timeoutMs, sendsFile: step.sendsFile, markedChat: spec.markedChat, cacheEndpoint: spec.cacheEndpoint }),
       ...(createsTestData && { writes }),
       ...(isCleanup && { cleanup: { removes: this.#removedBy(step, to), acceptedStatuses } }),
     };

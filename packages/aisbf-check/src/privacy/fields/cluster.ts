@@ -74,6 +74,7 @@ export const SPEC_FIELDS = {
   itemId: { service: 'keep', export: 'drop' },
   isUnguarded: { service: 'keep', export: 'drop' },
   isUnmarked: { service: 'keep', export: 'drop' },
+  cacheEndpoint: { service: 'drop', export: 'drop' },
   markedChat: { service: 'keep', export: 'drop' },
 } as const satisfies FieldRules<Spec>;
 

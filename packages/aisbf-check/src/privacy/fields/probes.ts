@@ -84,6 +84,7 @@ export const STEP_OPTION_FIELDS = {
   timeoutMs: KEEP,
   exclusiveTest: DROP,
   sendsFile: DROP,
+  cacheEndpoint: DROP,
   markedChat: DROP,
   source: DROP,
   secretCaptures: DROP,

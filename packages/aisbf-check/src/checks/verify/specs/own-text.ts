@@ -1,15 +1,16 @@
-import { isEqual, omit } from 'es-toolkit';
+import { isEqual, isPlainObject, omit } from 'es-toolkit';
 import { storedAnswerAgeMs } from '../../../contracts/answer-age.js';
+import { modelInPath } from '../../../contracts/provider-endpoints.js';
 import { destinationOf } from '../../../engine/chat/route-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
-import { afterAll, afterEverything, type Judging, valueOrEarlyResult } from '../../../engine/judging.js';
-import { isEffectAllowed } from '../../../engine/nodes.js';
+import { afterAll, afterEverything, attempt, type Judging, valueOrEarlyResult } from '../../../engine/judging.js';
+import { identityOf, isEffectAllowed, nodesReachedThrough } from '../../../engine/nodes.js';
 import { fail, notApplicable, pass } from '../../../engine/results.js';
 import { specCalls } from '../../../engine/spec-calls.js';
 import { fromExistingResponses } from '../../../engine/without-sending.js';
 import type { Observation } from '../../../model/observation.js';
 import { memoizePerObject } from '../../../model/once.js';
-import type { Destination } from '../../../model/probe-request.js';
+import type { Destination, ProbeRequest } from '../../../model/probe-request.js';
 import { NOBODY, type Spec } from '../../../model/spec.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { cachedAnswerCaseOf } from '../../../specs/cached-answer-case.js';
@@ -18,6 +19,7 @@ import { runTest } from '../../../specs/run-test.js';
 import type { SpecTest } from '../../../specs/step-call.js';
 import { testCasesOf } from '../../../specs/targets.js';
 import { isSingleStepReadSpec } from '../../../specs/test-run.js';
+import { cacheKeyEndpoint } from '../shared-cache/cache-endpoint.js';
 import type { SharedCacheKind } from '../shared-cache/kind.js';
 
 // A spec's chat carries a marker that bypasses the response cache. An application sends the same text without it.
@@ -53,6 +55,18 @@ const withoutMarker = (spec: Spec, markedChat: string): Spec => ({
 const isChatTo = (to: Destination, { question }: Observation): boolean =>
   question.kind === 'http' && question.chat !== undefined && question.step !== undefined && isEqual(question.to, to);
 
+/** With the endpoint, the runner can compute the key of a direct chat instead of searching for it. */
+function* endpointOf(ctx: CheckContext, chat: ProbeRequest | undefined): Judging<Pick<Spec, 'cacheEndpoint'>> {
+  if (ctx.legacyLogins || chat?.kind !== 'http' || !isPlainObject(chat.body)) return {};
+  const name = String(chat.body['model']);
+  const model = modelInPath(chat.path, name) ?? ctx.contract.parseModel(name);
+  const identity = identityOf(ctx.cluster, chat.factors.identity ?? '');
+  const [node] = nodesReachedThrough(ctx, chat.to);
+  if (model === undefined || identity === undefined || node === undefined) return {};
+  const endpoint = yield* attempt(cacheKeyEndpoint(ctx, node, { identity, model }));
+  return endpoint.kind === 'value' ? { cacheEndpoint: endpoint.value.value } : {};
+}
+
 /**
  * Sends the text of a spec that has passed once more, without the marker, and fails if the cache returns an old answer that fails the spec.
  * The runner skips that chat unless the cache is certain to answer it.
@@ -63,8 +77,9 @@ export function* judgeOwnText(ctx: CheckContext, spec: Spec): Judging<TestResult
   // This chat must not use up the budget of another.
   const responses = yield* afterEverything();
   const fresh = passed.evidence.flatMap((key) => responses.get(key) ?? []);
-  const markedChat = fresh.findLast((observation) => isChatTo(passed.test.origin, observation))?.question.key ?? '';
-  const unmarked = { ...passed.test, ctx, spec: withoutMarker(spec, markedChat) };
+  const markedChat = fresh.findLast((observation) => isChatTo(passed.test.origin, observation))?.question;
+  const endpoint = yield* endpointOf(ctx, markedChat);
+  const unmarked = { ...passed.test, ctx, spec: withoutMarker({ ...spec, ...endpoint }, markedChat?.key ?? '') };
   const { status, code, reason, evidence } = yield* valueOrEarlyResult(runTest(unmarked));
   if (status === 'pass') return pass("the spec's unmodified prompt gets a response that meets the spec", evidence);
   const observation = (yield* afterAll()).get(evidence[0] ?? '');

@@ -42,7 +42,7 @@ export class RedisProbe {
   ) {}
 
   /** @throws {NeedMissing} if the cluster file declares no Redis */
-  async send({ op }: RedisRequest): Promise<Outcome> {
+  async send({ op }: RedisRequest, maxNames = MAX_KEY_NAMES): Promise<Outcome> {
     const url = this.cluster.redis?.url;
     if (!url) throw new NeedMissing('redis is not declared');
     try {
@@ -53,7 +53,7 @@ export class RedisProbe {
       }
       if (op.name === 'watched')
         return answered(this.#watch === undefined ? {} : { watch: await this.#watch.report(op.afterMs, this.signal) });
-      return answered(await this.#read(url, op));
+      return answered(await this.#read(url, op, maxNames));
     } catch (thrown) {
       if (op.name === 'watch' && this.signal.aborted) return withheldOutcome('interrupted', 'the run ended before Redis was watched');
       const tlsMismatch = await this.#detectTlsMismatch(url, thrown);
@@ -95,18 +95,18 @@ export class RedisProbe {
   }
 
   /** Runs a read, and repeats it on a new connection if the reused one was closed. Servers and proxies close idle connections at any time. */
-  async #read(url: Secret, op: ReadOperation): Promise<Omit<RedisResponse, 'kind'>> {
+  async #read(url: Secret, op: ReadOperation, maxNames: number): Promise<Omit<RedisResponse, 'kind'>> {
     const isNewConnection = this.#client === undefined;
     const client = await this.#sharedClient(url);
     try {
-      return await this.#execute(client, op);
+      return await this.#execute(client, op, maxNames);
     } catch (error) {
       if (isNewConnection || client.status !== 'end') throw error;
-      return await this.#execute(await this.#sharedClient(url), op);
+      return await this.#execute(await this.#sharedClient(url), op, maxNames);
     }
   }
 
-  async #execute(client: Redis, op: ReadOperation): Promise<Omit<RedisResponse, 'kind'>> {
+  async #execute(client: Redis, op: ReadOperation, maxNames: number): Promise<Omit<RedisResponse, 'kind'>> {
     if (op.name === 'ttl') return { ttl: await client.ttl(op.key) };
     if (op.name === 'idle') {
       const idleSeconds = await client.object('IDLETIME', op.key);
@@ -126,7 +126,7 @@ export class RedisProbe {
       return { ...countByPrefix(ofOthers, op.prefixes, groupPattern), truncated };
     }
     const names = [...keys].sort();
-    return { keys: names.slice(0, MAX_KEY_NAMES), truncated: truncated || names.length > MAX_KEY_NAMES };
+    return { keys: names.slice(0, maxNames), truncated: truncated || names.length > maxNames };
   }
 
   /** Returns a clearer error if the connection failed because only one side uses TLS. The server is tested only once in a run. */
