@@ -1,5 +1,5 @@
 import { isPlainObject, pick } from 'es-toolkit';
-import { MARKER_IN_JSON } from '../model/cache-marker.js';
+import { withoutMarkers } from '../model/cache-marker.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest } from '../model/probe-request.js';
 import type { RequestOutline } from './difference.js';
@@ -33,9 +33,7 @@ export function equalityKeyOf(request: HttpRequest, spec: string | undefined): s
   const session = method === 'GET' ? request.jar : undefined;
   const isBuiltInChat = chat !== undefined && step === undefined;
   const body = isBuiltInChat ? pick(fieldsOf(request), ['model', 'stream']) : request.body;
-  const content = JSON.stringify([path, bearer, session, headers, body, form, rawBody, bodyBytes])
-    .replace(MARKER_IN_JSON, '')
-    .replace(DIGEST, '');
+  const content = withoutMarkers(JSON.stringify([path, bearer, session, headers, body, form, rawBody, bodyBytes])).replace(DIGEST, '');
   return JSON.stringify([method, callerOf(request), spec, content]);
 }
 

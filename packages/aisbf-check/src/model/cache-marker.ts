@@ -5,8 +5,15 @@ import { digest } from './key.js';
 
 export const MARKER_LENGTH = 32;
 
-/** Matches the marker at the end of a string in a JSON text. */
-export const MARKER_IN_JSON = new RegExp(String.raw`(?: |\\n){${MARKER_LENGTH}}(?=")`);
+const SPACES_IN_JSON = String.raw`(?: |\\n){${MARKER_LENGTH}}`;
+
+/** Matches, in a JSON text, a {@link selectionMarker}, or a {@link cacheMarker} at the end of a string. */
+export const MARKER_IN_JSON = new RegExp(`\uFEFF${SPACES_IN_JSON}\uFEFF|${SPACES_IN_JSON}(?=")`);
+
+/** Matches the same in a prompt. Older records have a byte order mark only before the spaces. */
+export const MARKER_IN_TEXT = new RegExp(`\uFEFF[ \n]{${MARKER_LENGTH}}\uFEFF?|[ \n]{${MARKER_LENGTH}}$`);
+
+export const withoutMarkers = (json: string): string => json.split(MARKER_IN_JSON).join('');
 
 /** Returns spaces and line breaks that make a prompt unique for the response cache. */
 export const cacheMarker = (source: unknown): string => digest(source, MARKER_LENGTH).replace(/[0-7]/g, ' ').replace(/\S/g, '\n');
@@ -18,8 +25,11 @@ export const saltedSeed = ({ seed, salt }: { readonly seed: string; readonly sal
 // A node also caches the choice of an autoselect, by the first 800 characters of each message, without white space at the ends.
 // A byte order mark is invisible too, and Python does not take it for white space.
 
-export const SELECTION_MARKER = '\uFEFF';
 const SELECTION_TEXT_LENGTH = 800;
 
-/** True if a node still sees a {@link SELECTION_MARKER} at the end of this content. Otherwise the marker goes to the start. */
-export const fitsSelectionPrompt = (content: unknown): boolean => JSON.stringify(content ?? '').length < SELECTION_TEXT_LENGTH;
+/** Encloses a {@link cacheMarker}, so that it makes a prompt unique for the choice of an autoselect too. */
+export const selectionMarker = (spaces: string): string => `\uFEFF${spaces}\uFEFF`;
+
+/** True if a node still sees a {@link selectionMarker} at the end of this content. Otherwise the marker goes to the start. */
+export const fitsSelectionPrompt = (content: unknown): boolean =>
+  JSON.stringify(content ?? '').length + MARKER_LENGTH < SELECTION_TEXT_LENGTH;

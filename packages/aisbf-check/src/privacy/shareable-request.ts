@@ -1,7 +1,7 @@
 import { isPlainObject, omit } from 'es-toolkit';
 import { optionalPartsOf } from '../contracts/release-limits.js';
 import { isReleasedWord } from '../contracts/released-paths.js';
-import { cacheMarker, MARKER_IN_JSON } from '../model/cache-marker.js';
+import { cacheMarker, withoutMarkers } from '../model/cache-marker.js';
 import { destinationName } from '../model/key.js';
 import type { ChatHarm, HttpRequest, ProbeRequest, RedisRequest } from '../model/probe-request.js';
 import { redactedAs } from '../model/redacted.js';
@@ -43,7 +43,7 @@ function promptPlaceholder(fields: Record<string, unknown>, facts: PublicFacts):
   const sent = JSON.stringify(omit(fields, ['model', 'stream']));
   // The runner may end a prompt with white space (a cache marker), so that it misses the response cache. Such a chat gets the number of
   // the unmarked chat and a new marker, so that the diagnosis can still compare the two.
-  const withoutMarker = sent.replace(MARKER_IN_JSON, '');
+  const withoutMarker = withoutMarkers(sent);
   const placeholder = redactedAs(`text${facts.numberOf(withoutMarker)}`);
   return withoutMarker === sent ? placeholder : `${placeholder}${cacheMarker(facts.numberOf(sent))}`;
 }

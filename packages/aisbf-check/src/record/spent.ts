@@ -1,4 +1,4 @@
-import { MARKER_IN_JSON } from '../model/cache-marker.js';
+import { withoutMarkers } from '../model/cache-marker.js';
 import type { Observation } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest } from '../model/probe-request.js';
@@ -22,9 +22,8 @@ function sentRequests({ observations }: Pick<RunRecord, 'observations'>): readon
 
 /** Returns a key that is equal for the same request in different shards. Each shard puts its own seed and hashes into its requests, so both are removed. */
 const shardIndependentKey = ({ to, bearer, method, path, body, form, chat }: HttpRequest, seed: string): string =>
-  JSON.stringify([to, bearer, method, path, body, form, chat?.variant])
+  withoutMarkers(JSON.stringify([to, bearer, method, path, body, form, chat?.variant]))
     .replaceAll(seed, '')
-    .replace(MARKER_IN_JSON, '')
     .replaceAll(/[0-9a-f]{10,}/g, '');
 
 /** If one shard sends a request twice and a later shard sends it 3 times, 2 of those 3 are duplicates. */

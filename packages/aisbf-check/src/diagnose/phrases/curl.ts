@@ -3,6 +3,7 @@ import { curlProxy } from '../../cluster-file/proxy-arguments.js';
 import { type TargetAddress, targetAddressOf } from '../../cluster-file/target-address.js';
 import { chatTimeouts, nonChatTimeouts } from '../../cluster-file/timeouts.js';
 import { routesOf } from '../../engine/declared-routes.js';
+import { MARKER_IN_JSON } from '../../model/cache-marker.js';
 import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.js';
 import { holdsRedacted } from '../../model/redacted.js';
 import type { Secret } from '../../model/secret.js';
@@ -113,6 +114,9 @@ export function curlCommandFor(
   for (const [name, value] of Object.entries(request.form ?? {})) words.push('--data-urlencode', formField(name, value, cluster));
   for (const [name, value] of Object.entries(request.headers ?? {}))
     words.push('-H', shellQuote(value === '' ? `${name};` : `${name}: ${value}`));
+  const [text] = request.rawBody ?? [];
+  if (request.chat !== undefined && !keepsPrompt && request.rawBody?.length === 1 && typeof text === 'string' && MARKER_IN_JSON.test(text))
+    return [...words, '--data-raw', quoteUncachedBody(text), shellQuote(target.url)].join(' ');
   if (request.rawBody !== undefined)
     return [...rawBodyPipe(request.rawBody), ...words, '--data-binary @-', shellQuote(target.url)].join(' ');
   if (request.body === undefined) return [...words, shellQuote(target.url)].join(' ');

@@ -13,8 +13,12 @@ const UNIQUE_PARTS = [
 export function quoteUncachedBody(json: string): string {
   for (const { pattern, command } of UNIQUE_PARTS) {
     const match = pattern.exec(json);
-    if (match !== null)
-      return `${shellQuote(json.slice(0, match.index))}"$(${command})"${shellQuote(json.slice(match.index + match[0].length))}`;
+    if (match === null) continue;
+    // A terminal does not show the ends of a selection marker, so they are written as escapes of JSON.
+    const edge = match[0].startsWith('\uFEFF') ? String.raw`\ufeff` : '';
+    const before = json.slice(0, match.index) + edge;
+    const after = edge + json.slice(match.index + match[0].length);
+    return `${shellQuote(before)}"$(${command})"${MARKER_IN_JSON.test(after) ? quoteUncachedBody(after) : shellQuote(after)}`;
   }
   return shellQuote(json);
 }

@@ -4,7 +4,7 @@ import { hasChosenTimeout } from '../../cluster-file/timeouts.js';
 import type { CacheKeyParts, ChatTarget, ModelRef } from '../../contracts/contract.js';
 import { modelName } from '../../contracts/model-grammar.js';
 import { LEGACY_MAX_TOKENS } from '../../contracts/useful-completion.js';
-import { cacheMarker, fitsSelectionPrompt, SELECTION_MARKER, saltedSeed } from '../../model/cache-marker.js';
+import { cacheMarker, fitsSelectionPrompt, saltedSeed, selectionMarker } from '../../model/cache-marker.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -70,10 +70,22 @@ function withCustomPrompt({ salt }: CheckContext, prompt: string, { routePrompt,
   return instruction === undefined ? prompt : prompt.replace(/: .*$/, () => `: ${instruction}`);
 }
 
-/** A built-in prompt needs no such marker, because no application sends it. */
-function withSelectionMarker(prompt: string, { model, routePrompt }: ChatOptions): string {
-  if (routePrompt === undefined || providerRoutingKind(model) !== 'autoselect') return prompt;
-  return prompt.replace(routePrompt, (text) => (fitsSelectionPrompt(text) ? text + SELECTION_MARKER : SELECTION_MARKER + text));
+/** A member of a rotation with such a provider id is another route. */
+const NESTED_ROUTE = /^\s*(rotation|autoselect(ion)?)s?\s*$/i;
+
+/** Whether an autoselect may get the chat. A user may have an own rotation of the same name, which no listing shows. */
+export function mayReachAutoselect({ model, identity, providers = [] }: Pick<ChatOptions, 'model' | 'identity' | 'providers'>): boolean {
+  if (providerRoutingKind(model) === 'direct') return NESTED_ROUTE.test(model.id);
+  const areMembersKnown = model.kind === 'rotation' && identity.kind === 'global' && providers.length > 0;
+  return !areMembersKnown || providers.some((provider) => NESTED_ROUTE.test(provider));
+}
+
+/** A built-in prompt needs no such marker, because it begins with a unique word. */
+function withSelectionMarker(prompt: string, options: ChatOptions): string {
+  const { routePrompt } = options;
+  if (routePrompt === undefined || !prompt.startsWith(routePrompt) || !mayReachAutoselect(options)) return prompt;
+  const marker = selectionMarker(prompt.slice(routePrompt.length));
+  return fitsSelectionPrompt(routePrompt) ? routePrompt + marker : marker + routePrompt;
 }
 
 export const messagesOf = (prompt: string): CacheKeyParts['messages'] => [{ role: 'user', content: prompt }];

@@ -1,12 +1,13 @@
 import type { ModelRef } from '../../contracts/contract.js';
 import { LEGACY_MAX_TOKENS } from '../../contracts/useful-completion.js';
-import { providerRoutingKind } from '../../engine/probes/chat.js';
-import { cacheMarker, fitsSelectionPrompt, MARKER_IN_JSON, MARKER_LENGTH, SELECTION_MARKER, saltedSeed } from '../../model/cache-marker.js';
+import { mayReachAutoselect } from '../../engine/probes/chat.js';
+import { cacheMarker, fitsSelectionPrompt, MARKER_IN_TEXT, MARKER_LENGTH, saltedSeed, selectionMarker } from '../../model/cache-marker.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import { destinationName } from '../../model/key.js';
 import type { Json } from '../../model/test-result.js';
 import { quote } from '../expect/values.js';
 import type { StepCall } from '../step-call.js';
+import { callerOf } from './route-members.js';
 
 export type JsonFields = { readonly [field: string]: Json };
 
@@ -47,26 +48,49 @@ function withPrefix(content: Json | undefined, prefix: string): Json {
   return index === -1 ? withSuffix(content, prefix) : content.with(index, withPrefix(content[index], prefix));
 }
 
-const withSelectionMarker = (content: Json | undefined): Json =>
-  (fitsSelectionPrompt(content) ? withSuffix : withPrefix)(content, SELECTION_MARKER);
+/** An autoselect takes this many last messages as its task, and the earlier ones as the context. */
+const TASK_MESSAGES = 5;
+
+/**
+ * A node remembers its choice for a conversation by the start of the first two messages of the context. It tells the selection model that
+ * choice in every later chat that opens alike, such as one with the same system prompt.
+ */
+const openingOf = (messages: readonly JsonFields[]): JsonFields | undefined =>
+  messages
+    .slice(0, -TASK_MESSAGES)
+    .slice(0, 2)
+    .find(({ content }) => isJsonList(content) || lastTextOf(content) !== '');
 
 /**
  * Nodes share a response cache, so without the marker the same chat on a second node would never reach the provider, and applications would
  * get its answer. Streams are not cached, but the choice of an autoselect is.
+ * @param providers the listed members of the route
  */
-export function withUniqueMarker(fields: JsonFields, { ctx, spec, id, to, identity, options }: StepCall, model?: ModelRef): JsonFields {
+export function withUniqueMarker(
+  fields: JsonFields,
+  call: StepCall,
+  model: ModelRef | undefined,
+  providers?: readonly string[],
+): JsonFields {
+  const { ctx, spec, id, to, identity, options } = call;
   const { messages, stream } = fields;
-  if (!isJsonList(messages) || spec.isUnmarked) return fields;
+  const maySelect = model === undefined || mayReachAutoselect({ model, identity: callerOf(call), providers });
+  if (!isJsonList(messages) || spec.isUnmarked || (stream === true && !maySelect)) return fields;
   const all = messages.filter(isJsonObject);
-  const preferred = messageToMark(all.filter((one) => ctx.legacyChats !== undefined || acceptsMarker(one)));
+  const opening = maySelect ? openingOf(all) : undefined;
+  // A node shortens a long context, and only the start of a plain opening is certain to stay.
+  const candidates = maySelect && typeof opening?.['content'] !== 'string' ? all.slice(-TASK_MESSAGES) : all;
+  const preferred = messageToMark(candidates.filter((one) => ctx.legacyChats !== undefined || acceptsMarker(one)));
   // Errors are not cached, and a spec may expect one because its text is empty.
-  const message = preferred ?? (options.mayFailProvider ? undefined : all[0]);
-  const isAutoselect = model !== undefined && providerRoutingKind(model) === 'autoselect';
-  if (message === undefined || (stream === true && !isAutoselect)) return fields;
-  const text = isAutoselect ? withSelectionMarker(message['content']) : (message['content'] ?? '');
-  const marker = cacheMarker([saltedSeed(ctx), id, destinationName(to), identity]);
-  const content = stream === true ? text : (preferred === undefined ? withPrefix : withSuffix)(text, marker);
-  return { ...fields, messages: messages.with(messages.lastIndexOf(message), { ...message, content }) };
+  const message = preferred ?? (options.mayFailProvider ? undefined : candidates[0]);
+  if (message === undefined) return fields;
+  const spaces = cacheMarker([saltedSeed(ctx), id, destinationName(to), identity]);
+  const marker = maySelect ? selectionMarker(spaces) : spaces;
+  const fitsAtEnd = preferred !== undefined && (!maySelect || fitsSelectionPrompt(message['content']));
+  const content = (fitsAtEnd ? withSuffix : withPrefix)(message['content'], marker);
+  const marked = messages.with(messages.lastIndexOf(message), { ...message, content });
+  if (opening === undefined) return { ...fields, messages: marked };
+  return { ...fields, messages: marked.with(messages.indexOf(opening), { ...opening, content: withPrefix(opening['content'], marker) }) };
 }
 
 /** Marks the chat in a call of an MCP tool, which has it under `arguments` or `params.arguments`. */
@@ -84,6 +108,7 @@ export function describeMarkedPrompt(body: Json): string | undefined {
   const prompt = lastTextOf(
     isJsonList(messages) ? messageToMark(messages.filter(isJsonObject).filter(acceptsMarker))?.['content'] : undefined,
   );
-  if (!MARKER_IN_JSON.test(JSON.stringify(prompt))) return undefined;
-  return `${quote(prompt.slice(0, -MARKER_LENGTH).replace(SELECTION_MARKER, ''))} and ${MARKER_LENGTH} spaces or line breaks, which bypass the response cache`;
+  const written = prompt.replace(MARKER_IN_TEXT, '');
+  if (written === prompt) return undefined;
+  return `${quote(written)} and ${MARKER_LENGTH} spaces or line breaks, which bypass the response cache`;
 }

@@ -21,11 +21,11 @@ function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging
       isChat: true,
       isStream: fields['stream'] === true,
       forceStream: action.forceStream === true,
-      partsFor: (targetCall) => ({
+      partsFor: (targetCall, members) => ({
         method: 'POST',
         path: target.path,
         ...(action.headers && { headers: fillTexts(action.headers, call.variables) }),
-        body: action.allowsCache ? fields : withUniqueMarker(fields, targetCall, model),
+        body: action.allowsCache ? fields : withUniqueMarker(fields, targetCall, model, members),
       }),
     },
   );

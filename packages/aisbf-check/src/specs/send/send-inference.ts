@@ -19,7 +19,7 @@ export interface Inference {
   readonly isChat: boolean;
   readonly isStream: boolean;
   readonly forceStream: boolean;
-  partsFor(call: StepCall): RequestParts;
+  partsFor(call: StepCall, members: SentStep['members']): RequestParts;
 }
 
 export function inferenceRequest(call: StepCall, parts: RequestParts, chat: ChatHarm, provider?: string): HttpRequest {
@@ -91,7 +91,7 @@ export function* sendInference(call: StepCall, inference: Inference): Judging<Se
   const { model, isChat } = inference;
   const { harm, members } = yield* harmOf(call, inference);
   const provider = model !== undefined && providerRoutingKind(model) === 'direct' ? model.id : undefined;
-  const request = inferenceRequest(call, inference.partsFor(call), isChat ? harm : { ...harm, isOtherInference: true }, provider);
+  const request = inferenceRequest(call, inference.partsFor(call, members), isChat ? harm : { ...harm, isOtherInference: true }, provider);
   yield* observe(request);
   return { request, members };
 }

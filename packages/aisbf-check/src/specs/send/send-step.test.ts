@@ -124,8 +124,8 @@ describe('the body of a chat', () => {
   });
 
   it.each([
-    ['a short text', 'hi', /^hi\uFEFF[ \n]{32}$/],
-    ['a text that the selection shortens', 'a'.repeat(800), /^\uFEFFa{800}[ \n]{32}$/],
+    ['a short text', 'hi', /^hi\uFEFF[ \n]{32}\uFEFF$/],
+    ['a text that the selection shortens', 'a'.repeat(770), /^\uFEFF[ \n]{32}\uFEFFa{770}$/],
   ])('to an autoselect has a marker that its selection sees, with %s', (_name, prompt, marked) => {
     const { body } = lastRequest(`as: ops, chat: { model: autoselect/auto, prompt: ${prompt} }`);
     expect(body).toMatchObject({ messages: [{ content: expect.stringMatching(marked) }] });

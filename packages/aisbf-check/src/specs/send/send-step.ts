@@ -58,10 +58,12 @@ function* sendInferenceRequest(parts: RequestParts, call: StepCall): Judging<Sen
   if (kind === 'handled') refuseBrokenEndpoint(call, parts.path);
   const isChat = kind === 'chat';
   const options = isChat ? call.options : { ...call.options, mayFailProvider: true as const };
-  const partsFor = (targetCall: StepCall): RequestParts => {
+  const partsFor = (targetCall: StepCall, members: SentStep['members']): RequestParts => {
     if (fields === undefined) return isChat ? withMarkedText(parts, targetCall) : parts;
     if (!isChat) return { ...parts, body: withMarkedToolCall(fields, targetCall) };
-    return isJsonList(fields['messages']) ? { ...parts, body: withUniqueMarker(withTokenLimit(fields, call), targetCall, model) } : parts;
+    return isJsonList(fields['messages'])
+      ? { ...parts, body: withUniqueMarker(withTokenLimit(fields, call), targetCall, model, members) }
+      : parts;
   };
   return yield* sendInference({ ...call, options }, { model, isChat, isStream: fields?.['stream'] === true, forceStream: false, partsFor });
 }
