@@ -133,11 +133,13 @@ async function startNodesWithVariation(lab: RunningLab, faults: readonly Targete
 /**
  * Starts an AISBF cluster on this machine: nodes, a balancer, MySQL, Redis and fake providers. It resolves once every node serves requests.
  *
- * ```ts
+ * @example
+ * import { startLab } from 'aisbf-check/lab';
+ *
  * await using lab = await startLab({ nodes: 2 });
  * await lab.inject('node-lacks-rotation', { on: 'aisbf-2' });
  * const { findings } = await lab.diagnose();
- * ```
+ *
  * @throws LabUsageError for an unknown fault, target or option value, before anything starts
  * @throws LabNotStarted if the lab does not start or a fault does not take effect. Everything has been stopped by then.
  */

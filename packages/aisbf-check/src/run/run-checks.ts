@@ -176,6 +176,14 @@ async function recordRun(
 
 /**
  * Probes a cluster, evaluates the responses and diagnoses the failures. This is the library equivalent of `aisbf-check diagnose`.
+ *
+ * @example
+ * import { runChecks } from 'aisbf-check';
+ *
+ * const { document } = await runChecks({ cluster: 'aisbf-check.yaml', allow: ['spends'] });
+ * for (const finding of document.findings) console.log(finding.title);
+ * process.exitCode = document.exitCode;
+ *
  * @throws {ClusterFileError} if the cluster file is missing or invalid
  * @throws {ProxyOptionError} if `proxy` is invalid
  * @throws {OwnCheckError} if a custom check cannot be loaded or is invalid

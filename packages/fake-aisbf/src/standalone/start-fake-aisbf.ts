@@ -5,9 +5,13 @@ import { listen } from './listen.js';
 /**
  * Starts a fake AISBF node with fake providers in this process, on loopback. It needs no database, no Redis and no files.
  *
- * ```ts
+ * @example
+ * import { startFakeAisbf } from 'aisbf-check/fake';
+ * import OpenAI from 'openai';
+ *
  * await using node = await startFakeAisbf();
- * ```
+ * const client = new OpenAI(node.clientOptions());
+ * await client.chat.completions.create({ model: 'rotation/chat', messages: [{ role: 'user', content: 'Hello' }] });
  */
 export async function startFakeAisbf(options: FakeAisbfOptions = {}): Promise<FakeAisbf> {
   const { respond, close, ...controls } = await openInProcessNode(options);

@@ -25,13 +25,16 @@ const DEFAULT_TIMEOUT_MS = 300_000;
  * Returns Vitest's `test` with the fixture `lab`. The lab starts with the first test that uses it and stops after the file's last test.
  * Faults are reverted after each test, whether it passed or failed. `expect` ignores the order of a finding's `specs` and `suspects`.
  *
- * ```ts
+ * @example
+ * import { testWithLab } from 'aisbf-check/lab/vitest';
+ *
  * const test = testWithLab({ nodes: 2 });
  *
- * test('my client survives a failing node', async ({ lab }) => {
- *   await lab.inject('node-errors', { on: 'aisbf-2' });
+ * test('a node on SQLite is found', async ({ lab, expect }) => {
+ *   await lab.inject('node-on-sqlite', { on: 'aisbf-2' });
+ *   const { findings } = await lab.diagnose();
+ *   expect(findings).toMatchObject([{ id: 'node-on-another-database' }]);
  * });
- * ```
  */
 export function testWithLab({ timeoutMs = DEFAULT_TIMEOUT_MS, ...options }: LabTestOptions = {}): TestAPI<LabFixtures> {
   // Vitest counts the setup of a fixture against the test, and its default of 5 s is too short for a lab.

@@ -20,7 +20,11 @@ function testModule(file: string): string {
  * A Vitest plugin that runs the cluster file and the spec files that it names as test files, alongside the project's own tests.
  * `Own` is the union of the ids of your custom checks.
  *
- *     export default defineConfig({ plugins: [aisbfCheck({ allow: ['spends'] })] });
+ * @example
+ * // vitest.config.ts
+ * import { aisbfCheck } from 'aisbf-check/vitest';
+ *
+ * export default { plugins: [aisbfCheck({ allow: ['spends'] })] };
  */
 export function aisbfCheck<Own extends string = never>(options: AisbfCheckOptions<Own> = {}): Plugin[] {
   // In Vitest 5, several projects may share one instance of a plugin.
