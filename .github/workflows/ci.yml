@@ -62,16 +62,18 @@ jobs:
           path: reports
   readme:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 24]
+        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
+      - run: npm run demo
+      - run: npm test
       - run: AISBF_CHECK_USER_NODE="$(command -v node)" npm test -- tests/package/install/readme.test.ts
   coverage:
     runs-on: ubuntu-latest
