@@ -1,6 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import { groupBy, upperFirst } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
+import { symptomRows } from '../../packages/aisbf-check/src/cli/explain/symptom-pages.js';
 import { catalogue } from '../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
 import { renderTerminal } from '../../packages/aisbf-check/src/report/terminal.js';
 import { assessOnItsDay } from '../../packages/aisbf-check/src/run/assess.js';
@@ -36,6 +38,23 @@ test("the findings in README's table have a page with an output", () => {
   const linked = [...readme.matchAll(/\(docs\/findings\/([\w-]+)\.md\) \|$/gm)].map(([, id]) => id);
   expect(linked).toHaveLength(4);
   expect(pages.map(({ id }) => id)).toEqual(expect.arrayContaining(linked));
+});
+
+function indexSection(heading: string, symptom: string | null): string {
+  const findings = catalogue.filter((finding) => finding.symptom === symptom);
+  const items = Object.entries(groupBy(findings, ({ layer }) => layer ?? 'no single layer')).map(([layer, group]) => {
+    const links = group.map(({ id }) => `[${id}](${id}.md)`).sort();
+    return `- **${layer}:** ${links.join(', ')}`;
+  });
+  return `## ${upperFirst(heading)}\n\n${items.join('\n')}`;
+}
+
+test('the index lists each finding under its symptom and layer', () => {
+  const file = new URL('../../docs/findings/README.md', import.meta.url);
+  const sections = [...symptomRows.map(({ id, symptom }) => indexSection(symptom, id)), indexSection('other symptoms', null)];
+  const index = `<!-- index -->\n${sections.join('\n\n')}\n<!-- /index -->`;
+  if (writes) writeFileSync(file, readFileSync(file, 'utf8').replace(/<!-- index -->.*<!-- \/index -->/s, index));
+  expect(readFileSync(file, 'utf8'), 'Please run `npm run update -- outputs`.').toContain(index);
 });
 
 test.each(pages)('the page of $id shows what the report prints', ({ id, file, page }) => {
