@@ -13,7 +13,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 /** Beside its own files, by folder in `packages`. */
 const BESIDE = {
   'fake-aisbf': ['LICENSE', 'releases'],
-  'aisbf-check': ['LICENSE', 'README.md', 'CHANGELOG.md', 'docs', 'examples', 'deploy', 'releases'],
+  'aisbf-check': ['LICENSE', 'README.md', 'CHANGELOG.md', 'SECURITY.md', 'docs', 'examples', 'deploy', 'releases'],
   lab: ['LICENSE', 'docker'],
   nightly: ['LICENSE'],
 };

@@ -53,6 +53,7 @@ test('the tarball contains the runtime files and no sources, tests or fixtures',
     'schema/specs.schema.json',
     'schema/document.schema.json',
     'LICENSE',
+    'SECURITY.md',
     'README.md',
   ]) {
     expect(files).toContain(needed);
