@@ -1,5 +1,6 @@
 import { allChecks, assessOnItsDay, type Finding, type RunView, type Suspect } from 'aisbf-check';
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
+import { brokenAdviceRules } from './advice-rules.js';
 import { departures } from './departures.js';
 import { errorsIn } from './errors-in.js';
 import { brokenFindingRules } from './finding-rules.js';
@@ -51,6 +52,7 @@ export function judgeText(text: string, faults: readonly InForce[], wanted?: Wan
       ...(wanted === undefined ? errorsIn(findings, faults) : departures(document, wanted)),
       ...brokenVerdictRules(assessment),
       ...brokenFindingRules(assessment),
+      ...brokenAdviceRules(assessment),
       ...brokenInvariants(assessment),
       ...waived.wrong,
       ...planted

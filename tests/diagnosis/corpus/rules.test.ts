@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { chatsOf } from '../../../packages/aisbf-check/src/diagnose/facts/chats.js';
+import { isSafeToSendByHand } from '../../../packages/aisbf-check/src/diagnose/facts/cooldown-risk.js';
 import { isFailedCase } from '../../../packages/aisbf-check/src/judge/result-queries.js';
 import type { Finding } from '../../../packages/aisbf-check/src/model/finding.js';
 import { diagnosed, named } from '../../../packages/aisbf-check/testing/stored/diagnosed.js';
@@ -41,13 +43,15 @@ describe.each(scenarios)('$title', (scenario) => {
   const expectedFinding = (): string => (record === undefined ? says : namedIn(record, says));
 
   it('gives one finding with its culprit', () => {
-    const { findings } = run();
+    const { view, findings } = run();
     expect(named(findings)).toEqual([expectedFinding()]);
     const [finding] = findings;
     if (attribution !== undefined) expect(finding?.attribution).toBe(attribution);
     expect(finding?.title.length, finding?.title).toBeLessThanOrEqual(70);
     expect(`${finding?.title} ${finding?.firstCheck}`).not.toMatch(/[{}*]/);
-    expect(finding?.next).toMatch(/^(?!aisbf-check diagnose(?! --spec))\S/);
+    const hasUnsafeChat = chatsOf(view).some(({ request }) => !isSafeToSendByHand(view, request));
+    if (finding?.next === '') expect(hasUnsafeChat).toBe(true);
+    else expect(finding?.next).toMatch(/^(?!aisbf-check diagnose(?! --spec))\S/);
     expect(finding?.evidence.facts.length).toBeGreaterThan(0);
   });
 

@@ -109,7 +109,7 @@ test.each([
     expect(called.map(({ node }) => node)).not.toContain(sick);
     expect(called).toHaveLength(spec === SPEC ? 2 : 0);
     expect(run).toMatchObject({ exitCode: 1, findings: [{ suspects: expect.arrayContaining([model.split('/')[0]]) }] });
-    expect(document.remarks).toEqual([expect.stringContaining(`repair or restart ${sick} before the next run`)]);
+    expect(document.findings).toMatchObject([{ firstCheck: expect.stringContaining(`repair or restart ${sick} first`), next: '' }]);
   }
 });
 

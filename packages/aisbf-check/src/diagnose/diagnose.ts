@@ -6,6 +6,7 @@ import type { Finding } from '../model/finding.js';
 import { severityRank } from '../model/severity.js';
 import { mustHaveResult, wasSpared } from './claims/declared-routes.js';
 import { textsOf } from './describe/claim-texts.js';
+import { withCooldownWarning } from './describe/cooldown-warning.js';
 import { findingOf } from './describe/finding-of.js';
 import { identitiesOf } from './describe/identities.js';
 import { narrowedTo, selectionFor } from './describe/selection-for.js';
@@ -64,7 +65,9 @@ export function diagnoseFully(
   const reported = [...claimedFindings, ...findingsWithoutClaim.map((finding) => ({ finding }))];
   // A waiver also counts as used if it matches a finding that was left out because another says as much.
   const leftOut = () => [...redundantWarnings, ...claimsByRules(ruleView, rules, []).map(({ finding }) => finding)];
-  const findings = applyWaivers(view, reported, now, leftOut);
+  const [leading] = reported.map(({ finding }) => finding).toSorted(byImportance);
+  const warned = reported.map((entry) => ({ ...entry, finding: withCooldownWarning(view, entry.finding, leading) }));
+  const findings = applyWaivers(view, warned, now, leftOut);
 
   // applyWaivers keeps the order and only appends findings, so each claim has the index of its finding.
   const causes = claims.flatMap((claim, index) => {

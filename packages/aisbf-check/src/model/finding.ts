@@ -119,7 +119,7 @@ export interface Finding {
   readonly firstCheck: string;
   /** For differences between nodes that failed no request: the lines for the cluster file that accept exactly these. */
   readonly acceptLines?: readonly string[];
-  /** The command to run next. */
+  /** The command to run next. It is empty if no safe command shows the problem. */
   readonly next: string;
   /** The ids of the checks whose test cases this finding explains. */
   readonly checks: readonly string[];

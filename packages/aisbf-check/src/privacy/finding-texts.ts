@@ -1,5 +1,6 @@
 import { mapValues, pick } from 'es-toolkit';
 import { describeFinding } from '../diagnose/claims/describe-finding.js';
+import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import { suspectNames } from '../diagnose/phrases/suspect-names.js';
 import type { Finding, Suspect } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
@@ -43,7 +44,9 @@ function textsFromTemplates(finding: Finding, suspects: readonly Suspect[], { or
     return valuesOfSecondDiagnosis.includes(value) || isMadeOfNames(value, facts);
   };
   const values = mapValues(wording.values, (value) => (isSafe(value) ? value : TEXT_REMOVED));
-  return pick(describeFinding({ ...wording, values }, suspects), ['title', 'likely', 'firstCheck']);
+  const texts = pick(describeFinding({ ...wording, values }, suspects), ['title', 'likely', 'firstCheck']);
+  const warning = cooldownWarningOf(shareable.view);
+  return warning === undefined ? texts : { ...texts, firstCheck: `${texts.firstCheck} ${warning}` };
 }
 
 /**

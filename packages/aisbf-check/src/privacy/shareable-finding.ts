@@ -1,5 +1,5 @@
 import { pick, uniq } from 'es-toolkit';
-import { rerunDiagnoseCommand } from '../diagnose/phrases/follow-up.js';
+import { safeRerunCommand } from '../diagnose/phrases/safe-commands.js';
 import { didNotPass } from '../judge/result-queries.js';
 import type { Finding, Suspect } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
@@ -51,7 +51,7 @@ export function shareableFinding(finding: Finding, diagnoses: Diagnoses): Findin
   const originalCounts = pick(finding.evidence, ['inside', 'outside']);
   // The fallback command repeats the diagnosis, and is limited to the first spec if the finding explains any.
   const [firstSpec] = finding.specs ?? [];
-  const nextCommand = rediagnosed?.next ?? rerunDiagnoseCommand(shareable.view, firstSpec === undefined ? {} : { spec: firstSpec });
+  const nextCommand = rediagnosed?.next ?? safeRerunCommand(shareable.view, firstSpec === undefined ? {} : { spec: firstSpec }) ?? '';
   return forService(finding, FINDING_FIELDS, {
     // `about` is a part of this finding's fingerprint, and `replaces` lists the fingerprints of the findings that were merged into it.
     about: hasOnlyPublicNames(fingerprint, facts) ? finding.about : undefined,

@@ -1,12 +1,12 @@
 import { DEFAULT_COOLDOWN_SECONDS } from '../contracts/failure-counts.js';
 import { interpretResponse } from '../contracts/reading.js';
-import { providerControlsOf } from '../diagnose/facts/controls.js';
 import { ownCooldownsOf } from '../diagnose/facts/own-cooldowns.js';
-import { providerStatuses } from '../diagnose/facts/provider-status.js';
+import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import { joinAllNames } from '../diagnose/phrases/suspect-names.js';
 import { globalIdentities } from '../engine/nodes.js';
 import { unique } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
+import type { Finding } from '../model/finding.js';
 import { isTimeout } from '../model/lost-connection.js';
 import type { Observation } from '../model/observation.js';
 import { plural } from './words.js';
@@ -23,19 +23,11 @@ function remarkOnOwnCooldowns(view: RunView): readonly string[] {
   ];
 }
 
-/** A node keeps its count until the provider completes a chat there, and no endpoint shows it to the next run. */
-function remarkOnCountedFailures(view: RunView): readonly string[] {
-  const inCooldown = ownCooldownsOf(view).map(({ provider }) => provider);
-  const errors = providerControlsOf(view).filter(
-    ({ outcome }) => outcome === 'ok' || (outcome !== 'cooldown' && outcome.code === 'upstream-failed'),
-  );
-  const atRisk = providerStatuses(errors).filter(
-    ({ provider, failing, working }) => failing.length > 0 && working.length > 0 && !inCooldown.includes(provider),
-  );
-  if (atRisk.length === 0) return [];
-  const nodes = joinAllNames(unique(atRisk.flatMap(({ failing }) => failing)));
-  const providers = joinAllNames(atRisk.map(({ provider }) => provider).toSorted());
-  return [`repair or restart ${nodes} before the next run: one more failed chat there puts ${providers} into cooldown on all nodes`];
+/** A finding normally holds this warning. A run may have none, and a waiver may hide the one that holds it. */
+function remarkOnCountedFailures(view: RunView, findings: readonly Finding[]): readonly string[] {
+  const warning = cooldownWarningOf(view);
+  const isInFinding = findings.length > 0 && findings.every(({ waived }) => waived === null);
+  return warning === undefined || isInFinding ? [] : [warning];
 }
 
 function mayHaveReachedProvider({ question, outcome }: Observation): boolean {
@@ -59,8 +51,8 @@ export function remarkOnUnknownMembers({ ctx, record }: RunView): readonly strin
   return [`cannot prevent a cooldown of the providers behind ${names}: ${why}`];
 }
 
-export const remarksOnCooldowns = (view: RunView): readonly string[] => [
+export const remarksOnCooldowns = (view: RunView, findings: readonly Finding[]): readonly string[] => [
   ...remarkOnOwnCooldowns(view),
-  ...remarkOnCountedFailures(view),
+  ...remarkOnCountedFailures(view, findings),
   ...remarkOnUnknownMembers(view),
 ];

@@ -52,7 +52,7 @@ function findingAnnotation(finding: Finding, document: Document, folder: string)
     ...changeLines(finding.changes, finding.changesCommand).map((line) => `changed: ${line}`),
     `cluster: ${cluster}`,
     ...adviceLines(finding),
-    `next: ${finding.next}`,
+    ...(finding.next === '' ? [] : [`next: ${finding.next}`]),
     ...(reproduce === undefined ? [] : [`reproduce: ${reproduce}`]),
   ]);
 }

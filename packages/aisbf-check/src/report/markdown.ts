@@ -59,8 +59,7 @@ function renderFinding(finding: Finding, document: Document): string {
     `### ${(waived === null ? severity : 'waived').toUpperCase()}: ${markdownText(title)}`,
     ...differencesMarkdown(differencesFor(document, finding)),
     [markdownRow(['', '']), markdownRow(['---', '---']), ...rows].join('\n'),
-    'Next:',
-    markdownCode(next, 'sh'),
+    ...(next === '' ? [] : ['Next:', markdownCode(next, 'sh')]),
     ...(acceptTextOf(finding) === '' ? [] : [ACCEPT_ADVICE, markdownCode(acceptTextOf(finding), 'yaml')]),
   ].join('\n\n');
 }

@@ -66,7 +66,7 @@ function remarkOnSentTokens({ ctx, record }: RunView): readonly string[] {
 
 /** A remark is a sentence about a cooldown, failed probes, a slow provider, a defect of the release, a model's spelling or the cache. It changes no result. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
-  ...remarksOnCooldowns(view),
+  ...remarksOnCooldowns(view, diagnosis.findings),
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
   ...remarksOnSlowProviders(view, diagnosis.findings),
   ...remarkOnSentTokens(view),

@@ -1,7 +1,7 @@
 import type { Cluster } from '../cluster-file/cluster.js';
 import { redisCommandOf, sqlTextOf } from '../diagnose/describe/store-commands.js';
-import { curlCommandFor } from '../diagnose/phrases/curl.js';
-import { rerunDiagnoseCommand } from '../diagnose/phrases/follow-up.js';
+import { isSafeToSendByHand } from '../diagnose/facts/cooldown-risk.js';
+import { safeCurlCommand, safeRerunCommand } from '../diagnose/phrases/safe-commands.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-request.js';
 import { holdsRedacted } from '../model/redacted.js';
@@ -11,6 +11,9 @@ import { hasSpecResult, isSpecCase } from './specs/spec-cases.js';
 /** Short reports replace a longer command, such as the curl of a chat, with one that runs aisbf-check again. */
 export const MAX_SHORT_COMMAND_LENGTH = 200;
 
+/** Linux refuses an argument above 128 KiB, and a character takes up to 3 bytes. */
+const MAX_RUNNABLE_LENGTH = 40_000;
+
 /** In a run merged from several machines, each machine (`vantage`) has its own addresses. */
 function clusterOf({ cell }: JudgedCase, view: RunView): Cluster {
   const viewOfVantage = view.vantages?.find(({ vantage }) => vantage === cell.vantage);
@@ -19,9 +22,10 @@ function clusterOf({ cell }: JudgedCase, view: RunView): Cluster {
 
 function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): string | undefined {
   const cluster = clusterOf(judged, view);
+  const curl = (http: HttpRequest) => safeCurlCommand(view, http, { vantage: judged.cell.vantage, maxLength: MAX_RUNNABLE_LENGTH });
   switch (request.kind) {
     case 'http':
-      return curlCommandFor(request, cluster);
+      return curl(request);
     case 'sql':
       return `in MySQL: ${sqlTextOf(request)}`;
     case 'redis':
@@ -30,13 +34,13 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
       return opensslCommandOf(request, cluster);
     case 'bracket': {
       const innerRequest = request.stimuli.find((candidate) => goesToTargetOf(candidate, judged)) ?? request.stimuli[0];
-      return innerRequest === undefined ? undefined : curlCommandFor(innerRequest, cluster);
+      return innerRequest === undefined ? undefined : curl(innerRequest);
     }
     case 'convergence': {
       const watchers = request.changes.flatMap((change) => change.watchers);
       const httpPolls = watchers.map(({ ask }) => ask).filter((poll) => poll.kind === 'http');
       const pollOfTarget = httpPolls.find((poll) => goesToTargetOf(poll, judged));
-      return pollOfTarget === undefined ? undefined : curlCommandFor(pollOfTarget, cluster);
+      return pollOfTarget === undefined ? undefined : curl(pollOfTarget);
     }
   }
 }
@@ -54,7 +58,7 @@ const rank = (request: ProbeRequest, judged: JudgedCase): number => {
   return request.kind === 'bracket' || request.kind === 'convergence' ? RANKS.compositeProbe : RANKS.storeQuery;
 };
 
-/** Returns undefined if the test case sent nothing. */
+/** Returns undefined if the test case sent nothing, or if it is not safe to repeat. */
 export function repeatCommand(judged: JudgedCase, view: RunView): string | undefined {
   const observations = judged.verdict.evidence.map((key) => view.seen.get(key)).filter((observation) => observation !== undefined);
   const requests = observations.map(({ question }) => question);
@@ -62,8 +66,10 @@ export function repeatCommand(judged: JudgedCase, view: RunView): string | undef
   // rank. Of a spec, only that request shows the failure.
   const candidates = hasSpecResult(judged) ? requests.slice(0, 1) : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));
   for (const request of candidates) {
+    // The remaining requests only prepared this chat, and would not show its failure.
+    if (request.kind === 'http' && !isSafeToSendByHand(view, request)) break;
     const command = commandOf(request, judged, view);
     if (command !== undefined && !holdsRedacted(command)) return command;
   }
-  return isSpecCase(judged) && requests.length > 0 ? rerunDiagnoseCommand(view, { spec: judged.cell.part ?? '' }) : undefined;
+  return isSpecCase(judged) && requests.length > 0 ? safeRerunCommand(view, { spec: judged.cell.part ?? '' }) : undefined;
 }

@@ -28,7 +28,7 @@ function findingLines(finding: Document['findings'][number], compared: readonly 
     ...(finding.changes === undefined ? [] : [`changed: ${changeLines(finding.changes, finding.changesCommand).join('; ')}`]),
     ...(finding.likely === undefined ? [] : [`likely: ${finding.likely.map(({ cause }) => cause).join('; ')}`]),
     `first check: ${finding.firstCheck}`,
-    `next: ${finding.next}`,
+    ...(finding.next === '' ? [] : [`next: ${finding.next}`]),
   ];
 }
 

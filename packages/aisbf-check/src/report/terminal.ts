@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
+import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import type { RunView } from '../judge/run-view.js';
 import { type Addition, suggestedAdditionsOf } from './additions.js';
 import { additionLines, stepAfterPass } from './additions-text.js';
@@ -151,7 +152,7 @@ function renderEnd({ view, document, additions, style, width }: Report): string 
   const hasPassed = document.verdict === 'pass' && isCompleteRun;
   return joinLines(
     singleNode === undefined ? '' : `${style.yellow('note')}  ${wrap(singleNode.advice, width, 'note  '.length)}`,
-    hasPassed ? `${style.bold('next')}  ${stepAfterPass(view, additions)}` : '',
+    hasPassed && cooldownWarningOf(view) === undefined ? `${style.bold('next')}  ${stepAfterPass(view, additions)}` : '',
     style.dim(renderFooter(view, document, width)),
   );
 }

@@ -33,7 +33,7 @@ const MAX_PROBLEMS = 5;
 const problemLines = (problems: Alert['problems'] = []): readonly string[] =>
   limitLines(problems, MAX_PROBLEMS, (rest) => `The log has ${plural(rest, 'more problem')}.`);
 
-export const nextLines = ({ next }: Alert): readonly string[] => (next === undefined ? [] : [runnable(`Next: ${next}`)]);
+export const nextLines = ({ next }: Alert): readonly string[] => (next ? [runnable(`Next: ${next}`)] : []);
 
 export function alertDetailLines(alert: Alert): readonly string[] {
   const { severity, since, runs, specs, clusters = [], changed = [], problems, firstCheck } = alert;

@@ -29,7 +29,7 @@ function causeSection(cause: FleetCause, index: number): Markup {
     field('clusters', formatAffectedClusters(cause, cause.clusters.length)),
     ...cause.correlations.map((correlation) => field('correlates', `with ${formatCorrelation(correlation)}`)),
     field('first check', cause.firstCheck),
-    field('next', html`<pre>${cause.next}</pre>`),
+    ...(cause.next === '' ? [] : [field('next', html`<pre>${cause.next}</pre>`)]),
     field('explain', html`<pre>aisbf-check explain ${cause.finding}</pre>`),
   ];
   return html`<article class="${kind}" id="cause-${index + 1}"><h2><span class="${kind}">#${index + 1} ${kind.toUpperCase()}</span> ${cause.title}</h2><dl>${rows}</dl></article>`;

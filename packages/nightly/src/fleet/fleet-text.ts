@@ -86,7 +86,7 @@ function causeText(cause: FleetCause, index: number, style: Style, width: number
     ...cause.correlations.map((one) => field('correlates', `with ${formatCorrelation(one)}`)),
     field('first check', `${cause.firstCheck}${clusterSuffix}`),
     // The command is not wrapped, so that it can be copied.
-    `  ${style.dim('next'.padEnd(FIELD_NAME_WIDTH))}${style.cyan(cause.next)}`,
+    ...(cause.next === '' ? [] : [`  ${style.dim('next'.padEnd(FIELD_NAME_WIDTH))}${style.cyan(cause.next)}`]),
     `  ${style.dim('explain'.padEnd(FIELD_NAME_WIDTH))}aisbf-check explain ${cause.finding}`,
   ].join('\n');
 }

@@ -7,10 +7,9 @@ import type { BracketRequest, HttpRequest, ProbeRequest, SqlRequest } from '../.
 import { holdsRedacted } from '../../model/redacted.js';
 import { CONTROL_CHARACTER, shellQuote } from '../../model/shell-quote.js';
 import { SPECS_CHECK } from '../../model/spec.js';
+import { isSafeToSendByHand } from '../facts/cooldown-risk.js';
 import { involvesSuspects } from '../facts/factors.js';
-import { curlCommandFor } from '../phrases/curl.js';
-import { repeatRequestCommand } from '../phrases/failed-request.js';
-import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
+import { isRepeatableByHand, repeatRequestCommand, safeCurlCommand, safeRerunCommand } from '../phrases/safe-commands.js';
 import type { Claim } from '../rule.js';
 import { redisCommandOf, sqlTextOf } from './store-commands.js';
 
@@ -19,9 +18,6 @@ interface Failure {
   readonly testCase: JudgedCase;
   readonly suspects: readonly Suspect[];
 }
-
-const isRepeatableByHand = ({ effect, bearer, jar, fromAddress }: HttpRequest): boolean =>
-  effect !== 'mutates' && bearer.kind !== 'ephemeral' && jar === undefined && fromAddress === undefined;
 
 const isSuspect = ({ suspects }: Failure, node: string): boolean =>
   suspects.some(({ factor, level }) => factor === 'node' && level === node);
@@ -46,8 +42,9 @@ function whatToLookAt(failure: Failure): string {
 }
 
 function curlCommand(failure: Failure, request: HttpRequest): string | undefined {
-  const command = isRepeatableByHand(request) && goesToSuspect(failure, request) ? repeatRequestCommand(failure.view, request) : undefined;
-  return failedOnlyByTiming(failure.testCase) ? command?.replace('curl -sS -i', "curl -sS -i -w '\\n%{time_total} s\\n'") : command;
+  const { view, testCase } = failure;
+  if (!goesToSuspect(failure, request)) return undefined;
+  return repeatRequestCommand(view, request, { timed: failedOnlyByTiming(testCase) });
 }
 
 /** Quotes SQL for the shell. Double quotes are easier to read, and are used unless the shell would expand a character inside them. */
@@ -65,7 +62,7 @@ function bracketCommand(failure: Failure, { stimuli, after }: BracketRequest): s
   const { cluster } = failure.view.ctx;
   const chat = stimuli.find((candidate) => isRepeatableByHand(candidate) && goesToSuspect(failure, candidate));
   const lookUp = after.map(({ read }) => read).find((read) => read.kind === 'redis');
-  const chatCommand = chat && curlCommandFor(chat, cluster, { keepsPrompt: true });
+  const chatCommand = chat && safeCurlCommand(failure.view, chat, { keepsPrompt: true });
   const lookUpCommand = lookUp && redisCommandOf(lookUp, cluster);
   if (chatCommand === undefined || lookUpCommand === undefined) return undefined;
   const hint = lookUp?.op.name === 'ttl' ? 'the seconds that its cache entry has left, or -2 if there is none' : 'look for its key';
@@ -97,6 +94,7 @@ function commandOf(failure: Failure, request: ProbeRequest): string | undefined 
 /**
  * Returns the command that repeats the decisive request of a failed test. It is meant for failures that the HTTP status alone does not show.
  * If no such request can be repeated by hand, it returns the command that runs a failed spec again, or else prints the check's help page.
+ * The result is empty if the command would be unsafe.
  */
 export function decisiveRequestCommand(view: RunView, { explains, finding: { id, culprits } }: Claim): string {
   const isAboutStore = culprits.some(({ factor }) => factor === 'store' || factor === 'setting');
@@ -111,10 +109,12 @@ export function decisiveRequestCommand(view: RunView, { explains, finding: { id,
     const viewOfLocation = view.vantages?.find(({ vantage }) => vantage === testCase.cell.vantage) ?? view;
     const [firstKey] = testCase.verdict.evidence;
     const request = firstKey === undefined ? undefined : requestWithKey(view, firstKey);
+    // The request of a less relevant test would not show this failure.
+    if (request?.kind === 'http' && !isSafeToSendByHand(view, request)) return '';
     const command = request && commandOf({ view: viewOfLocation, testCase, suspects: culprits }, request);
     if (command !== undefined && !holdsRedacted(command)) return command;
   }
   const spec = cases.find(({ cell }) => cell.check === SPECS_CHECK)?.cell.part;
-  if (spec !== undefined) return rerunDiagnoseCommand(view, { spec });
+  if (spec !== undefined) return safeRerunCommand(view, { spec }) ?? '';
   return `aisbf-check explain ${shellQuote(cases[0]?.cell.check ?? id)}`;
 }

@@ -68,11 +68,16 @@ const passedRequestKeys = memoizePerObject((view: RunView) => {
 /** Parsing a chat's body with this schema keeps only `model` and `stream`. That drops the prompt, which differs in every chat. */
 const chatWithoutPrompt = z.object({ model: z.unknown().optional(), stream: z.unknown().optional() }).catch({});
 
+/** The markers that keep a spec's chat out of the caches consist of white space. */
+const WHITE_SPACE_IN_JSON = /\s|\\n/g;
+
 /** Returns a key that is equal for the same request to any address. `bearer` names its token, and `bodyBytes` is its padded size. */
-function requestSignature({ method, path, bearer, chat, body, bodyBytes, headers }: HttpRequest): string {
+function requestSignature({ method, path, bearer, chat, body, bodyBytes, headers, step }: HttpRequest): string {
   const [pathWithoutQuery] = path.split('?');
   const comparableBody = chat === undefined ? body : chatWithoutPrompt.parse(body);
-  return JSON.stringify([method, pathWithoutQuery, bearer, comparableBody, bodyBytes, headers]);
+  // A spec may fail because of what it sends, so another chat with its model is no control.
+  const bodyOfSpec = step && JSON.stringify(body ?? null).replace(WHITE_SPACE_IN_JSON, '');
+  return JSON.stringify([method, pathWithoutQuery, bearer, comparableBody, chat && bodyOfSpec, bodyBytes, headers]);
 }
 
 const groupByAddress = (exchanges: readonly Exchange[]): ExchangesByAddress =>

@@ -105,7 +105,7 @@ export function isCooldownRefusalOf(provider: string, chat: Exchange): boolean {
 }
 
 /** True if the response shows that the node called the provider, and took that call for a failure. */
-function isFailureAt(provider: string, chat: Exchange): boolean {
+export function isFailureAt(provider: string, chat: Exchange): boolean {
   const { countedProviders = [], isEmpty } = chat.reading.meaning;
   // The error of a rotation lists the providers against which the node has counted failures.
   if (countedProviders.includes(provider)) return true;

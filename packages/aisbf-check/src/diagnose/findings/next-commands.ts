@@ -1,6 +1,7 @@
 import { probedNodesOf } from '../../judge/result-queries.js';
 import { decisiveExchange } from '../facts/exchanges.js';
-import { healthCommand, redisCli, rerunDoctorCommand, uncachedChatCommand } from '../phrases/follow-up.js';
+import { healthCommand, redisCli, rerunDoctorCommand } from '../phrases/follow-up.js';
+import { uncachedChatCommand } from '../phrases/safe-commands.js';
 import type { Match } from './definition.js';
 
 export const suggestDoctor = ({ view }: Match): string => rerunDoctorCommand(view);

@@ -76,7 +76,9 @@ const needsFileOrSecret = ({ step, path, headers, form, body, rawBody = [] }: Ht
   rawBody.some((part) => typeof part !== 'string') ||
   holdsRedacted(JSON.stringify([path, headers, form, body, rawBody]));
 
-interface CurlOptions {
+export interface CurlOptions {
+  /** Prints a stream as it arrives, and then the status and the time. */
+  readonly timed?: boolean;
   readonly statusOnly?: boolean;
   /** Sends the User-Agent of this tool, because a firewall may filter on it. */
   readonly asThisTool?: boolean;
@@ -93,7 +95,7 @@ interface CurlOptions {
 export function curlCommandFor(
   request: HttpRequest,
   cluster: Cluster,
-  { statusOnly, asThisTool, keepsPrompt, compressed }: CurlOptions = {},
+  { statusOnly, asThisTool, keepsPrompt, compressed, timed }: CurlOptions = {},
 ): string | undefined {
   const address = targetAddressOf(request.to, cluster);
   if (address === undefined || needsFileOrSecret(request) || request.readsProviderSettings) return undefined;
@@ -103,6 +105,7 @@ export function curlCommandFor(
     request.chat === undefined ? nonChatTimeouts(cluster.limits) : chatTimeouts(cluster.limits, routesOf({ cluster }));
   const timeoutMs = request.step?.timeoutMs ?? requestTimeoutMs.ms;
   const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(timeoutMs / 1000)), ...target.words];
+  if (timed) words.push('-N', '-w', "'\\n%{http_code} after %{time_total} s\\n'");
   if (compressed) words.push('--compressed');
   if (asThisTool) words.push('-A', 'aisbf-check');
   if (request.method === 'HEAD') words.push('--head');

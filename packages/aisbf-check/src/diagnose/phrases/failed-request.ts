@@ -2,7 +2,6 @@ import { sortBy } from 'es-toolkit';
 import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
 import { casesWithIds, failedWith, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { wasCompressed } from '../../model/compression.js';
 import type { Suspect } from '../../model/finding.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -10,7 +9,7 @@ import { decisiveExchange, sentExchanges } from '../facts/exchanges.js';
 import { type ExpectedStatus, expectedStatusComment, expectedStatusOf, isHealthyResponse, statusTextOf } from '../facts/expected-status.js';
 import { involvesSuspects } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
-import { curlCommandFor } from './curl.js';
+import { isRepeatableByHand, safeCurlCommand } from './safe-commands.js';
 
 type Candidate = ExpectedStatus & { readonly exchange: Exchange };
 
@@ -18,13 +17,8 @@ type Candidate = ExpectedStatus & { readonly exchange: Exchange };
 const EXPECTED_FAILURES = 4;
 const MAX_REPEATS = 100;
 
-const isRepeatable = ({ request: { effect, bearer, jar, fromAddress, chat }, http }: Exchange): boolean =>
-  effect !== 'mutates' &&
-  bearer.kind !== 'ephemeral' &&
-  jar === undefined &&
-  fromAddress === undefined &&
-  chat?.atOnce !== true &&
-  http?.status !== 429;
+const isRepeatable = ({ request, http }: Exchange): boolean =>
+  isRepeatableByHand(request) && request.chat?.atOnce !== true && http?.status !== 429;
 
 /** Returns the suspected nodes, or the balancer. The list is empty for any other suspect, such as a provider. */
 function suspectAddresses(suspects: readonly Suspect[]): readonly string[] {
@@ -73,9 +67,6 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
     .filter(statusShowsFailure);
 }
 
-export const repeatRequestCommand = (view: RunView, request: HttpRequest): string | undefined =>
-  curlCommandFor(request, view.ctx.cluster, { compressed: wasCompressed(view.seen.get(request.key)) });
-
 /** Returns the command for a read whose status was fine, but whose body was malformed on every attempt. */
 function malformedRead(view: RunView, { explains }: Claim): string | undefined {
   const isAlwaysMalformed = (judged: JudgedCase): boolean =>
@@ -83,7 +74,7 @@ function malformedRead(view: RunView, { explains }: Claim): string | undefined {
   const testCase = casesWithIds(view, explains).find(isAlwaysMalformed);
   const exchange = testCase && decisiveExchange(view, testCase);
   if (exchange?.request.effect !== 'read' || !isRepeatable(exchange)) return undefined;
-  const command = curlCommandFor(exchange.request, view.ctx.cluster);
+  const command = safeCurlCommand(view, exchange.request);
   return command && `${command}; # ${statusTextOf(exchange)} here with a malformed body`;
 }
 
@@ -105,7 +96,7 @@ export function failedRequestCommand(view: RunView, claim: Claim): string | unde
   if (best === undefined) return malformedRead(view, claim);
   const { exchange, failures, attempts } = best;
   const isIntermittent = failures < attempts;
-  const command = curlCommandFor(exchange.request, view.ctx.cluster, {
+  const command = safeCurlCommand(view, exchange.request, {
     statusOnly: isIntermittent,
     asThisTool: exchange.reading.isFromGateway && exchange.request.headers?.['user-agent'] === undefined,
   });

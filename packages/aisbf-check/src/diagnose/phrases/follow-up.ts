@@ -1,8 +1,6 @@
-import { z } from 'zod';
 import { opensslProxy, proxyOption } from '../../cluster-file/proxy-arguments.js';
 import { globalIdentities, userIdentities } from '../../engine/nodes.js';
 import type { RunView } from '../../judge/run-view.js';
-import { wasCompressed } from '../../model/compression.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
@@ -60,23 +58,6 @@ export function balancerReadLoopCommand(view: RunView, { path, bearer }: HttpReq
   const token = identities.find(({ id }) => bearer.kind === 'identity' && id === bearer.id)?.token;
   const request = curl(view, entry?.url ?? '', path, token).replace('curl -sS', 'curl -sS -A aisbf-check');
   return `for i in $(seq ${times}); do ${request}; done${resultComment(view, 'balancer', path, token)}`;
-}
-
-export function uncachedChatCommand(view: RunView, { key, to, path, bearer, body }: HttpRequest): string {
-  const { cluster } = view.ctx;
-  const base = (to.kind === 'node' ? urlOf(view, to.id) : cluster.entry?.url) ?? '';
-  const token = cluster.identities.find(({ id }) => bearer.kind === 'identity' && id === bearer.id)?.token;
-  const chatBody = z.looseObject({ model: z.string(), stream: z.boolean().optional() }).partial().catch({});
-  const { model = '', stream } = chatBody.parse(body);
-  const streamField = stream === true ? ',"stream":true' : '';
-  const jsonStart = `{"model":${JSON.stringify(model)}${streamField},"messages":[{"role":"user","content":"Count to ten. `;
-  const escapedStart = jsonStart.replaceAll("'", `'\\''`);
-  // The shell appends the current time to the prompt, so that the response cache cannot serve it.
-  const json = `'${escapedStart}'$(date +%s%N)'"}]}'`;
-  const timedCurl = curl(view, base, path, token).replace('-m 10', "-N -m 60 -w '\\n%{http_code} after %{time_total} s\\n'");
-  const comment = commentOnFirstFailure(view, (request) => request.key === key);
-  const compressed = wasCompressed(view.seen.get(key)) ? ' --compressed' : '';
-  return `${timedCurl}${compressed} -H 'content-type: application/json' -d ${json}${comment}`;
 }
 
 export function responseLengthCommand(view: RunView, { to, path, bearer }: HttpRequest): string {

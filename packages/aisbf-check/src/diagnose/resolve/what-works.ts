@@ -8,7 +8,7 @@ import { chatsOf, isProviderError, modelOfChat, nodeOfChat } from '../facts/chat
 import { sameCaseOnEachNode } from '../facts/node-comparisons.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { nodeSuspect } from '../facts/suspects.js';
-import { uncachedChatCommand } from '../phrases/follow-up.js';
+import { uncachedChatCommand } from '../phrases/safe-commands.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 import { absorbing, failuresOf, type ReviseClaims, replacing, suspectsOf } from './claim-helpers.js';

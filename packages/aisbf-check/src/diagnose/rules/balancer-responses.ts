@@ -24,7 +24,8 @@ import { failsOnlyStreams, scopeOfErrors } from '../facts/failure-scope.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import { constantDelayFacts } from '../phrases/balancer-text.js';
-import { balancerLoopCommand, balancerReadLoopCommand, uncachedChatCommand } from '../phrases/follow-up.js';
+import { balancerLoopCommand, balancerReadLoopCommand } from '../phrases/follow-up.js';
+import { uncachedChatCommand } from '../phrases/safe-commands.js';
 import { scopeFacts } from '../phrases/scope-text.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimAgainstBalancer } from './balancer-claim.js';
@@ -204,7 +205,7 @@ function nodeWithAllErrors({ all }: BalancerTraffic, errors: readonly ExchangeWi
 }
 
 /** Returns a command that reproduces the errors. `reads` are the GET requests that failed; a filter may let other paths through. */
-function reproduceCommand(view: RunView, failedRequest: HttpRequest, reads: readonly HttpRequest[], times: number): string {
+function reproduceCommand(view: RunView, failedRequest: HttpRequest, reads: readonly HttpRequest[], times: number): string | undefined {
   const read = reads.find(({ path }) => path === view.ctx.contract.endpoints.root.path) ?? reads[0];
   if (read === undefined) return uncachedChatCommand(view, failedRequest);
   return balancerReadLoopCommand(view, read, times);

@@ -14,7 +14,7 @@ import { providerStatuses } from '../facts/provider-status.js';
 import { isWrongSettingRuledOut } from '../facts/responding-providers.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { nodeSuspect } from '../facts/suspects.js';
-import { uncachedChatCommand } from '../phrases/follow-up.js';
+import { uncachedChatCommand } from '../phrases/safe-commands.js';
 import type { Claim, Rule } from '../rule.js';
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] =>

@@ -26,8 +26,8 @@ import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { type ProviderStatus, providerStatuses } from '../facts/provider-status.js';
 import { possibleRespondersOf } from '../facts/responding-providers.js';
 import { routesNamingProvider, routesSurviveWithout } from '../facts/rotations.js';
-import { uncachedChatCommand } from '../phrases/follow-up.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
+import { uncachedChatCommand } from '../phrases/safe-commands.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 

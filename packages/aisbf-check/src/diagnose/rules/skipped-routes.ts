@@ -11,7 +11,7 @@ import { nodesFailingEveryChat } from '../facts/nodes-failing-chats.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { specCases } from '../facts/spec-cases.js';
-import { repeatRequestCommand } from '../phrases/failed-request.js';
+import { repeatRequestCommand } from '../phrases/safe-commands.js';
 import type { Claim } from '../rule.js';
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] => unique(calls.map(({ request }) => destinationName(request.to)));

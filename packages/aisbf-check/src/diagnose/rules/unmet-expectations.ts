@@ -3,7 +3,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { decisiveExchange } from '../facts/exchanges.js';
-import { repeatRequestCommand } from '../phrases/failed-request.js';
+import { repeatRequestCommand } from '../phrases/safe-commands.js';
 import type { Claim, Rule } from '../rule.js';
 
 const MAX_EXAMPLES = 2;

@@ -1,7 +1,6 @@
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { specOfCase } from '../facts/spec-cases.js';
-import { repeatRequestCommand } from '../phrases/failed-request.js';
-import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
+import { repeatRequestCommand, safeRerunCommand } from '../phrases/safe-commands.js';
 
 /** A curl command with more characters, as for a long prompt, would fill the screen. */
 export const MAX_COMMAND_LENGTH = 800;
@@ -13,11 +12,10 @@ function curlCommandFor(view: RunView, test: JudgedCase): string | undefined {
   // The first evidence of a result is the request that failed.
   const [requestKey] = test.verdict.evidence;
   const request = requestKey === undefined ? undefined : view.seen.get(requestKey)?.question;
-  if (request?.kind !== 'http' || request.effect === 'mutates') return undefined;
-  // A single curl command has neither the cookies of a login nor the effects of other steps.
-  const needsSessionCookies = request.jar !== undefined;
+  if (request?.kind !== 'http') return undefined;
+  // A single curl command lacks the effects of other steps.
   const isOnlyStep = specOfCase(view, test)?.steps.length === 1;
-  return isOnlyStep && !needsSessionCookies ? repeatRequestCommand(view, request) : undefined;
+  return isOnlyStep ? repeatRequestCommand(view, request) : undefined;
 }
 
 /**
@@ -31,5 +29,5 @@ export function nextCommand(view: RunView, failures: readonly JudgedCase[]): str
   const curl = example && curlCommandFor(view, example);
   if (curl !== undefined && curl.length <= MAX_COMMAND_LENGTH) return curl;
   const specName = example?.cell.part ?? '';
-  return rerunDiagnoseCommand(view, { spec: specName });
+  return safeRerunCommand(view, { spec: specName }) ?? '';
 }

@@ -9,7 +9,7 @@ import { CONSISTENCY_CHECK, SPECS_CHECK, type Spec, type SpecWarning } from '../
 import { describeFinding } from '../claims/describe-finding.js';
 import { itemsAsSpecs } from '../facts/consistency-items.js';
 import { casesBySpec } from '../facts/spec-cases.js';
-import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
+import { safeRerunCommand } from '../phrases/safe-commands.js';
 import type { Claim } from '../rule.js';
 
 // A spec is a test that the user writes in YAML, and it can pass without testing what its author meant. For example,
@@ -109,7 +109,7 @@ function findingOf(view: RunView, lines: readonly UnclearLine[], check: string):
     specs,
     // Other findings count the failed tests with (`inside`) and without their suspects. A warning has none to count.
     evidence: { inside: { failed: 0, of: 0 }, outside: { failed: 0, of: 0 }, facts: lines.flatMap(factsOfLine) },
-    next: rerunDiagnoseCommand(view, { spec: specs[0] ?? '' }),
+    next: safeRerunCommand(view, { spec: specs[0] ?? '' }) ?? '',
     checks: [check],
     // The suspects are certain, so no other component (rival) could be meant.
     attribution: 'attributed',

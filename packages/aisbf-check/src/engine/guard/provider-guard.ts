@@ -1,3 +1,4 @@
+import { omit } from 'es-toolkit';
 import { COOLDOWN_FAILURES, failuresIfBroken } from '../../contracts/failure-counts.js';
 import { destinationName } from '../../model/key.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
@@ -55,6 +56,14 @@ export class ProviderGuard {
     const [firstRisky] = riskyLinks;
     if (firstRisky === undefined || this.#isSentDespiteRisk(request, riskyLinks, links)) return undefined;
     return riskOf(firstRisky, request, this.#lateChats);
+  }
+
+  /** Decides on a chat that the user sends after the run. The exceptions that let the run complete its tests do not apply to it. */
+  allowsByHand(request: HttpRequest, targets: readonly string[]): boolean {
+    if (this.harmAllowed || request.chat === undefined) return true;
+    const pasted = { ...request, chat: omit(request.chat, ['confirms', 'timesStore']) };
+    const isRisky = (link: ProviderLink): boolean => this.#mayReach(pasted, link) && riskOf(link, pasted, this.#lateChats) !== undefined;
+    return this.forbids(pasted, targets) === undefined && !this.#linksOf(pasted, targets).some(isRisky);
   }
 
   /** The balancer is assumed to skip a node that has never responded, unless a failure is already recorded there. */

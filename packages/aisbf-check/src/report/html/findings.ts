@@ -33,7 +33,7 @@ function fieldsOf(finding: Finding, recordPath: string | null): readonly Field[]
     formatOtherSuspects(finding) === '' ? undefined : ['alternative', formatOtherSuspects(finding)],
     finding.likely && ['likely', paragraphs(likelyCauseLines(finding))],
     ['first check', firstCheck],
-    ['next', command(next)],
+    next === '' ? undefined : ['next', command(next)],
     ['explain', command(`aisbf-check explain ${id}`)],
     reproduce === undefined ? undefined : ['reproduce', command(reproduce)],
     acceptTextOf(finding) === '' ? undefined : ['accept', html`<p>${ACCEPT_ADVICE}</p>${command(acceptTextOf(finding))}`],

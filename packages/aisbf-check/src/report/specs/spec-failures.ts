@@ -1,4 +1,4 @@
-import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
+import { safeRerunCommand } from '../../diagnose/phrases/safe-commands.js';
 import { MAX_COMMAND_LENGTH } from '../../diagnose/specs/next-command.js';
 import { toJson } from '../../engine/json.js';
 import { groupedBy, unique } from '../../judge/result-queries.js';
@@ -63,7 +63,7 @@ function targetsOf(cases: readonly JudgedCase[]): string {
 function commandOf({ spec, first }: SpecFailure, view: RunView, maxLength: number): string | undefined {
   const command = repeatCommand(first, view);
   if (command === undefined || command.length <= maxLength) return command;
-  return rerunDiagnoseCommand(view, hasSpecResult(first) ? { spec: spec.name } : { checks: [first.cell.check] });
+  return safeRerunCommand(view, hasSpecResult(first) ? { spec: spec.name } : { checks: [first.cell.check] });
 }
 
 const valuesOf = (testCase: JudgedCase, view: RunView) => shortFormMismatch(testCase, view) ?? specDataOf(testCase.verdict);

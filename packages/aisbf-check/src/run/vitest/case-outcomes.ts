@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { once, upperFirst } from 'es-toolkit';
 import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
+import { cooldownWarningOf } from '../../diagnose/phrases/safe-commands.js';
 import type { Settlement, SettleOptions } from '../../diagnose/policy/settle.js';
 import { failureFact } from '../../diagnose/specs/failure-facts.js';
 import type { JudgedCase } from '../../judge/run-view.js';
@@ -105,7 +106,9 @@ export class CaseOutcomes {
 
   /** Vitest prints equal errors once. So the command names no node, and equal failures get the same message. */
   #message(judged: JudgedCase, ...lines: readonly string[]): string {
-    return terminalText([...lines, `Repeat it with: ${this.#repeatCommand(judged)}`].join('\n'));
+    const ending = cooldownWarningOf(this.assessment.view) ?? `Repeat it with: ${this.#repeatCommand(judged)}`;
+    const isSaid = lines.some((line) => line.endsWith(ending));
+    return terminalText((isSaid ? lines : [...lines, ending]).join('\n'));
   }
 
   #repeatCommand(judged: JudgedCase): string {

@@ -1,5 +1,5 @@
 import { groupBy } from 'es-toolkit';
-import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
+import { safeRerunCommand } from '../../diagnose/phrases/safe-commands.js';
 import { failsRun } from '../../diagnose/policy/exit-code.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
@@ -27,7 +27,7 @@ function sharedOutcome({ id }: Finding, cases: readonly CaseId[], outcomes: Case
 function outcomeOf(finding: Finding, cases: readonly CaseId[], outcomes: CaseOutcomes): TestOutcome {
   const { view, document } = outcomes.assessment;
   if (failsRun(finding, outcomes.options.failOn)) {
-    const next = finding.next.length > MAX_SHORT_COMMAND_LENGTH ? rerunDiagnoseCommand(view, {}) : finding.next;
+    const next = finding.next.length > MAX_SHORT_COMMAND_LENGTH ? (safeRerunCommand(view, {}) ?? '') : finding.next;
     const differences = differencesFor(document, finding);
     const text = renderFinding(
       { ...finding, next },

@@ -20,7 +20,7 @@ const issueMarker = ({ cluster, fingerprint }: Alert): string => `<!-- aisbf-che
 function textOf(alert: Alert): string {
   const { next, ...withoutCommand } = alert;
   const lines = [alertTitle(alert), ...alertDetailLines(withoutCommand)].map((line) => markdownText(shorten(line, MAX_LINE_LENGTH)));
-  const commandLines = next === undefined ? [] : ['Next:', markdownCode(next, 'sh')];
+  const commandLines = next ? ['Next:', markdownCode(next, 'sh')] : [];
   return `${[...lines, ...commandLines].join('\n\n')}\n`;
 }
 

@@ -8,13 +8,11 @@ import { isErrorOfEveryNode, userCasesIfNonePassed } from '../../facts/store-eff
 import { isFailedStatement, isMissingInSchema, isMysqlIntermittent } from '../../facts/store-errors.js';
 import { nodesAccountSuspect } from '../../facts/suspects.js';
 import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../../phrases/fact-text.js';
-import { uncachedChatCommand } from '../../phrases/follow-up.js';
+import { repeatRequestCommand } from '../../phrases/safe-commands.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
 import { suggestSql } from '../next-commands.js';
-
-const TRAILING_COMMENT = /; # .*$/;
 
 /** Returns a shell command that prints the newest usage row, sends a chat, and prints the newest row again. */
 function watchUsageRows({ view, failures }: Match): string | undefined {
@@ -28,7 +26,8 @@ function watchUsageRows({ view, failures }: Match): string | undefined {
   const [table] = distinctValues(failures, 'tables');
   if (chat === undefined || table === undefined) return undefined;
   const newestRow = `mysql -e ${shellQuote(`SELECT * FROM ${table} ORDER BY id DESC LIMIT 1`)}`;
-  const sendChat = uncachedChatCommand(view, chat.request).replace(TRAILING_COMMENT, '');
+  const sendChat = repeatRequestCommand(view, chat.request);
+  if (sendChat === undefined) return undefined;
   return `${newestRow}; ${sendChat}; sleep 2; ${newestRow}; # with the options of mysql.url; a healthy node adds a row`;
 }
 

@@ -9,7 +9,8 @@ import { showsWhetherNodeResponds } from '../../facts/node-states.js';
 import { failedControlChats, nodesFailingEveryChat } from '../../facts/nodes-failing-chats.js';
 import { providerSuspect } from '../../facts/suspects.js';
 import { distinctValues, factIfDefined, joinDistinct, noFacts } from '../../phrases/fact-text.js';
-import { healthLoopCommand, uncachedChatCommand } from '../../phrases/follow-up.js';
+import { healthLoopCommand } from '../../phrases/follow-up.js';
+import { uncachedChatCommand } from '../../phrases/safe-commands.js';
 import { UPSTREAM_ERRORS } from '../balancer/likely-causes.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import {

@@ -8,7 +8,7 @@ import { nodeOfChat } from '../../facts/chats.js';
 import { wentIntoCooldown } from '../../facts/controls.js';
 import { providerSuspect } from '../../facts/suspects.js';
 import { suspectsLocationPhrase } from '../../phrases/counts-sentence.js';
-import { uncachedChatCommand } from '../../phrases/follow-up.js';
+import { uncachedChatCommand } from '../../phrases/safe-commands.js';
 import type { Claim } from '../../rule.js';
 import { explainedBy, failuresOf, highestSeverity, withFacts, withRivals } from '../claim-helpers.js';
 import type { ComparedCalls } from './compared-calls.js';

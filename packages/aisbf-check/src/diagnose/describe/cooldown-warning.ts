@@ -1,0 +1,15 @@
+import type { RunView } from '../../judge/run-view.js';
+import type { Finding } from '../../model/finding.js';
+import { countedFailuresOf } from '../facts/cooldown-risk.js';
+import { cooldownWarningOf } from '../phrases/safe-commands.js';
+
+/**
+ * Adds the warning against another run to the first check, which every format shows.
+ * @param leading the finding that short reports show alone. It gets the warning whatever it suspects.
+ */
+export function withCooldownWarning(view: RunView, finding: Finding, leading: Finding | undefined): Finding {
+  const providers = countedFailuresOf(view).map(({ provider }) => provider);
+  const suspectsProvider = finding.culprits.some(({ factor, level }) => factor === 'provider' && providers.includes(level));
+  const warning = finding === leading || suspectsProvider ? cooldownWarningOf(view) : undefined;
+  return warning === undefined ? finding : { ...finding, firstCheck: `${finding.firstCheck} ${warning}` };
+}

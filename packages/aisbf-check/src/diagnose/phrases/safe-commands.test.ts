@@ -1,0 +1,59 @@
+import { describe, expect, it } from 'vitest';
+import { healthy, stored } from '../../../testing/stored/records.js';
+import { allChecks } from '../../checks/registry.js';
+import { renderMarkdown } from '../../report/markdown.js';
+import { repeatCommand } from '../../report/repeat.js';
+import { renderShort } from '../../report/short.js';
+import { renderTerminal } from '../../report/terminal.js';
+import { assessOnItsDay } from '../../run/assess.js';
+import { CaseOutcomes } from '../../run/vitest/case-outcomes.js';
+import { chatsOf } from '../facts/chats.js';
+import { cooldownWarningOf, safeCurlCommand, uncachedChatCommand } from './safe-commands.js';
+
+const assessed = (name: string) => assessOnItsDay(stored(name), allChecks);
+
+describe('after alpha has rejected the key of one node', () => {
+  const assessment = assessed('node-old-provider-key@aisbf-3+alpha');
+  const { view, document } = assessment;
+  const notPassed = view.cells.filter(({ verdict }) => verdict.status === 'fail' || verdict.data['because'] === 'would-trip-cooldown');
+  const WARNING = 'repair or restart vawesowe first';
+
+  it.each([
+    ['the terminal', () => renderTerminal(view, document, { color: false, width: 100 })],
+    ['the short report', () => renderShort(view, document)],
+    ['the job summary', () => renderMarkdown(view, document).replaceAll('\\', '')],
+  ])('%s warns once, and has no next command', (_, render) => {
+    expect(render().replaceAll(/\s+/g, ' ').split(WARNING)).toHaveLength(2);
+    expect(render()).not.toMatch(/^\s*next\b|curl -/im);
+  });
+
+  it('Vitest and Allure warn instead of inviting another run', () => {
+    const outcomes = new CaseOutcomes(assessment, { failOn: 'error', withAllure: true });
+    const red = notPassed.map(({ id }) => outcomes.outcomeOf(id)).filter(({ state }) => state !== 'skipped');
+    expect(red).not.toEqual([]);
+    for (const { message, allure } of red) {
+      expect(message).toContain(WARNING);
+      expect(JSON.stringify(allure)).not.toContain('curl -');
+      expect(message).not.toContain('Repeat it with');
+    }
+  });
+
+  it('offers chats with alpha on the other nodes only', () => {
+    expect(notPassed.flatMap((testCase) => repeatCommand(testCase, view) ?? [])).toEqual([]);
+    const requests = chatsOf(view).map(({ request }) => request);
+    const offered = requests.filter((request) => request.factors.provider === 'alpha' && safeCurlCommand(view, request) !== undefined);
+    expect(new Set(offered.map(({ factors }) => factors.node))).toEqual(new Set(['fojevaba', 'vagumuri']));
+  });
+});
+
+it.each(['stored-keys-are-rejected', 'mysql-table-locked@users', 'provider-switched-off'])('asks for no restart after %s', (name) => {
+  expect(cooldownWarningOf(assessed(name).view)).toBeUndefined();
+});
+
+it('repeats a chat with its own body, or not at all', () => {
+  const { view } = assessOnItsDay(healthy(), allChecks);
+  const { request } = chatsOf(view).find((chat) => chat.request.chat?.kind === 'direct') ?? expect.fail('no chat');
+  const commandFor = (content: string) => uncachedChatCommand(view, { ...request, body: { model: 'alpha/m', messages: [{ content }] } });
+  expect(commandFor('DROP TABLE')).toContain('DROP TABLE');
+  expect(commandFor('photo'.repeat(250_000))).toBeUndefined();
+});

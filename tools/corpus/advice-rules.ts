@@ -1,0 +1,51 @@
+import type { Assessment, RunView } from 'aisbf-check';
+import { repeatCommand } from '../../packages/aisbf-check/src/report/repeat.js';
+
+// These rules read the printed commands and the raw responses, and share no code with the guard.
+
+interface Chat {
+  readonly node: string;
+  readonly model: string;
+  readonly providers: readonly string[];
+  readonly result: 'completed' | 'provider-error' | 'other';
+}
+
+/** A node passes on the error of its provider's client library in these words. */
+const PROVIDER_ERROR = /Error code: \d{3}|Connection error/;
+
+function chatsToNodes({ seen }: RunView): readonly Chat[] {
+  return [...seen.all()].flatMap(({ question, outcome }): readonly Chat[] => {
+    if (question.kind !== 'http' || question.chat === undefined || question.to.kind !== 'node') return [];
+    const model = /"model":"[^"]+"/.exec(JSON.stringify(question.body ?? null))?.[0] ?? question.path;
+    const chat = { node: question.to.id, model, providers: (question.chat.providers ?? []).filter((name) => !name.startsWith('user/')) };
+    if (question.chat.kind !== 'direct' || outcome.kind !== 'answered' || outcome.answer.kind !== 'http')
+      return [{ ...chat, result: 'other' }];
+    if (outcome.answer.status === 200) return [{ ...chat, result: 'completed' }];
+    return [{ ...chat, result: PROVIDER_ERROR.test(outcome.answer.body) ? 'provider-error' : 'other' }];
+  });
+}
+
+/** Returns one line for each way in which following the report could start a cooldown. */
+export function brokenAdviceRules({ view, document: { findings, remarks = [] } }: Assessment): readonly string[] {
+  const { allow, nodes, entry } = view.ctx.cluster;
+  const chats = chatsToNodes(view);
+  const failures = chats.filter(({ result }) => result === 'provider-error');
+  if (failures.length === 0 || allow.includes('harm')) return [];
+  const repeats = view.cells.flatMap((testCase) => (testCase.verdict.status === 'pass' ? [] : (repeatCommand(testCase, view) ?? [])));
+  const commands = [...findings.map(({ next }) => next), ...repeats];
+  const warnedNodes = /repair or restart (.+) first/.exec(findings[0]?.firstCheck ?? remarks.join('\n'))?.[1]?.split(/, | and /) ?? [];
+  const mistakes = failures.flatMap(({ node, providers }) => {
+    const overProvider = chats.filter((chat) => chat.providers.some((provider) => providers.includes(provider)));
+    const workingNodes = overProvider.filter(({ result }) => result === 'completed').map((chat) => chat.node);
+    if (workingNodes.includes(node)) return [];
+    const urls = [nodes.find(({ id }) => id === node)?.url, entry?.url];
+    const sendsChat = (command: string): boolean =>
+      urls.some((url) => command.includes(`${url}/`)) && overProvider.some(({ model }) => command.includes(model));
+    return [
+      ...(commands.some(sendsChat) ? [`offers a chat over ${providers.join()}, which has failed on ${node}`] : []),
+      ...(workingNodes.length > 0 && !warnedNodes.includes(node) ? [`does not say to repair or restart ${node} first`] : []),
+    ];
+  });
+  const offersRun = warnedNodes.length > 0 && commands.some((command) => /aisbf-check (diagnose|gate|replay)/.test(command));
+  return [...new Set(mistakes), ...(offersRun ? ['offers the run that it warns against'] : [])];
+}
