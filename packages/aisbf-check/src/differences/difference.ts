@@ -1,7 +1,7 @@
 /** The parts that equal requests share. An outline holds no text of a chat or of another body. */
 export interface RequestOutline {
   readonly method: string;
-  /** The path without its query. */
+  /** The path without its query and parameters. */
   readonly path: string;
   /** The route or model that a chat calls. */
   readonly model?: string;
@@ -23,7 +23,7 @@ export interface ResponseOutline {
   readonly error?: string;
   /** `empty` is a completion without text or tool call. */
   readonly defect?: 'incomplete' | 'undecodable' | 'malformed' | 'empty';
-  /** The `Location` of a redirect, without its query. */
+  /** The `Location` of a redirect, without its query and parameters. */
   readonly location?: string;
   /** The provider that answered a chat, if the response names it. */
   readonly provider?: string;

@@ -203,3 +203,17 @@ describe('what is left out', () => {
     expect(lines).toEqual([]);
   });
 });
+
+it.each<[Record<string, string>, string | undefined]>([
+  [{ 'content-type': 'application/json', Accept: '*/*' }, undefined],
+  [{ 'Content-Type': 'application/json; charset=UTF-8', 'x-tenant': 'a' }, 'with x-tenant'],
+  [{ 'content-type': 'text/plain' }, 'with content-type'],
+])('names only the unusual headers among %j', (headers, text) => {
+  const [request = expect.unreachable()] = linesOf([sent('n1', { ...specChat(), headers }, answered(500, {}), 'fail')]);
+  expect(/with [\w-]+/.exec(request)?.[0]).toBe(text);
+});
+
+it.each(['/sso/login;jsessionid=ID?next=1', '/sso;sid=ID/login'])('shows a redirect to %s without the session', (location) => {
+  const redirected = (node: string) => sent(node, {}, answered(302, '', { headers: { location: location.replace('ID', node) } }), 'fail');
+  expect(linesOf(['n1', 'n2'].map(redirected)).slice(1)).toEqual([expect.stringMatching(/ \/sso\/login$/)]);
+});

@@ -1,7 +1,8 @@
-import { isPlainObject, pick } from 'es-toolkit';
+import { compact, isPlainObject, pick } from 'es-toolkit';
 import { withoutMarkers } from '../model/cache-marker.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest } from '../model/probe-request.js';
+import { withoutParameters } from '../model/url-parameters.js';
 import type { RequestOutline } from './difference.js';
 
 /** A run makes prompts, queries and names unique with hexadecimal digests of at least this length. */
@@ -37,16 +38,21 @@ export function equalityKeyOf(request: HttpRequest, spec: string | undefined): s
   return JSON.stringify([method, callerOf(request), spec, content]);
 }
 
+/** Nearly every client sends these, so they tell no request from another. */
+const USUAL_HEADER = /^(content-type|accept): (application\/json(; ?charset=utf-8)?|\*\/\*)$/i;
+
+function headersText({ headers = {}, step }: HttpRequest): string | undefined {
+  const entries = Object.entries(headers);
+  if (step === undefined) return entries[0]?.join(': ');
+  // The values in a spec may hold a customer's data.
+  const names = entries.filter((entry) => !USUAL_HEADER.test(entry.join(': '))).map(([name]) => name);
+  return names.length === 0 ? undefined : `with ${names.join(', ')}`;
+}
+
 function optionsOf(request: HttpRequest): readonly string[] {
-  const { headers = {}, bodyBytes, step } = request;
-  return [
-    ...(fieldsOf(request)['stream'] === true ? ['streamed'] : []),
-    ...(bodyBytes === undefined ? [] : [`${bodyBytes} bytes`]),
-    // The headers of a spec may hold a customer's data.
-    ...Object.entries(headers)
-      .slice(0, 1)
-      .map(([name, value]) => (step === undefined ? `${name}: ${value}` : `with ${Object.keys(headers).join(', ')}`)),
-  ];
+  const { bodyBytes } = request;
+  const isStreamed = fieldsOf(request)['stream'] === true;
+  return compact([isStreamed && 'streamed', bodyBytes !== undefined && `${bodyBytes} bytes`, headersText(request)]);
 }
 
 export function outlineRequest(request: HttpRequest, spec: string | undefined): RequestOutline {
@@ -54,7 +60,7 @@ export function outlineRequest(request: HttpRequest, spec: string | undefined): 
   const options = optionsOf(request);
   return {
     method: request.method,
-    path: request.path.replace(/\?.*/s, ''),
+    path: withoutParameters(request.path),
     ...omitUndefined({ model: typeof model === 'string' ? model : undefined, caller: callerOf(request), spec }),
     ...(options.length > 0 && { options }),
   };

@@ -7,6 +7,7 @@ import { interpretResponse, type ResponseReading } from '../contracts/reading.js
 import type { ErrorClass, HttpResponse, Outcome } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest } from '../model/probe-request.js';
+import { withoutParameters } from '../model/url-parameters.js';
 import type { ResponseOutline } from './difference.js';
 
 /** Addresses, ids, times and durations, in which equal errors differ. A status code has 3 digits, and stays. */
@@ -35,11 +36,14 @@ function errorIn(request: HttpRequest, http: HttpResponse, reading: ResponseRead
   return providerErrorIn(responseView(http).json)?.text ?? (isReported ? errorTextIn({ meaning, words }) : undefined);
 }
 
-/** A query may hold a code for a login. A target's own address is left out too, so that nodes which redirect alike are equal. */
-function locationIn(http: HttpResponse, targetUrl: string | undefined): string | undefined {
-  const location = isRedirect(http) ? http.headers['location']?.replace(/[?#].*/s, '') : undefined;
-  const origin = targetUrl !== undefined && URL.canParse(targetUrl) ? new URL(targetUrl).origin : undefined;
-  return origin !== undefined && location?.startsWith(`${origin}/`) ? location.slice(origin.length) : location;
+/** A target's own address is left out, so that nodes which redirect alike are equal. */
+function locationIn(http: HttpResponse, targetUrl = ''): string | undefined {
+  const header = http.headers['location'];
+  if (!isRedirect(http) || header === undefined) return undefined;
+  const location = withoutParameters(header);
+  if (!URL.canParse(targetUrl)) return location;
+  const { origin } = new URL(targetUrl);
+  return location.startsWith(`${origin}/`) ? location.slice(origin.length) : location;
 }
 
 function defectOf(request: HttpRequest, http: HttpResponse, reading: ResponseReading): ResponseOutline['defect'] {
