@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { consistency } from '../../../packages/aisbf-check/src/checks/verify/consistency/check.js';
 import { completion, type Received, runSpecs } from './scripted-cluster.js';
 
 const read = (name: string, more = '') => `- { name: ${name}, request: GET /${name}, expect: { json: { ok: true } }${more} }\n`;
@@ -37,8 +38,25 @@ test('a failure that correlates with the provider names it, with the node as an 
   expect(document.findings).toMatchObject([{ culprits: [{ level: 'beta' }], rivals: [[{ level: 'n3' }]], fix: null }]);
 });
 
+const createdOn = (node: string) => ({ created: node === 'n2' ? 1_790_000_001 : 1_790_000_000 });
+
+test('a consistency item blames no node for a timestamp', async () => {
+  const options = { clusterKeys: 'consistency: [{ id: x, as: ops, request: GET /x }]', checks: [consistency] };
+  const { findings } = await runSpecs(read('a'), ({ node }) => ({ json: createdOn(node) }), options);
+  expect(findings).toMatchObject([{ title: 'Spec "consistency x" fails on a timestamp' }]);
+});
+
+test('a waiver for the node with another timestamp still applies', async () => {
+  const clusterKeys = 'waivers: [{ finding: spec-fails-on-component, culprits: [n2], reason: known, expires: 2999-01-01 }]';
+  const spec = '- { name: a, request: GET /a, expect: { sameOnAllNodes: true } }';
+  const { exitCode } = await runSpecs(spec, ({ node }) => ({ json: createdOn(node) }), { clusterKeys });
+  expect(exitCode).toBe(0);
+});
+
 test.each([
   ['one node differs', (node: string) => node === 'n2', ['n2']],
+  ['one node has another timestamp', createdOn, ['a']],
+  ['one node differs beside a timestamp', (node: string) => ({ ...createdOn(node), isOld: node === 'n2' }), ['n2']],
   ['all nodes differ', (node: string) => node, ['a']],
 ])('sameOnAllNodes where %s', async (_, valueOn, suspects) => {
   const { findings, received } = await runSpecs('- { name: a, request: GET /a, expect: { sameOnAllNodes: v } }', ({ node }) => ({

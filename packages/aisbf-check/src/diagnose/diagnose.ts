@@ -13,6 +13,7 @@ import { narrowedTo, selectionFor } from './describe/selection-for.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
 import { failuresOfWrongPaths } from './facts/consistency-items.js';
 import { missingResults } from './facts/missing-results.js';
+import { differsOnlyInTime } from './facts/spec-cases.js';
 import { withoutCases } from './facts/without-cases.js';
 import { isStatistical } from './locate/cases/attributed-claim.js';
 import { cappedByChecks } from './policy/check-severity.js';
@@ -117,8 +118,9 @@ function finalClaims(
 export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules, choosingPasses = PASSES.choose): readonly Claim[] {
   const [exclusiveRules, otherRules] = partition(rules, ({ isExclusive }) => isExclusive === true);
   const exclusiveClaims = proposeClaims(view, exclusiveRules);
-  // A test that failed because the user's file has a wrong URL path is no evidence about the cluster either.
-  const hiddenIds = new Set([...explainedBy(exclusiveClaims), ...failuresOfWrongPaths(view)]);
+  // A test that failed because the user's file has a wrong URL path, or compares timestamps, is no evidence about the cluster either.
+  const timestampIds = view.cells.filter(differsOnlyInTime).map(({ id }) => id);
+  const hiddenIds = new Set([...explainedBy(exclusiveClaims), ...failuresOfWrongPaths(view), ...timestampIds]);
   const remainingView = withoutCases(view, hiddenIds);
   const otherClaims = proposeClaims(remainingView, otherRules);
   return [...exclusiveClaims, ...runPasses(choosingPasses, remainingView, otherClaims)];

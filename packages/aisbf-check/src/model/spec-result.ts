@@ -30,6 +30,8 @@ export interface SpecKind {
     /** The same values as JSON texts, for a diff. They are set only if the spec expects an equal list or object. */
     readonly expectedJson: string;
     readonly receivedJson: string;
+    /** True if `sameOnAllNodes` failed only on timestamps, in which healthy nodes differ too. */
+    readonly differsOnlyInTime: boolean;
     readonly unmetExpectations: readonly UnmetExpectation[];
     /** The nodes on which the step failed, or `balancer`. The list is empty for an SQL or Redis step. */
     readonly failedOn: readonly string[];

@@ -81,12 +81,12 @@ export function withEvaluation(
       reason: evaluation.why,
       data: { ...base.data, because: evaluation.because },
     };
-  const { expected, received, late } = evaluation;
+  const { expected, received, late, differsOnlyInTime } = evaluation;
   return {
     ...base,
     status: 'fail',
     code: late === undefined ? code : 'too-slow',
     reason: `expected ${expected}, got ${received}`,
-    data: { ...base.data, expected, received, ...late, ...diffOf(evaluation) },
+    data: { ...base.data, expected, received, ...late, ...diffOf(evaluation), ...(differsOnlyInTime && { differsOnlyInTime }) },
   };
 }

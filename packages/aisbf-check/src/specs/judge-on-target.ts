@@ -16,12 +16,19 @@ function* compare(
   call: StepCall,
   callFor: CallFor,
 ): Judging<Compared | SpecResult | undefined> {
-  if (assertion.kind !== 'sameOnAllNodes' && assertion.kind !== 'sameAsRows') return undefined;
+  if (assertion.kind === 'sameOnAllNodes') return yield* compareWithNodes(callResult, call, callFor, assertion.expression);
+  if (assertion.kind !== 'sameAsRows') return undefined;
   const expression = fillExpression(assertion.expression, call.variables);
-  if (assertion.kind === 'sameOnAllNodes') return yield* compareWithNodes(callResult, call, callFor, expression);
   const { statement, at } = assertion;
   const query: SpecStep = { action: { kind: 'sql', statement }, effect: 'read', on: 'same', expect: [], captures: [], at };
   return yield* compareWithRows(callResult, call, query, expression);
+}
+
+/** The first problem decides, but a timestamp must not hide another difference. */
+function decisiveAmong([first, ...others]: readonly SpecResult[]): SpecResult | undefined {
+  if (!first?.data.differsOnlyInTime) return first;
+  const otherFailure = others.find(({ status, data }) => status === 'fail' && !data.differsOnlyInTime);
+  return otherFailure ?? first;
 }
 
 function* withComparisons(callResult: CallResult, call: StepCall, callFor: CallFor): Judging<CallResult> {
@@ -41,7 +48,7 @@ function* withComparisons(callResult: CallResult, call: StepCall, callFor: CallF
     if (evaluation.kind !== 'met') problems.push(locatedAt(withEvaluation(result, evaluation, 'differs'), spec, assertion.at));
     result = withWarnings(result, warningsAt(evaluation, assertion.at));
   }
-  const decisive = result.status === 'fail' ? result : (problems[0] ?? result);
+  const decisive = result.status === 'fail' ? result : (decisiveAmong(problems) ?? result);
   return { ...callResult, result: withUnmetExpectations(decisive, spec, step, problems), comparedWith };
 }
 

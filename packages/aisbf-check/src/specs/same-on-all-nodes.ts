@@ -1,4 +1,4 @@
-import { isEqual } from 'es-toolkit';
+import { differenceBy, isEqual } from 'es-toolkit';
 import { jsonIn } from '../contracts/captured-value.js';
 import type { CheckContext } from '../engine/check.js';
 import { type Comparison, compareValues } from '../engine/compare-values.js';
@@ -7,18 +7,27 @@ import { toJson } from '../engine/json.js';
 import { type Judging, together } from '../engine/judging.js';
 import { absenceOf } from '../engine/missing-fields.js';
 import { sharedAcrossCases } from '../engine/shared.js';
-import { structuralDiff } from '../engine/structural-diff.js';
+import { memoizePerObject } from '../model/once.js';
 import type { Destination } from '../model/probe-request.js';
 import { selectionName } from '../model/spec.js';
 import type { Json } from '../model/test-result.js';
 import { comparedValueName } from './before-redaction.js';
 import type { CallResult, Compared } from './call-result.js';
+import {
+  describeDifferences,
+  differencesBetween,
+  expressionWithout,
+  isTimestamp,
+  type PathDifference,
+  pathText,
+} from './differing-paths.js';
 import { allOf, type Evaluation, MET, type Mismatch, metWithWarning, mismatch, undecided } from './expect/mismatch.js';
 import { describeNonJson } from './expect/response-assertions.js';
-import { lengthOf, quote } from './expect/values.js';
+import { isQuotedInFull, lengthOf, quote } from './expect/values.js';
 import { judgeCall } from './judge-call.js';
 import type { StepCall } from './step-call.js';
 import { comparedNodes, spansNodes } from './targets.js';
+import { fillExpression } from './variables.js';
 
 export type CallFor = (to: Destination) => StepCall;
 
@@ -86,7 +95,43 @@ function evaluateSharedValue(value: Json, expression: string, callResult: CallRe
   );
 }
 
-function evaluateAgreement(callResult: CallResult, expression: string, comparison: Comparison, call: StepCall): Evaluation {
+type Group = Comparison['groups'][number];
+
+/** All tests of a spec share one comparison, and the values may be long. */
+const differencesOfGroups = memoizePerObject(({ groups: [largest, ...others] }: Comparison) =>
+  others.map(({ nodes, value }) => ({ nodes, differences: differencesBetween(largest?.value, value) })),
+);
+
+const differencesAmongNodes = (comparison: Comparison): readonly PathDifference[] =>
+  differencesOfGroups(comparison).flatMap(({ differences }) => differences);
+
+/** A group of nodes is named only if it differs at a further path. */
+function describeGroups(largest: Group, comparison: Comparison): string {
+  const listed = comparison.groups.slice(0, MAX_LISTED);
+  const differAsWhole = differencesAmongNodes(comparison).every(({ path }) => path.length === 0);
+  if (differAsWhole && listed.every(({ value }) => isQuotedInFull(value)))
+    return listed.map(({ value, nodes }) => `${quote(value)} on ${listNodes(nodes)}`).join('; ');
+  let shown: readonly PathDifference[] = [];
+  const texts: string[] = [];
+  for (const { nodes, differences } of differencesOfGroups(comparison)) {
+    const further = differenceBy(differences, shown, pathText);
+    if (further.length > 0) texts.push(`${describeDifferences(further)} (${listNodes(largest.nodes)} -> ${listNodes(nodes)})`);
+    shown = [...shown, ...further];
+  }
+  return texts.slice(0, MAX_LISTED).join('; ');
+}
+
+/** The advice covers the differences of all nodes, so that one change mends every test of the spec. */
+function adviceOn(template: string, value: Json, comparison: Comparison, { spec }: StepCall): string {
+  const valuesOfNodes = comparison.groups.map((group) => group.value);
+  const differences = [...differencesAmongNodes(comparison), ...differencesBetween(valuesOfNodes[0], value)];
+  const expression = expressionWithout(template, differences, [value, ...valuesOfNodes]);
+  const key = spec.itemId === undefined ? 'sameOnAllNodes' : 'project';
+  return expression === undefined ? '' : `; if that may differ, write ${key}: ${JSON.stringify(expression)}`;
+}
+
+function evaluateAgreement(callResult: CallResult, template: string, comparison: Comparison, call: StepCall): Evaluation {
+  const expression = fillExpression(template, call.variables);
   const value = valueIn(callResult, expression);
   if (!hasJson(callResult)) return evaluateSharedValue(value, expression, callResult, call);
   const { asked, answered, groups } = comparison;
@@ -96,16 +141,21 @@ function evaluateAgreement(callResult: CallResult, expression: string, compariso
     return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
   if (groups.length === 1 && isEqual(value, largestGroup.value)) return evaluateSharedValue(value, expression, callResult, call);
   const hasMajority = largestGroup.nodes.length * 2 > answered;
+  if (hasMajority && isEqual(value, largestGroup.value)) return MET;
+  const differences = differencesBetween(largestGroup.value, value);
+  const advice = adviceOn(template, value, comparison, call);
   if (!hasMajority) {
-    const values = groups.slice(0, MAX_LISTED).map((group) => `${quote(group.value)} on ${listNodes(group.nodes)}`);
-    return mismatch(`${selectionName(expression)} to be the same on all nodes`, values.join('; '));
+    return {
+      ...mismatch(`${selectionName(expression)} to be the same on all nodes`, `${describeGroups(largestGroup, comparison)}${advice}`),
+      differsOnlyInTime: [...differences, ...differencesAmongNodes(comparison)].every(isTimestamp),
+    };
   }
-  if (isEqual(value, largestGroup.value)) return MET;
-  const differences = mismatch(
-    `${selectionName(expression)} to be the same as on ${listNodes(largestGroup.nodes)}`,
-    structuralDiff(largestGroup.value, value).join('; '),
-  );
-  return { ...differences, diff: { expected: largestGroup.value, received: value } };
+  const expected = `${selectionName(expression)} to be the same as on ${listNodes(largestGroup.nodes)}`;
+  return {
+    ...mismatch(expected, `${describeDifferences(differences)}${advice}`),
+    diff: { expected: largestGroup.value, received: value },
+    differsOnlyInTime: differences.every(isTimestamp),
+  };
 }
 
 /** A node that differs fails only its own test, so it goes unnoticed if it has none. */
@@ -116,8 +166,9 @@ function evaluateCoverage({ ctx, spec, step }: StepCall, { asked }: Comparison):
     : metWithWarning('"on" leaves at most one node, so sameOnAllNodes misses another node that differs; remove "on", or name more nodes');
 }
 
-export function* compareWithNodes(callResult: CallResult, call: StepCall, callFor: CallFor, expression: string): Judging<Compared> {
+export function* compareWithNodes(callResult: CallResult, call: StepCall, callFor: CallFor, template: string): Judging<Compared> {
+  const expression = fillExpression(template, call.variables);
   const nodes = yield* comparisonOf(call.ctx, { call, callFor, expression });
-  const evaluation = allOf([evaluateAgreement(callResult, expression, nodes, call), evaluateCoverage(call, nodes)]);
+  const evaluation = allOf([evaluateAgreement(callResult, template, nodes, call), evaluateCoverage(call, nodes)]);
   return { evaluation, comparedWith: { nodes } };
 }

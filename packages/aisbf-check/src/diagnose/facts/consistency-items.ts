@@ -13,6 +13,7 @@ import type { CaseId } from '../../model/case-id.js';
 import { memoizePerObject } from '../../model/once.js';
 import { CONSISTENCY_CHECK, NOBODY, SPECS_CHECK, type Spec } from '../../model/spec.js';
 import { specsOfItems } from '../../specs/consistency-items.js';
+import { differsOnlyInTime } from './spec-cases.js';
 
 // An item is one entry under `consistency:` in the cluster file, such as `{ id: rotations, as: ops, request: GET /api/rotations }`.
 // It sends one request to every node and checks the JSON that comes back, so it has one test case for each node.
@@ -49,7 +50,7 @@ const casesOfOtherChecks = (view: RunView): readonly JudgedCase[] =>
   view.cells.filter((testCase) => !isOfCheck(testCase, CONSISTENCY_CHECK));
 
 /**
- * Returns the failures of items that pass on no node. Only a pass would show that the item itself is right.
+ * Returns the failures of items that pass on no node, or compare timestamps. Nothing shows that such an item is right.
  * These failures are blamed on the item, and not on a component of the cluster.
  *
  * @example
@@ -63,7 +64,8 @@ export const itemFailuresWithoutControl = memoizePerObject((view: RunView): Read
   const otherCheckFails = casesOfOtherChecks(view).some(isFailedCase);
   const mayShareCause = (failure: JudgedCase): boolean => otherCheckFails && has5xxStatus(failure);
   const blamedOnItem = failures.filter((failure) => !mayShareCause(failure));
-  return new Set(blamedOnItem.map(({ id }) => id));
+  const timestamps = casesOfCheck(view, CONSISTENCY_CHECK).filter(differsOnlyInTime);
+  return new Set([...blamedOnItem, ...timestamps].map(({ id }) => id));
 });
 
 /**

@@ -25,6 +25,8 @@ export const isRelabelledSpecCase = ({ id, cell }: JudgedCase): boolean => cell.
 /** For a failed test case only: true if it got an error or a late response, and false for a well-formed response with the wrong content. */
 export const hasError = (testCase: JudgedCase): boolean => !hasCode(testCase, 'unmet-expectation', 'differs');
 
+export const differsOnlyInTime = ({ verdict }: JudgedCase): boolean => verdict.data['differsOnlyInTime'] === true;
+
 /** Returns the nodes on which the failed step ran. The list is empty for a store, and for a balancer that does not name the node. */
 export function nodesOfFailedStep(testCase: JudgedCase): readonly string[] {
   // `failedOn` lists where the step failed: ids of nodes, or `balancer`.

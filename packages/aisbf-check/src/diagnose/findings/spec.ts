@@ -33,6 +33,10 @@ export const specFails = {
       ...CLUE_ADVICE['dropped-field'],
       title: { one: 'Spec "{name}" fails', several: 'Several specs that send {fields} fail' },
     },
+    timestamp: {
+      title: failsWith('on a timestamp'),
+      firstCheck: 'Leave the timestamp out of the comparison. Healthy nodes respond at different times too.',
+    },
     varies: {
       title: { one: 'Spec "{name}" fails intermittently', several: 'Several specs fail intermittently' },
       firstCheck:

@@ -13,7 +13,7 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isProviderCode } from '../facts/controls.js';
-import { hasError, isOnUnknownNode, nodesOfFailedStep } from '../facts/spec-cases.js';
+import { differsOnlyInTime, hasError, isOnUnknownNode, nodesOfFailedStep } from '../facts/spec-cases.js';
 import type { Claim } from '../rule.js';
 import { involvesClaimSuspects, suspectNames } from './claim-suspects.js';
 
@@ -38,7 +38,8 @@ interface KnownFault {
  * a spec that gets the same 404 on both.
  */
 export function testsExplainedBy(view: RunView, fault: KnownFault, tests: readonly JudgedCase[]): readonly JudgedCase[] {
-  const [withSuspects, withoutSuspects] = partition(tests, (test) => involvesClaimSuspects(view, test, fault.claim));
+  const tellingTests = tests.filter((test) => !differsOnlyInTime(test));
+  const [withSuspects, withoutSuspects] = partition(tellingTests, (test) => involvesClaimSuspects(view, test, fault.claim));
   const suspectNodes = suspectNames(fault.claim, 'node');
   const stepPassesOnOtherNodes = tests.some((test) => stepFailsOnlyOn(test, suspectNodes));
   const passesWithoutSuspects = withoutSuspects.some(isPassedCase) || stepPassesOnOtherNodes;

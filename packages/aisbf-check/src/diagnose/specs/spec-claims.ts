@@ -2,7 +2,7 @@ import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { decisiveExchange } from '../facts/exchanges.js';
-import { specOfCase } from '../facts/spec-cases.js';
+import { differsOnlyInTime, specOfCase } from '../facts/spec-cases.js';
 import { suspectsLocationPhrase } from '../phrases/counts-sentence.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
@@ -70,11 +70,12 @@ function claimAgainstSpec(view: RunView, failures: readonly JudgedCase[], wordin
   const [name = ''] = specNamesOf(failures);
   const clues = cluesInResponseOrRequest(view, failures);
   const defaultVariant = failures.some(failsSometimes) ? 'varies' : undefined;
+  const timeVariants = failures.every(differsOnlyInTime) ? ['timestamp'] : [];
   return makeClaim(RULE, {
     ...commonParts(view, failures, clues, providerFacts(view, failures)),
     finding: {
       id: 'spec-fails',
-      variants: [wording?.variant ?? defaultVariant, ...variantsOfClues(clues)],
+      variants: [wording?.variant ?? defaultVariant, ...variantsOfClues(clues), ...timeVariants],
       values: { name: shortened(name), answerers: servingProvidersText(view, failures), ...wording?.values, ...valuesOfClues(clues) },
     },
     suspects: [{ factor: 'spec', level: name }],

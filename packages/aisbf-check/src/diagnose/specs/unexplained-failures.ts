@@ -1,9 +1,10 @@
+import { partition } from 'es-toolkit';
 import { groupedBy, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
 import { itemFailuresWithoutControl, itemsAsSpecs } from '../facts/consistency-items.js';
-import { casesBySpec } from '../facts/spec-cases.js';
+import { casesBySpec, differsOnlyInTime } from '../facts/spec-cases.js';
 import type { Claim } from '../rule.js';
 import type { FailureScope, ScopedFailures } from './failure-scope.js';
 import { cluesInResponse } from './response-clues.js';
@@ -18,7 +19,7 @@ import { claimsWithoutScope, claimWithScope } from './spec-claims.js';
  * on that node, so those two stay apart. Failures without a scope are grouped by the name of their spec (`cell.part`).
  */
 function groupKeyOf({ failures, scope }: ScopedFailures): string {
-  if (scope === undefined) return `spec ${failures[0]?.cell.part}`;
+  if (scope === undefined || failures.every(differsOnlyInTime)) return `spec ${failures[0]?.cell.part}`;
   const isCache = scope.kind === 'cache' || scope.kind === 'balancer-cache';
   return `${isCache ? 'cache' : 'component'} ${suspectsName(scope.suspects)}`;
 }
@@ -43,8 +44,8 @@ function claimsForGroup(view: RunView, group: readonly ScopedFailures[]): readon
   const scope = strongestScope(group);
   if (scope === undefined) return claimsWithoutScope(view, failures);
   const claim = claimWithScope(view, failures, scope);
-  if (!blamesProviderWrongly(view, failures, scope)) return [claim];
-  // The specs are blamed instead. The user may have waived the finding against the provider, and `replaced` keeps that waiver valid.
+  if (!blamesProviderWrongly(view, failures, scope) && !failures.some(differsOnlyInTime)) return [claim];
+  // The specs are blamed instead. The user may have waived the finding against the component, and `replaced` keeps that waiver valid.
   return claimsWithoutScope(view, failures).map((againstSpec) => ({ ...againstSpec, replaced: [claim] }));
 }
 
@@ -56,7 +57,8 @@ function claimsForGroup(view: RunView, group: readonly ScopedFailures[]): readon
 export function claimsForFailedTests(view: RunView, needsClaim: (test: JudgedCase) => boolean): readonly Claim[] {
   const scopedFailures = [...casesBySpec(view).values()].flatMap((tests) => {
     const failures = tests.filter(isFailedCase).filter(needsClaim);
-    return failures.length === 0 ? [] : scopesAcrossSpecs(view, failures, tests);
+    const kinds = partition(failures, differsOnlyInTime).filter((ofKind) => ofKind.length > 0);
+    return kinds.flatMap((ofKind) => scopesAcrossSpecs(view, ofKind, tests));
   });
   const groups = groupedBy(scopedFailures, groupKeyOf);
   return [...groups.values()].flatMap((group) => claimsForGroup(view, group));

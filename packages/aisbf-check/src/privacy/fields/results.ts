@@ -41,6 +41,7 @@ export const RESULT_DATA_FIELDS = {
   missingSetting: KEEP,
   setting: KEEP,
   trouble: KEEP,
+  differsOnlyInTime: KEEP,
   // These may quote a spec, a request or a response.
   sourceLine: DROP,
   expectedJson: DROP,

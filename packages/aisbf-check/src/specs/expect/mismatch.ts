@@ -19,6 +19,7 @@ export interface Mismatch {
   readonly conditions?: readonly string[];
   /** Both values, if a diff helps to compare them. */
   readonly diff?: { readonly expected: Json; readonly received: Json };
+  readonly differsOnlyInTime?: boolean;
   /** Set if the response came too late: the measured time and the limit. The diagnosis ignores lateness if this machine was busy. */
   readonly late?: { readonly ms: number; readonly max: number };
 }
