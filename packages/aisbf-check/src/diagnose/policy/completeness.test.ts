@@ -1,26 +1,29 @@
+import { omit } from 'es-toolkit';
 import { expect, it } from 'vitest';
 import { aCheck } from '../../../testing/report/a-view.js';
 import { caseWith, findingWith, SPEC_ON_N1, viewWith, WAIVED } from '../../../testing/specs/policy-view.js';
 import { healthy } from '../../../testing/stored/records.js';
+import type { Comparison } from '../../changes/against/comparison.js';
 import { specs } from '../../checks/verify/specs/check.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import type { JudgedCase } from '../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
-import type { RunStarted } from '../../record/events.js';
+import type { Spec } from '../../model/spec.js';
+import type { RunRecord, RunStarted } from '../../record/events.js';
 import { blockingNodeChange } from './node-changes.js';
 import { canPass, isExcused, requiredChecks, unmetChecks } from './required-checks.js';
 import { settle } from './settle.js';
 
 const { started, ended = expect.unreachable() } = healthy();
 const SHARD = { shard: { index: 1, of: 2, run: 'seed' } };
+const PLANNED = { type: 'planned' as const, cells: [], notApplicable: [], worstCase: { requests: 0, completions: 0 } };
 const HEALTH = caseWith({ check: 'node-health', node: 'n1' }, 'pass');
 const FAILED = caseWith(SPEC_ON_N1, 'fail');
 const NOT_APPLICABLE = caseWith(SPEC_ON_N1, 'not-applicable');
 const checksNamed = (...ids: string[]) => ids.map((id) => ({ id, version: specs.version }));
 
 function runWith(cells: readonly JudgedCase[], cluster: Partial<Cluster> = {}, more: Partial<RunStarted> = {}) {
-  const planned = { type: 'planned' as const, cells: [], notApplicable: [], worstCase: { requests: 0, completions: 0 } };
-  return viewWith(cells, cluster, { planned, started: { ...started, checks: checksNamed('node-health', 'specs'), ...more } });
+  return viewWith(cells, cluster, { planned: PLANNED, started: { ...started, checks: checksNamed('node-health', 'specs'), ...more } });
 }
 
 it.each<[string[], string[], boolean, boolean]>([
@@ -47,6 +50,7 @@ it('a check can pass if all effects of one of its alternatives are allowed', () 
 it.each<[Partial<Cluster>, Partial<RunStarted>, string[]]>([
   [{}, { selection: { check: [] } }, ['node-health', 'specs']],
   [{}, { checks: checksNamed('specs', 'without-cases') }, ['specs']],
+  [{ require: ['specs'] }, {}, ['specs', 'node-health']],
   [{ require: ['a'] }, {}, ['a', 'specs']],
   [{ require: ['specs', 'a'] }, {}, ['specs', 'a']],
   [{ require: ['a', 'b'] }, { selection: { check: ['specs'] }, unknownChecks: ['b'] }, ['b', 'specs']],
@@ -60,6 +64,7 @@ const EXCUSED = caseWith(SPEC_ON_N1, 'not-evaluated', { because: 'not-a-caller' 
 it.each<[string, JudgedCase[], Partial<RunStarted>, string[]]>([
   ['no test', [], {}, ['it has no test case on this cluster']],
   ['no test in a shard', [], SHARD, []],
+  ['no applicable test', [NOT_APPLICABLE], {}, ['made up']],
   ['only skipped tests', [NOT_APPLICABLE, EXCUSED], {}, ['every spec is skipped']],
   ['only skipped tests in a shard', [NOT_APPLICABLE, EXCUSED], SHARD, []],
   ['a test that should have been sent', [NOT_APPLICABLE, UNSENT], {}, []],
@@ -107,4 +112,107 @@ it.each<[(keyof typeof KINDS)[], (keyof typeof KINDS)[], string]>([
   expect(settle({ view: runWith([FAILED]), findings, causes, explained: new Set([FAILED.id]), checks: [] }).tests).toMatchObject([
     { standing },
   ]);
+});
+
+const settled = (view: RunView, more: Partial<Parameters<typeof settle>[0]> = {}) =>
+  settle({ view, findings: [], explained: new Set(), checks: [], ...more });
+const withRecord = (view: RunView, record: Partial<RunRecord>): RunView => ({ ...view, record: { ...view.record, ...record } });
+const specsWith = (keys: Partial<Spec>) => ({ specs: (viewWith([]).ctx.cluster.specs ?? []).map((spec) => ({ ...spec, ...keys })) });
+const explainedBy = (finding: Finding, { id }: JudgedCase) => ({
+  findings: [finding],
+  causes: [{ finding, cells: [id] }],
+  explained: new Set([id]),
+});
+const FORBIDDEN = caseWith(SPEC_ON_N1, 'not-evaluated', { because: 'effect-not-allowed' });
+
+it.each([
+  [[], 0],
+  [['b'], 2],
+])('if the nodes %j join a run whose tests all pass, it exits with %i', (joined, exitCode) => {
+  const view = runWith([HEALTH], { dns: [{ id: 'pods', url: 'https://pods.test', addresses: ['a'] }] });
+  expect(settled(withRecord(view, { ended: { ...ended, dnsChanges: [{ id: 'pods', left: [], joined }] } })).exitCode).toBe(exitCode);
+});
+
+it.each([
+  ['store-denied', 'noResult', 2],
+  ['refused', 'warning', 0],
+])('a warning that explains the store error %s leaves the test as %s', (errorClass, standing, exitCode) => {
+  const open = caseWith(HEALTH.cell, 'unknown', { class: errorClass });
+  const testCase = { ...open, verdict: { ...open.verdict, code: 'store-access' } };
+  const view = runWith([testCase, caseWith(SPEC_ON_N1, 'pass')]);
+  expect(settled(view, explainedBy(KINDS.warning, testCase))).toMatchObject({ tests: [{ standing }, { standing: 'passed' }], exitCode });
+});
+
+it.each([
+  [{}, 'warning'],
+  [{ failsOptionalChecks: true }, 'warning'],
+  [{ failOn: 'warning' }, 'failed'],
+] as const)('with %j, a failed spec of the severity warning counts as %s', (options, standing) => {
+  expect(settled(runWith([FAILED], specsWith({ severity: 'warning' })), options).tests).toMatchObject([{ standing }]);
+});
+
+it.each([
+  ['warning', 0],
+  ['inconclusive', 2],
+] as const)('a gap with the effect %s in the comparison of two clusters gives exit code %i', (worst, exitCode) => {
+  const notCompared = (['none', worst] as const).map((effect) => ({ topic: 'shared-database' as const, reason: 'not read', effect }));
+  const lists = { equal: [], differences: [], shared: [], unusedAcceptances: [], acceptLines: [], notes: [] };
+  const comparison: Comparison = { candidate: 'a', reference: 'b', source: 'b.yaml', readAt: started.at, notCompared, ...lists };
+  expect(settled(runWith([HEALTH]), { comparison }).exitCode).toBe(exitCode);
+});
+
+it.each<[string, string, JudgedCase, Partial<Cluster>]>([
+  ['lacks a permission', 'skipped', FORBIDDEN, {}],
+  ['is required and lacks a permission', 'noResult', FORBIDDEN, { require: ['specs'] }],
+  ['was not sent for another reason', 'noResult', UNSENT, {}],
+  ['says skip', 'skipped', UNSENT, specsWith({ skip: 'later' })],
+  ['is only a warning and was not sent', 'skipped', UNSENT, specsWith({ severity: 'warning' })],
+  ['does not apply', 'skipped', NOT_APPLICABLE, {}],
+])('a spec that %s counts as %s', (_, standing, testCase, cluster) => {
+  expect(settled(runWith([testCase, HEALTH], cluster)).tests).toMatchObject([{ standing, isDeclared: true }, { isDeclared: false }]);
+});
+
+it.each([
+  ['n1', 'waived'],
+  ['n2', 'noResult'],
+])('with a waiver for n1, an unsent spec on %s counts as %s', (node, standing) => {
+  const testCase = caseWith({ ...SPEC_ON_N1, node }, 'not-evaluated');
+  expect(settled(runWith([testCase]), { findings: [KINDS.waived], explained: new Set([testCase.id]) }).tests).toMatchObject([{ standing }]);
+});
+
+it('a failure is tolerated if the baseline marks its finding after the diagnosis', () => {
+  const findings = [{ ...KINDS.error, waived: WAIVED }];
+  expect(settled(runWith([FAILED]), { ...explainedBy(KINDS.error, FAILED), findings }).exitCode).toBe(0);
+});
+
+it('a run without a result passes only as an empty shard, or where it may test nothing', () => {
+  const view = runWith([NOT_APPLICABLE]);
+  expect(settled(view).exitCode).toBe(2);
+  expect(settled(view, { mayTestNothing: true }).exitCode).toBe(0);
+  expect(settled(withRecord(view, { planned: { ...PLANNED, share: { places: [], of: 1 } } })).exitCode).toBe(0);
+});
+
+it('a merged run that lacks a shard does not pass, and reports no check as empty', () => {
+  const view = withRecord(runWith([HEALTH], { require: ['specs'] }), { merged: { by: 'shard', parts: [runWith([], {}, SHARD).record] } });
+  expect(settled(view).exitCode).toBe(2);
+  expect(unmetChecks(view, [])).toEqual([]);
+});
+
+it('a run that ended before its plan does not pass, and lists the declared tests that it lacks', () => {
+  const empty = runWith([]);
+  const view = { ...empty, record: omit(empty.record, ['planned']) };
+  const verdict = { code: 'withheld', reason: 'the run did not include this test', evidence: [], data: { because: 'not-asked' } };
+  expect(settled(view, { checks: [specs] }).tests[0]).toMatchObject({ standing: 'noResult', isDeclared: true, testCase: { verdict } });
+  expect(settled(view).exitCode).toBe(2);
+  expect(unmetChecks(view, [specs])).toEqual([]);
+});
+
+it('the declared tests that a small budget left out of the plan count as deselected', () => {
+  const view = withRecord(runWith([]), { planned: { ...PLANNED, completionsForAll: 9 } });
+  expect(settled(view, { checks: [specs] }).tests[0]?.standing).toBe('deselected');
+});
+
+it('if no selected test ran, only those that lack a permission count as forbidden', () => {
+  const cells = [FORBIDDEN, caseWith({ ...SPEC_ON_N1, node: 'n2' }, 'not-evaluated'), caseWith(HEALTH.cell, 'not-applicable')];
+  expect(settled(runWith(cells), { mustRunOneOf: new Set(cells.map(({ id }) => id)) }).forbidden).toEqual([FORBIDDEN]);
 });
