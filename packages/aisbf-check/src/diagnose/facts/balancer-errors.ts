@@ -1,6 +1,7 @@
 import { isEqual, median } from 'es-toolkit';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { withoutParameters } from '../../model/url-parameters.js';
 import { NO_UPSTREAM } from '../../patterns/failure-pattern.js';
 import { mostFrequentResponse } from './error-responses.js';
 import { exchangesWith } from './exchanges.js';
@@ -103,8 +104,9 @@ export function redirectOf(view: RunView, errors: readonly ExchangeWithResponse[
   if (!errors.every(isRedirect)) return undefined;
   // One redirect stands for all. A request for `/` is the last resort, because it cannot show whether the redirect keeps the path.
   const example = errors.findLast(({ request }) => request.path !== '/') ?? errors[0];
-  const location = example?.http.headers['location'];
-  if (example === undefined || location === undefined) return undefined;
+  const header = example?.http.headers['location'];
+  if (example === undefined || header === undefined) return undefined;
+  const location = withoutParameters(header);
   const balancerUrl = view.ctx.cluster.entry?.url;
   if (!URL.canParse(location, balancerUrl)) return { isMoved: false, address: location };
   const { origin, pathname } = new URL(location, balancerUrl);
