@@ -1,8 +1,10 @@
-import { difference } from 'es-toolkit';
+import { difference, isSubset } from 'es-toolkit';
 import { casesWithIds } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { CaseId } from '../../model/case-id.js';
 import type { Finding, SpecFailure } from '../../model/finding.js';
 import { identify, knownFormsOf } from '../../model/fingerprint.js';
+import { utcDateOf } from '../../model/reprieve.js';
 import { severityRank } from '../../model/severity.js';
 import { specOf } from '../../specs/spec-of.js';
 import { expectationName, withUncovered } from '../describe/spec-failures.js';
@@ -23,7 +25,8 @@ type Known = Pick<Finding, 'severity' | 'specs' | 'unmet'>;
 
 function isWorse({ severity, specs = [] }: Finding, earlier: readonly Known[]): boolean {
   const isMoreSevere = earlier.every((one) => severityRank(severity) > severityRank(one.severity));
-  return isMoreSevere || specs.some((spec) => !earlier.some((one) => one.specs?.includes(spec)));
+  const knownSpecs = earlier.flatMap((known) => known.specs ?? []);
+  return isMoreSevere || !isSubset(knownSpecs, specs);
 }
 
 /** All server errors count as one failure, because the same outage gives 500 on one day and 503 on the next. */
@@ -31,23 +34,28 @@ const failureKey = ({ spec, expectation, status = 0 }: SpecFailure): string => J
 
 /** Names what fails now and did not then. The JSON of an earlier version names no expectations or no conditions, and so covers all. */
 function newExpectations({ unmet = [] }: Finding, earlier: readonly Known[]): readonly string[] {
-  const known = earlier.flatMap((one) => one.unmet ?? unmet.filter(({ spec }) => one.specs?.includes(spec)));
+  const allFailuresOf = ({ specs }: Known) => unmet.filter(({ spec }) => specs?.includes(spec));
+  const known = earlier.flatMap((finding) => finding.unmet ?? allFailuresOf(finding));
   return unmet.flatMap((failure) => {
     const { conditions = [] } = failure;
     const before = known.filter((one) => failureKey(one) === failureKey(failure));
     if (before.length === 0) return expectationName(failure);
-    const added = difference(
-      conditions,
-      before.flatMap((one) => one.conditions ?? conditions),
-    );
-    return added.map((condition) => `${expectationName(failure)} (${condition})`);
+    const knownConditions = before.flatMap((one) => one.conditions ?? conditions);
+    return difference(conditions, knownConditions).map((condition) => `${expectationName(failure)} (${condition})`);
   });
 }
 
 function testName({ ctx }: RunView, { cell }: JudgedCase): string {
   const spec = specOf(ctx.cluster, cell);
-  const name = spec === undefined ? [cell.check, cell.route ?? cell.part ?? []].flat().join(' ') : `"${spec.name}"`;
+  const subject = cell.route ?? cell.part;
+  const builtInName = subject === undefined ? cell.check : `${cell.check} ${subject}`;
+  const name = spec === undefined ? builtInName : `"${spec.name}"`;
   return cell.node === undefined ? name : `${name} on ${cell.node}`;
+}
+
+function newlyFailedTests(view: RunView | undefined, finding: Finding, ids: readonly CaseId[], baseline: Baseline): readonly string[] {
+  if (view === undefined || baseline.view === undefined) return [];
+  return newFailuresOf(view, finding, casesWithIds(view, ids), baseline.view).map((test) => testName(view, test));
 }
 
 /**
@@ -68,18 +76,12 @@ export function applyBaseline(
     // A waiver may cover one part of a merged finding, and the baseline the others.
     const waived = run && cause?.claim ? waivedPartsOf(run.view, cause.claim, now) : [];
     const earlier = knownFormsOf(identify(finding), [...known, ...waived]);
-    if (!known.some((one) => earlier.includes(one)) || isWorse(finding, earlier)) return finding;
-    const ids = difference(
-      cause?.cells ?? [],
-      waived.flatMap(({ cells }) => cells),
-    );
-    const tests =
-      run &&
-      baseline.view &&
-      newFailuresOf(run.view, finding, casesWithIds(run.view, ids), baseline.view).map((test) => testName(run.view, test));
-    const uncovered = [...newExpectations(finding, earlier), ...(tests ?? [])];
+    const isInBaseline = known.some((one) => earlier.includes(one));
+    if (!isInBaseline || isWorse(finding, earlier)) return finding;
+    const waivedIds = waived.flatMap(({ cells }) => cells);
+    const unwaivedIds = difference(cause?.cells ?? [], waivedIds);
+    const uncovered = [...newExpectations(finding, earlier), ...newlyFailedTests(run?.view, finding, unwaivedIds, baseline)];
     if (uncovered.length > 0) return withUncovered(finding, 'baseline', uncovered);
-    const today = now.toISOString().slice(0, 'YYYY-MM-DD'.length);
-    return { ...finding, waived: { reason: 'it is not new', expires: today, baseline: baseline.name } };
+    return { ...finding, waived: { reason: 'it is not new', expires: utcDateOf(now), baseline: baseline.name } };
   });
 }

@@ -1,4 +1,5 @@
 import { hostOf, minimumOf } from '../../cluster-file/dns-names.js';
+import { isFailedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 
@@ -22,6 +23,8 @@ export const nodeChangesOf = ({ record, ctx }: RunView): readonly NodeChange[] =
  * suspect has left.
  */
 export function blockingNodeChange(view: RunView, explained: ReadonlySet<CaseId>): NodeChange | undefined {
-  const hasUnexplainedFailure = (): boolean => view.cells.some(({ id, verdict }) => verdict.status === 'fail' && !explained.has(id));
-  return nodeChangesOf(view).find(({ joined, hasEnoughNodes }) => joined.length > 0 || !hasEnoughNodes || hasUnexplainedFailure());
+  const changes = nodeChangesOf(view);
+  const hasUnexplainedFailure = view.cells.some((testCase) => isFailedCase(testCase) && !explained.has(testCase.id));
+  if (hasUnexplainedFailure) return changes[0];
+  return changes.find(({ joined, hasEnoughNodes }) => joined.length > 0 || !hasEnoughNodes);
 }

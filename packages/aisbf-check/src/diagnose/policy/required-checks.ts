@@ -1,20 +1,18 @@
 import { needsSpecRoute } from '../../checks/spec-route-cases.js';
 import type { Check, CheckContext } from '../../engine/check.js';
+import { isEffectAllowed } from '../../engine/nodes.js';
 import { isSkippedForMissingSetting } from '../../engine/results.js';
 import { casesOfCheck, dataString, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import type { Allowance, Effect } from '../../model/effect.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { isFilteredOrShard, isLeftOut, missingShardsIn } from '../../record/gaps.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { testsDeclaredRoute } from '../claims/declared-routes.js';
 import { specOfCase } from '../facts/spec-cases.js';
 
-const isAllowed = (effect: Effect, allow: readonly Allowance[]): boolean => effect === 'read' || allow.includes(effect);
-
 /** True if a check can pass with the side effects that the cluster file allows. `needs` lists alternative sets of side effects. */
 export const canPass = (check: Check, ctx: CheckContext): boolean =>
-  check.needs(ctx).some((effects) => effects.every((effect) => isAllowed(effect, ctx.cluster.allow)));
+  check.needs(ctx).some((effects) => effects.every((effect) => isEffectAllowed(ctx, effect)));
 
 /** Declared tests are required whatever `require:` lists, those of routes only if the run may send chats. */
 function checksOfDeclaredTests(view: RunView): readonly string[] {
@@ -30,8 +28,8 @@ function checksOfDeclaredTests(view: RunView): readonly string[] {
  */
 export function requiredChecks(view: RunView, checks: readonly Check[]): readonly string[] {
   const { selection, unknownChecks = [] } = view.record.started;
-  const selectedIds = selection?.['check'];
-  const isSelected = (id: string): boolean => selectedIds === undefined || selectedIds.length === 0 || selectedIds.includes(id);
+  const selectedIds = selection?.['check'] ?? [];
+  const isSelected = (id: string): boolean => selectedIds.length === 0 || selectedIds.includes(id);
   const { require } = view.ctx.cluster;
   // `require: [specs]` is written to make a run stricter, so it must not release the other checks.
   const keepsDefault = require === undefined || (require.length === 1 && require[0] === SPECS_CHECK);
@@ -54,6 +52,8 @@ function possibleChecks(view: RunView, checks: readonly Check[]): readonly strin
     });
 }
 
+const isListedAsRequired = ({ ctx }: RunView, check: string): boolean => ctx.cluster.require?.includes(check) === true;
+
 const isSkippedSpec = (testCase: JudgedCase, view: RunView): boolean =>
   testCase.verdict.status === 'not-applicable' || (testCase.verdict.status === 'not-evaluated' && isExcused(testCase, view));
 
@@ -64,6 +64,20 @@ export interface UnmetCheck {
   readonly why: string | undefined;
 }
 
+function whyNothingWasEvaluated(view: RunView, id: string, testCases: readonly JudgedCase[]): string | undefined {
+  const { record } = view;
+  const [first] = testCases;
+  if (first === undefined) {
+    const isPartialRun = isFilteredOrShard(record.started) || isLeftOut(record, id) || missingShardsIn(record).length > 0;
+    return isPartialRun ? undefined : 'it has no test case on this cluster';
+  }
+  if (!isListedAsRequired(view, id)) return undefined;
+  if (testCases.every(({ verdict }) => verdict.status === 'not-applicable')) return first.verdict.reason;
+  // A shard may hold only the skipped specs of a run.
+  if (id !== SPECS_CHECK || record.started.shard !== undefined) return undefined;
+  return testCases.every((testCase) => isSkippedSpec(testCase, view)) ? 'every spec is skipped' : undefined;
+}
+
 /**
  * Returns the required checks that had nothing to evaluate: they do not apply to this cluster, do not exist, or produced no test case.
  * Having no test case is accepted in a filtered or incomplete run.
@@ -71,25 +85,15 @@ export interface UnmetCheck {
 export function unmetChecks(view: RunView, checks: readonly Check[]): readonly UnmetCheck[] {
   const { planned, started } = view.record;
   if (planned === undefined) return [];
-  const { require = [] } = view.ctx.cluster;
   const notApplicableReasons = new Map(planned.notApplicable.map(({ check, why }) => [check, why]));
   return requiredChecks(view, checks).flatMap((id): readonly UnmetCheck[] => {
     const testCases = casesOfCheck(view, id);
     const notApplicableReason = notApplicableReasons.get(id);
     if (notApplicableReason !== undefined) return [{ check: id, why: notApplicableReason }];
-    if (testCases.length > 0) {
-      const noneApplies = testCases.every(({ verdict }) => verdict.status === 'not-applicable');
-      if (!require.includes(id)) return [];
-      if (noneApplies) return [{ check: id, why: testCases[0]?.verdict.reason }];
-      // A shard may hold only the skipped specs of a run.
-      const areAllSkipped =
-        id === SPECS_CHECK && started.shard === undefined && testCases.every((testCase) => isSkippedSpec(testCase, view));
-      return areAllSkipped ? [{ check: id, why: 'every spec is skipped' }] : [];
-    }
-    const isKnownCheck = started.checks.some((check) => check.id === id);
+    const isKnownCheck = testCases.length > 0 || started.checks.some((check) => check.id === id);
     if (!isKnownCheck) return [{ check: id, why: undefined }];
-    const isPartialRun = isFilteredOrShard(started) || isLeftOut(view.record, id) || missingShardsIn(view.record).length > 0;
-    return isPartialRun ? [] : [{ check: id, why: 'it has no test case on this cluster' }];
+    const why = whyNothingWasEvaluated(view, id, testCases);
+    return why === undefined ? [] : [{ check: id, why }];
   });
 }
 
@@ -98,7 +102,7 @@ export function isExcused(testCase: JudgedCase, view: RunView): boolean {
   const skipReason = dataString(testCase, 'because');
   // This identity is not meant to call the route.
   if (skipReason === 'not-a-caller') return true;
-  const isRequired = (view.ctx.cluster.require ?? []).includes(testCase.cell.check);
+  const isRequired = isListedAsRequired(view, testCase.cell.check);
   const spec = specOfCase(view, testCase);
   if (spec !== undefined) {
     const isOptional = spec.skip !== undefined || spec.severity === 'warning';

@@ -5,6 +5,7 @@ import { notEvaluated } from '../../engine/results.js';
 import { dataString, hasCode, hasErrorClass, isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { type CaseId, caseId } from '../../model/case-id.js';
+import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { blocksRun, type Standing } from '../../model/standing.js';
 import type { Severity } from '../../model/test-case.js';
@@ -76,12 +77,17 @@ function settleResults({
     causes.map((cause) => ({ ...cause, finding: finalFindings.get(fingerprintOf(cause.finding)) ?? cause.finding })),
   );
 
+  const anyFailsRun = (among: readonly Finding[]): boolean => among.some((finding) => failsRun(finding, failOn));
+
   function toleranceOf(testCase: JudgedCase, isDeclared: boolean): 'waived' | 'warning' | undefined {
-    const own = findingsOfCase.get(testCase.id) ?? [];
-    if (!explained.has(testCase.id) || isDenied(testCase) || own.some((finding) => failsRun(finding, failOn))) return undefined;
-    if (own.length > 0 && own.every(({ waived }) => waived === null)) return 'warning';
-    if (isDeclared && !isFailedCase(testCase)) return waivesMissingResult(view, testCase, findings, own) ? 'waived' : undefined;
-    return own.length > 0 || !findings.some((finding) => failsRun(finding, failOn)) ? 'waived' : undefined;
+    const ownFindings = findingsOfCase.get(testCase.id) ?? [];
+    if (!explained.has(testCase.id) || isDenied(testCase)) return undefined;
+    if (anyFailsRun(ownFindings)) return undefined;
+    const hasFinding = ownFindings.length > 0;
+    if (hasFinding && ownFindings.every(({ waived }) => waived === null)) return 'warning';
+    const lacksDeclaredResult = isDeclared && !isFailedCase(testCase);
+    if (lacksDeclaredResult) return waivesMissingResult(view, testCase, findings, ownFindings) ? 'waived' : undefined;
+    return hasFinding || !anyFailsRun(findings) ? 'waived' : undefined;
   }
 
   function standingOf(testCase: JudgedCase, isDeclared: boolean): Standing {
@@ -106,10 +112,11 @@ function settleResults({
 
 function settleUnplanned({ view: { ctx, cells, record }, checks }: DiagnosedRun): readonly SettledTest[] {
   const { started, planned } = record;
-  const plannedIds = new Set(cells.map(({ id, cell }) => (cell.vantage === undefined ? id : caseId(omit(cell, ['vantage'])))));
+  const plannedIds = new Set(cells.map(({ cell }) => caseId(omit(cell, ['vantage']))));
   const isNarrowed = isFilteredOrShard(started) || planned?.completionsForAll !== undefined;
   // Another version of a check may have had other test cases.
-  const checksOfRun = checks.filter(({ id, version }) => started.checks.some((check) => check.id === id && check.version === version));
+  const versionsOfRun = new Map(started.checks.map(({ id, version }) => [id, version]));
+  const checksOfRun = checks.filter(({ id, version }) => versionsOfRun.get(id) === version);
   const verdict = notEvaluated('withheld', 'the run did not include this test', [], { because: 'not-asked' });
   return declaredTests(ctx, checksOfRun)
     .map((cell) => ({ id: caseId(cell), cell, factors: {}, verdict }))
@@ -126,6 +133,15 @@ function forbiddenIfNoneRan({ view, mustRunOneOf }: DiagnosedRun): readonly Judg
   return selected.some(hasRun) ? [] : selected.filter(lacksPermission);
 }
 
+function hasTestedEnough({ view, checks, comparison, mayTestNothing }: DiagnosedRun): boolean {
+  if (comparison?.notCompared.some(({ effect }) => effect === 'inconclusive')) return false;
+  if (missingShardsIn(view.record).length > 0) return false;
+  if (unmetChecks(view, checks).length > 0) return false;
+  const isEmptyShard = view.record.planned?.share?.places.length === 0;
+  if (mayTestNothing || isEmptyShard) return true;
+  return view.cells.some((testCase) => isPassedCase(testCase) || isFailedCase(testCase));
+}
+
 /**
  * Gives each test its standing, and the run its exit code. Every entry point takes its verdict from here.
  * - 1 if a finding fails the run
@@ -133,19 +149,12 @@ function forbiddenIfNoneRan({ view, mustRunOneOf }: DiagnosedRun): readonly Judg
  * - 0 otherwise
  */
 export function settle(run: DiagnosedRun): Settlement {
-  const { view, findings, explained, checks, comparison, failOn } = run;
+  const { view, findings, explained, failOn } = run;
   const tests = [...settleResults(run), ...settleUnplanned(run)];
   const forbidden = forbiddenIfNoneRan(run);
   const nodeChange = blockingNodeChange(view, explained);
   if (findings.some((finding) => failsRun(finding, failOn))) return { tests, forbidden, nodeChange, exitCode: 1 };
-  const isEmptyShard = view.record.planned?.share?.places.length === 0;
-  const isComplete =
-    !tests.some(({ standing }) => blocksRun(standing)) &&
-    forbidden.length === 0 &&
-    nodeChange === undefined &&
-    !comparison?.notCompared.some(({ effect }) => effect === 'inconclusive') &&
-    missingShardsIn(view.record).length === 0 &&
-    unmetChecks(view, checks).length === 0 &&
-    (run.mayTestNothing || isEmptyShard || view.cells.some((testCase) => isPassedCase(testCase) || isFailedCase(testCase)));
+  const hasBlockingTest = forbidden.length > 0 || tests.some(({ standing }) => blocksRun(standing));
+  const isComplete = !hasBlockingTest && nodeChange === undefined && hasTestedEnough(run);
   return { tests, forbidden, nodeChange, exitCode: isComplete ? 0 : 2 };
 }

@@ -13,8 +13,10 @@ function involves(testCase: JudgedCase, { factor, level }: Suspect): boolean {
   return factor !== 'provider' || providersOf(testCase).includes(level);
 }
 
-const involvesEachKind = (testCase: JudgedCase, suspects: readonly Suspect[]): boolean =>
-  suspects.every(({ factor }) => suspects.some((suspect) => suspect.factor === factor && involves(testCase, suspect)));
+function involvesEachKind(testCase: JudgedCase, suspects: readonly Suspect[]): boolean {
+  const involvedKinds = suspects.filter((suspect) => involves(testCase, suspect)).map(({ factor }) => factor);
+  return suspects.every(({ factor }) => involvedKinds.includes(factor));
+}
 
 function namesOnlyOtherSpecs(finding: Finding, { cell }: JudgedCase, { ctx: { cluster } }: RunView): boolean {
   const blamedSpecs = finding.culprits.filter(({ factor }) => factor === 'spec');
@@ -30,18 +32,16 @@ function namesOnlyOtherSpecs(finding: Finding, { cell }: JudgedCase, { ctx: { cl
  * on another target. It covers each route that it stopped, because released waivers rely on that.
  * @param ownFindings the findings that list this test
  */
-export const waivesMissingResult = (
+export function waivesMissingResult(
   view: RunView,
   testCase: JudgedCase,
   findings: readonly Finding[],
   ownFindings: readonly Finding[],
-): boolean =>
-  findings
-    .filter((finding) => finding.waived !== null && !namesOnlyOtherSpecs(finding, testCase, view))
-    .some(
-      (finding) =>
-        ownFindings.includes(finding) ||
-        involvesEachKind(testCase, finding.culprits) ||
-        passedOnOtherTarget(view, testCase) ||
-        specOf(view.ctx.cluster, testCase.cell) === undefined,
-    );
+): boolean {
+  const waived = findings.filter((finding) => finding.waived !== null && !namesOnlyOtherSpecs(finding, testCase, view));
+  if (waived.length === 0) return false;
+  const isSpec = specOf(view.ctx.cluster, testCase.cell) !== undefined;
+  if (!isSpec) return true;
+  const needsWaivedComponent = waived.some((finding) => ownFindings.includes(finding) || involvesEachKind(testCase, finding.culprits));
+  return needsWaivedComponent || passedOnOtherTarget(view, testCase);
+}

@@ -26,6 +26,8 @@ const byExpiry = (a: Waiver, b: Waiver): number => a.expires.localeCompare(b.exp
 const matchesSuspect = (nameInWaiver: string, suspect: Suspect): boolean =>
   nameInWaiver === suspect.level || nameInWaiver === `${suspect.factor}:${suspect.level}`;
 
+const namesSuspect = ({ culprits }: Waiver, suspect: Suspect): boolean => culprits.some((written) => matchesSuspect(written, suspect));
+
 type Named = Pick<Finding, 'id' | 'culprits'>;
 
 /** True if the waiver has the finding's id, and names only components that the finding blames (at least 1). */
@@ -35,7 +37,7 @@ export const isAbout = (waiver: Waiver, { id, culprits }: Named): boolean =>
   waiver.culprits.every((written) => culprits.some((suspect) => matchesSuspect(written, suspect)));
 
 const namesAllCulprits = (waivers: readonly Waiver[], { culprits }: Named): boolean =>
-  culprits.every((suspect) => waivers.some((waiver) => waiver.culprits.some((written) => matchesSuspect(written, suspect))));
+  culprits.every((suspect) => waivers.some((waiver) => namesSuspect(waiver, suspect)));
 
 /**
  * Returns the waivers that tolerate a finding, sorted by expiry. Normally one waiver must name all blamed components. If those components are
@@ -49,14 +51,16 @@ function waiversFor(finding: Named, waivers: readonly Waiver[]): readonly Waiver
   return isOneKind && namesAllCulprits(related, finding) ? related.toSorted(byExpiry) : [];
 }
 
-const covers = ({ specs, expectations }: Waiver, { spec, expectation }: SpecFailure): boolean =>
-  (specs?.includes(spec) ?? true) && (expectations?.includes(expectation) ?? true);
+function covers({ specs, expectations }: Waiver, { spec, expectation }: SpecFailure): boolean {
+  const coversSpec = specs === undefined || specs.includes(spec);
+  const coversExpectation = expectations === undefined || expectations.includes(expectation);
+  return coversSpec && coversExpectation;
+}
 
 /** A waiver may name a node of a DNS name by its address, or by the id of the name. This returns the waiver with the ids that a finding blames. */
 function withNodeIds(waiver: Waiver, { culprits }: Named, { nodes }: Cluster): Waiver {
-  const blamed = nodes.filter(
-    ({ id, dns }) => dns !== undefined && culprits.some(({ factor, level }) => factor === 'node' && level === id),
-  );
+  const blamedIds = culprits.filter(({ factor }) => factor === 'node').map(({ level }) => level);
+  const blamed = nodes.filter(({ id, dns }) => dns !== undefined && blamedIds.includes(id));
   if (blamed.length === 0) return waiver;
   const idsOf = (written: string): readonly string[] => {
     const meant = blamed.filter(({ url, dns = '' }) =>
@@ -69,10 +73,10 @@ function withNodeIds(waiver: Waiver, { culprits }: Named, { nodes }: Cluster): W
 
 /** A finding about every node blames the cluster as a whole. A waiver that lists every node means the same. */
 function withWholeCluster(waiver: Waiver, { culprits }: Named, { nodes }: Cluster): Waiver {
-  const isListed = (level = ''): boolean => waiver.culprits.some((written) => matchesSuspect(written, { factor: 'node', level }));
-  const isSame =
-    isEqual(culprits, [wholeClusterSuspect]) && nodes.length > 0 && nodes.every(({ id, dns }) => isListed(id) || isListed(dns));
-  return isSame ? { ...waiver, culprits: [wholeClusterSuspect.level] } : waiver;
+  if (nodes.length === 0 || !isEqual(culprits, [wholeClusterSuspect])) return waiver;
+  const isListed = (level = ''): boolean => namesSuspect(waiver, { factor: 'node', level });
+  const listsEveryNode = nodes.every(({ id, dns }) => isListed(id) || isListed(dns));
+  return listsEveryNode ? { ...waiver, culprits: [wholeClusterSuspect.level] } : waiver;
 }
 
 /** A finding as waivers see it, with the findings that it replaced. */
@@ -88,40 +92,52 @@ function subjectOf(view: RunView, { finding, explains, replaced = [] }: Claim, w
   return { ...finding, ...specFailuresIn(view, failures), failures, parts: replaced.map((part) => subjectOf(view, part, failures)) };
 }
 
-/** Returns the waivers that name the subject itself, and the failures of specs that they leave out. */
-function matchOf(cluster: Cluster, subject: Subject, written: readonly Waiver[]) {
+interface WaiverMatch {
+  /** The waivers that together tolerate the subject. The list is empty if a failure is uncovered. */
+  readonly tolerating: readonly Waiver[];
+  /** The failures of specs that the subject's waivers leave out. */
+  readonly uncovered: readonly SpecFailure[];
+  readonly used: readonly Waiver[];
+}
+
+function waiversOfFailure(subject: Subject, failure: SpecFailure, waivers: readonly Waiver[]): readonly Waiver[] {
+  const covering = waivers.filter((waiver) => covers(waiver, failure));
+  return waiversFor(subject, covering);
+}
+
+/** Compares the waivers with the subject itself, and not with its parts. */
+function matchOf(cluster: Cluster, subject: Subject, written: readonly Waiver[]): WaiverMatch {
   const waivers = written.map((waiver) => withWholeCluster(withNodeIds(waiver, subject, cluster), subject, cluster));
-  const waiversOf = (failure: SpecFailure) =>
-    waiversFor(
-      subject,
-      waivers.filter((waiver) => covers(waiver, failure)),
-    );
-  const { unmet = [] } = subject;
   const naming = waiversFor(subject, waivers);
-  const uncovered = naming.length === 0 ? [] : unmet.filter((failure) => waiversOf(failure).length === 0);
-  const needed = unmet.length === 0 ? naming : unmet.flatMap(waiversOf);
-  const isLeftOver = (waiver: Waiver): boolean =>
-    unmet.length > 0 && uncovered.length === 0 && !unmet.some((failure) => covers(waiver, failure));
-  const areUsed = waivers.map((waiver) => (naming.includes(waiver) || waiversFor(subject, [waiver]).length > 0) && !isLeftOver(waiver));
-  return { tolerating: uncovered.length === 0 ? needed : [], uncovered, used: written.filter((_, index) => areUsed[index]) };
+  if (naming.length === 0) return { tolerating: [], uncovered: [], used: [] };
+  const namesSubject = (waiver: Waiver): boolean => naming.includes(waiver) || waiversFor(subject, [waiver]).length > 0;
+  const candidates = zip(written, waivers)
+    .filter(([, resolved]) => namesSubject(resolved))
+    .map(([asWritten]) => asWritten);
+
+  const { unmet = [] } = subject;
+  if (unmet.length === 0) return { tolerating: naming, uncovered: [], used: candidates };
+  const uncovered = unmet.filter((failure) => waiversOfFailure(subject, failure, waivers).length === 0);
+  if (uncovered.length > 0) return { tolerating: [], uncovered, used: candidates };
+  return {
+    tolerating: unmet.flatMap((failure) => waiversOfFailure(subject, failure, waivers)),
+    uncovered,
+    used: candidates.filter((waiver) => unmet.some((failure) => covers(waiver, failure))),
+  };
 }
 
 /** A finding is tolerated by its own waivers, or by those of all that it replaced, unless it has further failures. */
 function toleratingWaivers(cluster: Cluster, subject: Subject, waivers: readonly Waiver[]): readonly Waiver[] {
   const { tolerating } = matchOf(cluster, subject, waivers);
+  if (tolerating.length > 0) return tolerating;
   const { parts = [], failures = [], severity } = subject;
-  if (
-    tolerating.length > 0 ||
-    !isSubset(
-      parts.flatMap((part) => part.failures ?? []),
-      failures,
-    )
-  )
-    return tolerating;
+  const failuresOfParts = parts.flatMap((part) => part.failures ?? []);
+  if (!isSubset(failuresOfParts, failures)) return [];
   const ofParts = parts.map((part) => toleratingWaivers(cluster, part, waivers));
+  const unwaivedParts = parts.filter((_, index) => ofParts[index]?.length === 0);
   // A warning that went under an error would have failed no run by itself.
   const needsWaiver = (part: Subject): boolean => part.severity !== 'warning' || severity === 'warning';
-  return parts.some((part, index) => needsWaiver(part) && ofParts[index]?.length === 0) ? [] : ofParts.flat();
+  return unwaivedParts.some(needsWaiver) ? [] : ofParts.flat();
 }
 
 const withParts = (subject: Subject): readonly Subject[] => [subject, ...(subject.parts ?? []).flatMap(withParts)];
@@ -156,12 +172,10 @@ export function applyWaivers(
   const subjects = worded.map(({ finding, claim }) => (claim === undefined ? finding : subjectOf(view, claim)));
   const marked = zip(worded, subjects).map(([{ finding }, subject]): Finding => {
     const [waiver] = toleratingWaivers(cluster, subject, active).toSorted(byExpiry);
-    if (waiver === undefined)
-      return withUncovered(
-        finding,
-        'waiver',
-        withParts(subject).flatMap((one) => matchOf(cluster, one, active).uncovered.map(expectationName)),
-      );
+    if (waiver === undefined) {
+      const uncovered = withParts(subject).flatMap((part) => matchOf(cluster, part, active).uncovered);
+      return withUncovered(finding, 'waiver', uncovered.map(expectationName));
+    }
     const { reason, link, expires } = waiver;
     return { ...finding, waived: { reason, ...omitUndefined({ link }), expires, daysLeft: daysLeft(expires, now) } };
   });

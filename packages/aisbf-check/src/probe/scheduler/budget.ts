@@ -53,21 +53,18 @@ export class BudgetLedger {
   shortfallFor(probeRequests: readonly HttpRequest[]): string | undefined {
     const { requests, completions, tokens } = probeRequests.map(usageOf).reduce(add, add(this.#used, this.#reservedFrom(probeRequests)));
     const { limit } = this;
-    if (limit.requests !== undefined && requests > limit.requests) {
-      return usedUp(limit.requests, 'request', this.#used.requests);
-    }
-    if (limit.completions !== undefined && completions > limit.completions) {
-      return usedUp(limit.completions, 'completion', this.#used.completions);
-    }
+    const { requests: maxRequests = Infinity, completions: maxCompletions = Infinity } = limit;
+    if (requests > maxRequests) return usedUp(maxRequests, 'request', this.#used.requests);
+    if (completions > maxCompletions) return usedUp(maxCompletions, 'completion', this.#used.completions);
     // Earlier chats may have exceeded the token budget. Requests that need no tokens are still allowed.
     const needsNoTokens = tokens === this.#used.tokens;
     if (needsNoTokens) return undefined;
-    if (limit.tokens !== undefined && tokens > limit.tokens) {
+    if (tokens > (limit.tokens ?? Infinity)) {
       return `the budget of ${limit.tokens} tokens is not enough (${this.#used.tokens} taken or reserved)`;
     }
-    const cost = costOf(tokens, limit);
-    if (limit.cost !== undefined && cost !== undefined && cost > limit.cost) {
-      return `the budget of ${limit.cost} is not enough (${costOf(this.#used.tokens, limit) ?? 0} spent or reserved)`;
+    const cost = costOf(tokens, limit) ?? 0;
+    if (cost > (limit.cost ?? Infinity)) {
+      return `the budget of ${limit.cost} is not enough (${costOf(this.#used.tokens, limit)} spent or reserved)`;
     }
     return undefined;
   }
