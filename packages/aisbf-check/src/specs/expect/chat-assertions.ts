@@ -107,13 +107,11 @@ type ExpectedOfChat = ExpectedOf<
   | 'maxTokens'
 >;
 
+const NEEDS_COMPLETION: readonly ExpectedOfChat['kind'][] = ['answeredBy', 'noToolCall', 'forbiddenToolCall'];
+
 export function evaluateCompletion(completion: Completion, expected: ExpectedOfChat): Evaluation {
   const { http, meaning, durationMs, variables } = completion;
-  if (
-    meaning.code !== 'completed' &&
-    (expected.kind === 'answeredBy' || expected.kind === 'noToolCall' || expected.kind === 'forbiddenToolCall')
-  )
-    return undecided('the response is not a completion');
+  if (meaning.code !== 'completed' && NEEDS_COMPLETION.includes(expected.kind)) return undecided('the response is not a completion');
   switch (expected.kind) {
     case 'content':
       return evaluateContent(completion, fillMatcher(expected.matcher, variables));
@@ -136,13 +134,10 @@ export function evaluateCompletion(completion: Completion, expected: ExpectedOfC
       if (finishReason === undefined) return undecided('the response states no finish reason');
       return evaluateMatcher('the finish reason', { value: finishReason, exists: true }, fillMatcher(expected.matcher, variables));
     }
-    case 'noToolCall':
-      return completionDetails(http).toolCalls.length === 0
-        ? MET
-        : withConditions(
-            mismatch('no tool call', describeAnswer(completion)),
-            completionDetails(http).toolCalls.map(({ name }) => `no call of ${name}`),
-          );
+    case 'noToolCall': {
+      const conditions = completionDetails(http).toolCalls.map(({ name }) => `no call of ${name}`);
+      return conditions.length === 0 ? MET : withConditions(mismatch('no tool call', describeAnswer(completion)), conditions);
+    }
     case 'answeredBy':
       return evaluateAnsweredBy(completion, expected.providers);
     case 'servedBy':

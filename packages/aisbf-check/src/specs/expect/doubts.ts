@@ -3,7 +3,7 @@ import { matchEach } from '../../contracts/user-pattern.js';
 import { missingField } from '../../engine/missing-fields.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { Json } from '../../model/test-result.js';
-import { folded, hasFields, isSame, lengthOf, mapTexts, quote, typeNameOf, typeOf } from './values.js';
+import { folded, hasFields, hasItem, isSame, lengthOf, mapTexts, quote, typeNameOf, typeOf } from './values.js';
 
 // A comparison can be false because it was written wrongly. Under `not` it then passes, so these functions say what to write.
 
@@ -16,14 +16,12 @@ function doubtAboutFields(values: readonly Json[], expected: Json): string | und
   const maps = values.filter(isJsonObject);
   if (!isJsonObject(expected) || maps.length === 0) return undefined;
   const fields = [...new Set(maps.flatMap(Object.keys))];
-  const doubts = Object.entries(expected).map(([name, inner]) =>
-    fields.includes(name)
-      ? doubtAboutFields(
-          maps.map((map) => map[name] ?? null),
-          inner,
-        )
-      : `it has ${missingField(name, fields).text}; if that is meant, select that field and write exists: false`,
-  );
+  const doubts = Object.entries(expected).map(([name, inner]) => {
+    if (!fields.includes(name))
+      return `it has ${missingField(name, fields).text}; if that is meant, select that field and write exists: false`;
+    const valuesOfField = maps.map((map) => map[name] ?? null);
+    return doubtAboutFields(valuesOfField, inner);
+  });
   return doubts.find(Boolean);
 }
 
@@ -93,7 +91,7 @@ function hasPartWithOtherSpacing({ value, ignoreCase, decoded = [] }: Compared, 
 }
 
 function isPartOf({ value, ignoreCase, isFreeText }: Compared, expected: Json): boolean {
-  if (isJsonList(value) && isJsonList(expected)) return expected.some((part) => value.some((item) => hasFields(item, part, ignoreCase)));
+  if (isJsonList(value) && isJsonList(expected)) return expected.some((part) => hasItem(value, part, ignoreCase));
   if (isJsonObject(expected)) return Object.keys(expected).length > 0 && hasFields(value, expected, ignoreCase);
   if (typeof value !== 'string' || typeof expected !== 'string' || expected === '') return false;
   return isFreeText === true && folded(value, ignoreCase).includes(folded(expected, ignoreCase));
@@ -107,11 +105,10 @@ export function doubtAboutUnequal(compared: Compared, candidates: readonly Json[
   const spaced = candidates.filter((candidate) => isSame(tidied(value), tidied(candidate), compared.ignoreCase));
   if (spaced.length > 0 && typeof value !== 'string') return SPACING;
   if (spaced.length > 0) return `${SPACING}; to allow that, write matches: '${patternWithAnySpacing(candidates)}'`;
-  if (isNegated && candidates.some((candidate) => isPartOf(compared, candidate)))
+  if (!isNegated) return candidates.map(doubtAboutPlainText).find(Boolean);
+  if (candidates.some((candidate) => isPartOf(compared, candidate)))
     return '"not" compares the whole value, and a part of it is what the spec forbids; write not: { contains: ... }';
-  return candidates
-    .map((candidate) => doubtAboutPlainText(candidate) ?? (isNegated ? doubtAboutFields([value], candidate) : undefined))
-    .find(Boolean);
+  return candidates.map((candidate) => doubtAboutPlainText(candidate) ?? doubtAboutFields([value], candidate)).find(Boolean);
 }
 
 export function doubtAboutAbsentPart(compared: Compared, part: Json): string | undefined {
@@ -125,8 +122,8 @@ export function doubtAboutAbsentPart(compared: Compared, part: Json): string | u
   if (typeof part !== 'string') return doubtAboutFields(isJsonList(value) ? value : [value], part);
   // `gpt-4` beside `gpt-4o` is another name, whereas `openai` or `sk-` is meant as a prefix.
   const prefix = /[\p{L}\d]$/u.test(part) ? `${part}/` : part;
-  if (isJsonList(value) && value.some((item) => typeof item === 'string' && item.includes(prefix)))
-    return '"contains" compares whole items of a list; for a part of an item, write matches';
+  const hasPrefix = (item: Json): boolean => typeof item === 'string' && item.includes(prefix);
+  if (isJsonList(value) && value.some(hasPrefix)) return '"contains" compares whole items of a list; for a part of an item, write matches';
   if (isJsonObject(value) && JSON.stringify(Object.values(value)).includes(part))
     return `"contains" reads only the keys of a map, and ${quote(part)} occurs further inside; search to_string(@), or write exists: false for one key`;
   return doubtAboutPlainText(part);

@@ -16,18 +16,16 @@ function evaluateArgument(call: ToolCall, template: string, matcher: Matcher, va
   return evaluation.kind === 'mismatch' ? { ...evaluation, received: `${evaluation.received} in ${quote(values)}` } : evaluation;
 }
 
-const evaluateArguments = (call: ToolCall, expected: ExpectedCall, variables: Variables): Evaluation =>
-  allOf(
-    Object.entries(expected.arguments ?? {}).map(([template, matcher]) => {
-      const test = (part: Matcher): Evaluation => evaluateArgument(call, template, part, variables);
-      const evaluation = test(matcher);
-      const conditions = evaluation.kind === 'mismatch' ? unmetConditions(matcher, test) : [];
-      return withConditions(
-        evaluation,
-        conditions.map((condition) => `${template} ${condition}`),
-      );
-    }),
-  );
+function evaluateArguments(call: ToolCall, expected: ExpectedCall, variables: Variables): Evaluation {
+  const evaluations = Object.entries(expected.arguments ?? {}).map(([template, matcher]) => {
+    const test = (part: Matcher): Evaluation => evaluateArgument(call, template, part, variables);
+    const evaluation = test(matcher);
+    if (evaluation.kind !== 'mismatch') return evaluation;
+    const conditions = unmetConditions(matcher, test).map((condition) => `${template} ${condition}`);
+    return withConditions(evaluation, conditions);
+  });
+  return allOf(evaluations);
+}
 
 /** Gives each item a call of its own (bipartite matching). An earlier item moves to another call if a later one needs its call. */
 function assignCalls(
@@ -57,7 +55,8 @@ export function evaluateRequiredCall(allCalls: readonly ToolCall[], expected: Ex
   const calls = allCalls.filter((call) => call.name === name);
   const items = [...(expected.besides ?? []), expected].filter((item) => fillText(item.name, variables) === name);
   const owners = assignCalls(items, calls, variables);
-  const closest = calls.find((call) => owners.get(call) === expected) ?? calls.find((call) => !owners.has(call));
+  const assigned = calls.find((call) => owners.get(call) === expected);
+  const closest = assigned ?? calls.find((call) => !owners.has(call));
   if (closest !== undefined) return evaluateArguments(closest, expected, variables);
   return withConditions(mismatch(`another call of ${name}`, `only ${calls.map(describeCall).join(' and ')}`), [
     `another call of ${expected.name}`,

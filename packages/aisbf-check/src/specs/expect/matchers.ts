@@ -4,7 +4,7 @@ import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { Matcher } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import { doubtAboutAbsentPart, doubtAboutFoundPart, doubtAboutMatch, doubtAboutSpacing, doubtAboutUnequal } from './doubts.js';
-import { folded, hasFields, isQuotedInFull, isSame, lengthOf, quote, typeNameOf, typeOf } from './values.js';
+import { folded, hasFields, hasItem, isQuotedInFull, isSame, lengthOf, quote, typeNameOf, typeOf } from './values.js';
 
 export interface Subject {
   readonly value: Json;
@@ -53,7 +53,8 @@ function differenceOf(expected: Json, value: Json): string | undefined {
 
 function testEquals(expected: Json, context: Context): Tested {
   const { value, isNegated } = context;
-  if (isNegated && isJsonList(expected) && expected.length > 0 && !isJsonList(value)) return testOneOf(expected, context);
+  const isListOfValues = isJsonList(expected) && expected.length > 0 && !isJsonList(value);
+  if (isNegated && isListOfValues) return testOneOf(expected, context);
   const tested = { ...testOneOf([expected], context), wording: `to be ${quote(expected)}` };
   const looksEqual = !tested.holds && quote(expected) === quote(value);
   return looksEqual ? { ...tested, note: differenceOf(expected, value) } : tested;
@@ -67,12 +68,10 @@ function testMatches(pattern: string, { value, ignoreCase, isNegated, decoded = 
   const other = items.find((item) => typeof item !== 'string');
   if (other !== undefined) return inapplicable(wording, 'matches', other, 'select a text, or convert it with to_string(...)');
   if (items.length === 0) return { holds: false, wording, note: 'it has no item' };
-  const search = (texts: readonly Json[]) =>
-    matchEach(
-      pattern.normalize(),
-      texts.map((text) => String(text).normalize()),
-      ignoreCase,
-    );
+  function search(texts: readonly Json[]) {
+    const normalized = texts.map((text) => String(text).normalize());
+    return matchEach(pattern.normalize(), normalized, ignoreCase);
+  }
   const matches = search(items);
   if (matches[0] === null && decoded.length > 0) {
     const decodedMatch = search(decoded).find(Boolean);
@@ -82,14 +81,15 @@ function testMatches(pattern: string, { value, ignoreCase, isNegated, decoded = 
   const holds = isNegated ? decisive !== -1 : decisive === -1;
   const [first] = matches;
   const position = first && !isQuotedInFull(value) ? `it matches at character ${first.index + 1}` : undefined;
-  const note = isList && decisive !== -1 ? `item [${decisive}] is ${quote(items[decisive] ?? null)}` : position;
+  const decisiveItem = isList ? items[decisive] : undefined;
+  const note = decisiveItem === undefined ? position : `item [${decisive}] is ${quote(decisiveItem)}`;
   if (holds) return { holds, wording, note, doubt: doubtAboutMatch(pattern) };
   const unmatched = items.filter((_item, index) => matches[index] === null).map(String);
   return { holds, wording, note, doubt: patternAdvice(pattern) ?? doubtAboutSpacing(unmatched, search) };
 }
 
 function containsPart({ value, ignoreCase, decoded = [] }: Context, part: Json): boolean | undefined {
-  if (isJsonList(value)) return value.some((item) => hasFields(item, part, ignoreCase));
+  if (isJsonList(value)) return hasItem(value, part, ignoreCase);
   if (isJsonObject(part)) return isJsonObject(value) ? hasFields(value, part, ignoreCase) : undefined;
   if (typeof part === 'object') return undefined;
   const text = folded(String(part), ignoreCase);
@@ -100,11 +100,13 @@ function containsPart({ value, ignoreCase, decoded = [] }: Context, part: Json):
 function testContains(expected: Json, context: Context): Tested {
   const { value, isNegated } = context;
   // In a list of lists, a list is one item.
-  const areSeveral = isJsonList(expected) && expected.length > 0 && !(isJsonList(value) && value.some(isJsonList));
+  const isListOfLists = isJsonList(value) && value.some(isJsonList);
+  const areSeveral = isJsonList(expected) && expected.length > 0 && !isListOfLists;
   const parts = areSeveral ? expected : [expected];
   const quantifier = isNegated ? 'any of ' : 'all of ';
   const keys = areSeveral ? 'the keys ' : 'the key ';
-  const wording = `to contain ${areSeveral ? quantifier : ''}${isJsonObject(value) && !parts.some(isJsonObject) ? keys : ''}${quote(expected)}`;
+  const areKeys = isJsonObject(value) && !parts.some(isJsonObject);
+  const wording = `to contain ${areSeveral ? quantifier : ''}${areKeys ? keys : ''}${quote(expected)}`;
   const found = parts.map((part) => containsPart(context, part));
   if (found.includes(undefined))
     return inapplicable(
@@ -177,6 +179,9 @@ function testCondition<Name extends keyof Conditions>(
   return expected === undefined ? [] : [{ name, ...TESTS[name](expected, context) }];
 }
 
+/** These conditions say what a value is, whereas the others only describe its type or size. */
+export const VALUE_CONDITIONS: readonly (keyof Matcher)[] = ['equals', 'matches', 'contains', 'oneOf'];
+
 const PARTLY_FORBIDDEN =
   '"not" has several conditions and fails only if all of them hold, but here only some do. To forbid each, join them in one, such as matches: a|b';
 
@@ -186,11 +191,12 @@ function testConditions(matcher: Matcher, outer: Context): Tested {
   const wording = `${results.map((result) => result.wording).join(' and ')}${matcher.ignoreCase ? ' (ignoring case)' : ''}`;
   // `exists` decides first, so that `not: { exists: true, contains: x }` accepts a missing value.
   if (matcher.exists === !context.exists) return { holds: false, wording };
-  const decisive = results.find(({ holds }) => holds === undefined) ?? results.find(({ holds }) => !holds);
+  const notApplicable = results.find(({ holds }) => holds === undefined);
+  const decisive = notApplicable ?? results.find(({ holds }) => !holds);
   if (decisive === undefined)
     return { holds: true, wording, note: results.find(({ note }) => note)?.note, doubt: results.find(({ doubt }) => doubt)?.doubt };
-  const isPartlyForbidden =
-    context.isNegated && results.some(({ name, holds }) => holds && ['equals', 'matches', 'contains', 'oneOf'].includes(name));
+  const hasStatedValue = results.some(({ name, holds }) => holds && VALUE_CONDITIONS.includes(name));
+  const isPartlyForbidden = context.isNegated && hasStatedValue;
   return { ...decisive, wording, ...(isPartlyForbidden && { doubt: PARTLY_FORBIDDEN }) };
 }
 

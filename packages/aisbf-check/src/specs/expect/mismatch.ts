@@ -51,11 +51,15 @@ export const metWithWarning = (warning: string | undefined): Met => (warning ===
 
 /** Returns the first evaluation that is not met, or else the first with a warning. A mismatch gets the conditions of all. */
 export function allOf(evaluations: readonly Evaluation[]): Evaluation {
-  const first = evaluations.find(({ kind }) => kind !== 'met') ?? evaluations.find((evaluation) => 'warning' in evaluation) ?? MET;
-  return withConditions(first, evaluations.flatMap(conditionsIn));
+  const unmet = evaluations.find(({ kind }) => kind !== 'met');
+  if (unmet !== undefined) return withConditions(unmet, evaluations.flatMap(conditionsIn));
+  return evaluations.find((evaluation) => 'warning' in evaluation) ?? MET;
 }
 
-export const conditionsIn = (evaluation: Evaluation): readonly string[] => (evaluation.kind === 'mismatch' && evaluation.conditions) || [];
+export function conditionsIn(evaluation: Evaluation): readonly string[] {
+  if (evaluation.kind !== 'mismatch') return [];
+  return evaluation.conditions ?? [];
+}
 
 export const withConditions = (evaluation: Evaluation, conditions: readonly string[]): Evaluation =>
   evaluation.kind === 'mismatch' && conditions.length > 0 ? { ...evaluation, conditions: [...new Set(conditions)] } : evaluation;
@@ -76,7 +80,8 @@ export function evaluateMatcher(label: string, subject: Subject, matcher: Matche
   const { value, isFreeText } = subject;
   const { holds, wording, note, doubt } = testMatcher(matcher, subject);
   const onlyForbids = conditionsOf(matcher).join() === 'not' && matcher.not?.exists === undefined;
-  if (holds && onlyForbids && isFreeText && value === '')
+  const isEmptyText = isFreeText && value === '';
+  if (holds && onlyForbids && isEmptyText)
     return metWithWarning(`${label} is empty, so this tests nothing. If that is meant, write exists: false`);
   if (holds) return metWithWarning(doubt && `for ${label}, ${doubt}`);
   const length = levelsOf(matcher).some((level) => level.length) ? lengthOf(value) : undefined;

@@ -1,3 +1,4 @@
+import { isString } from 'es-toolkit';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { decodedBodies } from '../../contracts/body-texts.js';
 import { jsonIn } from '../../contracts/captured-value.js';
@@ -72,16 +73,16 @@ function evaluateTtl(value: Json, matcher: Matcher): Evaluation {
   return !exists && matcher.not !== undefined ? metWithWarning(`the ttl tests nothing, because there is ${received}`) : evaluation;
 }
 
+const placeOf = (path: readonly PropertyKey[]): string => path.join('.') || 'the body';
+
 function evaluateShippedSchema({ schemas, response }: ResponseToEvaluate, name: string): Evaluation {
   const schema = schemas[name];
   if (schema === undefined) return undecided(`this release has no schema ${name}`);
   const issues = schema.safeParse(jsonIn(response)).error?.issues ?? [];
   const [issue] = issues;
   if (issue === undefined) return MET;
-  return withConditions(
-    mismatch(`a body that fits the schema ${name}`, `${issue.path.join('.') || 'the body'}: ${issue.message}`),
-    issues.map(({ path }) => path.filter((key) => typeof key === 'string').join('.') || 'the body'),
-  );
+  const fields = issues.map(({ path }) => placeOf(path.filter(isString)));
+  return withConditions(mismatch(`a body that fits the schema ${name}`, `${placeOf(issue.path)}: ${issue.message}`), fields);
 }
 
 function evaluateReceivedPart(input: ResponseToEvaluate, expected: ExpectedOfBody): Evaluation {

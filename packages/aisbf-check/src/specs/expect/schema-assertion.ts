@@ -12,7 +12,8 @@ function ignoredPartOf(schema: Json | undefined, values: readonly Json[]): strin
   if (!isJsonObject(schema) || first === undefined) return undefined;
   const { properties, required, items, type } = schema;
   const maps = values.filter(isJsonObject);
-  if (maps.length === 0 && type === undefined && (properties ?? required) !== undefined)
+  const describesFields = (properties ?? required) !== undefined;
+  if (describesFields && maps.length === 0 && type === undefined)
     return `the schema describes fields, which it ignores for ${typeNameOf(first)}; add type: object`;
   if (!isJsonObject(properties)) return ignoredPartOf(items, values.filter(isJsonList).flat());
   const unnamedFields = [...new Set(maps.flatMap(Object.keys))].filter((name) => !Object.hasOwn(properties, name));

@@ -22,6 +22,13 @@ function evaluateOnNothing(label: string, matcher: Matcher, absence: Absence): E
   return metWithWarning(`${label} finds ${text}, so it tests nothing. If absence is meant, write exists: false`);
 }
 
+/** JMESPath gives null or an empty list for what is missing, but a response may hold those values too. */
+function isPresent(value: PlainJson, expression: string, absence: Absence | undefined): boolean {
+  const isEmptyList = Array.isArray(value) && value.flat(2).length === 0;
+  if (isEmptyList) return absence === undefined && !collectsResults(expression);
+  return value !== null || absence === undefined;
+}
+
 export function evaluateSelected(label: string, expression: string, json: PlainJson, matcher: Matcher): Evaluation {
   const projection = applyExpression(expression, json);
   const absence = absenceOf(expression, json);
@@ -31,8 +38,7 @@ export function evaluateSelected(label: string, expression: string, json: PlainJ
       absence?.text ?? `a response that it does not apply to (${projection.error}): ${quote(json)}`,
     );
   const { value } = projection;
-  const isEmpty = Array.isArray(value) && value.flat(2).length === 0;
-  const exists = isEmpty ? absence === undefined && !collectsResults(expression) : value !== null || absence === undefined;
+  const exists = isPresent(value, expression, absence);
   const evaluation = evaluateMatcher(label, { value, exists }, matcher);
   if (absence === undefined) return evaluation;
   if (evaluation.kind === 'met') return evaluateOnNothing(label, matcher, absence);

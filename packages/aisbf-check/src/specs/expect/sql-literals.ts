@@ -36,8 +36,11 @@ function alignMatcher(matcher: Matcher, align: (expected: Json) => Json): Matche
   };
 }
 
-const searchesText = ({ matches, contains, not }: Matcher, typed: Json): boolean =>
-  matches !== undefined || (typeof contains === 'string' && !isJsonList(typed)) || (not !== undefined && searchesText(not, typed));
+function searchesText({ matches, contains, not }: Matcher, typed: Json): boolean {
+  if (matches !== undefined) return true;
+  if (typeof contains === 'string' && !isJsonList(typed)) return true;
+  return not !== undefined && searchesText(not, typed);
+}
 
 /** Returns the rows and the matcher in the form in which they can be compared. */
 export function alignWithRows(response: SqlResponse, expression: string, matcher: Matcher): { response: SqlResponse; matcher: Matcher } {

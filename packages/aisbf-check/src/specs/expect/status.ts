@@ -51,7 +51,7 @@ export function incompleteResponse({ http, request, reading: { meaning } }: Http
   return request.chat.stream === true && !isStream ? mismatch('a stream', describeResponseBody(http)) : undefined;
 }
 
-/** A step with neither must return 2xx. */
+/** A step with neither `status` nor `refused` must return 2xx. */
 export function evaluateStatus(step: SpecStep, exchange: HttpExchange): StatusMismatch | undefined {
   const declared = step.expect.filter((expected) => expected.kind === 'status' || expected.kind === 'refused');
   const assertions: typeof declared = declared.length > 0 ? declared : [{ kind: 'status', accepted: ['2xx'], at: step.at }];
@@ -64,7 +64,7 @@ export function evaluateStatus(step: SpecStep, exchange: HttpExchange): StatusMi
 }
 
 /** Returns true if a step expects a 5xx or 429 status, which may mean that a provider fails. */
-export const expectsProviderError = ({ expect }: SpecStep): boolean =>
-  expect.some(
-    (expected) => expected.kind === 'status' && expected.accepted.some((status) => String(status).startsWith('5') || status === 429),
-  );
+export function expectsProviderError({ expect }: SpecStep): boolean {
+  const statuses = expect.flatMap((expected) => (expected.kind === 'status' ? expected.accepted : []));
+  return statuses.some((status) => String(status).startsWith('5') || status === 429);
+}

@@ -6,7 +6,8 @@ import { type Mismatch, mismatch } from './mismatch.js';
 
 /** Specs stand for applications, so they are stricter about a stream than the built-in checks, which tolerate the release's defects. */
 export function unassembledStream({ request: { chat }, http }: ExchangeWithResponse): Mismatch | undefined {
-  if (chat === undefined || chat.isOtherInference === true || http.status !== 200 || !isEventStream(http)) return undefined;
+  if (chat === undefined || chat.isOtherInference === true) return undefined;
+  if (http.status !== 200 || !isEventStream(http)) return undefined;
   const reason = whyNotAssembled(http.body);
   if (reason === undefined) return undefined;
   const isKnownDefect = chat.mayEndEarly === true && !readStream(http.body).finished;

@@ -12,7 +12,10 @@ import { parsedOrUndefined, quote } from './values.js';
 const toolSchema = z.object({ function: z.object({ name: z.string(), parameters: z.record(z.string(), z.json()).catch({}) }) });
 const offerSchema = z.object({ tools: z.array(toolSchema) });
 
-export const offeredTools = (body: unknown) => offerSchema.safeParse(body).data?.tools.map((tool) => tool.function) ?? [];
+export function offeredTools(body: unknown) {
+  const tools = offerSchema.safeParse(body).data?.tools ?? [];
+  return tools.map((tool) => tool.function);
+}
 
 export const argumentsOf = (call: ToolCall) => parsedOrUndefined(call.arguments === '' ? '{}' : call.arguments);
 

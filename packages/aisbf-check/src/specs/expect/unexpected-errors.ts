@@ -3,20 +3,26 @@ import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { isUnidentified, refusalText } from '../../contracts/refusals.js';
 import { toJson } from '../../engine/json.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
-import type { SpecStep } from '../../model/spec.js';
+import type { Expected } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import type { StepCall } from '../step-call.js';
+import { VALUE_CONDITIONS } from './matchers.js';
 import { type Evaluation, MET, metWithWarning } from './mismatch.js';
 import { quote } from './values.js';
 
 // A response can have the expected status and still report an error that the spec is not about.
 
-/** True if the step says which error it expects. */
-const statesError = ({ expect }: SpecStep): boolean =>
-  expect.some((expected) => {
-    const readsError = expected.kind === 'body' || (expected.kind === 'json' && /error|detail/i.test(expected.expression));
-    return readsError && 'matcher' in expected && ['equals', 'contains', 'matches', 'oneOf'].some((name) => name in expected.matcher);
-  });
+/** True if the expectation says which error is meant. */
+function statesError(expected: Expected): boolean {
+  if (expected.kind !== 'body' && expected.kind !== 'json') return false;
+  const readsError = expected.kind === 'body' || /error|detail/i.test(expected.expression);
+  return readsError && VALUE_CONDITIONS.some((name) => name in expected.matcher);
+}
+
+function testsErrorField(expected: Expected): boolean {
+  if (expected.kind === 'json') return /error|success/i.test(expected.expression) && expected.matcher.exists !== false;
+  return expected.kind === 'schema' && JSON.stringify(expected.schema).includes('"error"');
+}
 
 /** Tests that a node knew the identity that it rejected. */
 export function evaluateRejectedToken(
@@ -26,7 +32,7 @@ export function evaluateRejectedToken(
   if (refusal === undefined || !isUnidentified(refusal) || request.bearer.kind !== 'identity') return MET;
   const hasOwnToken = Object.keys(request.headers ?? {}).some((name) => name.toLowerCase() === 'authorization');
   const mayHaveRevoked = spec.steps.slice(0, spec.steps.indexOf(step)).some(({ effect }) => effect === 'mutates');
-  if (hasOwnToken || mayHaveRevoked || statesError(step)) return MET;
+  if (hasOwnToken || mayHaveRevoked || step.expect.some(statesError)) return MET;
   return {
     kind: 'met',
     cause: 'unknown-token',
@@ -38,20 +44,19 @@ export function evaluateRejectedToken(
 function errorIn(reply: Json | undefined): Json | undefined {
   if (!isJsonObject(reply)) return undefined;
   const { error, isError, success, result } = reply;
-  return error || (isError === true || success === false ? reply : errorIn(result));
+  if (error) return error;
+  return isError === true || success === false ? reply : errorIn(result);
 }
 
+const isRpcReply = (item: Json): boolean => isJsonObject(item) && 'jsonrpc' in item;
+
 export function evaluateErrorInBody({ spec, step }: StepCall, { request, http }: ExchangeWithResponse): Evaluation {
-  if (http.status >= 300 || request.chat !== undefined || spec.cleanup.includes(step) || !/"(error|isError|success)"/.test(http.body))
-    return MET;
-  const readsError = step.expect.some(
-    (expected) =>
-      (expected.kind === 'json' && /error|success/i.test(expected.expression) && expected.matcher.exists !== false) ||
-      (expected.kind === 'schema' && JSON.stringify(expected.schema).includes('"error"')),
-  );
-  if (readsError || statesError(step)) return MET;
+  if (request.chat !== undefined || spec.cleanup.includes(step)) return MET;
+  const mayHideError = http.status < 300 && /"(error|isError|success)"/.test(http.body);
+  if (!mayHideError) return MET;
+  if (step.expect.some(testsErrorField) || step.expect.some(statesError)) return MET;
   const body = toJson(jsonIn(http));
-  const replies = isJsonList(body) ? body.filter((item) => isJsonObject(item) && 'jsonrpc' in item) : [body];
+  const replies = isJsonList(body) ? body.filter(isRpcReply) : [body];
   const error = replies.map(errorIn).find(Boolean);
   if (error === undefined) return MET;
   return metWithWarning(

@@ -58,7 +58,7 @@ export function unmetConditions(matcher: Matcher, test: (matcher: Matcher) => Ev
   // A missing value fails a `not` too, although it holds nothing forbidden.
   const isMissing = fails({ not: { type: 'null' } });
   const unmet = split(matcher, false).filter((condition) => fails(condition.matcher));
-  return unmet.length === 0
-    ? [JSON.stringify(matcher)]
-    : uniq(unmet.map((one) => (isMissing && one.matcher.not ? 'exists true' : one.name)));
+  if (unmet.length === 0) return [JSON.stringify(matcher)];
+  if (!isMissing) return uniq(unmet.map(({ name }) => name));
+  return uniq(unmet.map((condition) => (condition.matcher.not ? 'exists true' : condition.name)));
 }

@@ -60,6 +60,9 @@ export function hasFields(value: Json | undefined, expected: Json, ignoreCase: b
   return Object.entries(expected).every(([key, field]) => Object.hasOwn(value, key) && hasFields(value[key], field, ignoreCase));
 }
 
+export const hasItem = (list: readonly Json[], expected: Json, ignoreCase: boolean): boolean =>
+  list.some((item) => hasFields(item, expected, ignoreCase));
+
 export function parsedOrUndefined(text: string): PlainJson | undefined {
   try {
     return toJson(parseJson(text));
