@@ -1,9 +1,10 @@
 import { countBy, minBy, partition, sortBy } from 'es-toolkit';
 import { providersOf, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
+import type { HttpRequest } from '../model/probe-request.js';
 import { describeGroup } from './describe-group.js';
 import type { Difference } from './difference.js';
-import { groupsWithDifferences, isError, type RequestGroup, type Variant } from './request-groups.js';
+import { groupsWithDifferences, hasError, type RequestGroup, type Variant, withOnlySamples } from './request-groups.js';
 import { type Sample, samplesOf } from './samples.js';
 
 /** Tests that did not pass, and that a report shows together. */
@@ -35,15 +36,23 @@ const hasFailure = ({ samples }: Variant): boolean => samples.some(({ isFailure 
 
 const nodesAndTargetOf = ({ target, via }: Sample): readonly string[] => (via === undefined ? [target] : [target, via]);
 
+const targetOf = ({ factors }: JudgedCase): string | undefined => (factors.entry === 'balancer' ? 'balancer' : factors.node);
+
+function decidingChatOf({ seen }: RunView, { verdict }: JudgedCase): HttpRequest['chat'] {
+  const request = seen.get(verdict.evidence[0] ?? '')?.question;
+  return request?.kind === 'http' ? request.chat : undefined;
+}
+
 function candidatesFor({ tests }: Failure, groups: readonly RequestGroup[], view: RunView): readonly Candidate[] {
   const ids = new Set(tests.map(({ id }) => id));
-  const chats = tests.flatMap(({ verdict }) => {
-    const request = view.seen.get(verdict.evidence[0] ?? '')?.question;
-    return (request?.kind === 'http' && request.chat) || [];
-  });
+  const chats = tests.flatMap((test) => decidingChatOf(view, test) ?? []);
   const providers = new Set([...tests.flatMap(providersOf), ...chats.flatMap((chat) => chat.providers ?? [])]);
   const mayReachAnyProvider = chats.some((chat) => chat.providers === undefined);
-  const targets = new Set(tests.flatMap(({ factors }) => (factors.entry === 'balancer' ? 'balancer' : (factors.node ?? []))));
+  const isControl = ({ chat }: HttpRequest): boolean => {
+    if (chat?.kind !== 'direct') return false;
+    return mayReachAnyProvider || chat.providers?.some((name) => providers.has(name)) === true;
+  };
+  const targets = new Set(tests.map(targetOf));
   const isCited = ({ failedTests }: Sample): boolean => failedTests.some(({ id }) => ids.has(id));
   const [own, others] = partition(groups.flatMap(unexpectedIn), ({ samples }) => samples.some(isCited));
   const ownSignatures = new Set(signaturesOf(own));
@@ -53,8 +62,7 @@ function candidatesFor({ tests }: Failure, groups: readonly RequestGroup[], view
     const isOwn = samples.some(isCited);
     if (isOwn && spec !== undefined) return RELEVANCE.specRequest;
     if (!isOwn && (hasFailure(variant) || failuresOfOthers.has(signature))) return undefined;
-    const { chat } = request;
-    if (chat?.kind === 'direct' && (mayReachAnyProvider || chat.providers?.some((name) => providers.has(name)))) return RELEVANCE.control;
+    if (isControl(request)) return RELEVANCE.control;
     if (isOwn) return RELEVANCE.testRequest;
     const isOnFailingTarget = samples.flatMap(nodesAndTargetOf).some((name) => targets.has(name));
     return isOnFailingTarget && controls.length > 0 ? RELEVANCE.sideRequest : undefined;
@@ -74,15 +82,13 @@ const sightingsOf = (variants: readonly Variant[]): readonly string[] =>
 
 /** Which node the balancer chose is chance, and must not decide what a report shows. */
 const sightingsOnNodes = (variants: readonly Variant[]): readonly string[] =>
-  sightingsOf(variants.map((variant) => ({ ...variant, samples: variant.samples.filter(({ request }) => request.to.kind === 'node') })));
+  sightingsOf(withOnlySamples(variants, ({ request }) => request.to.kind === 'node'));
 
 /** Side requests are a fallback, because no test judged them. */
 function ranked(candidates: readonly Candidate[]): readonly Candidate[] {
-  const isJudged = ({ relevance }: Candidate): boolean => relevance < RELEVANCE.sideRequest;
-  const hasJudgedError = candidates.some(
-    (candidate) => isJudged(candidate) && candidate.variants.some(({ response }) => isError(response)),
-  );
-  const ranks = (hasJudgedError ? candidates.filter(isJudged) : candidates).map((candidate) => {
+  const judged = candidates.filter(({ relevance }) => relevance < RELEVANCE.sideRequest);
+  const hasJudgedError = judged.some(({ variants }) => variants.some(hasError));
+  const ranks = (hasJudgedError ? judged : candidates).map((candidate) => {
     const { controls } = candidate.group;
     return {
       candidate,
@@ -91,7 +97,7 @@ function ranked(candidates: readonly Candidate[]): readonly Candidate[] {
       lacksControl: Number(controls.length === 0),
       breadth: -sightingsOnNodes(candidate.variants).length,
       key: candidate.group.key,
-      isInvalidRequest: Number(controls.some(({ response }) => isError(response))),
+      isInvalidRequest: Number(controls.some(hasError)),
     };
   });
   return sortBy(ranks, ['relevance', 'decidedNothing', 'lacksControl', 'breadth', 'isInvalidRequest', 'key']).map(
@@ -119,10 +125,10 @@ function countSimilar(chosen: readonly Candidate[], candidates: readonly Candida
   const shown = chosen.map(({ group }) => new Set(sightingsOf(unexpectedIn(group))));
   const isIn = (sightings: ReadonlySet<string>, { signature, samples }: Variant): boolean =>
     samples.every((sample) => nodesAndTargetOf(sample).some((name) => sightings.has(`${name} ${signature}`)));
-  return countBy(
-    candidates.filter((candidate) => !chosen.includes(candidate)),
-    ({ group }) => shown.findIndex((sightings) => unexpectedIn(group).every((variant) => isIn(sightings, variant))),
-  );
+  const showsAll = (sightings: ReadonlySet<string>, group: RequestGroup): boolean =>
+    unexpectedIn(group).every((variant) => isIn(sightings, variant));
+  const hidden = candidates.filter((candidate) => !chosen.includes(candidate));
+  return countBy(hidden, ({ group }) => shown.findIndex((sightings) => showsAll(sightings, group)));
 }
 
 /**

@@ -7,6 +7,7 @@ import { interpretResponse, type ResponseReading } from '../contracts/reading.js
 import type { ErrorClass, HttpResponse, Outcome } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest } from '../model/probe-request.js';
+import { matchesStatus } from '../model/status-pattern.js';
 import { withoutParameters } from '../model/url-parameters.js';
 import type { ResponseOutline } from './difference.js';
 
@@ -56,16 +57,17 @@ function defectOf(request: HttpRequest, http: HttpResponse, reading: ResponseRea
     return isEmpty ? 'empty' : 'malformed';
   }
   const { contentType, body, json } = responseView(http);
-  return contentType.startsWith('application/json') && body !== '' && http.whole === undefined && json === undefined
-    ? 'malformed'
-    : undefined;
+  if (body === '' || http.whole !== undefined) return undefined;
+  const isInvalidJson = contentType.startsWith('application/json') && json === undefined;
+  return isInvalidJson ? 'malformed' : undefined;
 }
 
 function contentOf(request: HttpRequest, http: HttpResponse, reading: ResponseReading): ResponseOutline {
   const error = errorIn(request, http, reading);
   const defect = defectOf(request, http, reading);
   // The start of a broken 4xx body is no error text: a node echoes the invalid request in it.
-  if (error && (defect === undefined || http.status < 400 || http.status >= 500)) return { error: innermostMessage(error) };
+  const mayEchoRequest = defect !== undefined && matchesStatus(http.status, ['4xx']);
+  if (error && !mayEchoRequest) return { error: innermostMessage(error) };
   if (request.chat === undefined || http.status >= 300) return omitUndefined({ defect });
   const { model } = reportedUsage(http);
   return omitUndefined({ defect, provider: reading.meaning.servedBy, model, finishReason: completionDetails(http).finishReason });

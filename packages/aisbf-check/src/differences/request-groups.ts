@@ -1,4 +1,4 @@
-import { maxBy, pick } from 'es-toolkit';
+import { maxBy, partition, pick } from 'es-toolkit';
 import { groupedBy } from '../judge/result-queries.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { ResponseOutline } from './difference.js';
@@ -29,10 +29,21 @@ const DETAILS = ['provider', 'model', 'finishReason', 'upstream'] as const;
 type Detail = (typeof DETAILS)[number];
 
 /** No built-in check intends such a response. */
-const isBroken = ({ status, error, defect }: ResponseOutline): boolean =>
-  status === undefined || status >= 500 || defect !== undefined || (status < 300 && error !== undefined);
+function isBroken({ status, error, defect }: ResponseOutline): boolean {
+  if (status === undefined || defect !== undefined) return true;
+  const hidesError = status < 300 && error !== undefined;
+  return status >= 500 || hidesError;
+}
 
-export const isError = (response: ResponseOutline): boolean => isBroken(response) || (response.status ?? 0) >= 300;
+function isError(response: ResponseOutline): boolean {
+  const { status = 0 } = response;
+  return status >= 300 || isBroken(response);
+}
+
+export const hasError = ({ response }: Variant | Sample): boolean => isError(response);
+
+export const withOnlySamples = (variants: readonly Variant[], isKept: (sample: Sample) => boolean): readonly Variant[] =>
+  variants.map((variant) => ({ ...variant, samples: variant.samples.filter(isKept) }));
 
 function outcomeOf({ request, response: { status, errorClass, error = '', defect, location = '' } }: Sample): string {
   // A redirect that keeps the path is the same redirect for every path.
@@ -82,8 +93,7 @@ function variantsOf(samples: readonly Sample[], isIntended: (sample: Sample) => 
     return !isError(response) && !equal.some(({ isFailure }) => isFailure);
   };
   return [...bySignature].map(([signature, equal]) => {
-    const hasError = equal.some(({ response }) => isError(response));
-    const response = commonResponse(equal, hasError ? ['upstream'] : telling.map(({ detail }) => detail));
+    const response = commonResponse(equal, equal.some(hasError) ? ['upstream'] : telling.map(({ detail }) => detail));
     return { signature, response, samples: equal, isExpected: areExpected(equal, response) };
   });
 }
@@ -96,8 +106,9 @@ export function groupsWithDifferences(samples: readonly Sample[]): readonly Requ
   return [...groupedBy(samples, ({ request, spec }) => equalityKeyOf(request, spec))].flatMap(([key, equal]) => {
     const [first] = equal;
     const variants = variantsOf(equal, isIntended);
-    const isRemarkable = ({ isExpected, response }: Variant): boolean => !isExpected && (variants.length > 1 || isError(response));
-    const controls = variants.filter(({ isExpected }) => isExpected);
-    return first !== undefined && variants.some(isRemarkable) ? { key, first, variants, controls } : [];
+    const [controls, unexpected] = partition(variants, ({ isExpected }) => isExpected);
+    if (first === undefined || unexpected.length === 0) return [];
+    const isRemarkable = variants.length > 1 || unexpected.some(hasError);
+    return isRemarkable ? { key, first, variants, controls } : [];
   });
 }

@@ -6,6 +6,7 @@ import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
 import type { HttpRequest } from '../model/probe-request.js';
 import { SPECS_CHECK } from '../model/spec.js';
+import { matchesStatus } from '../model/status-pattern.js';
 import type { TestResult } from '../model/test-result.js';
 import type { ResponseOutline } from './difference.js';
 import { outlineResponse } from './outline-response.js';
@@ -61,12 +62,15 @@ function isTurnedDownByNode(request: HttpRequest, { outcome }: Observation): boo
   if (request.step !== undefined || request.chat !== undefined) return false;
   const reading = interpretResponse(request, outcome);
   const { status = 0 } = reading;
-  return status >= 400 && status < 500 && status !== 429 && !reading.isFromGateway;
+  return matchesStatus(status, ['4xx']) && status !== 429 && !reading.isFromGateway;
 }
 
 /** A step that no result cites is an early poll or the like. A spec's chat to one member of its route is a control, and stays. */
-const isComparable = ({ to, step, chat }: HttpRequest, isCited: boolean): boolean =>
-  to.kind !== 'neighbour' && (step === undefined || isCited || (chat?.kind === 'direct' && step.mayFailProvider !== true));
+function isComparable({ to, step, chat }: HttpRequest, isCited: boolean): boolean {
+  if (to.kind === 'neighbour') return false;
+  if (step === undefined || isCited) return true;
+  return chat?.kind === 'direct' && step.mayFailProvider !== true;
+}
 
 function samplesFrom({ record, seen, cells, ctx: { cluster } }: RunView, vantage?: string): readonly Sample[] {
   const citations = citationsByKey(cells);
