@@ -1,5 +1,6 @@
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { dirname, resolve } from 'node:path';
 import type sqlite from 'node-sqlite3-wasm';
 import type { Database } from 'node-sqlite3-wasm';
 import { WriteLock } from './lock.js';
@@ -12,10 +13,14 @@ const BUSY_TIMEOUT_MS = 10_000;
 
 export const IN_MEMORY = ':memory:';
 
-/** A write replaces the file, and must not replace a symbolic link to it. */
-export const realPathOf = (file: string): string => (existsSync(file) ? realpathSync(file) : file);
+/** A write must not replace a symbolic link, even one whose target does not exist yet. */
+export function realPathOf(file: string): string {
+  if (statSync(file, { throwIfNoEntry: false }) !== undefined) return realpathSync(file);
+  const isLink = lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  return isLink ? realPathOf(resolve(realpathSync(dirname(file)), readlinkSync(file))) : file;
+}
 
-/** An SQLite database whose file is never changed in place: each transaction replaces it. {@link WriteLock} says why. */
+/** An SQLite database in which each transaction changes a copy of the file. {@link WriteLock} says why. */
 export class DatabaseFile implements Disposable {
   readonly #file: string;
   #reader: { readonly database: Database; readonly version: string } | undefined;
@@ -23,7 +28,7 @@ export class DatabaseFile implements Disposable {
   #writer: Database | undefined;
 
   constructor(file: string) {
-    this.#file = realPathOf(file);
+    this.#file = file === IN_MEMORY ? file : realPathOf(file);
     if (file === IN_MEMORY) this.#writer = new wasm.Database(file);
   }
 

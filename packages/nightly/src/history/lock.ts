@@ -1,22 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import {
-  closeSync,
-  copyFileSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  statSync,
-  utimesSync,
-} from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clamp } from 'es-toolkit';
 import { journalOf, rollBack } from './journal.js';
+import { replaceContent } from './replace-content.js';
 
 export interface LockTimes {
   /** A lock expires after this time without a renewal. Its owner may be on another machine, so a process id would prove nothing. */
@@ -47,7 +35,7 @@ function unlessOvertaken<T>(operation: () => T): T | undefined {
 }
 
 /**
- * The right to replace a file. Its owner changes a copy in a private folder inside the lock, and renames the copy over the file.
+ * The right to replace a file. Its owner changes a copy in a private folder inside the lock, and replaces the file from there.
  * Whoever ends an expired lock deletes that folder. So an owner that was frozen, at whatever moment, can change nothing when it resumes.
  */
 export class WriteLock implements Disposable {
@@ -89,13 +77,7 @@ export class WriteLock implements Disposable {
   }
 
   replaceFileWith(copy: string): void {
-    const descriptor = openSync(copy, 'r+');
-    try {
-      fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
-    renameSync(copy, this.file);
+    replaceContent(this.file, copy);
   }
 
   assertHeld(cause?: unknown): void {
