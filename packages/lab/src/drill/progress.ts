@@ -23,6 +23,7 @@ export class Progress {
   readonly #seconds: readonly number[];
   readonly #startedAt: number;
   #done = 0;
+  #lastEstimate = '';
 
   /** @param steps in the order in which they will begin */
   constructor(
@@ -39,9 +40,12 @@ export class Progress {
     const elapsed = (this.now() - this.#startedAt) / 1000;
     const pace = (elapsed + PRIOR_SECONDS) / (sum(this.#seconds.slice(0, this.#done)) + PRIOR_SECONDS);
     const left = sum(this.#seconds.slice(this.#done)) * pace;
-    const precision = left < 20 ? 1 : 10;
+    const precision = left < 60 ? 1 : 10;
     this.#done += 1;
     const leftMs = Math.max(1, Math.round(left / precision)) * precision * 1000;
-    this.log(`[${this.#done}/${this.#seconds.length}] ${name} (about ${durationText(leftMs)} left)`);
+    const estimate = ` (about ${durationText(leftMs)} left)`;
+    // Many steps take less time than the estimate can show.
+    this.log(`[${this.#done}/${this.#seconds.length}] ${name}${estimate === this.#lastEstimate ? '' : estimate}`);
+    this.#lastEstimate = estimate;
   }
 }
