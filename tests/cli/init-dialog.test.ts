@@ -6,6 +6,7 @@ import { createDiscovery } from '../../packages/aisbf-check/src/cli/init/discove
 import { draftProblem } from '../../packages/aisbf-check/src/cli/init/draft-cluster.js';
 import { runInitDialog } from '../../packages/aisbf-check/src/cli/init/run-dialog.js';
 import { parseCluster } from '../../packages/aisbf-check/src/cluster-file/load.js';
+import { httpServer } from '../probe/support/servers.js';
 import { CLOSED_URL } from '../support/closed-url.js';
 import { startTinyNode, TINY_TOKEN } from './tiny-node.js';
 
@@ -223,4 +224,39 @@ test("with only a user's token, offers the routes that the nodes list and presel
   expect(script.seen.at(-1)).toBe('Routes that your apps call: rotation/support');
   expect(answers.routes).toEqual([]);
   expect(draftProblem({ ...answers, routes: ['rotation/support'] }, {}, FILE)).toBeUndefined();
+});
+
+test.each([
+  ['MySQL URL', 'mysql://'],
+  ['Redis URL', 'redis://'],
+])('a variable that holds no %s is rejected at its prompt', async (prompt, scheme) => {
+  await using node = await startTinyNode();
+  const script = scripted([
+    ['Addresses of the nodes', node.url],
+    [prompt, 'ALICE_TOKEN', ''],
+  ]);
+  await run(script);
+  expect(script.refused).toEqual([expect.stringContaining(scheme)]);
+  expect(script.refused.join()).not.toContain(USER.token);
+});
+
+test.each([
+  ['X-Upstream', ' is http://'],
+  ['x-sometimes', ' is http://'],
+  ['x-absent', 'No response of the balancer has the header x-absent.'],
+])('the header %s is looked up in the responses when it is typed', async (header, said) => {
+  await using node = await startTinyNode();
+  const { host } = new URL(node.url);
+  let count = 0;
+  await using balancer = await httpServer((_, response) => {
+    response.writeHead(200, { 'x-upstream': host, ...(count++ % 2 === 0 && { 'x-sometimes': host }) }).end();
+  });
+  const script = scripted([
+    ['Addresses of the nodes', node.url],
+    ['load balancer', balancer.url],
+    ['Response header', 'another one'],
+    ['Name of that header', header],
+  ]);
+  await run(script);
+  expect(script.seen).toContainEqual(expect.stringContaining(said));
 });

@@ -3,7 +3,7 @@ import type { InitAnswers } from './answers.js';
 import type { DialogContext } from './dialog-context.js';
 import type { BalancerResponse, DiscoveredNode } from './discovery/observations.js';
 import { balancerProblem, countWithNoun, upstreamLines } from './messages.js';
-import { isFullyMatched, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
+import { isFullyMatched, matchHeader, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
 import { headerProblem, urlProblem } from './validators.js';
 
 export interface BalancerDialogResult {
@@ -15,7 +15,7 @@ type BalancerAnswer = NonNullable<InitAnswers['entry']>;
 const NONE_CHOICE = '-';
 const OTHER_CHOICE = '?';
 
-async function askForHeader({ dialog }: DialogContext, proposals: readonly UpstreamProposal[]): Promise<UpstreamProposal | undefined> {
+async function askForHeader({ dialog }: DialogContext, proposals: readonly UpstreamProposal[]): Promise<string | undefined> {
   const header = await dialog.choose({
     message: 'Response header of the balancer that names the node',
     options: [
@@ -25,10 +25,9 @@ async function askForHeader({ dialog }: DialogContext, proposals: readonly Upstr
     ],
   });
   if (header === NONE_CHOICE) return undefined;
-  const discoveredHeader = proposals.find((proposal) => proposal.header === header);
-  if (discoveredHeader !== undefined) return discoveredHeader;
+  if (header !== OTHER_CHOICE) return header;
   const enteredHeader = await dialog.text({ message: 'Name of that header', example: 'x-upstream', check: headerProblem });
-  return { header: enteredHeader.toLowerCase(), values: [], nodeOf: new Map() };
+  return enteredHeader.toLowerCase();
 }
 
 async function askForUnmatchedValues(
@@ -100,11 +99,12 @@ export async function askForBalancer(
       initial = url;
       continue;
     }
-    const proposals = proposeUpstream(nodes, responses);
-    const chosen = await askForHeader(context, proposals);
-    if (chosen === undefined) return {};
-    save({ url, upstreamHeader: chosen.header });
-    reportReachedNodes(context, chosen, nodes, responses);
+    const header = await askForHeader(context, proposeUpstream(nodes, responses));
+    if (header === undefined) return {};
+    save({ url, upstreamHeader: header });
+    const chosen = matchHeader(header, nodes, responses);
+    if (chosen.values.length === 0) dialog.say('bad', `No response of the balancer has the header ${header}.`);
+    else reportReachedNodes(context, chosen, nodes, responses);
     return { upstream: await askForUnmatchedValues(context, chosen, nodes) };
   }
 }

@@ -33,6 +33,7 @@ export async function askForRedis(context: DialogContext, save: (redis: Redis) =
     'Environment variable with the Redis URL (empty for none)',
     'AISBF_CHECK_REDIS_URL',
     earlierAnswers?.redis?.url,
+    (url) => ({ redis: { url } }),
   );
   if (urlVariable === undefined) return;
   save({ url: urlVariable });

@@ -40,6 +40,7 @@ export async function askForUser(
     `Environment variable with a token of ${username} (empty: leave ${username} out)`,
     'AISBF_CHECK_USER_TOKEN',
     earlierAnswers?.user?.token,
+    (token) => ({ user: { username, token } }),
   );
   if (tokenVariable === undefined) return {};
   const question = `Is ${username} a dedicated test user, which no app uses? Write checks touch only its rows.`;

@@ -12,15 +12,22 @@ export interface DialogContext {
   problemOf(answers: InitAnswers): string | undefined;
 }
 
+/** A cluster file needs a node. Nothing is sent to this one. */
+const MINIMAL_ANSWERS: InitAnswers = { name: 'init', nodes: [{ id: 'node', url: 'http://node.invalid' }], routes: [] };
+
+/** @param asAnswer puts the variable where the cluster file will have it, so that a wrong value is rejected at this prompt */
 export async function askForVariable(
-  { dialog, isSet }: DialogContext,
+  { dialog, isSet, problemOf }: DialogContext,
   message: string,
   defaultName: string,
   earlierAnswer: string | undefined,
+  asAnswer: (name: string) => Partial<InitAnswers>,
 ): Promise<string | undefined> {
   const proposed = earlierAnswer ?? (isSet(defaultName) ? defaultName : undefined);
   const initial = proposed === undefined ? {} : { initial: proposed };
-  const name = await dialog.text({ message, ...initial, example: defaultName, check: variableProblem });
+  const valueProblem = (name: string) => (isSet(name) ? problemOf({ ...MINIMAL_ANSWERS, ...asAnswer(name) }) : undefined);
+  const check = (text: string) => variableProblem(text) ?? valueProblem(text.trim());
+  const name = await dialog.text({ message, ...initial, example: defaultName, check });
   if (name === '') return undefined;
   if (!isSet(name)) dialog.say('info', `$${name} is not set here, so it is not tried now. Set it before you run a check.`);
   return name;

@@ -71,6 +71,19 @@ function nodeBehind(
   return findUniqueNode(nodes, ({ ownAddress }) => ownAddress === redirectAddress);
 }
 
+/** Finds the node behind each value that the responses have in a header. */
+export function matchHeader(header: string, nodes: readonly DiscoveredNode[], responses: readonly BalancerResponse[]): UpstreamProposal {
+  const machines = nodes.flatMap(onePerMachine);
+  const successful = responses.filter(({ problem }) => problem === undefined);
+  const values = [...new Set(successful.flatMap(({ headers }) => headers[header] || []).map(lastUpstreamIn))];
+  const nodeOf = new Map<string, string>();
+  for (const value of values) {
+    const url = nodeBehind(header, value, machines, successful);
+    if (url !== undefined) nodeOf.set(value, url);
+  }
+  return { header, values, nodeOf };
+}
+
 function evaluateHeader(
   header: string,
   nodes: readonly DiscoveredNode[],
@@ -78,14 +91,9 @@ function evaluateHeader(
 ): UpstreamProposal | undefined {
   const rawValues = responses.map(({ headers }) => headers[header]);
   if (rawValues.some((value) => value === undefined || value === '')) return undefined;
-  const values = [...new Set(rawValues.map((value) => lastUpstreamIn(value ?? '')))];
+  const { values, nodeOf } = matchHeader(header, nodes, responses);
   // A header with more values than there are nodes is a request id or a timestamp.
-  if (values.length > nodes.length) return undefined;
-  const nodeOf = new Map<string, string>();
-  for (const value of values) {
-    const url = nodeBehind(header, value, nodes, responses);
-    if (url !== undefined) nodeOf.set(value, url);
-  }
+  if (values.length > nodes.flatMap(onePerMachine).length) return undefined;
   // A header that has two values for one node does not name nodes.
   if (new Set(nodeOf.values()).size < nodeOf.size) return undefined;
   if (nodeOf.size === 0) {
@@ -108,7 +116,7 @@ export function proposeUpstream(nodes: readonly DiscoveredNode[], responses: rea
   const headers = Object.keys(successful[0]?.headers ?? {}).filter((name) => !IGNORED_HEADERS.has(name));
   const nameScore = ({ header }: UpstreamProposal): number => (LIKELY_HEADER_NAME.test(header) ? 1 : 0);
   return headers
-    .map((header) => evaluateHeader(header, nodes.flatMap(onePerMachine), successful))
+    .map((header) => evaluateHeader(header, nodes, successful))
     .filter((proposal) => proposal !== undefined)
     .sort((a, b) => b.nodeOf.size - a.nodeOf.size || nameScore(b) - nameScore(a));
 }

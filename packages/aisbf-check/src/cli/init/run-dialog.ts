@@ -61,6 +61,7 @@ async function askForGlobalToken(
       'Environment variable with a global token (from auth.tokens in aisbf.json; a run needs it to prevent cooldowns)',
       'AISBF_CHECK_TOKEN',
       context.earlierAnswers?.globalToken,
+      (globalToken) => ({ globalToken }),
     );
     if (name === undefined) return { results: [] };
     if (!isSet(name) || reachableUrls.length === 0) return { name, results: [] };
@@ -129,6 +130,7 @@ export async function runInitDialog(context: DialogContext, onAnswer: (answers: 
     'Environment variable with the MySQL URL, of a read-only account (empty for none)',
     'AISBF_CHECK_MYSQL_URL',
     context.earlierAnswers?.mysql,
+    (name) => ({ mysql: name }),
   );
   if (mysql !== undefined) save({ mysql });
   await askForRedis(context, (redis) => save({ redis }));
