@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { aWorkspace } from './command-line.js';
+import { startTinyNode, tinyClusterFile } from './tiny-node.js';
 
 describe('a usage error exits 64 with a suggestion and empty stdout', () => {
   test.each([
@@ -11,6 +12,7 @@ describe('a usage error exits 64 with a suggestion and empty stdout', () => {
     [['judge', 'nowhere.ndjson'], 'Failed to read the run record'],
     [['judge'], "missing required argument 'record'"],
     [[], 'Commands to gate a deployment:\n  init '],
+    [['gate', 'specs/a.yaml', 'specs/b.yaml'], 'use --spec'],
     [['diagnose', 'a.yaml', '--cluster', 'b.yaml'], 'two cluster files are named'],
   ])('%j', async (words, said) => {
     await using place = await aWorkspace();
@@ -108,4 +110,23 @@ test('doctor without a cluster file checks this machine', async () => {
   const titles: unknown = JSON.parse(ran.stdout);
   expect(titles).toEqual(expect.arrayContaining([expect.objectContaining({ title: 'Node', state: 'ok' })]));
   expect(titles).toEqual(expect.arrayContaining([expect.objectContaining({ title: 'lab engine native' })]));
+});
+
+test.each([
+  ['gate specs/list.yaml', ['list']],
+  ['diagnose specs/more/map.yaml', ['map']],
+  ['doctor --cluster specs/list.yaml', ['list']],
+  ['nightly specs/', ['list', 'map']],
+  ['watch specs/more', ['map']],
+])('%s suggests a command that runs those specs', async (line, names) => {
+  await using place = await aWorkspace();
+  await using node = await startTinyNode();
+  await place.write('aisbf-check.yaml', `${tinyClusterFile([node])}specs: [specs/, { name: inline, request: GET / }]`);
+  await place.write('specs/list.yaml', '- { name: list, request: GET / }');
+  await place.write('specs/more/map.yaml', 'defaults: { on: nodes }\nspecs: [{ name: map, request: GET / }]');
+  const { exitCode, stderr } = await place.run(...line.split(' '));
+  expect(exitCode).toBe(78);
+  const [suggested] = /gate --spec \S+/.exec(stderr) ?? expect.fail(stderr);
+  const { stdout } = await place.run(...suggested.split(' '), '--json');
+  expect(JSON.parse(stdout)).toMatchObject({ specs: names.map((name) => ({ name })) });
 });

@@ -1,5 +1,8 @@
-import { dirname, resolve } from 'node:path';
+import { stat } from 'node:fs/promises';
+import { dirname, relative, resolve } from 'node:path';
+import { isPlainObject, noop } from 'es-toolkit';
 import { z } from 'zod';
+import { shellQuote } from '../model/shell-quote.js';
 import { ClusterFileError } from './problem.js';
 import { readConfigurationText, whyUnreadable } from './read-text.js';
 import { readYaml, type YamlSource } from './yaml-source.js';
@@ -11,15 +14,27 @@ export interface ClusterSource {
   readonly cwd: string;
 }
 
-/** @throws {ClusterFileError} if the file cannot be read */
+const specListSchema = z.array(z.object({ name: z.string() })).min(1);
+const SPEC_FILE_KEY = /^(defaults$|specs$|x-)/;
+
+function isSpecFile(value: unknown): boolean {
+  const hasKeysOfSpecFile = isPlainObject(value) && Object.keys(value).every((key) => SPEC_FILE_KEY.test(key));
+  return specListSchema.safeParse(hasKeysOfSpecFile ? value['specs'] : value).success;
+}
+
+/** @throws {ClusterFileError} if the file cannot be read, or is a spec file */
 export async function readClusterSource(file: string, cwd: string): Promise<ClusterSource> {
-  const text = await readConfigurationText(resolve(cwd, file)).catch((cause: unknown) => {
-    throw new ClusterFileError(file, [], {
-      cause,
-      summary: `Failed to read the cluster file ${file}: ${whyUnreadable(cause)}. Please name a readable file (--cluster FILE).`,
-    });
+  const path = resolve(cwd, file);
+  const selectSpecs = `select its specs with --spec, as in: aisbf-check gate --spec ${shellQuote(relative(cwd, path) || '.')}`;
+  const failure = (why: string, remedy: string, cause?: unknown) =>
+    new ClusterFileError(file, [], { cause, summary: `Failed to read the cluster file ${file}: ${why}. Please ${remedy}` });
+  const text = await readConfigurationText(path).catch(async (cause: unknown) => {
+    const isFolder = (await stat(path).catch(noop))?.isDirectory();
+    throw failure(whyUnreadable(cause), `name a readable file (--cluster FILE)${isFolder ? `, or ${selectSpecs}` : '.'}`, cause);
   });
-  return { file, yaml: readYaml(text), cwd };
+  const yaml = readYaml(text);
+  if (isSpecFile(yaml.value)) throw failure('it has specs, and no nodes', selectSpecs);
+  return { file, yaml, cwd };
 }
 
 const labCopySchema = z.object({ copyOf: z.string().min(1) });

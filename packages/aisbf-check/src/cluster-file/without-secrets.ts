@@ -1,7 +1,7 @@
 import type { Spec } from '../model/spec.js';
 import type { OnReference } from '../specs/file/load-specs.js';
 import type { Cluster } from './cluster.js';
-import { declaringFileOf } from './declaring-file.js';
+import { declaringFileOf, readClusterSource } from './declaring-file.js';
 import { withPlaceholderNodes } from './dns-names.js';
 import { withDrainsAt } from './drains.js';
 import { ClusterFileError, parseCluster } from './load.js';
@@ -82,13 +82,14 @@ export interface ClusterWithoutSecrets {
  * @throws {ClusterFileError} with the mistakes of the file, or of its specs
  */
 export async function loadClusterWithoutSecrets(path: string, onReference?: OnReference): Promise<ClusterWithoutSecrets> {
+  const source = await readClusterSource(path, process.cwd());
   const text = await readText(path);
-  const written = readYaml(text).value;
+  const written = source.yaml.value;
   const env = Object.fromEntries(placeholdersIn(written));
   const declared = parseCluster(text, { file: path, env, readFile: () => PLACEHOLDER });
   const cluster = withPlaceholderNodes(withDrainsAt(declared), USUAL_NODE_COUNT);
   const { readShortForms } = await import('../specs/file/read-short-forms.js');
   // This call only reports the mistakes of `consistency` items.
-  readShortForms({ file: path, yaml: readYaml(text), cwd: process.cwd() }, cluster);
+  readShortForms(source, cluster);
   return { cluster: { ...cluster, specs: await loadSpecsNamedIn(path, cluster, onReference) }, written, variables: Object.keys(env) };
 }

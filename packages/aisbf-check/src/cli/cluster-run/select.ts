@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { resolve, sep } from 'node:path';
 import { uniq } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
@@ -28,7 +28,10 @@ function specNames(cluster: Cluster, { spec: wanted, tag }: SelectionOptions, cw
     const inFile = selectableSpecs
       .filter(({ file }) => file !== undefined && resolve(cwd, file) === resolve(cwd, word))
       .map(({ name }) => name);
-    return inFile.length > 0 ? inFile : [word];
+    if (inFile.length > 0) return inFile;
+    if (selectableSpecs.some(({ name }) => name === word)) return [word];
+    const inFolder = specs.filter(({ file }) => word !== '' && resolve(cwd, file).startsWith(resolve(cwd, word) + sep));
+    return inFolder.length > 0 ? inFolder.map(({ name }) => name) : [word];
   });
   assertNamesExist(
     'spec',

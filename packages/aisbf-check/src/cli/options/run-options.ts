@@ -103,7 +103,7 @@ export const withSelectionOptions = (command: Command): Command =>
     .option('--node <ids>', 'only test cases of these nodes', list)
     .option('--route <ids>', 'only test cases of these routes', list)
     .option('--identity <ids>', 'only test cases of these identities', list)
-    .option('--spec <name>', 'only this spec, or the specs of this file (repeatable)', repeatable)
+    .option('--spec <name>', 'only this spec, or the specs of this file or folder (repeatable)', repeatable)
     .option('--tag <tags>', 'only specs with one of these tags', list);
 
 /** Adds the options of a run. */
@@ -123,13 +123,17 @@ export function withRunOptions(command: Command): Command {
 }
 
 export const withClusterArgument = (command: Command): Command =>
-  command.argument('[file]', 'cluster file, the same as --cluster').hook('preAction', () => {
-    const [file] = command.args;
-    if (file === undefined) return;
-    const fromOption: unknown = command.getOptionValue('cluster');
-    if (fromOption !== undefined && fromOption !== file) command.error(`error: two cluster files are named, '${file}' and '${fromOption}'`);
-    command.setOptionValue('cluster', file);
-  });
+  command
+    .argument('[file]', 'cluster file, the same as --cluster')
+    .allowExcessArguments()
+    .hook('preAction', () => {
+      const [file, second] = command.args;
+      if (file === undefined) return;
+      const other: unknown = second ?? command.getOptionValue('cluster') ?? file;
+      if (second !== undefined || other !== file)
+        command.error(`error: two cluster files are named, '${file}' and '${other}' (to select spec files, use --spec)`);
+      command.setOptionValue('cluster', file);
+    });
 
 /** One shard sees too little to name a root cause, so commands that store results or send notifications must not have this option. */
 export const withShardOption = (command: Command): Command =>
