@@ -76,3 +76,20 @@ test('watch mode runs the files that a change affects', async () => {
   expect(await eventsAfter('notes.txt')).toEqual([]);
   expect(await eventsAfter('specs/new.yaml')).toEqual(['add new.yaml']);
 });
+
+const REPRO = 'reports/reproduce-shop/repro.test.ts';
+const REGRESSION = 'reports/returns/regression.test.ts';
+const OWN_TESTS = ['reports/sales/sum.test.ts', 'tests/returns/regression.test.ts'];
+
+test.for([
+  { filters: [], selected: OWN_TESTS },
+  { filters: ['test.ts'], selected: OWN_TESTS },
+  { filters: [REPRO], selected: [REPRO] },
+  { filters: ['repro.test.ts'], selected: [REPRO] },
+  { filters: ['reports/returns'], selected: [REGRESSION] },
+])('a test that reproduce wrote into reports runs only if a filter asks for it: $filters', async ({ filters, selected }) => {
+  const { vitest, folder, write } = await load();
+  for (const file of [REPRO, REGRESSION, ...OWN_TESTS]) await write(file, '');
+  const files = (await vitest.getRelevantTestSpecifications(filters)).map(({ moduleId }) => moduleId);
+  expect(files.filter((file) => file.endsWith('.ts')).toSorted()).toEqual(selected.map((file) => join(folder, file)));
+});

@@ -9,6 +9,7 @@ import { mergeAnnotations } from './github-annotations.js';
 import { addJUnitPositions } from './junit-positions.js';
 import { type AisbfCheckOptions, PLUGIN_OPTION_RULES } from './options.js';
 import type { PluginRequest, Reply, TagSet } from './protocol.js';
+import { excludeReproductions } from './reproductions.js';
 import { RunnerProcess } from './runner-process.js';
 import { acceptNamesWithoutSeparator, SelectedFiles } from './selected-files.js';
 import { setupWarnings } from './setup-mistakes.js';
@@ -41,6 +42,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   const printMessage = (text: string): void => vitest.logger.error(text.trimEnd());
   const settings = JSON.stringify([resolve(cluster), options, project.serializedConfig.env]);
   for (const warning of setupWarnings(project, settings, specFiles.all)) printMessage(`Warning: ${warning}`);
+  excludeReproductions(project);
   listByLoading(vitest);
   mergeAnnotations(vitest.logger);
   const start = vitest.start.bind(vitest);
