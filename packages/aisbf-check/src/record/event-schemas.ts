@@ -164,6 +164,7 @@ export const startedShape = z.looseObject({
   vantage: z.string().exactOptional(),
   quick: z.boolean().exactOptional(),
   replayOf: z.string().exactOptional(),
+  savedBy: z.literal('vitest').exactOptional(),
   unknownChecks: z.array(z.string()).exactOptional(),
   rollout: z.object({ changed: z.array(z.string()), unchanged: z.array(z.string()) }).exactOptional(),
   compared: comparedShape.exactOptional(),

@@ -41,6 +41,8 @@ export interface RunStarted {
   readonly vantage?: string;
   /** The name of the record whose failed test cases this run repeats. */
   readonly replayOf?: string;
+  /** Set if the Vitest plugin saved the run because it failed. It saves no passing run, so a history must keep these apart. */
+  readonly savedBy?: 'vitest';
   /** Unknown check ids that the cluster file lists under `require`. Without this list, they would look like checks that a filter excluded. */
   readonly unknownChecks?: readonly string[];
   /** The configuration of both clusters, if the run is a `gate --against`. */

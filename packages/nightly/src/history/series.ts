@@ -29,5 +29,5 @@ const clustersIn = ({ started, merged }: RunRecord): readonly RunRecord['started
 export const clusterAndFilterOf = (record: RunRecord, checks: readonly { readonly id: string }[]): ClusterAndFilter => ({
   name: record.started.cluster.name,
   addresses: [...new Set(clustersIn(record).flatMap(addressesOf))],
-  scope: scopeOf(record.started, checks),
+  scope: `${record.started.savedBy ?? ''} ${scopeOf(record.started, checks)}`.trim(),
 });

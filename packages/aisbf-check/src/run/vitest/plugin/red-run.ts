@@ -28,7 +28,7 @@ export function saveRecord(events: readonly RunEvent[], cluster: string, job: Ru
   if (job.reportsFolder === undefined) return undefined;
   const record = join(job.reportsFolder, job.isWatching ? WATCH_RECORD : recordFileName(cluster, new Date()));
   using file = new BestEffortRecord({ record, onRecordLost: ({ message }) => onWarning(message) });
-  for (const event of events) file.write(event);
+  for (const event of events) file.write(event.type === 'run-started' ? { ...event, savedBy: 'vitest' } : event);
   return file.path && relative(job.userFolder ?? '', file.path);
 }
 
