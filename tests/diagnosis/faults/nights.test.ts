@@ -109,9 +109,11 @@ it(`${NIGHTS.length} nights: one message for each cause and change, an issue tha
 
   const page = await readFile(join(folder, 'reports', 'report.html'), 'utf8');
   expect(page).toContain(`Last 30 days: ${NIGHTS.length} runs`);
-  // The row and the message of each finding show the related change.
-  expect(page).toMatch(/<td><div>2026-12-02: aisbf-2 has lost rotation support-private-rotation</);
-  expect(page).toMatch(/<td><div>2026-12-\d\d: aisbf-3 stopped responding</);
+  // The page and the message relate each finding to its change.
+  expect(page).toMatch(
+    />aisbf-2 has lost rotation support-private-rotation<p class="dim">related: [^<]*aisbf-2.*?<td>between [^<]* and 2026-12-02 /,
+  );
+  expect(page).toMatch(/>aisbf-3 stopped responding<p class="dim">related: [^<]*aisbf-3/);
   expect(receivers.received.find(({ path }) => path === '/slack')?.body).toContain('aisbf-2 has lost rotation');
   const { stdout } = await at(threeOClock(NIGHTS.length), (io) => history('reports', { since: 30 }, io));
   expect(stdout).toContain(`: ${NIGHTS.length} runs from 2026-12-01 to ${dateOf(NIGHTS.length)}`);

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type Check, type RunChecksResult, type RunRecord, subjectOf } from 'aisbf-check';
+import { type Check, type RunChecksResult, subjectOf } from 'aisbf-check';
 import { EXIT, type Io, RECORDS_FOLDER, type RunCommandOptions, recordFileName, shortPath } from 'aisbf-check/commands';
 import {
   addressesOf,
@@ -64,14 +64,20 @@ const filesNamedIn = ({ baseline, against, record, summary, report = [] }: RunCo
 const HISTORY_DAYS = 30;
 
 /** Returns the section of the HTML report that shows the history. */
-async function addToHistory(record: RunRecord, checks: readonly Check[], store: HistoryStore, io: Io): Promise<readonly string[]> {
+async function addToHistory(
+  { view: { record }, document }: RunChecksResult,
+  checks: readonly Check[],
+  store: HistoryStore,
+  io: Io,
+): Promise<readonly string[]> {
   if (store.isInMemory) return [];
   await addRecords(store, dirname(store.file), checks);
   addRunIfMissing(store, record, checks);
   const since = daysBefore(io.now(), HISTORY_DAYS);
   const { id } = store.seriesOf(clusterAndFilterOf(record, checks));
   const flaky = store.failedCases(id, since).filter(isFlaky);
-  return [await historySection(store.runs(id, since), flaky, HISTORY_DAYS)];
+  const changesOfFindings = document.findings.flatMap(({ changes = [] }) => changes);
+  return [await historySection(store.runs(id, since), flaky, HISTORY_DAYS, changesOfFindings)];
 }
 
 /** The state of one invocation. It outlives a mistake in the cluster file, which is notified too. */
@@ -86,7 +92,7 @@ async function run(options: RunCommandOptions, checks: readonly Check[], { probl
   let result: RunChecksResult | undefined;
   const afterRun = (finished: RunChecksResult) => {
     result = finished;
-    return history.use((store) => addToHistory(finished.view.record, checks, store, io));
+    return history.use((store) => addToHistory(finished, checks, store, io));
   };
   await diagnose(options, io, afterRun, {
     onRecordLost: problems.storageFailed,

@@ -1,12 +1,14 @@
 import { durationText, periodOf, plural, readableCaseId } from 'aisbf-check/commands';
 import { colourLegend, standsFor } from 'aisbf-check/runs';
-import { groupBy, sortBy } from 'es-toolkit';
+import { differenceWith, groupBy, sortBy } from 'es-toolkit';
 import { html } from 'hono/html';
 import { type DatedRun, type FindingEpisode, trackFindingEpisodes } from './episodes.js';
 import { type CaseFailureCounts, shareWithConfidenceInterval } from './flakiness.js';
 import { findingStateWord } from './history-text.js';
+import type { RunChange } from './run-summary.js';
 
 type Markup = ReturnType<typeof html>;
+type DatedChange = Omit<RunChange, 'findings'>;
 
 const CHART_WIDTH = 360;
 const CHART_HEIGHT = 20;
@@ -20,7 +22,6 @@ const MAX_FLAKY_CASES = 10;
 const MAX_CHANGES = 50;
 
 const dateAndTime = (isoTime: string): string => isoTime.slice(0, 19).replace('T', ' ');
-const day = (isoTime: string): string => isoTime.slice(0, 10);
 
 const percent = (share: number): string => `${Math.round(100 * share)} %`;
 
@@ -59,17 +60,24 @@ function detectionTimeText({ from }: FindingEpisode, runs: readonly DatedRun[]):
   return previousRun === undefined ? '' : `within ${timeBetween(previousRun.at, from)}`;
 }
 
-function changesAtStart({ from, fingerprint }: FindingEpisode, runs: readonly DatedRun[]): readonly Markup[] {
-  const changes = runs.find(({ at }) => at === from)?.changes ?? [];
-  return changes.filter(({ findings }) => findings.includes(fingerprint)).map(({ text }) => html`<div>${day(from)}: ${text}</div>`);
+/** A finding dates a change from the last green run, so its period may be longer than that in the history. */
+const isSameChange = (a: DatedChange, b: DatedChange): boolean => a.text === b.text && a.since < b.seen && b.since < a.seen;
+
+function changeRow(change: RunChange, { findings }: DatedRun): Markup {
+  const related = findings.filter(({ fingerprint }) => change.findings.includes(fingerprint));
+  const titles = related.map(({ title }) => html`<p class="dim">related: ${title}</p>`);
+  return html`<tr><th scope="row">${change.text}${titles}</th><td>${periodOf(change, { withDate: true })}</td></tr>`;
 }
 
-function changesTable(runs: readonly DatedRun[]): Markup {
-  const all = runs.toReversed().flatMap(({ changes = [] }) => changes);
+function changesTable(runs: readonly DatedRun[], listedAbove: readonly DatedChange[]): Markup {
+  const all = runs
+    .toReversed()
+    .flatMap((run) => differenceWith(run.changes ?? [], listedAbove, isSameChange).map((change) => changeRow(change, run)));
   if (all.length === 0) return html``;
-  const rows = all.slice(0, MAX_CHANGES).map((change) => html`<tr><th scope="row">${change.text}</th><td>${periodOf(change)}</td></tr>`);
+  const rows = all.slice(0, MAX_CHANGES);
+  const noun = listedAbove.length === 0 ? 'change' : 'other change';
   const truncationNote = all.length > MAX_CHANGES ? `, the newest ${MAX_CHANGES}` : '';
-  return html`<h3>${plural(all.length, 'change')} in the cluster${truncationNote}</h3><div class="scroll" tabindex="0" role="region" aria-label="Changes in the cluster"><table><thead><tr><th scope="col">change</th><th scope="col">when</th></tr></thead><tbody>${rows}</tbody></table></div>`;
+  return html`<h3>${plural(all.length, noun)} in the cluster${truncationNote}</h3><div class="scroll" tabindex="0" role="region" aria-label="Changes in the cluster"><table><thead><tr><th scope="col">change</th><th scope="col">when</th></tr></thead><tbody>${rows}</tbody></table></div>`;
 }
 
 /** Open errors come first, then open warnings, waived findings and resolved ones. */
@@ -85,7 +93,7 @@ function rowOf(episodes: readonly FindingEpisode[], runs: readonly DatedRun[]): 
   const latestRunAt = runs.at(-1)?.at ?? '';
   const resolved = latest.until === null ? '' : `after ${timeBetween(latest.from, latest.until)}`;
   const times = episodes.length === 1 ? '' : `, ${plural(episodes.length, 'time')}`;
-  return html`<tr><th scope="row">${latest.title}</th><td>${barsOf(latest, runs)}</td><td>${changesAtStart(latest, runs)}</td><td>${findingStateWord(latest, latestRunAt).toLowerCase()}${times}</td><td>${detectionTimeText(latest, runs)}</td><td>${resolved}</td></tr>`;
+  return html`<tr><th scope="row">${latest.title}</th><td>${barsOf(latest, runs)}</td><td>${findingStateWord(latest, latestRunAt).toLowerCase()}${times}</td><td>${detectionTimeText(latest, runs)}</td><td>${resolved}</td></tr>`;
 }
 
 function flakyTable(cases: readonly CaseFailureCounts[]): Markup {
@@ -101,12 +109,18 @@ function flakyTable(cases: readonly CaseFailureCounts[]): Markup {
  * Renders a cluster's recent history as a section of the HTML report: a row for each finding, with a bar for each run.
  *
  * @param runs the runs of the last `days` days, in chronological order
+ * @param listedAbove the changes that the page lists with its findings
  */
-export async function historySection(runs: readonly DatedRun[], flaky: readonly CaseFailureCounts[], days: number): Promise<string> {
+export async function historySection(
+  runs: readonly DatedRun[],
+  flaky: readonly CaseFailureCounts[],
+  days: number,
+  listedAbove: readonly DatedChange[] = [],
+): Promise<string> {
   const byFinding = groupBy(sortBy(trackFindingEpisodes(runs), [rankOf]), ({ fingerprint }) => fingerprint);
   const rows = Object.values(byFinding).map((episodes) => rowOf(episodes, runs));
-  const table = html`<div class="scroll" tabindex="0" role="region" aria-label="Findings of the last ${days} days"><table><thead><tr><th scope="col">finding</th><th scope="col">runs</th><th scope="col">related changes</th><th scope="col">state</th><th scope="col">detected</th><th scope="col">resolved</th></tr></thead><tbody>${rows}</tbody></table></div>${colourLegend(LEGEND)}`;
+  const table = html`<div class="scroll" tabindex="0" role="region" aria-label="Findings of the last ${days} days"><table><thead><tr><th scope="col">finding</th><th scope="col">runs</th><th scope="col">state</th><th scope="col">detected</th><th scope="col">resolved</th></tr></thead><tbody>${rows}</tbody></table></div>${colourLegend(LEGEND)}`;
   const section =
-    await html`<h2>Last ${days} days: ${plural(runs.length, 'run')}</h2>${rows.length === 0 ? html`<p>no findings</p>` : table}${changesTable(runs)}${flakyTable(flaky)}`;
+    await html`<h2>Last ${days} days: ${plural(runs.length, 'run')}</h2>${rows.length === 0 ? html`<p>no findings</p>` : table}${changesTable(runs, listedAbove)}${flakyTable(flaky)}`;
   return section.toString();
 }

@@ -25,7 +25,7 @@ function runLine(label: string, { record, at, exitCode }: ComparedRun): string {
 export function changesText({ cluster, before, after, changes }: ChangesDocument): string {
   const headline =
     changes.length === 0 ? `No change in ${cluster}, as far as both runs tested it` : `${plural(changes.length, 'change')} in ${cluster}`;
-  const periods = Object.entries(groupBy(changes, periodOf)).flatMap(([period, changesInPeriod]) => [
+  const periods = Object.entries(groupBy(changes, (change) => periodOf(change))).flatMap(([period, changesInPeriod]) => [
     period,
     ...sortBy(changesInPeriod, ['text']).map(({ text }) => `  ${text}`),
     '',

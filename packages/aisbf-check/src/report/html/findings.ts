@@ -1,7 +1,8 @@
+import { differenceBy, groupBy } from 'es-toolkit';
 import { html } from 'hono/html';
 import type { Difference } from '../../differences/difference.js';
-import { changeLines } from '../../model/change-lines.js';
-import type { Finding } from '../../model/finding.js';
+import { periodOf } from '../../model/change-lines.js';
+import type { ClusterChange, Finding } from '../../model/finding.js';
 import { differenceTables } from '../differences/difference-html.js';
 import {
   ACCEPT_ADVICE,
@@ -19,6 +20,21 @@ type Field = readonly [label: string, content: string | Markup];
 
 const paragraphs = (lines: readonly string[]): Markup => html`${lines.map((line) => html`<p>${line}</p>`)}`;
 
+const MAX_OPEN_CHANGES = 5;
+
+function changeList(changes: readonly ClusterChange[]): Markup {
+  if (changes.length === 0) return html`see above`;
+  const byPeriod = Object.entries(groupBy(changes, (change) => periodOf(change, { withDate: true })));
+  const list = byPeriod.map(([period, ofPeriod]) => html`<p class="dim">${period}</p>${paragraphs(ofPeriod.map(({ text }) => text))}`);
+  return changes.length > MAX_OPEN_CHANGES ? html`<details><summary>${changes.length} changes</summary>${list}</details>` : html`${list}`;
+}
+
+/** A change that belongs to several findings is listed at the first. */
+export function withoutEarlierChanges(finding: Finding, earlier: readonly Finding[]): Finding {
+  const listed = earlier.flatMap(({ changes = [] }) => changes);
+  return { ...finding, ...(finding.changes && { changes: differenceBy(finding.changes, listed, ({ text }) => text) }) };
+}
+
 function fieldsOf(finding: Finding, recordPath: string | null): readonly Field[] {
   const { symptom, layer, fix, waived, firstCheck, next, id } = finding;
   const command = (text: string): Markup => html`<pre>${text}</pre>`;
@@ -26,7 +42,7 @@ function fieldsOf(finding: Finding, recordPath: string | null): readonly Field[]
   const fields: readonly (Field | undefined)[] = [
     ['evidence', paragraphs(evidenceLines(finding))],
     finding.specs && ['specs', paragraphs(explainedSpecLines(finding))],
-    finding.changes && ['changed', paragraphs(changeLines(finding.changes, finding.changesCommand))],
+    finding.changes && ['changed', changeList(finding.changes)],
     symptom === null ? undefined : ['symptom', SYMPTOM_WORDS[symptom]],
     layer === null ? undefined : ['layer', layer],
     fix === null ? undefined : ['fix', FIX_WORDS[fix]],

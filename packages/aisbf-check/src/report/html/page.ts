@@ -20,7 +20,7 @@ import { worstFirst } from '../worst-first.js';
 import { comparisonSection } from './comparison.js';
 import { nodeDifferencesSection } from './differences.js';
 import { escapeControls } from './escape-controls.js';
-import { findingSection } from './findings.js';
+import { findingSection, withoutEarlierChanges } from './findings.js';
 import type { Markup } from './markup.js';
 import { EMPTY_MARKUP } from './markup.js';
 import { specsSection } from './specs.js';
@@ -88,11 +88,14 @@ async function renderPage(assessment: Assessment, all: boolean, sections: readon
   const { view, document } = assessment;
   const unwaived = document.findings.filter(({ waived }) => waived === null);
   const waived = document.findings.filter((finding) => finding.waived !== null);
+  const findings = [...unwaived, ...waived].map((finding, index, inOrder) =>
+    findingSection(withoutEarlierChanges(finding, inOrder.slice(0, index)), document.record, differencesFor(document, finding)),
+  );
   const page = await html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>${document.cluster}: ${VERDICT_DISPLAY[document.verdict].label}</title><style>${raw(STYLE)}</style></head>
 <body>${renderHeader(assessment)}
-<main>${[...unwaived, ...waived].map((finding) => findingSection(finding, document.record, differencesFor(document, finding)))}
-${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}${comparisonSection(view, document)}${specsSection(view, document, all)}
+<main>${findings}${specsSection(view, document, all)}
+${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}${comparisonSection(view, document)}
 <h2>Checks</h2>${gridTable(view)}
 ${nodeDifferencesSection(view)}
 ${failedTestCases(view, all)}

@@ -1,6 +1,9 @@
 import { html } from 'hono/html';
+import { groupedBy } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Document } from '../document.js';
+import { columnOf, type GridMark, markOf, SHARED_COLUMNS } from '../grid-data.js';
+import { casesBySpec } from '../specs/spec-cases.js';
 import { failureDetails, type SpecFailure, specFailures } from '../specs/spec-failures.js';
 import {
   convergenceText,
@@ -18,8 +21,8 @@ import { worstFirst } from '../worst-first.js';
 import { EMPTY_MARKUP, type Markup } from './markup.js';
 
 const MAX_ROWS = 500;
-/** Further failures are collapsed, so that the list of specs is not pushed far down the page. */
-const MAX_OPEN_FAILURES = 5;
+/** Further failures are collapsed, because many specs often fail for one cause. */
+const MAX_OPEN_FAILURES = 1;
 const MAX_FAILURES = 100;
 
 function testItem(test: SpecTestSummary): Markup {
@@ -27,12 +30,25 @@ function testItem(test: SpecTestSummary): Markup {
   return html`<li><span class="${test.status}">${STATUS_WORDS[test.status]}</span> ${targetText(test)} <span class="dim">${details.join(' · ')}</span></li>`;
 }
 
-function specRow({ spec, result, latency, convergence }: SpecRow): Markup {
+function specRow({ spec, result, latency, convergence }: SpecRow, marks: readonly (GridMark | undefined)[]): Markup {
   const source = [`${spec.file}:${spec.line}`, ...spec.tags].join(' · ');
   const tests = worstFirst(spec.tests, ({ status }) => [status]);
   const name = html`<details><summary>${spec.name}</summary><p class="dim">${source}</p><ul>${tests.map(testItem)}</ul></details>`;
-  const convergenceNote = convergence === '' ? EMPTY_MARKUP : html`<p class="dim">${convergence}</p>`;
-  return html`<tr><th scope="row">${name}</th><td class="${spec.status}">${MARKS[spec.status]} ${result}</td><td>${latency}${convergenceNote}</td></tr>`;
+  const dimNote = (text: string): Markup => (text === '' ? EMPTY_MARKUP : html`<p class="dim">${text}</p>`);
+  // The marks say neither why a spec did not run, nor that it is flaky or only a warning.
+  const areMarksEnough = spec.status === 'pass' ? !tests.some(({ flaky }) => flaky) : spec.status === 'fail' && spec.severity === 'error';
+  const fields = marks.map((mark) => html`<td class="${mark?.status ?? ''}">${mark?.text ?? ''}</td>`);
+  return html`<tr><th scope="row">${name}${dimNote(areMarksEnough ? '' : result)}${dimNote(convergence)}</th>${fields}<td>${latency}</td></tr>`;
+}
+
+function specGrid(view: RunView, rows: readonly SpecRow[]): Markup {
+  const casesByName = new Map(casesBySpec(view).map(({ spec, cases }) => [spec.name, groupedBy(cases, columnOf)]));
+  const usedColumns = new Set([...casesByName.values()].flatMap((byColumn) => [...byColumn.keys()]));
+  const columns = [...view.ctx.cluster.nodes.map(({ id }) => id), ...SHARED_COLUMNS].filter((column) => usedColumns.has(column));
+  const marksOf = ({ spec }: SpecRow) => columns.map((column) => markOf(casesByName.get(spec.name)?.get(column) ?? []));
+  const head = [...columns, 'latency'].map((column) => html`<th scope="col"><span>${column.replace(/^\//, '')}</span></th>`);
+  const table = html`<table class="grid specs"><thead><tr><th scope="col">spec</th>${head}</tr></thead><tbody>${rows.map((row) => specRow(row, marksOf(row)))}</tbody></table>`;
+  return html`<div class="scroll" tabindex="0" role="region" aria-label="Results by spec and node">${table}</div>`;
 }
 
 function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): Markup {
@@ -55,8 +71,7 @@ export function specsSection(view: RunView, { specs, verdict }: Document, all: b
   const skippedText = verdict === 'fail' ? lackingPermissionText(specs) : '';
   const hiddenFailureCount = failures.length - shown.length;
   const hiddenFailuresText = hiddenFailureCount === 0 ? '' : `… and ${plural(hiddenFailureCount, 'more spec failure')}`;
-  return html`<h2>Specs: ${statusCounts(specs)}</h2>${note(skippedText)}
+  return html`<h2>Specs: ${statusCounts(specs)}</h2>${note(skippedText)}${specGrid(view, rows)}${note(hiddenRowsNote)}
 ${shown.map((failure, index) => failureSection(failure, view, index < MAX_OPEN_FAILURES))}
-${note(hiddenFailuresText)}
-<table class="specs"><thead><tr><th scope="col">spec</th><th scope="col">result</th><th scope="col">latency</th></tr></thead><tbody>${rows.map(specRow)}</tbody></table>${note(hiddenRowsNote)}`;
+${note(hiddenFailuresText)}`;
 }
