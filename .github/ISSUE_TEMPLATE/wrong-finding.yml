@@ -6,7 +6,7 @@ body:
     id: short
     attributes:
       label: The report
-      description: Paste the output of `aisbf-check diagnose -o short`. It holds no secret.
+      description: Run `aisbf-check export reports/NAME.ndjson`, and paste the comments at the top of the file that it writes.
       render: text
     validations:
       required: true
@@ -20,5 +20,5 @@ body:
   - type: textarea
     id: record
     attributes:
-      label: The run record
-      description: Attach reports/NAME.ndjson if you may. It holds no token and no password, but addresses and ids of your cluster.
+      label: The export
+      description: Attach that NAME.export.ndjson, zipped, and look through it first, because it keeps ids, usernames and model names. Never attach the record itself, which holds addresses, prompts and replies.
