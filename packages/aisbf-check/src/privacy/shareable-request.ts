@@ -20,6 +20,8 @@ const CHAT_PARAMETERS = [
   ...['tool_choice', 'parallel_tool_calls', 'functions', 'function_call'],
 ];
 
+type ChatFacts = Pick<PublicFacts, 'isPublicName' | 'numberOf'>;
+
 const QUERY_OR_FRAGMENT = /[?#]/;
 const MODEL_SEPARATOR = /[/:]/;
 
@@ -39,7 +41,7 @@ export function shareablePath(path: string, facts: PublicFacts): string {
  * Returns a numbered placeholder, such as `[redacted:text2]`, for all that a chat sends besides `model` and `stream`. Equal chats get
  * equal numbers.
  */
-function promptPlaceholder(fields: Record<string, unknown>, facts: PublicFacts): string {
+function promptPlaceholder(fields: Record<string, unknown>, facts: ChatFacts): string {
   const sent = JSON.stringify(omit(fields, ['model', 'stream']));
   // The runner may end a prompt with white space (a cache marker), so that it misses the response cache. Such a chat gets the number of
   // the unmarked chat and a new marker, so that the diagnosis can still compare the two.
@@ -48,7 +50,7 @@ function promptPlaceholder(fields: Record<string, unknown>, facts: PublicFacts):
   return withoutMarker === sent ? placeholder : `${placeholder}${cacheMarker(facts.numberOf(sent))}`;
 }
 
-function isPublicModel(model: unknown, facts: PublicFacts): model is string {
+function isPublicModel(model: unknown, facts: ChatFacts): model is string {
   if (typeof model !== 'string') return false;
   return facts.isPublicName(model) || model.split(MODEL_SEPARATOR).every(facts.isPublicName);
 }
@@ -59,7 +61,7 @@ function isPublicModel(model: unknown, facts: PublicFacts): model is string {
  * `{ model: 'alpha/m', temperature: 0, messages: [...] }` becomes
  * `{ temperature: '[redacted:text]', model: 'alpha/m', messages: [{ role: 'user', content: '[redacted:text1]' }] }`.
  */
-export function shareableChat(body: unknown, facts: PublicFacts): Readonly<Record<string, Json>> {
+export function shareableChat(body: unknown, facts: ChatFacts): Readonly<Record<string, Json>> {
   const fields = isPlainObject(body) ? body : {};
   const { model, stream, max_tokens: maxTokens } = fields;
   const parameters = CHAT_PARAMETERS.filter((name) => name in fields);

@@ -28,7 +28,7 @@ function anonymousUnmetExpectation(unmet: Readonly<Record<string, Json>>, alias:
 
 function anonymousData(result: TestResult, compared: ComparedValues | undefined, alias: Aliases): ResultData {
   const data: ResultData = result.data;
-  const { file, expected, received, unmetExpectations } = data;
+  const { file, expected, received, unmetExpectations, spec, declared } = data;
   const unmet = isJsonList(unmetExpectations) ? unmetExpectations.filter(isJsonObject) : undefined;
   const fieldsWithRules = forExport(data, RESULT_DATA_FIELDS, {
     file: typeof file === 'string' ? alias.file(file) : undefined,
@@ -39,7 +39,13 @@ function anonymousData(result: TestResult, compared: ComparedValues | undefined,
   });
   // Checks add fields of their own. The export later replaces the unknown words in them, as in all other fields.
   const otherFields = omit(data, Object.keys(RESULT_DATA_FIELDS));
-  return inOrderOf(data, { ...otherFields, ...fieldsWithRules });
+  return inOrderOf(data, {
+    ...otherFields,
+    ...fieldsWithRules,
+    ...(typeof spec === 'string' && { spec: alias.spec(spec) }),
+    // Both fields quote the value that a `consistency` item expects.
+    ...(declared !== undefined && { declared: alias.value(JSON.stringify(declared)), diff: [] }),
+  });
 }
 
 /**

@@ -107,6 +107,13 @@ describe('text that is not allowlisted', () => {
   );
 });
 
+it('an export filters the reason of an interruption', () => {
+  const { ended = expect.unreachable(), ...record } = partRecord(healthy(), { checks: [tls] });
+  const { text } = exported({ ...record, ended: { ...ended, interrupted: `stopped by ${CANARY}` } });
+  expect(text).not.toContain(CANARY);
+  expect(text).toMatch(/"interrupted":"stopped by x\d+"/);
+});
+
 describe('a custom check', () => {
   it('has its result in the export', () => {
     const own = defineCheck({

@@ -74,7 +74,7 @@ function headerComments({ view, document }: Assessment, summary: ExportSummary, 
  */
 export function exportRecord(record: RunRecord, checks: readonly Check[], { words, name, now }: ExportSettings): RecordExport {
   const originalAssessment = assess(record, checks, { now });
-  const recordWithoutSpecTexts = withoutSpecTexts(record, checks, words);
+  const recordWithoutSpecTexts = withoutSpecTexts(record, checks);
   const filter = filterFor(recordWithoutSpecTexts, words);
   // A record may be merged from several runs. Each is evaluated separately, so each needs its own stored results.
   const runs = recordWithoutSpecTexts.merged?.parts ?? [recordWithoutSpecTexts];

@@ -11,7 +11,7 @@ function filteredString(text: string, property: string, filter: WordFilter): str
 }
 
 /** Filters the strings and the property names of a JSON value. `property` is the name of the nearest enclosing property. */
-function filteredValue(value: unknown, filter: WordFilter, property = ''): unknown {
+export function filteredValue(value: unknown, filter: WordFilter, property = ''): unknown {
   if (typeof value === 'string') return filteredString(value, property, filter);
   if (Array.isArray(value)) return value.map((item) => filteredValue(item, filter, property));
   if (typeof value !== 'object' || value === null) return value;

@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net';
-import type { Cluster, Route } from '../../cluster-file/cluster.js';
+import type { Cluster, Route, Waiver } from '../../cluster-file/cluster.js';
 import { hostOf, urlAt } from '../../cluster-file/dns-names.js';
 import { CLUSTER_FIELDS, ROUTE_EXPECT_FIELDS } from '../../privacy/fields/cluster.js';
 import { forExport, inOrderOf } from '../../privacy/fields/rules.js';
@@ -8,13 +8,13 @@ import type { WordFilter } from './word-filter.js';
 
 /** The values of these keys of the cluster file, at any depth, are ids or come from a fixed set. They bypass the word filter. */
 const UNFILTERED_KEYS = new Set([
-  ...['id', 'dns', 'name', 'environment', 'contract', 'release', 'kind', 'username', 'scope', 'role', 'upstream', 'upstreamHeader'],
-  ...['model', 'identities', 'schema', 'finding', 'culprits', 'require', 'allow', 'as', 'request', 'project', 'sql', 'expect', 'counted'],
-  ...['by', 'source', 'cachePrefix', 'responsePrefix', 'node', 'topic', 'field'],
+  ...['id', 'dns', 'name', 'environment', 'contract', 'release', 'kind', 'username', 'scope', 'role', 'upstreamHeader'],
+  ...['model', 'identities', 'schema', 'finding', 'require', 'allow', 'as', 'expect', 'counted', 'accepted'],
+  ...['by', 'source', 'cachePrefix', 'responsePrefix', 'node', 'topic'],
 ]);
 
-/** The values of these keys are host names, which are private even if they consist of allowed words. */
-const HOST_KEYS = new Set(['host', 'serverName']);
+/** The values of these keys are host names, files and free texts, which are private even if they consist of allowed words. */
+const PRIVATE_KEYS = new Set(['host', 'serverName', 'noProxy', 'ca', 'cert', 'key', 'reason', 'link', 'prompt', 'content']);
 
 const exportedRoute = (route: Route): Route => ({
   ...route,
@@ -26,11 +26,12 @@ function exportedFields(cluster: Cluster): unknown {
   // Accepted differences between nodes decide results. The others describe another cluster, which is no part of the export.
   const betweenNodes = cluster.acceptedDifferences?.filter(({ node }) => node !== undefined) ?? [];
   // `withoutSpecTexts` has already removed the texts of specs from these.
-  const { specs, shortForms, unscripted, waivers } = cluster;
+  const { specs, shortForms, unscripted, consistency, waivers } = cluster;
   const exported = forExport(cluster, CLUSTER_FIELDS, {
     specs,
     shortForms,
     unscripted,
+    consistency,
     waivers,
     routes: cluster.routes.map(exportedRoute),
     acceptedDifferences: betweenNodes.length > 0 ? betweenNodes : undefined,
@@ -39,7 +40,8 @@ function exportedFields(cluster: Cluster): unknown {
 }
 
 /** Returns the texts of a cluster that an export keeps unchanged, such as `aisbf-3` and `rotation/quick`. */
-export const keptClusterValues = (cluster: Cluster): readonly string[] => textsIn(exportedFields(cluster), UNFILTERED_KEYS);
+export const keptClusterValues = (cluster: Cluster): readonly string[] =>
+  textsIn(exportedFields({ ...cluster, acceptedDifferences: [] }), UNFILTERED_KEYS);
 
 /**
  * A DNS name of the cluster file has one node for each of its addresses. Each address gets the same placeholder as the URL of its node.
@@ -52,10 +54,22 @@ export function filteredAddresses({ dns }: Cluster, dnsId: string, addresses: re
   return nodeUrls.map(filter.text).map(hostOf);
 }
 
-function withFilteredAddresses(cluster: Cluster, filter: WordFilter): Cluster {
-  if (cluster.dns === undefined) return cluster;
-  const dns = cluster.dns.map((name) => ({ ...name, addresses: filteredAddresses(cluster, name.id, name.addresses ?? [], filter) }));
-  return { ...cluster, dns };
+/** A waiver may name a node of a DNS name by its address, which an export lacks. */
+function withIdsForAddresses(waiver: Waiver, { nodes }: Cluster): Waiver {
+  const nodeAt = (suspect: string) => nodes.find(({ dns, url }) => dns !== undefined && hostOf(url) === suspect.replace(/^node:/, ''));
+  return { ...waiver, culprits: waiver.culprits.map((suspect) => nodeAt(suspect)?.id ?? suspect) };
+}
+
+/** Filters the values whose key does not tell how to treat them. */
+function withFilteredNames(cluster: Cluster, filter: WordFilter): Cluster {
+  const dns = cluster.dns?.map((name) => ({ ...name, addresses: filteredAddresses(cluster, name.id, name.addresses ?? [], filter) }));
+  const accepted = cluster.acceptedDifferences ?? [];
+  return {
+    ...cluster,
+    ...(dns && { dns }),
+    waivers: cluster.waivers.map((waiver) => withIdsForAddresses(waiver, cluster)),
+    acceptedDifferences: accepted.map((one) => ({ ...one, ...(one.name && { name: filter.text(one.name) }) })),
+  };
 }
 
 /**
@@ -63,11 +77,11 @@ function withFilteredAddresses(cluster: Cluster, filter: WordFilter): Cluster {
  * @example The node `{ id: 'aisbf-3', url: 'http://10.0.0.3:8080' }` becomes `{ id: 'aisbf-3', url: 'http://x1.invalid' }`.
  */
 export function filteredCluster(cluster: Cluster, filter: WordFilter): unknown {
-  return mapTexts(exportedFields(withFilteredAddresses(cluster, filter)), (text, key) => {
+  return mapTexts(exportedFields(withFilteredNames(cluster, filter)), (text, key) => {
     const isAlreadyFiltered = key === 'addresses';
     if (UNFILTERED_KEYS.has(key) || isAlreadyFiltered) return text;
     // The filter would read the groups of an IPv6 address as separate words, and keep those that are short numbers.
-    const isAddress = HOST_KEYS.has(key) || isIPv6(text);
-    return isAddress ? filter.whole(text) : filter.text(text);
+    const isPrivate = PRIVATE_KEYS.has(key) || isIPv6(text);
+    return isPrivate ? filter.whole(text) : filter.text(text);
   });
 }

@@ -1,5 +1,7 @@
+import { mapValues, pick } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Observation } from '../../model/observation.js';
+import type { ProbeRequest } from '../../model/probe-request.js';
 import {
   DECIDED_FIELDS,
   ENDED_FIELDS,
@@ -12,7 +14,9 @@ import {
 import { withKnownProbeFields } from '../../privacy/fields/probes.js';
 import { forExport } from '../../privacy/fields/rules.js';
 import { mapTexts, textsIn } from '../../privacy/map-texts.js';
-import type { RunEnded, RunRecord, RunStarted } from '../../record/events.js';
+import type { Planned, RunEnded, RunRecord, RunStarted } from '../../record/events.js';
+import { builtInRequests, isBuiltIn } from './built-in-requests.js';
+import { filteredValue } from './filtered-body.js';
 import { filteredAddresses, filteredCluster, keptClusterValues } from './filtered-cluster.js';
 import { filteredOutcome } from './filtered-outcome.js';
 import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
@@ -20,26 +24,29 @@ import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
 /** `T`, in which `Field` may be any JSON, because every text in it is replaced. */
 export type WithAnyJson<T, Field extends keyof T> = Omit<T, Field> & { readonly [Key in keyof Pick<T, Field>]: unknown };
 
-/** The text of a built-in chat may end with the `prompt` that the user gave its route. This returns the part that this tool wrote. */
-function withoutRoutePrompts(text: string, prompts: readonly string[]): string {
-  let rest = text;
-  for (const prompt of prompts) {
-    if (rest.trimEnd().endsWith(prompt)) rest = rest.slice(0, rest.lastIndexOf(prompt));
-  }
-  return rest;
+/** Replaces each message that has the `prompt` of a route, and maps the other texts of a request. */
+function mapRequest(request: ProbeRequest, cluster: Cluster, mapText: Pick<WordFilter, 'text' | 'whole'>): unknown {
+  const prompts = cluster.routes.flatMap(({ expect }) => expect.prompt?.trim() || []);
+  return mapTexts(withKnownProbeFields(request), (text, key) => {
+    const isUsersMessage = key === 'content' && prompts.some((prompt) => text.includes(prompt));
+    return isUsersMessage ? mapText.whole(text) : mapText.text(text);
+  });
+}
+
+function allowedTextsOf(run: RunRecord): readonly string[] {
+  const { cluster } = run.started;
+  const requests = [...builtInRequests(run)].map((request) => mapRequest(request, cluster, { text: (text) => text, whole: () => '' }));
+  return [...keptClusterValues(cluster), ...textsIn(requests)];
 }
 
 /**
  * Creates the word filter for the export of a record. Besides `words`, it allows the cluster's ids and the words in the requests
- * (`question`). This tool wrote those words, because the texts of specs have already been removed from the record.
+ * of built-in checks. This tool wrote those words, because the texts of specs have already been removed from the record.
  * @param words the allowlisted words, in lower case
  * @example The node `aisbf-3` and the SQL of a built-in check stay readable. An unknown name in a response becomes `x1`.
  */
-export function filterFor({ started, observations }: RunRecord, words: ReadonlySet<string>): WordFilter {
-  const routePrompts = started.cluster.routes.flatMap(({ expect }) => expect.prompt?.trim() || []);
-  const requestTexts = observations.flatMap(({ question }) => textsIn(withKnownProbeFields(question)));
-  const ownTexts = requestTexts.map((text) => withoutRoutePrompts(text, routePrompts));
-  const allowedTexts = [...keptClusterValues(started.cluster), ...ownTexts];
+export function filterFor(record: RunRecord, words: ReadonlySet<string>): WordFilter {
+  const allowedTexts = (record.merged?.parts ?? [record]).flatMap(allowedTextsOf);
   return wordFilter(words, new Set(allowedTexts.flatMap(namesIn)));
 }
 
@@ -48,10 +55,23 @@ function startedEvent(started: RunStarted, filter: WordFilter): unknown {
   return forExport(event, STARTED_FIELDS, { cluster: filteredCluster(started.cluster, filter) });
 }
 
-function observedEvent(original: Observation, filter: WordFilter): unknown {
+function plannedEvent(planned: Planned, filter: WordFilter): unknown {
+  const notApplicable = planned.notApplicable.map((check) => (isBuiltIn(check) ? check : { ...check, why: filter.text(check.why) }));
+  return forExport(planned, PLANNED_FIELDS, { notApplicable });
+}
+
+function filteredRequest(request: ProbeRequest, run: RunRecord, filter: WordFilter): unknown {
+  const filtered = mapRequest(request, run.started.cluster, filter);
+  if (request.kind !== 'http' || builtInRequests(run).has(request)) return filtered;
+  // In what a custom check sends, the property names may be private too.
+  const content = mapValues(pick(request, ['headers', 'form', 'body']), (value) => filteredValue(value, filter));
+  return Object.assign({}, filtered, content);
+}
+
+function observedEvent(original: Observation, run: RunRecord, filter: WordFilter): unknown {
   const observation: WithAnyJson<Observation, 'question'> = original;
   const filtered = forExport(observation, OBSERVATION_FIELDS, {
-    question: mapTexts(withKnownProbeFields(original.question), filter.text),
+    question: filteredRequest(original.question, run, filter),
     outcome: filteredOutcome(original.outcome, filter),
   });
   return forExport({ type: 'observed', observation }, OBSERVED_FIELDS, { observation: filtered });
@@ -59,6 +79,7 @@ function observedEvent(original: Observation, filter: WordFilter): unknown {
 
 function endedEvent(ended: RunEnded, cluster: Cluster, filter: WordFilter): unknown {
   return forExport(ended, ENDED_FIELDS, {
+    interrupted: ended.interrupted && filter.text(ended.interrupted),
     // `certain` names the findings that stopped the run early.
     certain: ended.certain?.map(filter.text),
     // `left` and `joined` are the addresses that a DNS name lost and gained during the run.
@@ -80,8 +101,8 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
   return [
     startedEvent(started, filter),
     ...(decided === undefined ? [] : [forExport(decided, DECIDED_FIELDS)]),
-    ...(planned === undefined ? [] : [forExport(planned, PLANNED_FIELDS)]),
-    ...observations.map((observation) => observedEvent(observation, filter)),
+    ...(planned === undefined ? [] : [plannedEvent(planned, filter)]),
+    ...observations.map((observation) => observedEvent(observation, record, filter)),
     ...repeated.map((event) => forExport(event, REPEATED_FIELDS)),
     ...(ended === undefined ? [] : [endedEvent(ended, started.cluster, filter)]),
   ];

@@ -1,6 +1,10 @@
+import { uniq } from 'es-toolkit';
+import { isReleasedWord } from '../../contracts/released-paths.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { ChatHarm, HttpRequest, ProbeRequest, RedisRequest } from '../../model/probe-request.js';
 import { redactedAs } from '../../model/redacted.js';
+import { CONSISTENCY_CHECK } from '../../model/spec.js';
 import {
   CHAT_FIELDS,
   HTTP_REQUEST_FIELDS,
@@ -9,20 +13,23 @@ import {
   STEP_OPTION_FIELDS,
 } from '../../privacy/fields/probes.js';
 import { forExport, inOrderOf } from '../../privacy/fields/rules.js';
+import { shareableChat } from '../../privacy/shareable-request.js';
 import { type Aliases, REMOVED } from './aliases.js';
 
-/** True if a segment of a path may stay. The diagnosis recognises the endpoints of AISBF by their paths. */
-type IsPublicSegment = (segment: string) => boolean;
-
-/** @example `/api/Zeppelin?id=7` becomes `/api/removed`. */
-function anonymousPath(path: string, isPublic: IsPublicSegment): string {
+/**
+ * Keeps the segments that AISBF defines, by which the diagnosis recognises an endpoint, and the ids of the cluster.
+ * @example `/api/u/alice/orders?id=7` becomes `/api/u/alice/removed`.
+ */
+export function anonymousPath(path: string, ids: ReadonlySet<string>): string {
   const [withoutQuery = ''] = path.split('?', 1);
-  const segments = withoutQuery.split('/').map((segment) => (isPublic(segment) ? segment : REMOVED));
+  const segments = withoutQuery.split('/').map((segment) => (isReleasedWord(segment) || ids.has(segment) ? segment : REMOVED));
   return segments.join('/');
 }
 
 /** Reports suggest no curl command for a request with this placeholder, which is right: without its body, nobody can repeat it. */
-function anonymousBody({ body, form, rawBody }: HttpRequest): string | undefined {
+function anonymousBody({ chat, body, form, rawBody }: HttpRequest, alias: Aliases): unknown {
+  // The diagnosis reads the outline of a chat. Its only name is the model, which an export keeps.
+  if (chat !== undefined) return shareableChat(body, { isPublicName: () => true, numberOf: alias.numberOfPrompt });
   const content = body ?? form ?? rawBody;
   return content === undefined ? undefined : redactedAs(REMOVED);
 }
@@ -44,17 +51,15 @@ function anonymousChatOptions(chat: ChatHarm, alias: Aliases): ChatHarm {
 const anonymousRedisCommand = ({ name }: RedisRequest['op']): RedisRequest['op'] =>
   name === 'ttl' ? { name: 'ttl', key: REMOVED } : { name: 'scan', pattern: REMOVED };
 
-function anonymousRequest(request: ProbeRequest, isPublic: IsPublicSegment, alias: Aliases): ProbeRequest {
-  // The original key may hold a text of the spec, such as the path.
-  const key = alias.request(request.key);
+function anonymousRequest(request: ProbeRequest, key: string, ids: ReadonlySet<string>, alias: Aliases): ProbeRequest {
   const step = request.step && forExport(request.step, STEP_OPTION_FIELDS);
   switch (request.kind) {
     case 'http':
       return forExport(request, HTTP_REQUEST_FIELDS, {
         key,
         step,
-        path: anonymousPath(request.path, isPublic),
-        body: anonymousBody(request),
+        path: anonymousPath(request.path, ids),
+        body: anonymousBody(request, alias),
         chat: request.chat && anonymousChatOptions(request.chat, alias),
       });
     case 'sql':
@@ -75,11 +80,44 @@ function anonymousOutcome({ question: request, outcome }: Observation): Outcome 
   return isMysqlOrRedisError ? { ...outcome, message: REMOVED } : outcome;
 }
 
+const isChat = (request: ProbeRequest): request is HttpRequest & { readonly chat: ChatHarm } =>
+  request.kind === 'http' && request.chat !== undefined;
+
 /**
- * Removes the texts of a spec from one of its requests (`question`), and from an error that may quote them. A response stays for now,
- * because a later step of the export filters all responses.
+ * Removes the texts of specs and `consistency` items from the requests of a run, and from the errors that may quote them. Responses stay,
+ * because a later step of the export filters them all. `keyOf` returns the key that a request then has.
  * @example The request of an SQL step gets the key `request-1`, the statement `removed`, and no parameters.
  */
-export function anonymousObservation(observation: Observation, isPublic: IsPublicSegment, alias: Aliases): Observation {
-  return { ...observation, question: anonymousRequest(observation.question, isPublic, alias), outcome: anonymousOutcome(observation) };
+export function anonymousObservations({ record, cells }: RunView, ids: ReadonlySet<string>, alias: Aliases) {
+  const requests = record.observations.map(({ question }) => question);
+  const hasPublicPath = (request: ProbeRequest): boolean => request.kind === 'http' && anonymousPath(request.path, ids) === request.path;
+  // In older records, the request of an item has no `step`.
+  const itemKeys = new Set(cells.flatMap(({ cell, verdict }) => (cell.check === CONSISTENCY_CHECK ? verdict.evidence : [])));
+  const chatsOfSpecs = requests.filter(isChat).filter(({ step }) => step !== undefined);
+  const privateChatPaths = uniq(chatsOfSpecs.filter((chat) => !hasPublicPath(chat)).map(({ path }) => path));
+
+  function hasPrivateKey(request: ProbeRequest): boolean {
+    // A built-in check may share the request of an item, and finds it by its key.
+    if (itemKeys.has(request.key)) return !hasPublicPath(request);
+    // A built-in chat may take the path of a spec's chat.
+    return request.step !== undefined || (isChat(request) && privateChatPaths.includes(request.path));
+  }
+
+  /** The `variant` of a control chat holds the key, and so the path, of the chat that it follows. */
+  function withAnonymousVariant(request: ProbeRequest): ProbeRequest {
+    if (!isChat(request)) return request;
+    const { variant = '' } = request.chat;
+    const isPrivate = privateChatPaths.some((path) => variant.includes(path));
+    return isPrivate ? { ...request, chat: { ...request.chat, variant: alias.value(variant) } } : request;
+  }
+
+  const privateKeys = new Set(requests.filter(hasPrivateKey).map(({ key }) => key));
+  const recordedKeys = new Set(requests.map(({ key }) => key));
+  const keyOf = (key: string): string => (privateKeys.has(key) || !recordedKeys.has(key) ? alias.request(key) : key);
+  const observations = record.observations.map((observation): Observation => {
+    const { question: request } = observation;
+    if (request.step === undefined && !privateKeys.has(request.key)) return { ...observation, question: withAnonymousVariant(request) };
+    return { ...observation, question: anonymousRequest(request, keyOf(request.key), ids, alias), outcome: anonymousOutcome(observation) };
+  });
+  return { observations, keyOf };
 }

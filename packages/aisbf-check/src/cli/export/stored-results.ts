@@ -1,19 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
-import { allChecks } from '../../checks/registry.js';
+import { mapValues } from 'es-toolkit';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { SPECS_CHECK } from '../../model/spec.js';
-import type { TestResult } from '../../model/test-result.js';
+import { CONSISTENCY_CHECK, SPECS_CHECK } from '../../model/spec.js';
+import type { ResultData, TestResult } from '../../model/test-result.js';
 import { JUDGED_FIELDS } from '../../privacy/fields/events.js';
-import { RESULT_FIELDS } from '../../privacy/fields/results.js';
-import { forExport, withoutUnknownFields } from '../../privacy/fields/rules.js';
+import { RESULT_DATA_FIELDS, RESULT_FIELDS } from '../../privacy/fields/results.js';
+import { forExport, ruleOf, withoutUnknownFields } from '../../privacy/fields/rules.js';
 import { mapTexts } from '../../privacy/map-texts.js';
 import type { Judged } from '../../record/events.js';
+import { isBuiltIn } from './built-in-requests.js';
+import { filteredValue } from './filtered-body.js';
 import type { WithAnyJson } from './filtered-record.js';
 import type { WordFilter } from './word-filter.js';
 
-// A run record holds requests and responses, and its reader computes the results. A test case is a `cell`, its result a `verdict`.
-
-const isBuiltIn = ({ cell }: JudgedCase): boolean => allChecks.some(({ id }) => id === cell.check);
+/** These fields of a result hold parts of a response, in which the property names may be private too. */
+const RESPONSE_VALUES = ['value', 'declared', 'groups'];
 
 /** `attempts` counts the failures of a test case that was repeated. */
 function hasSameResult(original: JudgedCase, filtered: JudgedCase): boolean {
@@ -23,16 +24,26 @@ function hasSameResult(original: JudgedCase, filtered: JudgedCase): boolean {
 
 /** The recipient of an export has neither the custom checks nor the texts of the specs. */
 function canBeRecomputed(original: JudgedCase, filtered: JudgedCase | undefined): boolean {
-  if (!isBuiltIn(original) || original.cell.check === SPECS_CHECK) return false;
+  if (!isBuiltIn(original.cell) || [SPECS_CHECK, CONSISTENCY_CHECK].includes(original.cell.check)) return false;
   return filtered !== undefined && hasSameResult(original, filtered);
+}
+
+function filteredBuiltInData(data: ResultData, filter: WordFilter): unknown {
+  return mapValues(data, (value, field) => {
+    // A field that a service gets unchanged holds one of our own codes, which the diagnosis reads.
+    if (ruleOf(RESULT_DATA_FIELDS, String(field), 'service') === 'keep') return value;
+    return RESPONSE_VALUES.includes(String(field)) ? filteredValue(value, filter) : mapTexts(value, filter.text);
+  });
 }
 
 function judgedEvent(testCase: JudgedCase, filter: WordFilter): unknown {
   const filteredResult = (result: TestResult): unknown => {
-    const filteredTexts = mapTexts(withoutUnknownFields(result, RESULT_FIELDS), filter.text);
-    // The author of a custom check chooses its result codes, so those may be private and stay filtered.
-    const unfiltered = { status: result.status, ...(isBuiltIn(testCase) && { code: result.code }) };
-    return Object.assign({}, filteredTexts, unfiltered);
+    const { status, code, data, ...texts } = withoutUnknownFields(result, RESULT_FIELDS);
+    // The author of a custom check chooses its codes and the names of its data, so those may be private.
+    const codeAndData = isBuiltIn(testCase.cell)
+      ? { code, data: filteredBuiltInData(data, filter) }
+      : { code: filter.text(code), data: filteredValue(data, filter) };
+    return Object.assign({ status }, codeAndData, mapTexts(texts, filter.text));
   };
   const { id, verdict, repeats, attempts } = testCase;
   const event: WithAnyJson<Judged, 'verdict' | 'repeats'> = { type: 'judged', cell: id, verdict, ...(repeats && attempts && { attempts }) };

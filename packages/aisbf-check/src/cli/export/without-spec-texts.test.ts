@@ -6,11 +6,14 @@ import { http, instead } from '../../../testing/stored/edits.js';
 import { healthy } from '../../../testing/stored/records.js';
 import { allChecks } from '../../checks/registry.js';
 import { specs as specsCheck } from '../../checks/verify/specs/check.js';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { caseId } from '../../model/case-id.js';
 import type { Action, Spec } from '../../model/spec.js';
 import type { RunRecord } from '../../record/events.js';
 import { mergeRecords } from '../../record/merge-records.js';
 import { recordOf } from '../../record/reader.js';
 import { assess } from '../../run/assess.js';
+import { cachedAnswerCaseOf } from '../../specs/cached-answer-case.js';
 import { exportRecord } from './export-record.js';
 import { publicWords } from './public-words.js';
 
@@ -82,4 +85,27 @@ test.each([
   ]);
   expect(resultsOf(recordOf(events))).toEqual(resultsOf(record));
   expect(hasSameFindings).toBe(true);
+});
+
+const exportOf = (record: RunRecord): string => exportRecord(record, allChecks, { words: publicWords(), name: 'ticket.ndjson', now }).text;
+
+test('test cases that were left out or cut short lose the name of their spec', () => {
+  const { planned = expect.unreachable(), ended = expect.unreachable(), ...record } = runFrom();
+  const leftOut = [...planned.cells, cachedAnswerCaseOf(PRIVATE)];
+  const text = exportOf({ ...record, planned: { ...planned, leftOut }, ended: { ...ended, cutShort: planned.cells.map(caseId) } });
+  expect(text).not.toContain('replica');
+  expect(text).toContain('"cutShort":["specs/aisbf-1/ops/-/direct/spec-1"');
+});
+
+test('the free texts of a cluster file are removed even if they consist of allowed words', () => {
+  const cluster: Partial<Cluster> = {
+    routes: [{ id: 'chat', model: 'alpha/chat-model', identities: ['ops'], expect: { status: 200, prompt: PRIVATE, content: PRIVATE } }],
+    consistency: [{ id: 'item', request: 'GET /replica', project: 'version || replica', expect: 'equal', value: { [PRIVATE]: PRIVATE } }],
+    waivers: [
+      { finding: 'node-unreachable', culprits: ['10.0.0.3'], reason: PRIVATE, link: 'https://a.example/replica', expires: '2020-01-01' },
+    ],
+  };
+  const edits = [instead(http({ path: '/replica' }), answered(200, { version: '1' }))];
+  const checks = allChecks.filter(({ id }) => id === 'route-matrix' || id === 'consistency');
+  expect(exportOf(partRecord(healthy(), { cluster, checks, edits })).match(/.{0,40}(replica|10\.0\.0\.3)/g)).toBeNull();
 });

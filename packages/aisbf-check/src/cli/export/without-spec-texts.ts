@@ -1,115 +1,118 @@
-import { mapValues } from 'es-toolkit';
+import { escapeRegExp, mapValues } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { contractOf } from '../../contracts/registry.js';
 import type { Check } from '../../engine/check.js';
 import { judgeRecord } from '../../judge/judge.js';
-import type { JudgedCase } from '../../judge/run-view.js';
-import { caseId } from '../../model/case-id.js';
-import type { Observation } from '../../model/observation.js';
+import { type CaseId, caseId } from '../../model/case-id.js';
 import { CONSISTENCY_CHECK, SPECS_CHECK } from '../../model/spec.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
-import type { Judged, RunEnded, RunRecord, RunStarted } from '../../record/events.js';
+import { textsIn } from '../../privacy/map-texts.js';
+import type { Judged, Planned, RunEnded, RunRecord } from '../../record/events.js';
 import { mergeRecords } from '../../record/merge-records.js';
-import { type Aliases, createAliases } from './aliases.js';
+import { cachedAnswerCaseOf, specNameOfCachedAnswer } from '../../specs/cached-answer-case.js';
+import { type Alias, type Aliases, createAliases } from './aliases.js';
 import { anonymousResult } from './anonymous-result.js';
-import { withAnonymousSpecs } from './anonymous-specs.js';
+import { specAliasIn, withAnonymousSpecs } from './anonymous-specs.js';
+import { isBuiltIn } from './built-in-requests.js';
 import { keptClusterValues } from './filtered-cluster.js';
-import { anonymousObservation } from './spec-requests.js';
-import { namesIn, wordFilter } from './word-filter.js';
+import { anonymousObservations } from './spec-requests.js';
+import { namesIn } from './word-filter.js';
 
-// In a record, a test case is a `cell`, its result is a `verdict`, and a request is a `question`.
-
-/** Only the requests of specs have a `step`. */
-const isSpecRequest = ({ question }: Observation): boolean => question.step !== undefined;
-
-/** The test case of a spec has the spec's name as its `part`. */
+/** The `part` of a test case may hold the name of a spec, or any text of a custom check. */
 function anonymousCase(testCase: TestCase, alias: Aliases): TestCase {
-  return testCase.check === SPECS_CHECK ? { ...testCase, part: alias.spec(testCase.part ?? '') } : testCase;
+  const { check, part } = testCase;
+  if (part === undefined) return testCase;
+  if (check === SPECS_CHECK) return { ...testCase, part: alias.spec(part) };
+  const specName = specNameOfCachedAnswer(testCase);
+  if (specName !== undefined) return { ...testCase, ...cachedAnswerCaseOf(alias.spec(specName)) };
+  return isBuiltIn(testCase) ? testCase : { ...testCase, part: alias.value(part) };
 }
 
-/** True for the test of a spec, and for that of a `consistency` item of the cluster file if it was run as a spec. */
-function needsSpecTexts({ cell, verdict }: JudgedCase, specRequestKeys: ReadonlySet<string>): boolean {
-  if (cell.check === SPECS_CHECK) return true;
-  return cell.check === CONSISTENCY_CHECK && verdict.evidence.some((key) => specRequestKeys.has(key));
+function anonymousPlan(planned: Planned, alias: Aliases): Planned {
+  const rename = (cases: readonly TestCase[]) => cases.map((testCase) => anonymousCase(testCase, alias));
+  return { ...planned, cells: rename(planned.cells), ...(planned.leftOut && { leftOut: rename(planned.leftOut) }) };
 }
 
-/** Returns the event that stores the result of a test case, and the results of its repeated attempts. */
-function storedResult({ cell, verdict, repeats, attempts }: JudgedCase, specRequestKeys: ReadonlySet<string>, alias: Aliases): Judged {
-  const anonymousKey = (key: string): string => (specRequestKeys.has(key) ? alias.request(key) : key);
-  const anonymise = (result: TestResult): TestResult => anonymousResult(result, alias, anonymousKey);
-  const event: Judged = { type: 'judged', cell: caseId(anonymousCase(cell, alias)), verdict: anonymise(verdict) };
-  return repeats && attempts ? { ...event, repeats: repeats.map(anonymise), attempts } : event;
+/** True if a result may quote what a user expects, or the reply to a user's prompt. */
+function mayQuoteUser(testCase: TestCase, { code }: TestResult, { routes }: Cluster): boolean {
+  if ([SPECS_CHECK, CONSISTENCY_CHECK].includes(testCase.check) || specNameOfCachedAnswer(testCase) !== undefined) return true;
+  const { prompt, content } = routes.find(({ id }) => id === testCase.route)?.expect ?? {};
+  return (prompt ?? content) !== undefined && (code === 'ok' || code === 'unexpected-content');
 }
 
-/** `selection` holds the filters of the command line, such as `--spec refund`. */
-function withAnonymousSelection(started: RunStarted, specNames: readonly string[], alias: Aliases): RunStarted {
-  if (started.selection === undefined) return started;
-  const aliasIfSpec = (name: string): string => (specNames.includes(name) ? alias.spec(name) : name);
-  return { ...started, selection: mapValues(started.selection, (names) => names.map(aliasIfSpec)) };
+/** Returns a function that replaces the names of specs in a message. */
+function createNameReplacer({ specs = [] }: Cluster, alias: Aliases): Alias {
+  if (specs.length === 0) return (text) => text;
+  // Longer names come first, because one name may contain another.
+  const longestFirst = specs.map(({ name }) => name).toSorted((a, b) => b.length - a.length);
+  const names = new RegExp(String.raw`(?<!\w)(?:${longestFirst.map(escapeRegExp).join('|')})(?!\w)`, 'g');
+  return (text) => text.replace(names, (name) => alias.spec(name));
 }
 
-function anonymousObservations(observations: readonly Observation[], cluster: Cluster, words: ReadonlySet<string>, alias: Aliases) {
-  const clusterNames = new Set(keptClusterValues(cluster).flatMap(namesIn));
-  const filter = wordFilter(words, clusterNames);
-  // The filter does not know `v1`, because its allowed words have only letters.
-  const isPublicSegment = (segment: string): boolean => segment === 'v1' || filter.text(segment) === segment;
-  return observations.map((observation) =>
-    isSpecRequest(observation) ? anonymousObservation(observation, isPublicSegment, alias) : observation,
-  );
-}
-
-/** The last event of a run may name specs: in the findings that stopped the run early (`certain`), and in its error messages. */
-function anonymousEnd(ended: RunEnded, specNames: readonly string[], alias: Aliases): RunEnded {
-  // Longer names are replaced first, because one name may contain another.
-  const longestFirst = specNames.toSorted((a, b) => b.length - a.length);
-  const replaceNames = (text: string): string => longestFirst.reduce((rest, name) => rest.replaceAll(name, alias.spec(name)), text);
+function anonymousEnd(ended: RunEnded, replaceNames: Alias, renameIds: (ids: readonly CaseId[]) => readonly CaseId[]): RunEnded {
+  const { certain, problems, interrupted, cutShort } = ended;
   return {
     ...ended,
-    ...(ended.certain && { certain: ended.certain.map(replaceNames) }),
-    ...(ended.problems && { problems: ended.problems.map(replaceNames) }),
+    ...(certain && { certain: certain.map(replaceNames) }),
+    ...(problems && { problems: problems.map(replaceNames) }),
+    ...(interrupted && { interrupted: replaceNames(interrupted) }),
+    ...(cutShort && { cutShort: renameIds(cutShort) }),
   };
 }
 
-function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlySet<string>, alias: Aliases): RunRecord {
-  const { started, planned, observations, repeated, judged = [], ended } = run;
-  const { specs } = started.cluster;
-  if (specs === undefined) return run;
-  const specNames = specs.map(({ name }) => name);
-  const cluster = withAnonymousSpecs(started.cluster, specs, alias);
+function clusterIdsIn({ started, observations }: RunRecord): ReadonlySet<string> {
+  const declared = keptClusterValues({ ...started.cluster, specs: [], consistency: [] });
+  const called = observations.flatMap(({ question }) => textsIn(question.factors));
+  return new Set([...declared, ...called].flatMap(namesIn));
+}
 
-  // The results are computed now, while the specs are intact.
-  const specRequestKeys = new Set(observations.filter(isSpecRequest).map(({ question }) => question.key));
-  const specCases = judgeRecord(run, checks, contractOf).cells.filter((testCase) => needsSpecTexts(testCase, specRequestKeys));
-  const specResults = specCases.map((testCase) => storedResult(testCase, specRequestKeys, alias));
+function anonymousRun(run: RunRecord, checks: readonly Check[], alias: Aliases): RunRecord {
+  const { started, planned, repeated, ended } = run;
+  const clusterIds = clusterIdsIn(run);
+  const cluster = withAnonymousSpecs(started.cluster, clusterIds, alias);
+  const replaceNames = createNameReplacer(started.cluster, alias);
+  const specAlias = specAliasIn(started.cluster, alias);
+  const selection =
+    started.selection && mapValues(started.selection, (names, option) => (option === 'spec' ? names.map(specAlias) : names));
 
-  // The id of a test case holds the name of its spec. So the new results replace every event that has such an id.
-  const specCaseIds = new Set(specCases.map(({ id }) => id));
-  const isOtherCase = (id: string): boolean => !specCaseIds.has(id);
-  const otherResults = judged.filter(({ cell }) => isOtherCase(cell));
-  const otherRepeats = repeated?.map((event) => ({ ...event, cells: event.cells.filter(isOtherCase) }));
+  // Built-in checks read specs too, so all results are computed while the specs are intact.
+  const view = judgeRecord(run, checks, contractOf);
+  const { observations, keyOf } = anonymousObservations(view, clusterIds, alias);
+  const judged = view.cells.map(({ cell, verdict, repeats, attempts }): Judged => {
+    const anonymise = (result: TestResult): TestResult =>
+      mayQuoteUser(cell, result, started.cluster)
+        ? anonymousResult(result, alias, keyOf)
+        : { ...result, reason: replaceNames(result.reason), evidence: result.evidence.map(keyOf) };
+    const event: Judged = { type: 'judged', cell: caseId(anonymousCase(cell, alias)), verdict: anonymise(verdict) };
+    return repeats && attempts ? { ...event, repeats: repeats.map(anonymise), attempts } : event;
+  });
+
+  const newIds = new Map(view.cells.map(({ id, cell }) => [id, caseId(anonymousCase(cell, alias))]));
+  const renameIds = (ids: readonly CaseId[]): readonly CaseId[] => ids.flatMap((id) => newIds.get(id) ?? []);
+  // A spec cannot be repeated without its texts, so its stored result has the repeats.
+  const keepsId = (id: CaseId): boolean => newIds.get(id) === id;
   return {
     ...run,
-    started: withAnonymousSelection({ ...started, cluster }, specNames, alias),
-    ...(planned && { planned: { ...planned, cells: planned.cells.map((testCase) => anonymousCase(testCase, alias)) } }),
-    observations: anonymousObservations(observations, cluster, words, alias),
-    ...(otherRepeats && { repeated: otherRepeats }),
-    judged: [...otherResults, ...specResults],
-    ...(ended && { ended: anonymousEnd(ended, specNames, alias) }),
+    started: { ...started, cluster, ...(selection && { selection }) },
+    ...(planned && { planned: anonymousPlan(planned, alias) }),
+    observations,
+    ...(repeated && { repeated: repeated.map((event) => ({ ...event, cells: event.cells.filter(keepsId) })) }),
+    judged,
+    ...(ended && { ended: anonymousEnd(ended, replaceNames, renameIds) }),
   };
 }
 
 /**
  * Removes from a record everything that the authors of its specs wrote: names, files, source lines, prompts, bodies and expectations.
  * An allowlist of words is not enough here, because specs consist mostly of ordinary words.
- * The specs cannot be evaluated without their texts, so the returned record stores their results as `judged` events.
+ * The specs cannot be evaluated without their texts, so the returned record stores all results as `judged` events.
  *
- * @param words the allowlisted words, in lower case
  * @example The failed spec `refund` becomes `spec-1`, with the stored result `expected value-1, got value-2`.
  */
-export function withoutSpecTexts(record: RunRecord, checks: readonly Check[], words: ReadonlySet<string>): RunRecord {
+export function withoutSpecTexts(record: RunRecord, checks: readonly Check[]): RunRecord {
   // All runs of a merged record share the aliases, so that a spec has the same number in each run.
   const aliases = createAliases();
-  if (record.merged === undefined) return anonymousRun(record, checks, words, aliases);
-  return mergeRecords(record.merged.parts.map((run) => anonymousRun(run, checks, words, aliases)));
+  if (record.merged === undefined) return anonymousRun(record, checks, aliases);
+  return mergeRecords(record.merged.parts.map((run) => anonymousRun(run, checks, aliases)));
 }

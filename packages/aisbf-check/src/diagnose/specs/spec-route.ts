@@ -20,7 +20,7 @@ const allowsSuccess = (assertion: Assertion): boolean =>
   assertion.kind === 'status' ? matchesStatus(200, assertion.accepted) : assertion.kind !== 'refused';
 
 /** Returns the model if the step is a chat. A spec can write one with `chat:`, or as a plain `request:` with a JSON body. */
-function modelOfAction(action: Action): string | undefined {
+export function modelOfAction(action: Action): string | undefined {
   if (action.kind === 'chat') return action.model;
   if (action.kind !== 'request' || action.body?.kind !== 'json') return undefined;
   if (!action.path.endsWith('/chat/completions')) return undefined;

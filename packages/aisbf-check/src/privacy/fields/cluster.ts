@@ -1,4 +1,4 @@
-import type { Cluster, Expectation } from '../../cluster-file/cluster.js';
+import type { Cluster, ConsistencyItem, Expectation } from '../../cluster-file/cluster.js';
 import type { Spec, SpecStep } from '../../model/spec.js';
 import { type FieldRules, KEEP, REWRITE } from './rules.js';
 
@@ -27,7 +27,7 @@ export const CLUSTER_FIELDS = {
   neighbours: KEEP,
   rateLimit: KEEP,
   routes: REWRITE,
-  consistency: KEEP,
+  consistency: { service: 'keep', export: 'rewrite' },
   specs: REWRITE,
   shortForms: REWRITE,
   limits: KEEP,
@@ -41,7 +41,7 @@ export const CLUSTER_FIELDS = {
   notify: { service: 'keep', export: 'drop' },
 } as const satisfies FieldRules<Cluster>;
 
-/** The keys under `routes[].expect` in the cluster file. An export leaves `prompt` to its word filter. */
+/** The keys under `routes[].expect` in the cluster file. An export later replaces `prompt` and `content` as a whole. */
 export const ROUTE_EXPECT_FIELDS = {
   status: KEEP,
   schema: KEEP,
@@ -51,6 +51,17 @@ export const ROUTE_EXPECT_FIELDS = {
   maxTokens: KEEP,
   streaming: KEEP,
 } as const satisfies FieldRules<Expectation>;
+
+export const CONSISTENCY_ITEM_FIELDS = {
+  id: { export: 'keep' },
+  as: { export: 'keep' },
+  expect: { export: 'keep' },
+  mayFreezeConfig: { export: 'keep' },
+  request: { export: 'rewrite' },
+  project: { export: 'rewrite' },
+  value: { export: 'rewrite' },
+  sql: { export: 'rewrite' },
+} as const satisfies FieldRules<ConsistencyItem, 'export'>;
 
 /**
  * A spec is a test that a user wrote. A service learns its name and what it expects, but not what it sends. An export holds none of its

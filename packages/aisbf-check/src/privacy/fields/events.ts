@@ -39,13 +39,13 @@ export const DECIDED_FIELDS = {
   why: KEEP,
 } as const satisfies FieldRules<ContractDecided>;
 
-/** The event that lists the test cases (`cells`) of the run. */
+/** The event that lists the test cases (`cells`) of the run. An export renames those of specs beforehand. */
 export const PLANNED_FIELDS = {
   type: KEEP,
   cells: KEEP,
   leftOut: KEEP,
   sharesChats: KEEP,
-  notApplicable: KEEP,
+  notApplicable: { service: 'keep', export: 'rewrite' },
   worstCase: KEEP,
   share: KEEP,
   completionsForAll: { service: 'keep', export: 'drop' },
@@ -72,7 +72,7 @@ export const OBSERVATION_FIELDS = {
   durationMs: KEEP,
   waited: { service: 'keep', export: 'drop' },
   admission: { service: 'keep', export: 'drop' },
-  sideProbe: { service: 'keep', export: 'drop' },
+  sideProbe: KEEP,
   isRepeatAlone: { service: 'keep', export: 'drop' },
   beforeRedaction: DROP,
 } as const satisfies FieldRules<Observation>;
@@ -101,7 +101,7 @@ export const ENDED_FIELDS = {
   durationMs: KEEP,
   spent: KEEP,
   observer: KEEP,
-  interrupted: KEEP,
+  interrupted: { service: 'keep', export: 'rewrite' },
   cutShort: KEEP,
   certain: { service: 'keep', export: 'rewrite' },
   dnsChanges: { service: 'keep', export: 'rewrite' },
