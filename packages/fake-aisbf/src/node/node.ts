@@ -31,6 +31,8 @@ export interface FakeNode {
   readonly tracking: Map<string, ErrorTracking>;
   /** The choices of autoselects, cached for an hour. */
   readonly selections: Map<string, { readonly id: string; readonly until: number }>;
+  /** The context of each long chat with an autoselect, by its opening. */
+  readonly conversations: Map<string, { readonly texts: readonly string[]; readonly choice: string | undefined; readonly until: number }>;
 }
 
 type NodeDependencies = Pick<FakeNode, 'options' | 'config' | 'quirks' | 'database' | 'cache' | 'responses' | 'upstream' | 'log'>;
@@ -45,6 +47,7 @@ export function makeNode(dependencies: NodeDependencies): FakeNode {
     roundRobin: new Map(),
     tracking: new Map(),
     selections: new Map(),
+    conversations: new Map(),
   };
 }
 

@@ -7,7 +7,7 @@ import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
 import { enterRoute, isRouteFailure } from './delegation.js';
 import { directStream } from './direct.js';
 import { rotationChat } from './rotation.js';
-import { type AutoselectOwner, selectRotation } from './selection.js';
+import { type AutoselectOwner, contextOf, rememberConversation, selectRotation } from './selection.js';
 import { recordResponseUsage } from './usage.js';
 
 /** Only the cache key of a chat with one named provider contains an endpoint. */
@@ -65,9 +65,11 @@ interface Outcome {
 async function tryChoices(chat: AutoselectChat): Promise<Outcome> {
   const idsByPriority = chat.autoselect.available_models.toSorted((a, b) => a.priority - b.priority).map((model) => model.model_id);
   const failed: string[] = [];
+  const context = contextOf(chat.node, chat.request);
   for (;;) {
     const remaining = idsByPriority.filter((id) => !failed.includes(id));
-    const selected = await selectRotation(chat.node, chat.owner, chat.autoselect, chat.request, failed);
+    const selected = await selectRotation(chat.node, chat.owner, chat.autoselect, chat.request, failed, context);
+    if (failed.length === 0) rememberConversation(chat.node, chat.request, selected);
     const choice = selected !== undefined && remaining.includes(selected) ? selected : remaining[0];
     if (choice === undefined) throw new HttpError(502, 'All autoselect models failed');
     const isLast = remaining.length === 1;

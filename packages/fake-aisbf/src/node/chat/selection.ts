@@ -50,19 +50,42 @@ function messageText(message: Json): string {
 
 /** The last few messages are the current task. Earlier ones are its context. */
 const taskOf = (request: ChatRequest): string => request.messages.slice(-taskMessageCount).map(messageText).join('\n');
-const contextOf = (request: ChatRequest): string => request.messages.slice(0, -taskMessageCount).map(messageText).join('\n');
+
+const conversationTtlMs = 4 * 3_600_000;
+
+const earlierTexts = ({ messages }: ChatRequest): readonly string[] =>
+  messages.slice(0, -taskMessageCount).map((message) => contentText(jsonProperty(message, 'content')));
+const conversationKey = (texts: readonly string[]): string =>
+  texts
+    .slice(0, 2)
+    .map((text) => text.slice(0, 500))
+    .join('||');
+
+/** A context that begins like that of an earlier chat, of any client, names the choice for that chat. The fake does not shorten it. */
+export function contextOf(node: FakeNode, request: ChatRequest): string {
+  const texts = earlierTexts(request);
+  const lines = texts.map((text, index) => `${stringOrEmpty(jsonProperty(request.messages[index], 'role'))}: ${text}\n`);
+  const known = node.conversations.get(conversationKey(texts));
+  const continues = known !== undefined && known.until > Date.now() && known.texts.every((text, index) => text === texts[index]);
+  return lines.join('') + (continues && known.choice ? `Previous model selection: ${known.choice}` : '');
+}
+
+export function rememberConversation(node: FakeNode, request: ChatRequest, choice: string | undefined): void {
+  const texts = earlierTexts(request);
+  if (texts.length > 0) node.conversations.set(conversationKey(texts), { texts, choice, until: Date.now() + conversationTtlMs });
+}
 
 function selectionRequest(
   node: FakeNode,
   autoselect: AutoselectConfig,
   request: ChatRequest,
   failedRotationIds: readonly string[],
+  context: string,
 ): ChatRequest {
   const models = autoselect.available_models
     .filter((model) => !failedRotationIds.includes(model.model_id))
     .map((model) => `<model><model_id>${model.model_id}</model_id><model_description>${model.description}</model_description></model>\n`)
     .join('');
-  const context = contextOf(request);
   const failedNote =
     failedRotationIds.length === 0
       ? ''
@@ -137,17 +160,15 @@ export async function selectRotation(
   autoselect: AutoselectConfig,
   request: ChatRequest,
   failedRotationIds: readonly string[],
+  context: string,
 ): Promise<string | undefined> {
   const remaining = autoselect.available_models.map((model) => model.model_id).filter((id) => !failedRotationIds.includes(id));
-  const cacheKey = [
-    md5(contextOf(request)),
-    md5(taskOf(request)),
-    md5(remaining.sort().join(',')),
-    autoselect.selection_model ?? 'internal',
-  ].join('|');
+  const cacheKey = [md5(context), md5(taskOf(request)), md5(remaining.sort().join(',')), autoselect.selection_model ?? 'internal'].join(
+    '|',
+  );
   const cached = node.selections.get(cacheKey);
   if (cached && cached.until > Date.now()) return cached.id;
-  const id = await askForChoice(node, owner, autoselect, selectionRequest(node, autoselect, request, failedRotationIds));
+  const id = await askForChoice(node, owner, autoselect, selectionRequest(node, autoselect, request, failedRotationIds, context));
   if (id) node.selections.set(cacheKey, { id, until: Date.now() + selectionTtlMs });
   return id;
 }
