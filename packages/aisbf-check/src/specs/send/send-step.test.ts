@@ -131,6 +131,16 @@ describe('the body of a chat', () => {
     expect(body).toMatchObject({ messages: [{ content: expect.stringMatching(marked) }] });
   });
 
+  it.each([
+    ['autoselect', true],
+    ['Rotations', true],
+    ['alpha', false],
+  ])('to a rotation with the member %s has the marker for a selection: %s', (provider_id, isMarked) => {
+    const listing = answered(200, { even: { model_name: 'even', models: [{ provider_id, name: 'm', weight: 1, rate_limit: 0 }] } });
+    const { steps } = simulate(chat('rotation:even'), ({ path }) => (path === '/api/rotations' ? listing : undefined));
+    expect(JSON.stringify(steps[0]?.body).includes('\uFEFF')).toBe(isMarked);
+  });
+
   it('is neither changed nor reported as changed on another inference path', () => {
     const body = { model: 'alpha/m', messages: [{ role: 'user', content: 'hi' }] };
     expect(lastRequest(post('v1/embeddings', `model: alpha/m, ${MESSAGES}`)).body).toEqual(body);
