@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
-import { type Received, type Reply, type Respond, runSpecs } from './scripted-cluster.js';
+import { loadCluster, type Problem } from '../../../packages/aisbf-check/src/cluster-file/load.js';
+import { type Received, type Reply, type Respond, runSpecs, startCluster } from './scripted-cluster.js';
 
 const checks = allChecks.filter(({ id }) => id === 'specs' || id === 'consistency');
 const LISTING = { data: [{ id: 'a' }, { id: 'b' }], none: [], owner: 'alice' };
@@ -11,6 +12,7 @@ const REPLIES: Readonly<Record<string, Reply>> = {
   '/page': { headers: { 'content-type': 'text/html' }, text: '<html></html>' },
   '/private': { status: 401, json: { detail: 'Not authenticated' } },
   '/broken': { status: 500, json: { detail: 'Internal Server Error' } },
+  '/template': { json: { text: 'Hi {{name}} {{username}} {{cachePrefix}}' } },
   '/soft': { json: { error: 'no such thing' } },
 };
 const healthy = ({ url }: Received): Reply => REPLIES[url] ?? { status: 404, json: { detail: 'Not Found' } };
@@ -24,6 +26,8 @@ interface Item {
   readonly as?: string;
   readonly project?: string;
   readonly value?: unknown;
+  readonly sql?: string;
+  readonly expect?: string;
 }
 
 function runItem(item: Item, respond: Respond = healthy, more = '', nodeIds = ['n1', 'n2', 'n3']) {
@@ -92,10 +96,25 @@ test('the finding of a wrong item names it, and can be waived', async () => {
 });
 
 test.each<readonly [Item, string]>([
-  [{ request: 'GET /u/{{usrname}}', as: 'alice' }, 'unknown variable {{usrname}} (did you mean username?)'],
   [{ request: 'GET /u/{username}', as: 'ops' }, '{{username}} needs an identity with a username, and ops has none'],
   [{ request: 'GET /list', as: 'alicia' }, 'no identity has the id "alicia"'],
   [{ request: 'GET /list', project: 'a[' }, 'invalid JMESPath expression: '],
 ])('%j is refused with the error of a spec', async (item, message) => {
   await expect(runItem(item)).rejects.toThrow(message);
+});
+
+test.each<readonly [Item, string, string, string]>([
+  [{ request: 'GET /u/{{usrname}}', as: 'alice' }, 'request', 'unknown variable {{usrname}} (did you mean username?)', 'fail'],
+  [{ request: 'GET /template', project: 'text', value: 'Hi {{name}} {{username}} {{cachePrefix}}' }, 'value', '{{name}}', 'pass'],
+  [{ request: 'GET /template', project: "contains(text, '{{name}}')", value: true }, 'project', '{{name}}', 'pass'],
+  [{ request: 'GET /list', sql: 'SELECT 1 FOR UPDATE' }, 'sql', 'remove UPDATE', 'pass'],
+  [{ request: 'GET /list', expect: 'rows', sql: 'SELECT 1 LOCK IN SHARE MODE' }, 'sql', 'remove LOCK', 'not-evaluated'],
+])('%j, which a released version accepted, loads with a warning at %s', async (item, key, message, status) => {
+  const clusterKeys = `consistency: [${JSON.stringify({ id: 'x', ...item })}]`;
+  const { cluster, env } = await startCluster('- { name: other, request: GET /list }', healthy, { clusterKeys });
+  const warnings: Problem[] = [];
+  await loadCluster(cluster, env, undefined, (warning) => warnings.push(warning));
+  expect(warnings[0]).toMatchObject({ path: `consistency[0].${key}`, message: expect.stringContaining(message) });
+  const { results, exitCode } = await runItem(item);
+  expect([results[0]?.status, exitCode === 0]).toEqual([status, status === 'pass']);
 });

@@ -256,8 +256,14 @@ describe('a key that another key used to switch off', () => {
     'status: 403, maxLatencyMs: 1',
     'status: 403, maxTokens: 1',
     'streaming: true, schema: models',
-  ])('is refused in a route with %s', async (keys) => {
-    expect(await outcomeOf(route(`model: alpha/forbidden, expect: { ${keys} }`))).toMatch(/^refused at line \d+: .*remove/);
+  ])('gets a warning in a route with %s', async (keys) => {
+    const { clusterKeys = '' } = route(`model: alpha/forbidden, expect: { ${keys} }`);
+    const { cluster, env } = await startCluster(`- { name: s, ${GET} }`, echo, { clusterKeys });
+    const warnings: Problem[] = [];
+    await loadCluster(cluster, env, undefined, (warning) => warnings.push(warning));
+    expect(warnings).toMatchObject([
+      { path: `routes[0].expect.${/, (\w+)/.exec(keys)?.[1]}`, message: expect.stringMatching(/^is not tested.*remove/) },
+    ]);
   });
 
   test.each<readonly [string, Files]>([

@@ -89,7 +89,6 @@ export function crossCheck(value: unknown): readonly ValidationError[] {
     ...(file.rateLimit?.identity ? checkUsername(file.rateLimit.identity, ['rateLimit', 'identity']) : []),
     ...checkSingleTestUser(file),
     ...checkIdentityReferences(file),
-    ...checkRouteExpectations(file),
     ...checkConsistencyItems(file),
   ];
 }
@@ -182,7 +181,9 @@ function checkIdentityReferences({ identities, routes }: Outline): readonly Vali
 /** These keys of a route's `expect` are tested on a completion. */
 const KEYS_OF_COMPLETION = ['schema', 'content', 'maxLatencyMs', 'maxTokens'];
 
-function checkRouteExpectations({ routes }: Outline): readonly ValidationError[] {
+/** These are only warnings, because released versions accepted the keys. */
+export function ignoredRouteKeys(value: unknown): readonly ValidationError[] {
+  const routes = outlineSchema.safeParse(value, { jitless: true }).data?.routes ?? [];
   return routes.flatMap(({ expect }, index) => {
     const { status, schema = 'chat', streaming } = expect;
     const untested = (key: string, message: string): ValidationError => ({ path: ['routes', index, 'expect', key], at: 'key', message });
@@ -190,7 +191,9 @@ function checkRouteExpectations({ routes }: Outline): readonly ValidationError[]
       const message = `is not tested on a response with status ${status}; remove it, or write this route as a spec`;
       return KEYS_OF_COMPLETION.filter((key) => expect[key] !== undefined).map((key) => untested(key, message));
     }
-    return streaming === true && schema !== 'chat' ? [untested('schema', 'a stream is always a chat; remove this key, or streaming')] : [];
+    return streaming === true && schema !== 'chat'
+      ? [untested('schema', 'is not tested, because a stream is always a chat; remove this key, or streaming')]
+      : [];
   });
 }
 

@@ -5,7 +5,7 @@ import { normalizedAddress } from './addresses.js';
 import { checkNodeEntries } from './check-node-entries.js';
 import type { Cluster, DashboardAccount, Identity } from './cluster.js';
 import { type ClusterSchema, clusterSchema } from './cluster-schema.js';
-import { crossCheck } from './cross-checks.js';
+import { crossCheck, ignoredRouteKeys } from './cross-checks.js';
 import { declaringFileOf, readClusterSource } from './declaring-file.js';
 import { didYouMean } from './did-you-mean.js';
 import { withPlaceholderNodes } from './dns-names.js';
@@ -130,7 +130,12 @@ function readCluster(source: YamlSource, options: ParseOptions, folder: string):
   ];
   const problems = locateProblems(source, errors);
   if (parsed.success && problems.length === 0) {
-    const warnings = [...unknownChecks, ...findDuplicateAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
+    const warnings = [
+      ...unknownChecks,
+      ...findDuplicateAddresses(parsed.data.nodes),
+      ...likelyMistakes(parsed.data),
+      ...ignoredRouteKeys(value),
+    ];
     for (const warning of locateProblems(source, warnings)) options.warn?.(warning);
     const { copyOf: _copyOf, recordedSpecs: _recordedSpecs, ...file } = parsed.data;
     const cluster = withWrittenKeys(toCluster(file, sources), source.value);

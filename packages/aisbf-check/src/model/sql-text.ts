@@ -30,3 +30,8 @@ export const withoutSqlComments = (statement: string): string =>
     .map(({ kind, text }) => (kind === 'comment' && !text.startsWith('/*+') ? ' ' : text))
     .join('')
     .trim();
+
+const SQL_WRITE = /\b(INTO|UPDATE|DELETE|LOCK|FOR\s+SHARE|GET_LOCK)\b/i;
+
+/** Returns the keyword with which a statement does more than read. Even a SELECT or WITH can write a file, change rows or hold locks. */
+export const writingKeywordIn = (statement: string): string | undefined => SQL_WRITE.exec(sqlCodeOf(statement))?.[0].toUpperCase();

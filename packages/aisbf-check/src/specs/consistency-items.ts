@@ -3,6 +3,7 @@ import { toJson } from '../engine/json.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { memoizePerObject } from '../model/once.js';
 import { type Assertion, NOBODY, type ShortForm, type SourceLocation, type Spec, WHOLE_BODY } from '../model/spec.js';
+import { writingKeywordIn } from '../model/sql-text.js';
 import { consistencySpecName } from './short-forms.js';
 
 /** An item has no position if a program built it, or if an older version recorded it. */
@@ -12,13 +13,21 @@ const NO_POSITION: SourceLocation = { line: 0, column: 0, text: '' };
 export const pathOfItem = ({ request }: Pick<ConsistencyItem, 'request'>): string =>
   request.replace(/^GET\s+/, '').replace(/(?<!\{)\{username\}/g, '{{username}}');
 
+/** Returns why the statement of an item is never sent, or undefined if it only reads. */
+export function whyStatementIsNotSent({ sql = '' }: ConsistencyItem): string | undefined {
+  const keyword = writingKeywordIn(sql);
+  return keyword && `is not sent, because it must only read; remove ${keyword}`;
+}
+
 function specOfItem(item: ConsistencyItem, form: ShortForm | undefined): Spec {
   const { id, as = NOBODY, project: expression = WHOLE_BODY, value, sql: statement } = item;
   const { file = '', at = NO_POSITION, keys = {}, warnings } = form ?? {};
   const positionOf = (...names: readonly (keyof ConsistencyItem)[]): SourceLocation => names.map((name) => keys[name]).find(Boolean) ?? at;
   const expect: Assertion[] = [];
   if (value !== undefined) expect.push({ kind: 'json', expression, matcher: { equals: toJson(value) }, at: positionOf('value') });
-  if (statement !== undefined) expect.push({ kind: 'sameAsRows', expression, statement, at: positionOf('sql') });
+  // An item that demands the rows of such a statement does not run at all.
+  const isIgnored = item.expect !== 'rows' && whyStatementIsNotSent(item) !== undefined;
+  if (statement !== undefined && !isIgnored) expect.push({ kind: 'sameAsRows', expression, statement, at: positionOf('sql') });
   // Nodes that all have the declared value also agree.
   if (expect.length === 0) expect.push({ kind: 'sameOnAllNodes', expression, at: positionOf('expect', 'project', 'request') });
   const action = { kind: 'request', method: 'GET', path: pathOfItem(item) } as const;

@@ -1,14 +1,13 @@
 import type { Cluster, ConsistencyItem } from '../../cluster-file/cluster.js';
 import type { ClusterSource } from '../../cluster-file/declaring-file.js';
 import { NOBODY, type ShortForm } from '../../model/spec.js';
-import { pathOfItem } from '../consistency-items.js';
+import { pathOfItem, whyStatementIsNotSent } from '../consistency-items.js';
 import { consistencySpecName, routeSpecName } from '../short-forms.js';
 import { warnOfChangedNumbers, warnOfCutTexts } from './as-typed.js';
 import { checkVariables, type VariableScope } from './check-variables.js';
 import { readIdentities } from './cluster-names.js';
 import { Field } from './field.js';
 import { checkExpression } from './read-matcher.js';
-import { checkStatementReads } from './side-effects.js';
 import { reportProblems, SpecSource, type Warn } from './spec-source.js';
 
 /** @param expectations the map whose keys state what the item expects. A failure points at the position of one of these keys. */
@@ -23,9 +22,15 @@ function checkItem(field: Field, item: ConsistencyItem, cluster: Cluster): void 
   const scope: VariableScope = { cluster, identities, captured: new Set(), allCaptures: new Set(), eachNames: [] };
   const [project, value, sql] = [field.get('project'), field.get('value'), field.get('sql')];
   const request = field.get('request').withText(pathOfItem(item));
+  if (item.request.includes('{username}')) checkVariables(request.withText('{{username}}'), scope);
+  // Released versions took all other braces as text, so an unknown variable stays text and is only a warning.
+  const { errors, warnings } = field.source;
+  const errorCount = errors.length;
   for (const one of [request, project, value, sql]) checkVariables(one, scope);
+  warnings.push(...errors.splice(errorCount));
   if (item.project !== undefined) checkExpression(item.project, (message) => project.fail(message));
-  if (item.sql !== undefined) checkStatementReads(sql, item.sql);
+  const whyNotSent = whyStatementIsNotSent(item);
+  if (whyNotSent !== undefined) sql.warn(whyNotSent);
   for (const one of [value, sql]) warnOfCutTexts(one);
   warnOfChangedNumbers(value);
 }

@@ -2,7 +2,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import { isInferenceRequest } from '../../contracts/inference-paths.js';
 import type { Effect } from '../../model/effect.js';
 import type { Action, RequestAction } from '../../model/spec.js';
-import { sqlCodeOf } from '../../model/sql-text.js';
+import { writingKeywordIn } from '../../model/sql-text.js';
 import { freezeBy } from '../config-freeze.js';
 import { usernameOf } from './cluster-names.js';
 import type { Field } from './field.js';
@@ -25,12 +25,9 @@ export function effectOf(step: Field, action: Action, declared: Effect | undefin
   return declared ?? (['GET', 'HEAD', 'OPTIONS'].includes(action.method) ? 'read' : 'mutates');
 }
 
-const SQL_WRITE = /\b(INTO|UPDATE|DELETE|LOCK|FOR\s+SHARE|GET_LOCK)\b/i;
-
-/** Reports a statement that does more than read. Even a SELECT or WITH can write a file, change rows or hold locks. */
 export function checkStatementReads(sql: Field, statement: string): void {
-  const keyword = SQL_WRITE.exec(sqlCodeOf(withVariablePlaceholders(statement)))?.[0];
-  if (keyword !== undefined) sql.fail(`must only read; remove ${keyword.toUpperCase()}`);
+  const keyword = writingKeywordIn(withVariablePlaceholders(statement));
+  if (keyword !== undefined) sql.fail(`must only read; remove ${keyword}`);
 }
 
 const testUserOf = ({ identities }: Cluster) => identities.find(({ harness, kind }) => harness === true && kind === 'user');

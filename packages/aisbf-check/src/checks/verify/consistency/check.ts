@@ -7,7 +7,7 @@ import { toNode } from '../../../engine/probes/http.js';
 import { notEvaluated } from '../../../engine/results.js';
 import { CONSISTENCY_CHECK, NOBODY } from '../../../model/spec.js';
 import type { TestCase } from '../../../model/test-case.js';
-import { specsOfItems } from '../../../specs/consistency-items.js';
+import { specsOfItems, whyStatementIsNotSent } from '../../../specs/consistency-items.js';
 import { maxCostParts } from '../../../specs/cost.js';
 import { whyNotRun } from '../../../specs/permissions.js';
 import { runAttempt } from '../../../specs/run-test.js';
@@ -17,6 +17,12 @@ import { asComparison, type ItemKind } from './as-comparison.js';
 function testOf(ctx: CheckContext, { node = '', part = '' }: TestCase): SpecTest | undefined {
   const spec = specsOfItems(ctx.cluster).get(part);
   return spec && { ctx, spec, identity: spec.identities[0] ?? NOBODY, origin: toNode(node) };
+}
+
+function skipIfStatementWrites({ cluster, legacyReads }: CheckContext, { part }: TestCase) {
+  const item = cluster.consistency.find(({ id }) => id === part);
+  const why = item?.expect === 'rows' && !legacyReads ? whyStatementIsNotSent(item) : undefined;
+  return why === undefined ? undefined : notEvaluated('withheld', `its sql ${why}`);
 }
 
 function worstCaseParts(testCase: TestCase, ctx: CheckContext) {
@@ -43,7 +49,7 @@ export const consistency: Check<ItemKind> = defineCheck<ItemKind>({
   *judge(testCase, ctx) {
     const test = testOf(ctx, testCase);
     if (test === undefined) return notEvaluated('withheld', `the record has no item ${testCase.part}`, [], { because: 'not-asked' });
-    const skipped = whyNotRun(ctx, test.spec, test.identity);
+    const skipped = whyNotRun(ctx, test.spec, test.identity) ?? skipIfStatementWrites(ctx, testCase);
     if (skipped !== undefined) return skipped;
     const attempt = yield* runAttempt(test, 1);
     // An older record keeps the findings that it had.
