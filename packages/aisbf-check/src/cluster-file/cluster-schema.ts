@@ -309,6 +309,9 @@ export function clusterSchema(sources: ValueSources) {
     require: optional(z.array(idSchema)).describe('Ids of checks that must have a result. Default: all that the permissions allow.'),
     budget: optional(budget).describe('Limits on what one run may send and spend.'),
     convergence: optional(convergence).describe('How soon every node must show a change, and whether checks may make changes here.'),
+    compareProviderSettings: optional(z.boolean()).describe(
+      "false: do not compare the settings of providers. Nodes return those only together with the providers' API keys. Default: true.",
+    ),
     shareChatTexts: optional(z.boolean()).describe(
       'Lets alerts, traces and reports that are sent to a URL quote prompts and answers. Default: false.',
     ),

@@ -335,6 +335,8 @@ export interface Cluster {
   readonly acceptedDifferences?: readonly AcceptedDifference[];
   /** True lets alerts, traces and reports that are sent to a URL quote prompts and answers. */
   readonly shareChatTexts?: boolean;
+  /** If false, no node is asked for its provider settings, which come with the API keys. */
+  readonly compareProviderSettings?: boolean;
   /** It is never written to a run record. */
   readonly notify?: Notify;
 }

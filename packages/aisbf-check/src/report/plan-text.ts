@@ -16,6 +16,9 @@ const CASE_COUNT_WIDTH = 14;
 /** Aligns the wrapped lines of a problem with the text after `  ! `. */
 const PROBLEM_INDENT = 4;
 
+const PROVIDER_KEYS_LINE =
+  "The providers' API keys cross the network, because nodes return them with the settings that the run compares. It stores none. To turn that off, set compareProviderSettings: false.";
+
 const formatMoney = (amount: number): string => String(Number(amount.toFixed(6)));
 
 const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
@@ -142,6 +145,7 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
       ...(document.proxy === undefined ? [] : [`proxy: ${proxyText(document.proxy)}`]),
       ...unknownProvidersLine(document),
       ...repeatsLine(document),
+      ...(document.fetchesProviderKeys ? [PROVIDER_KEYS_LINE] : []),
       'The upper bound includes store commands, every retry after a failure, and 16 members in each rotation. Nothing was sent.',
     ]
       .map((line) => wrap(line, width))

@@ -37,6 +37,7 @@ export const CLUSTER_FIELDS = {
   convergence: KEEP,
   waivers: { service: 'keep', export: 'rewrite' },
   acceptedDifferences: { service: 'keep', export: 'rewrite' },
+  compareProviderSettings: KEEP,
   shareChatTexts: KEEP,
   notify: { service: 'keep', export: 'drop' },
 } as const satisfies FieldRules<Cluster>;

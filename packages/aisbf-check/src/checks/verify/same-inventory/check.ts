@@ -15,7 +15,8 @@ const baseCheck = agreementCheck({
 });
 
 /** The playbook describes no MCP tools. */
-const comparesSettings = ({ contract, legacyReads }: CheckContext): boolean => contract.id !== 'playbook' && !legacyReads;
+const comparesSettings = ({ cluster, contract, legacyReads }: CheckContext): boolean =>
+  contract.id !== 'playbook' && !legacyReads && cluster.compareProviderSettings !== false;
 
 export const sameInventory: Check<AgreementKind> = {
   ...baseCheck,
