@@ -179,6 +179,14 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
         hasReason('settings-unread'),
         untestable('provider settings', 'at least one node does not return them at /mcp for the global token', 'same-inventory'),
       ),
+      ...onlyIf(
+        cluster.compareProviderSettings === false,
+        untestable('provider settings', 'compareProviderSettings is false', 'same-inventory'),
+      ),
+      ...onlyIf(
+        hasReason('state-unmeasured'),
+        untestable("a neighbour's provider state", 'that needs its global token, and the idle times of keys in Redis', 'prefix-isolation'),
+      ),
       ...missingSettingOf('large requests', casesOfCheck('request-size')),
       ...untestedForms(view),
       ...onlyIf(

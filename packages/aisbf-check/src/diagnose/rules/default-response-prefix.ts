@@ -21,7 +21,9 @@ const isProbed = (view: RunView, neighbour: string): boolean =>
   casesOfCheck(view, 'prefix-isolation').some(
     (testCase) =>
       testCase.cell.part === neighbour &&
-      (isPassedCase(testCase) || failedWith(testCase, 'writes-into-ours') || dataString(testCase, 'because') === 'nowhere'),
+      (isPassedCase(testCase) ||
+        failedWith(testCase, 'writes-into-ours') ||
+        ['nowhere', 'state-unmeasured'].includes(dataString(testCase, 'because') ?? '')),
   );
 
 /** Warns if this cluster has the default response prefix, and another environment in the same Redis may have it too. */

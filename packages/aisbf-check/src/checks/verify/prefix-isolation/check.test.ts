@@ -3,6 +3,7 @@ import { unanswered } from '../../../../testing/checks/outcomes.js';
 import { instead, type Where } from '../../../../testing/stored/edits.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { rerun } from '../../../../testing/stored/rerun.js';
+import { diagnosedWith } from '../../../../testing/stored/scenarios/scenario.js';
 import { rewritten } from '../../../../testing/stored/store-responses.js';
 import type { Outcome, RedisResponse } from '../../../model/observation.js';
 import { prefixIsolation } from './check.js';
@@ -96,4 +97,15 @@ test('counts node keys under any prefix, but not keys of other applications', ()
   });
   // One sweep before the chats, and one after them.
   expect(counted).toEqual([keys.slice(0, 2), keys.slice(0, 2)]);
+});
+
+test.each<[string, Where]>([
+  ['idle times', redis('idle')],
+  ['its keys', redis('scan')],
+])('a neighbour under our prefix does not pass if Redis hides %s', (_, where) => {
+  const { view } = diagnosedWith({ record: 't03-staging-starts-cooldown', edits: [instead(where, unanswered('store-denied'))] });
+  expect(view.cells.find(({ id }) => id === `prefix-isolation/${STAGING}`)?.verdict).toMatchObject({
+    status: 'not-evaluated',
+    data: { state: 'unknown' },
+  });
 });

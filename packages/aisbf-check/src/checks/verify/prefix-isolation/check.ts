@@ -44,7 +44,7 @@ function* isMeasuredApart(ctx: CheckContext, name: string): Judging<boolean> {
   const neighbour = probedNeighbours(ctx).find((candidate) => candidate.name === name);
   if (ctx.legacyStores || neighbour === undefined) return false;
   const measured = yield* attempt(judgeNeighbourIfPossible(ctx, neighbour));
-  return measured.kind === 'value' && measured.value.status === 'pass';
+  return measured.kind === 'value' && (measured.value.status === 'pass' || measured.value.data.because === 'state-unmeasured');
 }
 
 /**

@@ -37,12 +37,15 @@ export type StateLocation = 'ours' | 'apart' | 'unknown';
  */
 export function* locateState(ctx: CheckContext, redis: RedisTarget, neighbour: Neighbour, chat: Observation): Judging<StateLocation> {
   const keysOutsideOurs = yield* switchKeysOutsideOurPrefix(redis, neighbour, chat);
-  if (yield* mayChatHaveReadAny(keysOutsideOurs, chat)) return 'apart';
+  const wereRead = yield* together(keysOutsideOurs.slice(0, MAX_KEYS).map((key) => mayChatHaveRead(key, chat)));
+  if (wereRead.includes(true)) return 'apart';
+  if (wereRead.includes(undefined)) return 'unknown';
   // The second test requests the page of provider health, which needs a global token.
   if (neighbour.probe?.identity.kind !== 'global') return 'unknown';
   yield* waitForTurn(ctx, neighbour);
-  const ourKeys = (yield* switchKeysUnder(redis.cachePrefix)).slice(0, MAX_KEYS);
-  if (ourKeys.length === 0) return 'apart';
+  const { keys, isComplete } = yield* switchKeysUnder(redis.cachePrefix);
+  const ourKeys = keys.slice(0, MAX_KEYS);
+  if (ourKeys.length === 0) return isComplete ? 'apart' : 'unknown';
   for (const round of range(ROUNDS)) {
     const readsOurs = yield* doesHealthPageReadAny(ctx, neighbour.name, ourKeys, round);
     if (readsOurs === undefined) return 'unknown';
@@ -61,10 +64,10 @@ function* waitForTurn(ctx: CheckContext, neighbour: Neighbour): Judging<void> {
 }
 
 /** Without a prefix, this returns the switch keys of all environments. */
-function* switchKeysUnder(prefix: string | undefined): Judging<readonly string[]> {
+function* switchKeysUnder(prefix: string | undefined): Judging<{ readonly keys: readonly string[]; readonly isComplete: boolean }> {
   const prefixPattern = prefix === undefined ? '*' : globLiteral(prefix);
   const scan = yield* readOptionally({ name: 'scan', pattern: `${prefixPattern}${PROVIDER_DISABLED_KEY_PREFIX}*` }, AFTER_CHAT);
-  return scan?.keys ?? [];
+  return { keys: scan?.keys ?? [], isComplete: scan !== undefined && scan.truncated !== true };
 }
 
 const isSwitchOfAny = (key: string, providers: readonly string[]): boolean =>
@@ -80,22 +83,17 @@ function* switchKeysOutsideOurPrefix(
   const arePredictable = cachePrefix !== undefined && providers !== undefined;
   const keys = arePredictable
     ? providers.map((provider) => cachePrefix + PROVIDER_DISABLED_KEY_PREFIX + provider)
-    : yield* switchKeysUnder(cachePrefix);
+    : (yield* switchKeysUnder(cachePrefix)).keys;
   const keysOfChat = providers === undefined ? keys : keys.filter((key) => isSwitchOfAny(key, providers));
   return keysOfChat.filter((key) => !key.startsWith(redis.cachePrefix + PROVIDER_DISABLED_KEY_PREFIX));
 }
 
-function* mayChatHaveReadAny(keys: readonly string[], chat: Observation): Judging<boolean> {
-  const results = yield* together(keys.slice(0, MAX_KEYS).map((key) => mayChatHaveRead(key, chat)));
-  return results.includes(true);
-}
-
-/** Whether the key has been idle for no longer than since the chat began. It is true too if Redis does not tell. */
-function* mayChatHaveRead(key: string, chat: Observation): Judging<boolean> {
+/** Whether the key has been idle for no longer than since the chat began. It is undefined if Redis does not tell. */
+function* mayChatHaveRead(key: string, chat: Observation): Judging<boolean | undefined> {
   const { outcome, atMs, durationMs } = yield* observe({ ...redisRequest({ name: 'idle', key }, AFTER_CHAT), isOptional: true });
   const response = redisResponseOf(outcome);
   // An account without OBJECT, or an LFU policy, hides idle times. Nothing further could be measured then.
-  if (response === undefined) return true;
+  if (response === undefined) return undefined;
   // A key that does not exist has no idle time.
   if (response.idleSeconds === undefined) return false;
   // Redis counts whole seconds, so it may report up to 1 s too much.
@@ -117,9 +115,8 @@ function* doesHealthPageReadAny(ctx: CheckContext, name: string, keys: readonly 
   if (idleKeys.length === 0) return undefined;
   const providers = yield* requestHealthPage(ctx, name, round);
   const idleAfter = yield* readIdleTimes(keys, `${label} after`);
-  const usableKeys = idleKeys.filter(([key]) => isSwitchOfAny(key, providers));
+  const usableKeys = idleKeys.filter(([key]) => isSwitchOfAny(key, providers) && idleAfter.has(key));
   if (usableKeys.length === 0) return undefined;
-  // A missing second reading counts as no reset.
   return usableKeys.some(([key, secondsBefore]) => (idleAfter.get(key) ?? secondsBefore) < secondsBefore);
 }
 

@@ -4,7 +4,7 @@ import type { Chat } from '../../../engine/chat/identity-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { attempt, end, type Judging, observe } from '../../../engine/judging.js';
 import { cacheKeyOf } from '../../../engine/probes/chat.js';
-import { fail, needMissing, pass, unknown, withData } from '../../../engine/results.js';
+import { fail, needMissing, notEvaluated, pass, unknown, withData } from '../../../engine/results.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { Destination } from '../../../model/probe-request.js';
 import {
@@ -51,6 +51,11 @@ export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour
   if (state === 'ours') {
     const reason = `${environment} keeps the state of its providers under our prefix ${redis.cachePrefix}`;
     return fail('state-in-ours', reason, evidence, { environment, prefix: redis.cachePrefix, state });
+  }
+  if (state === 'unknown' && ofResponses.data.because !== 'elsewhere') {
+    const reason = `${environment} caches no response under our prefix, but no idle time of a key showed where it keeps provider state`;
+    // `declare` keeps this gap from deciding the verdict, unless the cluster file requires the check.
+    return notEvaluated('inconclusive', reason, evidence, { environment, state, because: 'state-unmeasured', declare: 'neighbours' });
   }
   // A neighbour that leaves no response in our Redis at all cannot mix its responses with ours.
   if (ofResponses.data.because === 'nowhere')
