@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Complaint } from '../../packages/aisbf-check/src/cli/doctor/complaint.js';
 import { examineCluster } from '../../packages/aisbf-check/src/cli/doctor/examine-cluster.js';
-import { readGrants, trafficGrant, writeGrants } from '../../packages/aisbf-check/src/cli/doctor/grants.js';
+import { readGrants, redisAcl, trafficGrant, writeGrants } from '../../packages/aisbf-check/src/cli/doctor/grants.js';
 import { loadCluster } from '../../packages/aisbf-check/src/cluster-file/load.js';
 import { contractFor } from '../../packages/aisbf-check/src/contracts/registry.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
@@ -95,7 +95,9 @@ test('the suggested grants match docs/reference/grants.md', () => {
   const page = readFileSync(new URL('../../docs/reference/grants.md', import.meta.url), 'utf8').replaceAll(/\s+/g, ' ');
   const contract = contractFor('aisbf-0.99', '0.99.87');
   const reader = [...readGrants(contract, 'aisbf', 'check_reader'), trafficGrant('aisbf', 'check_reader')];
-  for (const line of [...reader, ...writeGrants('aisbf', 'check_writer')]) expect(page).toContain(line);
+  expect([...reader, ...writeGrants('aisbf', 'check_writer')]).toEqual(page.match(/GRANT [^;]+ TO 'check_(reader|writer)'@'%';/g));
+  const commandsIn = (text: string) => /( \+\S+)+/.exec(text)?.[0] ?? expect.unreachable();
+  expect(commandsIn(redisAcl('check_reader'))).toBe(commandsIn(page));
 });
 
 test('lists routes with recent traffic and no spec, and prints only a hint without the grant', { timeout: 120_000 }, async () => {

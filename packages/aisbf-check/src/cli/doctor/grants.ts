@@ -31,7 +31,14 @@ export function readGrants({ requiredColumns }: Pick<Contract, 'requiredColumns'
     const grantedColumns = columns.filter((column) => existingColumns?.includes(column) === true);
     return grantedColumns.length === 0 ? [] : [`GRANT SELECT (${grantedColumns.join(', ')}) ON ${quoted(database)}.${table} ${toClause}`];
   });
-  return [`GRANT REFERENCES ON ${quoted(database)}.* ${toClause}`, ...tables];
+  // The playbook's schema has neither sign-ups nor a log of the dashboard.
+  const ofDashboard = requiredColumns['users']?.includes('email_verified')
+    ? [
+        `GRANT SELECT (id, metadata) ON ${quoted(database)}.dashboard_events ${toClause}`,
+        `GRANT SELECT (email_verified, created_at, created_by, last_login) ON ${quoted(database)}.users ${toClause}`,
+      ]
+    : [];
+  return [`GRANT REFERENCES ON ${quoted(database)}.* ${toClause}`, ...tables, ...ofDashboard];
 }
 
 /** The optional grant with which `doctor` finds the routes that applications call. */
@@ -45,4 +52,4 @@ export const writeGrants = (database: string, user: string): readonly string[] =
 ];
 
 /** The command only adds permissions, and none of them allows reading a value. */
-export const redisAcl = (user: string): string => `ACL SETUSER ${user} on ~* +scan +ttl +time +select +ping +info`;
+export const redisAcl = (user: string): string => `ACL SETUSER ${user} on ~* +scan +ttl +time +select +ping +info +object|idletime`;
