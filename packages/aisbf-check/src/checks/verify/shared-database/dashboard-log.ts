@@ -30,6 +30,7 @@ export interface DashboardRequest {
   /** `unreadable`: the account may not read the log. `unserved`: no dashboard of AISBF responded, so no row is due. */
   readonly state: 'logged' | 'not-logged' | 'unreadable' | 'unserved';
   readonly evidence: readonly string[];
+  readonly isServerError?: boolean;
   /** The upstream that served the page, if the balancer names it in a header. */
   readonly servedBy?: HttpResponse['servedBy'];
 }
@@ -107,7 +108,9 @@ function* requestAndWaitForRow(ctx: CheckContext, to: Destination, label: number
   const marker = markerOf(ctx, to, label);
   const request = pageRequest(ctx, to, marker);
   const page = yield* attempt(answered(request));
-  if (page.kind === 'ended' || !isVisitResponse(page.value.view)) return { state: 'unserved', evidence: [request.key] };
+  if (page.kind === 'ended') return { state: 'unserved', evidence: [request.key] };
+  if (!isVisitResponse(page.value.view))
+    return { state: 'unserved', evidence: [request.key], isServerError: page.value.view.status >= 500 };
   const query = logRowQuery(marker);
   const polling = pollUntilRowExists(ctx, query, request);
   const { outcome } = yield* observe(polling);

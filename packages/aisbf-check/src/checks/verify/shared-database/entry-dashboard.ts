@@ -29,18 +29,21 @@ export function* judgeEntryDashboard(ctx: CheckContext): Judging<DatabaseResult>
   const isApiSteady = servesApiSteadily(responsesOfOtherChecks);
   const first = yield* requestDashboard(ctx, BALANCER);
   // The first request shows whether the test is possible at all, so that the others are not sent in vain.
-  if (first.state === 'unserved' || first.state === 'unreadable') {
-    const reason = 'the balancer serves no dashboard, or its log rows cannot be read';
-    return notApplicable('inconclusive', reason, first.evidence, { visit: first.state });
-  }
+  const mayBePossible = isMeasured(first) || (first.isServerError === true && isApiSteady);
   // Equal requests are sent only once, so each further one gets a number.
-  const labels = range(1, balancerRequestCount(ctx));
+  const labels = mayBePossible ? range(1, balancerRequestCount(ctx)) : [];
   const others = yield* together(labels.map((label) => requestDashboard(ctx, BALANCER, label)));
-  const requests = [first, ...others];
-  const unlogged = requests.filter(({ state }) => state === 'not-logged');
-  if (unlogged.length === 0) return pass('the dashboard behind the balancer writes to the declared database', first.evidence);
-  return yield* judgeUnloggedRequests(ctx, unlogged, requests.length, isApiSteady);
+  const measured = [first, ...others].filter(isMeasured);
+  if (measured[0] === undefined) {
+    const reason = 'the balancer serves no dashboard, or its log rows cannot be read';
+    return notApplicable('inconclusive', reason, first.evidence, { visit: first.state === 'unreadable' ? 'unreadable' : 'unserved' });
+  }
+  const unlogged = measured.filter(({ state }) => state === 'not-logged');
+  if (unlogged.length === 0) return pass('the dashboard behind the balancer writes to the declared database', measured[0].evidence);
+  return yield* judgeUnloggedRequests(ctx, unlogged, measured.length, isApiSteady);
 }
+
+const isMeasured = ({ state }: DashboardRequest): boolean => state === 'logged' || state === 'not-logged';
 
 /**
  * Fails the balancer's dashboard for requests that left no row, unless the cause may be one that other test cases report.
@@ -56,7 +59,7 @@ function* judgeUnloggedRequests(
   const evidence = unlogged.flatMap((request) => request.evidence);
   const areOnlySomeUnlogged = unlogged.length < requestCount;
   // If API requests are erratic too, one upstream is faulty as a whole, which is no fault of the dashboard.
-  if (areOnlySomeUnlogged && !isApiSteady)
+  if (unlogged.length < balancerRequestCount(ctx) && !isApiSteady)
     return notApplicable('inconclusive', 'the balancer has an upstream that treats other requests differently too', evidence);
 
   const nodeResults = yield* together(probedNodes(ctx.cluster).map(({ id }) => proveByDashboardLog(ctx, id)));
