@@ -76,3 +76,17 @@ it('a late provider gets one more direct chat, and none after a second late one'
   guard.record(direct('n1', 'alpha', 1), ['n1'], { ...OK, late: true });
   expect(guard.forbids(direct('n1', 'alpha', 2), ['n1'])).toBe('alpha already completed a chat too late on n1');
 });
+
+it('a chat that any node may have served proves the link of none', () => {
+  const guard = guardWith({ 'n1/alpha': DOWN });
+  guard.record(chat({ kind: 'balancer' }, 'direct', ['alpha']), NODES, OK);
+  expect(NODES.filter((id) => send(guard, id, direct(id, 'alpha', 1)))).toEqual(['n2']);
+});
+
+it.each<[string, ChatResult, boolean]>([
+  ['works', OK, true],
+  ['fails', DOWN, false],
+  ['is late', { ...OK, late: true }, false],
+])('a lost chat is repeated only if its provider is well on all nodes: it %s on another', (_, result, isRepeated) => {
+  expect(guardWith({ 'n1/alpha': result }).allowsRepeat(direct('n2', 'alpha', 1))).toBe(isRepeated);
+});
