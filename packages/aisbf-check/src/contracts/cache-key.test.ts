@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { possibleKeysOf } from './cache-key.js';
 import { contractFor } from './registry.js';
 
 const { cacheKey, defaultResponsePrefix } = contractFor('aisbf-0.99', '0.99.87');
@@ -37,4 +38,12 @@ describe('the key that a real node wrote', () => {
 it('rounds halves to the even quarter, as Python does', () => {
   const printed = (temperature: number) => cacheKey({ ...at, messages: [], temperature }).split('temp:')[1];
   expect([1.125, 0.875, 1.5, 0.9, 1].map(printed)).toEqual(['1.0', '1.0', '1.5', '1.0', '1.0']);
+});
+
+it("tools and a named tool are hashed as Python's json.dumps prints them", () => {
+  const tool = { type: 'function', function: { name: 'größe📦' } };
+  const chat = { model: 'alpha/org/m:7b', messages: [{ role: 'user', content: 'hi' }], tools: [tool], tool_choice: tool };
+  expect(possibleKeysOf(chat, 'http://a')).toContain(
+    'endpoint:http://a|model:org/m:7b|msgs:0431c68762efb460|temp:1.0|tools:83275115|tool_choice:f9844f3f',
+  );
 });

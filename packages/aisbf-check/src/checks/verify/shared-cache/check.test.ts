@@ -1,10 +1,11 @@
+import { sumBy } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import { answered, unanswered } from '../../../../testing/checks/outcomes.js';
 import { borrowed } from '../../../../testing/stored/borrowed.js';
 import { type Edit, http, instead, patched, taking, type Where } from '../../../../testing/stored/edits.js';
 import { healthy } from '../../../../testing/stored/records.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
-import { rerun } from '../../../../testing/stored/rerun.js';
+import { contextOf, rerun } from '../../../../testing/stored/rerun.js';
 import type { Outcome, RedisResponse } from '../../../model/observation.js';
 import type { ProbeRequest } from '../../../model/probe-request.js';
 import { sharedCache } from './check.js';
@@ -197,4 +198,15 @@ test('reads an entry with the limit that the nodes added from their own files', 
   const { sent } = rerun({ record, checks: [sharedCache], cluster: oneRoute, edits });
   const reads = sent.filter((request) => request.kind === 'http' && request.chat?.variant !== undefined);
   expect(reads).toMatchObject(Array(3).fill({ body: { max_tokens: 900 } }));
+});
+
+test('a cache in MySQL is the reason why three nodes read no shared entry', () => {
+  const mysql = { ...(healthy().started.cluster.mysql ?? expect.unreachable()), responseCache: true };
+  expect(sharedCache.untested?.(contextOf(healthy(), { mysql }))).toContain('is in MySQL');
+});
+
+test('the worst case of a read has the chats of all its parts', () => {
+  const read = { check: sharedCache.id, node: 'aisbf-1', part: 'read' };
+  const parts = sharedCache.worstCaseParts?.(read, contextOf()) ?? [];
+  expect(sharedCache.worstCase(read, contextOf()).completions).toBe(sumBy(parts, ({ completions }) => completions));
 });
