@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { areStaggered, detectPermanentStop } from './outages.js';
 
-const series = (marks: string) =>
-  [...marks].map((mark, at) => ({ key: '', kinds: [], failed: mark === 'x', fromMs: 10 * at, toMs: 10 * at + 5 }));
+const series = (marks: string, durationMs: number) =>
+  [...marks].map((mark, at) => ({ key: '', kinds: [], failed: mark === 'x', fromMs: 10 * at, toMs: 10 * at + durationMs }));
 
 it.each([
   ['...xxx', true],
@@ -11,7 +11,7 @@ it.each([
   ['.....x', false],
   ['......', false],
 ])('%s is a lasting outage: %s', (marks, expected) => {
-  expect(detectPermanentStop(series(marks)) !== undefined).toBe(expected);
+  for (const durationMs of [0, 5]) expect(detectPermanentStop(series(marks, durationMs)) !== undefined).toBe(expected);
 });
 
 it.each([

@@ -1,4 +1,4 @@
-import { windowed } from 'es-toolkit';
+import { minBy, windowed } from 'es-toolkit';
 import { failuresIn, type PatternDetector, type Sample } from './sample.js';
 import { logChoose } from './statistics.js';
 
@@ -77,8 +77,9 @@ const MAX_STRAY_FAILURES = 2;
  */
 export const detectPermanentStop: PatternDetector = (samples) => {
   const failures = failuresIn(samples);
-  const firstFailureEndMs = Math.min(...failures.map(({ toMs }) => toMs));
-  const laterSamples = samples.filter(({ fromMs }) => fromMs >= firstFailureEndMs);
+  const firstFailure = minBy(failures, ({ toMs }) => toMs);
+  if (firstFailure === undefined) return undefined;
+  const laterSamples = samples.filter((sample) => sample !== firstFailure && sample.fromMs >= firstFailure.toMs);
   const hasTooLittleEvidence = laterSamples.length === 0 && failures.length <= MAX_STRAY_FAILURES;
   const hasRecovered = laterSamples.some(({ failed }) => !failed);
   if (hasTooLittleEvidence || hasRecovered) return undefined;
