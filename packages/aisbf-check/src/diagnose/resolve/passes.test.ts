@@ -187,7 +187,6 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
   'provider-effects': recorded('error-in-every-second-200'),
   'own-cooldowns': { run: brokenNodeStartsCooldown, fact: 'later chats ran into the cooldown that this failure started' },
   'neighbour-cooldowns': recorded('t03-staging-starts-cooldown'),
-  'tied-correlations': { run: fewChatsWereSent },
   'unsent-specs': {
     ...recorded('redis-hangs-with-latency-specs', skipped({ check: 'specs', node: 'aisbf-1' }, 'withheld', { because: 'waited-too-long' })),
     fact: 'chats hang, so 14 tests could not be sent',
@@ -222,3 +221,10 @@ it.each(Object.entries(EXAMPLES))(
     expect(factsIn(withoutPass)).not.toContain(fact);
   },
 );
+
+it('does not explain HTTP 418 with a cache in memory on the same node', () => {
+  const view = fewChatsWereSent();
+  const { findings } = diagnoseFully(view, new Date(view.record.started.at));
+  expect(findings).toHaveLength(2);
+  expect(findings.find(({ id }) => id === 'node-uses-another-cache')?.checks).not.toContain('route-matrix');
+});

@@ -15,7 +15,6 @@ import { requireControlsForSpecs } from './controls/spec-controls.js';
 import { groupRefusalsUnderNeighbour } from './effects/neighbour-cooldowns.js';
 import { groupCooldownUnderItsCause } from './effects/own-cooldowns.js';
 import { groupSymptomsUnderProvider } from './effects/provider-effects.js';
-import { groupTiesUnderKnownFault } from './effects/tied-correlations.js';
 import { attachUnsentSpecs } from './effects/unsent-specs.js';
 import { mergeEqualClaims } from './equal-claims.js';
 import { locatedClaims } from './located-claims.js';
@@ -119,7 +118,6 @@ export const PASSES: Passes = {
     { name: 'provider-effects', run: groupSymptomsUnderProvider },
     { name: 'own-cooldowns', run: groupCooldownUnderItsCause },
     { name: 'neighbour-cooldowns', run: groupRefusalsUnderNeighbour },
-    { name: 'tied-correlations', run: groupTiesUnderKnownFault },
     { name: 'unsent-specs', run: attachUnsentSpecs },
     { name: 'merge-equal', run: mergeEqualClaims },
 

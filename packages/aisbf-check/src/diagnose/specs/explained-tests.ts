@@ -56,7 +56,7 @@ export function testsExplainedBy(view: RunView, fault: KnownFault, tests: readon
 }
 
 /** True if a fault with these failures can cause a wrong response. A wrong clock or certificate alone cannot. */
-export const mayChangeResponses = (failures: readonly JudgedCase[]): boolean =>
+const mayChangeResponses = (failures: readonly JudgedCase[]): boolean =>
   failures.some((failure) => !isOfCheck(failure, 'clock-skew', 'tls'));
 
 /** True if both tests fail at the same line of the spec, and with the same result code. */
