@@ -73,3 +73,10 @@ it('a release is too old only before the oldest recorded one', () => {
   expect(withRelease('0.99.80')).toEqual(['warning: AISBF 0.99.80 is too old for aisbf-check']);
   expect(withRelease('0.99.83')).toEqual([]);
 });
+
+it('says nothing about what Redis holds if the cluster file has none', () => {
+  const edits = [saying(overAlpha(), 503, "Provider 'alpha' is manually disabled")];
+  const facts = diagnosedRerun({ checks, edits, undeclared: ['redis'] }).findings.flatMap(({ evidence }) => evidence.facts);
+  expect(facts).toContain('MySQL has no disable flag for alpha');
+  expect(facts.join()).not.toContain('nor Redis');
+});

@@ -15,24 +15,28 @@ export const markStaleRefusals: ReviseClaims = (view, claims) =>
   claims.map((claim) => {
     if (claim.finding.id !== 'provider-unavailable') return claim;
     const [provider] = suspectsOf(claim, 'provider');
-    return provider !== undefined && doStoresContradictRefusal(view, provider) ? asStaleRefusal(claim, provider) : claim;
+    const fact = provider === undefined ? undefined : missingEntryFact(view, provider);
+    return fact === undefined ? claim : asStaleRefusal(claim, fact);
   });
 
-/** True if a node refused the provider as disabled, and the run looked for the entry behind its first refusal and found none. */
-function doStoresContradictRefusal(view: RunView, provider: string): boolean {
+/** Says what the run looked for in vain after a node's first refusal. Returns undefined if it found the entry, or could not look. */
+function missingEntryFact(view: RunView, provider: string): string | undefined {
   const refusal = directCallsToProvider(view, provider).find(({ reading }) => saysDisabled(reading.meaning));
-  if (refusal === undefined) return false;
-  return whyDisabled(view.ctx, refusal.request, refusal.reading.meaning, view.seen).isAbsentFromStores === true;
+  if (refusal === undefined) return undefined;
+  const { by, isAbsentFromStores } = whyDisabled(view.ctx, refusal.request, refusal.reading.meaning, view.seen);
+  if (isAbsentFromStores !== true) return undefined;
+  if (by === 'hand') return `MySQL has no disable flag for ${provider}`;
+  return `neither MySQL nor Redis has a disable flag, usage limit or cooldown for ${provider}`;
 }
 
 /** Only the wording and the evidence change. The suspects, the severity and the explained test cases stay. */
-function asStaleRefusal(claim: Claim, provider: string): Claim {
+function asStaleRefusal(claim: Claim, fact: string): Claim {
   const { culprits, facts, next, severity } = claim.finding;
   // This new claim only supplies the texts, so it needs no test cases.
   const { wording, finding } = makeClaim(claim.rule, {
     finding: { id: 'provider-unavailable', variant: 'not-in-stores' },
     suspects: culprits,
-    facts: [...facts, `neither MySQL nor Redis has a disable flag, usage limit or cooldown for ${provider}`],
+    facts: [...facts, fact],
     next,
     explains: [],
   });
