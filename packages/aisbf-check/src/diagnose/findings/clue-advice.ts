@@ -7,7 +7,7 @@ const droppedForOllama = <const Part extends string>(part: Part) =>
 
 const LIMIT_OF_PROVIDER = {
   cause: 'The provider has a limit of its own, or the context is full',
-  check: 'a direct request to its endpoint is cut off at the same point',
+  check: 'check whether a direct request to its endpoint is cut off at the same point',
 } as const;
 
 /** Where to look first for each clue in a failed chat. */
@@ -29,9 +29,9 @@ export const CLUE_ADVICE = {
     likely: [
       {
         cause: 'This request, combined with a setting of its route, triggers a bug in this release',
-        check: 'a short chat on that route succeeds',
+        check: 'check whether a short chat on that route succeeds',
       },
-      { cause: "The nodes' image or packages are broken", check: 'they changed with the last deployment' },
+      { cause: "The nodes' image or packages are broken", check: 'check whether they changed with the last deployment' },
     ],
     firstCheck: "Search a node's log for the quoted error. The lines before it say what the node was doing with the request.",
   },
@@ -39,7 +39,7 @@ export const CLUE_ADVICE = {
     layer: null,
     adviceFits: 'any',
     likely: [
-      { cause: 'The providers are disabled or in cooldown', check: 'GET /api/v1/providers/health says so' },
+      { cause: 'The providers are disabled or in cooldown', check: 'check whether GET /api/v1/providers/health says so' },
       { cause: 'A token limit or content filter of the route leaves no member', check: 'look at its members in rotations.json' },
     ],
     firstCheck: "Read a node's log for one such chat. It says why the node skipped each provider.",
@@ -51,12 +51,18 @@ export const CLUE_ADVICE = {
   },
   'cut-off': {
     layer: null,
-    likely: [{ cause: 'The nodes add a limit from their files', check: 'it equals the number of tokens in the reply' }, LIMIT_OF_PROVIDER],
+    likely: [
+      { cause: 'The nodes add a limit from their files', check: 'check whether it equals the number of tokens in the reply' },
+      LIMIT_OF_PROVIDER,
+    ],
     firstCheck: "Look for max_tokens and default_max_tokens in the nodes' providers.json, rotations.json and autoselect.json.",
   },
   'cut-off-with-limit': {
     layer: null,
-    likely: [{ cause: 'max_tokens of the request is too low', check: 'the reply is complete with a higher one' }, LIMIT_OF_PROVIDER],
+    likely: [
+      { cause: 'max_tokens of the request is too low', check: 'check whether the reply is complete with a higher one' },
+      LIMIT_OF_PROVIDER,
+    ],
     firstCheck:
       "Raise max_tokens of the request. If the application sends none, look for max_tokens and default_max_tokens in the nodes' providers.json, rotations.json and autoselect.json.",
   },
@@ -69,8 +75,8 @@ export const CLUE_ADVICE = {
   filtered: { firstCheck: 'Compare the prompt with the content filter of the account at {answerers}.' },
   spare: {
     likely: [
-      { cause: '{preferred} rejects or fails this request', check: "a node's log has its error" },
-      { cause: 'The nodes skip it for a cooldown, token limit or content filter', check: 'their log has no call to it' },
+      { cause: '{preferred} rejects or fails this request', check: "check whether a node's log has its error" },
+      { cause: 'The nodes skip it for a cooldown, token limit or content filter', check: 'check whether their log has no call to it' },
     ],
     firstCheck:
       "Find out why {preferred} did not serve this request, although the route prefers it. Read a node's log, or run diagnose with --disambiguate to get its error.",
@@ -80,8 +86,14 @@ export const CLUE_ADVICE = {
   },
   'unlisted-member': {
     likely: [
-      { cause: 'Another member fails, and {answerers} is its fallback', check: "the failing node's log has that member's error" },
-      { cause: 'The route chooses {answerers}, which cannot serve this request', check: 'that log has no call to another member' },
+      {
+        cause: 'Another member fails, and {answerers} is its fallback',
+        check: "check whether the failing node's log has that member's error",
+      },
+      {
+        cause: 'The route chooses {answerers}, which cannot serve this request',
+        check: 'check whether that log has no call to another member',
+      },
     ],
     firstCheck:
       'Check the log of a failing node to see why {answerers} responded: nodes fail over silently. With a global token in the cluster file, a run tests each member on each node.',
@@ -92,10 +104,13 @@ export const CLUE_ADVICE = {
   },
   'short-prompt': {
     likely: [
-      { cause: 'The nodes condense the messages', check: 'the model has condense_context and a small context_size in their files' },
+      {
+        cause: 'The nodes condense the messages',
+        check: 'check whether the model has condense_context and a small context_size in their files',
+      },
       {
         cause: 'The provider cuts the prompt, or does not count all of it',
-        check: 'a direct request to its endpoint reports the same count',
+        check: 'check whether a direct request to its endpoint reports the same count',
       },
     ],
     firstCheck:
@@ -105,8 +120,8 @@ export const CLUE_ADVICE = {
   images: droppedForOllama('images'),
   'dropped-field': {
     likely: [
-      { cause: 'The model needs {fields}, which nodes drop', check: "the provider's reply is right only with it" },
-      { cause: 'The problem is the model, the prompt or the expectation', check: 'its reply is wrong both times' },
+      { cause: 'The model needs {fields}, which nodes drop', check: "check whether the provider's reply is right only with it" },
+      { cause: 'The problem is the model, the prompt or the expectation', check: 'check whether its reply is wrong both times' },
     ],
     firstCheck:
       "Send the request to the provider's own endpoint, with and without {fields}. If that changes the result, use the prompt or a tool to get the same effect.",

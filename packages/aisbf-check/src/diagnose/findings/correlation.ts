@@ -28,9 +28,12 @@ const SERVER_ERROR = {
   likely: [
     {
       cause: "The last deployment broke the nodes' code or a library",
-      check: 'the traceback names a package; compare the image with the one before',
+      check: 'check whether the traceback names a package; compare the image with the one before',
     },
-    { cause: 'These requests hit a setting or row that the code cannot use', check: 'the traceback names a key, a file or a table' },
+    {
+      cause: 'These requests hit a setting or row that the code cannot use',
+      check: 'check whether the traceback names a key, a file or a table',
+    },
   ],
   firstCheck: "Read the traceback of one such request in a node's log. Then look at what was last deployed, migrated or configured.",
 } as const;

@@ -16,7 +16,7 @@ export const formsOf = (text: Text): readonly string[] => (typeof text === 'stri
 
 export const PLACEHOLDER = /\{(\w+)\}/g;
 
-/** A possible cause of a finding. `check` tells the user how to confirm this cause, for example by a command or a log line. */
+/** A possible cause of a finding. `check` is an instruction that confirms it. A statement would read as something that the run saw. */
 export interface PossibleCause {
   readonly cause: string;
   readonly check: string;

@@ -1,7 +1,9 @@
+import { compact } from 'es-toolkit';
 import { describe, expect, it } from 'vitest';
 import { type Edit, http, instead, sql, type Where } from '../../../testing/stored/edits.js';
 import { lost, unknownToken } from '../../../testing/stored/scenarios/parts.js';
 import { diagnosedWith } from '../../../testing/stored/scenarios/scenario.js';
+import { catalogue, definitionOf } from './catalogue.js';
 
 // A finding must not list a likely cause that the evidence of the run rules out.
 
@@ -63,4 +65,19 @@ describe('a MySQL that is unreachable from here', () => {
   it('may be down if nodes served users only before', () => {
     expect(findingsWith(checks, refusedAt(3_600_000))).toEqual([{ title, causes: expect.arrayContaining(['MySQL is down']) }]);
   });
+});
+
+it('words the test of each likely cause as an instruction', () => {
+  const wordings = catalogue.flatMap((definition) => [definition, ...Object.values(definition.variants ?? {})]);
+  const checks = wordings.flatMap(({ likely }) => compact(likely ?? []).map(({ check }) => check));
+  expect(checks.length).toBeGreaterThan(100);
+  expect(checks.filter((check) => !/^(check|compare|look|read|repeat|run|search|send|try) /.test(check))).toEqual([]);
+});
+
+it.each([
+  ['no-node-uses-the-cache', /^Check that response_cache\.backend /],
+  ['node-on-another-database', /mysql_database/],
+])('the advice of %s names the setting that is most often wrong', (id, setting) => {
+  const { firstCheck, variants = {} } = definitionOf(id);
+  expect([firstCheck, ...Object.values(variants).map((variant) => variant.firstCheck)]).toContainEqual(expect.stringMatching(setting));
 });

@@ -145,9 +145,15 @@ export const everyChatFails = {
   symptom: null,
   fix: null,
   likely: [
-    { cause: "The nodes' outbound proxy or firewall fails the calls", check: "curl to a provider fails from a node's machine only" },
-    { cause: 'The last deployment broke providers.json or a library', check: "curl succeeds there, and the node's log has the error" },
-    { cause: 'A gateway that all providers share fails', check: 'their endpoints name the same host' },
+    {
+      cause: "The nodes' outbound proxy or firewall fails the calls",
+      check: "check whether curl to a provider fails from a node's machine only",
+    },
+    {
+      cause: 'The last deployment broke providers.json or a library',
+      check: "check whether curl succeeds there, and the node's log has the error",
+    },
+    { cause: 'A gateway that all providers share fails', check: 'check whether their endpoints name the same host' },
   ],
   firstCheck: "From a node's machine, send one request to the endpoint of a provider, and read the whole response.",
   variants: {
@@ -157,8 +163,11 @@ export const everyChatFails = {
       title: 'Every chat hangs or takes too long on every node and provider',
       fix: 'infrastructure',
       likely: [
-        { cause: 'The nodes wait for Redis', check: "`redis-cli PING` hangs on a node's machine" },
-        { cause: 'A firewall or proxy drops their calls to providers', check: "curl to a provider hangs on a node's machine" },
+        { cause: 'The nodes wait for Redis', check: "check whether `redis-cli PING` hangs on a node's machine" },
+        {
+          cause: 'A firewall or proxy drops their calls to providers',
+          check: "check whether curl to a provider hangs on a node's machine",
+        },
       ],
       firstCheck:
         "From a node's machine, open a connection to the Redis server in its aisbf.json (name, port, firewall), then to a provider's endpoint: which of the two does not respond?",
@@ -167,8 +176,8 @@ export const everyChatFails = {
       title: 'Chats are equally slow on every node and provider',
       severity: 'error',
       likely: [
-        { cause: 'The nodes wait for a store, or lack CPU', check: "curl to a provider is fast on a node's machine" },
-        { cause: 'Their outbound network or all models are slow', check: 'it is slow there too' },
+        { cause: 'The nodes wait for a store, or lack CPU', check: "check whether curl to a provider is fast on a node's machine" },
+        { cause: 'Their outbound network or all models are slow', check: 'check whether it is slow there too' },
       ],
       firstCheck: "From a node's machine, time one request to the endpoint of a provider, and compare it with a chat through that node.",
     },

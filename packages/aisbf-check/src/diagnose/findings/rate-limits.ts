@@ -95,8 +95,14 @@ export const everyNodeRateLimits = {
   symptom: null,
   fix: null,
   likely: [
-    { cause: 'This run sends more than the limit allows', check: 'the same command with `--plan` counts more requests for a node' },
-    { cause: 'Other clients with the same token or address use up the limit', check: "the nodes' logs have 429 outside this run too" },
+    {
+      cause: 'This run sends more than the limit allows',
+      check: 'check whether the same command with `--plan` counts more requests for a node',
+    },
+    {
+      cause: 'Other clients with the same token or address use up the limit',
+      check: "check whether the nodes' logs have 429 outside this run too",
+    },
   ],
   firstCheck:
     'Compare client_rate_limiting in aisbf.json with what the applications and this run send. A node counts API requests by token.',
@@ -122,8 +128,11 @@ export const everyNodeRateLimits = {
     'used-up': {
       when: (match) => acceptedBeforeLimit(match) === 0,
       likely: [
-        { cause: 'Applications with the same token or address used the limit up', check: "the nodes' logs have 429 before this run" },
-        { cause: 'An earlier run used up the limit', check: 'there was a run within the last hour' },
+        {
+          cause: 'Applications with the same token or address used the limit up',
+          check: "check whether the nodes' logs have 429 before this run",
+        },
+        { cause: 'An earlier run used up the limit', check: 'check whether there was a run within the last hour' },
       ],
       firstCheck:
         'Compare client_rate_limiting in aisbf.json with what the applications send. The limit was already used up when the first request of this run arrived.',

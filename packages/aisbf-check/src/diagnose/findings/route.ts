@@ -66,8 +66,8 @@ export const routeMissing = {
       },
       fix: null,
       likely: [
-        { cause: 'The caller may not use the route', check: 'the same chat succeeds with a global token' },
-        { cause: 'The route refers to something that was renamed or removed', check: "a node's log names it" },
+        { cause: 'The caller may not use the route', check: 'check whether the same chat succeeds with a global token' },
+        { cause: 'The route refers to something that was renamed or removed', check: "check whether a node's log names it" },
       ],
       firstCheck: "Read a node's log for one chat with {model}. It says which name the node looked for.",
       facts: factsOfListedRoute,
@@ -129,8 +129,11 @@ export const configurationEmpty = {
   symptom: null,
   fix: 'infrastructure',
   likely: [
-    { cause: 'The last deployment wrote an empty file', check: 'it has no entries on the node' },
-    { cause: 'The nodes read another folder, or cannot parse the file', check: 'their startup log says so; look at mounts and at HOME' },
+    { cause: 'The last deployment wrote an empty file', check: 'check whether it has no entries on the node' },
+    {
+      cause: 'The nodes read another folder, or cannot parse the file',
+      check: 'check whether their startup log says so; look at mounts and at HOME',
+    },
   ],
   firstCheck: "Look at {suspects} on a node's machine, and at the last deployment that wrote there.",
   outranks: ['route-missing', 'route-empty', 'rotation-names-unknown-provider', 'every-chat-fails', 'provider-down'],

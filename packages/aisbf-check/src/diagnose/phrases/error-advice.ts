@@ -233,9 +233,9 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
     name: 'a connection error',
     firstCheck: ({ caller, target }) => `From ${caller}'s machine, connect to ${target} with \`curl -v\`.`,
     likely: ({ caller }) => [
-      { cause: 'Nothing listens at that address', check: 'the same connection fails from any other machine' },
+      { cause: 'Nothing listens at that address', check: 'check whether the same connection fails from any other machine' },
       { cause: 'Host or port is wrong', check: `compare the configuration of ${caller} with an address that works` },
-      { cause: 'A firewall or route blocks the connection', check: 'it succeeds from a machine in another network' },
+      { cause: 'A firewall or route blocks the connection', check: 'check whether it succeeds from a machine in another network' },
     ],
   },
   'broken-connection': {

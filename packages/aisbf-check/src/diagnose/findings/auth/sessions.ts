@@ -39,10 +39,10 @@ export const nodeOwnSessionSecret = {
       when: (match) => !wasLoggedInOn(match),
       title: '{suspect} rejects the dashboard sessions of other nodes',
       likely: [
-        { cause: 'It has its own session_secret.key', check: 'a session started on {suspect} itself stays valid' },
+        { cause: 'It has its own session_secret.key', check: 'check whether a session started on {suspect} itself stays valid' },
         {
           cause: 'A proxy in front of it removes the Cookie header',
-          check: 'a session started on {suspect} itself does not stay valid either',
+          check: 'check whether a session started on {suspect} itself is lost too',
         },
       ],
     },
@@ -50,8 +50,11 @@ export const nodeOwnSessionSecret = {
       when: (match) => wasLoggedInOn(match) && match.failures.every((testCase) => dataStrings(testCase, 'honours').length === 0),
       title: '{suspect} rejects all dashboard sessions, even its own',
       likely: [
-        { cause: 'A proxy in front of it removes the Cookie header', check: "a session started on the node's own port persists" },
-        { cause: 'It cannot keep sessions', check: 'its log has an error at the login; check its clock and its .aisbf folder' },
+        {
+          cause: 'A proxy in front of it removes the Cookie header',
+          check: "check whether a session started on the node's own port persists",
+        },
+        { cause: 'It cannot keep sessions', check: 'look for an error at the login in its log, then at its clock and its .aisbf folder' },
       ],
       firstCheck: "On {suspect}'s machine, log in on the node's own port, and load the dashboard with that cookie.",
     },

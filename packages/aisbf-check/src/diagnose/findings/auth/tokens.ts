@@ -63,17 +63,17 @@ export const tokenUnknownEverywhere = {
         several: 'No node recognises the global tokens of {quotedSuspects}',
       },
       likely: [
-        { cause: 'The nodes were deployed with other tokens, or a placeholder', check: 'applications are rejected too' },
-        { cause: "This run has an outdated token, or another environment's", check: 'applications still work' },
+        { cause: 'The nodes were deployed with other tokens, or a placeholder', check: 'check whether applications are rejected too' },
+        { cause: "This run has an outdated token, or another environment's", check: 'check whether applications still work' },
       ],
       firstCheck: "Compare the token of {suspect} with auth.tokens in the nodes' aisbf.json. A node reads that list when it starts.",
     },
     'only-user': {
       likely: [
-        { cause: 'The token was revoked or replaced', check: 'the tokens of other users still work' },
+        { cause: 'The token was revoked or replaced', check: 'check whether the tokens of other users still work' },
         {
           cause: 'All nodes use another database, or fell back to SQLite',
-          check: "no user's token works, and a node's startup log names its database",
+          check: "try other users' tokens, and look for the database in a node's startup log",
         },
       ],
     },
@@ -186,7 +186,10 @@ export const usernameDiffers = {
       title: "The nodes reject the token of {quotedSuspects} on that user's own path",
       fix: null,
       likely: [
-        { cause: 'A proxy rewrites the username in the path', check: "a node's access log shows a different path from the one sent" },
+        {
+          cause: 'A proxy rewrites the username in the path',
+          check: "check whether a node's access log shows a different path from the one sent",
+        },
         { cause: 'The nodes read a different database from the one in mysql.url', check: 'compare it with `database` in their aisbf.json' },
       ],
       firstCheck: "Send the request, and compare its path with the one in the node's access log. MySQL has the token as declared.",
@@ -212,8 +215,8 @@ export const wrongRoutePrefix = {
       },
       fix: 'infrastructure',
       likely: [
-        { cause: 'The token is also listed as a global token there', check: 'it is in auth.tokens of that aisbf.json' },
-        { cause: 'A proxy replaces it with a global token', check: "the request succeeds at the node's own port" },
+        { cause: 'The token is also listed as a global token there', check: 'check whether it is in auth.tokens of that aisbf.json' },
+        { cause: 'A proxy replaces it with a global token', check: "check whether the request succeeds at the node's own port" },
       ],
       firstCheck: "Compare auth.tokens in the aisbf.json of {suspects} with another node's. A node reads that list when it starts.",
       detect: {
@@ -236,8 +239,8 @@ export const wrongRoutePrefix = {
     'as-declared': {
       title: 'The nodes treat the user token of {quotedSuspects} as a global token',
       likely: [
-        { cause: 'The token is also listed as a global token', check: "it is in auth.tokens of the nodes' aisbf.json" },
-        { cause: 'A proxy replaces it with a global token', check: "the request succeeds at the node's own port" },
+        { cause: 'The token is also listed as a global token', check: "check whether it is in auth.tokens of the nodes' aisbf.json" },
+        { cause: 'A proxy replaces it with a global token', check: "check whether the request succeeds at the node's own port" },
       ],
       firstCheck: "Look for the token of {suspect} in auth.tokens of the nodes' aisbf.json. MySQL has it as that user's token.",
     },

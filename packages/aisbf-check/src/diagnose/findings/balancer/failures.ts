@@ -231,9 +231,12 @@ export const balancerUnreachable = {
       likely: [
         {
           cause: 'the name in `entry.url` is wrong, or its DNS record is gone',
-          check: "it does not resolve on an application's machine either",
+          check: "check whether it fails to resolve on an application's machine too",
         },
-        { cause: 'this machine uses a name server that does not know the name', check: "it resolves on an application's machine" },
+        {
+          cause: 'this machine uses a name server that does not know the name',
+          check: "check whether it resolves on an application's machine",
+        },
       ],
       firstCheck: "Look up the host name of `entry.url` with `getent hosts`, here and on an application's machine.",
     },

@@ -14,7 +14,10 @@ export const balancerReturnsErrors = {
   id: 'balancer-returns-errors',
   title: 'Some requests through the balancer get a gateway error',
   likely: [
-    { cause: 'the balancer loses some connections to its upstreams', check: 'its error log has a line for each of these errors' },
+    {
+      cause: 'the balancer loses some connections to its upstreams',
+      check: 'check whether its error log has a line for each of these errors',
+    },
     PROXY_BEHIND_BALANCER,
     EDGE_BEFORE_BALANCER,
   ],
@@ -31,7 +34,7 @@ export const balancerReturnsErrors = {
       likely: [
         {
           cause: 'the balancer reuses connections that the nodes have closed',
-          check: 'its error log says that the upstream closed or reset the connection',
+          check: 'check whether its error log says that the upstream closed or reset the connection',
         },
         { cause: 'a firewall or NAT between them drops idle connections', check: "compare its idle timeout with the balancer's" },
       ],
@@ -40,7 +43,7 @@ export const balancerReturnsErrors = {
     rejects: {
       title: 'Some requests are rejected through the balancer only',
       likely: [
-        { cause: 'a balancer rule rejects them', check: 'its access log shows them without an upstream' },
+        { cause: 'a balancer rule rejects them', check: 'check whether its access log shows them without an upstream' },
         EDGE_BEFORE_BALANCER,
         PROXY_BEHIND_BALANCER,
       ],
@@ -63,11 +66,11 @@ export const balancerReturnsErrors = {
       likely: [
         {
           cause: 'the balancer loses some connections to {suspect}',
-          check: "the balancer's error log has a line for each of these errors",
+          check: "check whether the balancer's error log has a line for each of these errors",
         },
         {
           cause: 'a proxy at that address generates the errors, and the balancer passes them on',
-          check: "the balancer's access log shows the error as the upstream's status",
+          check: "check whether the balancer's access log shows the error as the upstream's status",
         },
       ],
     },
@@ -83,7 +86,7 @@ export const balancerRateLimits = {
   likely: [
     {
       cause: 'the balancer limits the requests of one client',
-      check: 'its log has a line for each rejection (`limiting requests` in nginx)',
+      check: 'check whether its log has a line for each rejection (`limiting requests` in nginx)',
     },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
@@ -100,7 +103,10 @@ export const balancerTimesOut = {
   id: 'balancer-times-out',
   title: 'Chats time out through the balancer before the nodes have responded',
   likely: [
-    { cause: "the balancer's response timeout is too short", check: 'its error log reports a timeout for each of these chats' },
+    {
+      cause: "the balancer's response timeout is too short",
+      check: 'check whether its error log reports a timeout for each of these chats',
+    },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
   ],

@@ -124,7 +124,7 @@ export const balancerRepeatsChats = {
   id: 'balancer-repeats-chats',
   title: 'Slow chats through the balancer are executed twice',
   likely: [
-    { cause: 'the balancer retries a POST after a timeout', check: 'its access log shows two upstreams for one request' },
+    { cause: 'the balancer retries a POST after a timeout', check: 'check whether its access log shows two upstreams for one request' },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
   ],

@@ -14,12 +14,12 @@ export const EDGE_BEFORE_BALANCER: PossibleCause = {
 
 const FULL_QUEUE: PossibleCause = {
   cause: "the balancer's connection limit is reached, and requests time out in its queue",
-  check: 'HAProxy logs the termination state sQ; compare `scur` with `slim` in `show stat`',
+  check: 'check whether HAProxy logs the termination state sQ; compare `scur` with `slim` in `show stat`',
 };
 
 const EJECTED_NODES: PossibleCause = {
   cause: 'the balancer has ejected the nodes',
-  check: 'its log says why; passive checks count the HTTP 500 of a failing provider against each node',
+  check: 'read why in its log; passive checks count the HTTP 500 of a failing provider against each node',
 };
 
 const NO_ROUTE: PossibleCause = {

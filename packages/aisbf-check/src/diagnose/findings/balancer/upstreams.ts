@@ -86,9 +86,9 @@ export const balancerKeepsDeadNode = {
   likely: [
     {
       cause: 'the upstream is a node that was removed, or a mistyped address',
-      check: "it does not respond to GET / from the balancer's machine",
+      check: "send GET / to it from the balancer's machine",
     },
-    { cause: 'the upstream is a new node that fails', check: 'it responds, and its log shows the errors' },
+    { cause: 'the upstream is a new node that fails', check: 'check whether it responds, and its log shows the errors' },
   ],
   severity: 'error',
   layer: 'balancer',
@@ -158,7 +158,7 @@ export const balancerMissesNode = {
     { cause: "{suspect} is missing from the balancer's list of upstreams", check: 'compare that list with the cluster file' },
     {
       cause: 'the upstream header gives {suspect} the name of another node',
-      check: 'the access log of {suspect} shows requests from the balancer',
+      check: 'check whether the access log of {suspect} shows requests from the balancer',
     },
   ],
   severity: 'warning',

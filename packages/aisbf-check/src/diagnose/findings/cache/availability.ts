@@ -22,10 +22,10 @@ import { suggestRedisCli } from '../next-commands.js';
 import { hasRedisFailurePattern, isCacheMiss, isRedisHealth } from './redis-cases.js';
 
 const UNREACHABLE_CAUSES: Wording['likely'] = [
-  { cause: 'Redis is down, or drops connections', check: "`redis-cli PING` fails on a node's machine too" },
+  { cause: 'Redis is down, or drops connections', check: "check whether `redis-cli PING` fails on a node's machine too" },
   {
     cause: 'redis.url is wrong, or a firewall or tunnel fails for this machine only',
-    check: "`redis-cli PING` succeeds on a node's machine",
+    check: "check whether `redis-cli PING` succeeds on a node's machine",
   },
 ];
 
@@ -168,9 +168,12 @@ export const cacheRespondsLate = {
   likely: [
     {
       cause: 'Redis is busy (large commands, a slow disk, an overloaded machine)',
-      check: '`redis-cli --latency` shows the delays on its own machine too',
+      check: 'check whether `redis-cli --latency` shows the delays on its own machine too',
     },
-    { cause: 'the link to Redis stalls (a tunnel, a proxy, lost packets)', check: '`redis-cli --latency` is fast on the Redis host' },
+    {
+      cause: 'the link to Redis stalls (a tunnel, a proxy, lost packets)',
+      check: 'check whether `redis-cli --latency` is fast on the Redis host',
+    },
   ],
   severity: 'error',
   layer: 'cache',

@@ -64,7 +64,7 @@ export const noNodeUsesTheCache = {
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
   firstCheck:
-    "Compare the Redis host, port, password and database number in the nodes' aisbf.json with redis.url. A node that cannot log in caches in memory, and its startup log says so. If the cache is off or in memory on purpose, set redis.responseCache: false; if it is in MySQL, mysql.responseCache: true.",
+    "Check that response_cache.backend is redis in the nodes' aisbf.json; its default is memory. Then compare the Redis host, port, password and database number there with redis.url. If the cache is off or in memory on purpose, set redis.responseCache: false; if it is in MySQL, mysql.responseCache: true.",
   detect: {
     component: 'cluster',
     codes: ['key-nowhere'],
@@ -78,7 +78,7 @@ export const noNodeUsesTheCache = {
       when: ({ view }) => view.ctx.cluster.redis?.responseCache === true,
       severity: 'error',
       firstCheck:
-        "The nodes use another Redis or none, or redis.url is wrong. Compare its host, port, password and database number with the backend in a node's startup log.",
+        "Check that response_cache.backend is redis in the nodes' aisbf.json. Then compare the host, port, password and database number of redis.url with the backend in a node's startup log.",
     },
   },
 } as const satisfies FindingDefinition;
@@ -107,14 +107,14 @@ export const nodeUsesAnotherCache = {
       when: ({ failures }) => failures.every(failsWith('key-nowhere')),
       title: 'Chats through {suspect} do not leave the expected cache entry',
       likely: [
-        { cause: '{suspect} caches in memory, or not at all', check: 'its startup log names the backend, or a fallback to memory' },
+        { cause: '{suspect} caches in memory, or not at all', check: 'look for the backend, or a fallback to memory, in its startup log' },
         {
           cause: '{suspect} uses another Redis server or database number',
           check: "compare response_cache in its aisbf.json with another node's",
         },
         {
           cause: 'a proxy in front of {suspect} changes chats, and so their cache keys',
-          check: '`redis-cli MONITOR` shows a write during a chat through it',
+          check: 'check whether `redis-cli MONITOR` shows a write during a chat through it',
         },
       ],
     },

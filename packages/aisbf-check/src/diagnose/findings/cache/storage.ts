@@ -133,11 +133,11 @@ export const cacheLosesKeys = {
       likely: [
         {
           cause: 'that client flushes the database of the nodes',
-          check: '`CLIENT LIST` shows a flush command with the database number of redis.url',
+          check: 'check whether `CLIENT LIST` shows a flush command with the database number of redis.url',
         },
         {
           cause: 'it flushes another database, and something else deletes the keys',
-          check: '`MONITOR` shows DEL or UNLINK for these keys',
+          check: 'check whether `MONITOR` shows DEL or UNLINK for these keys',
         },
       ],
       firstCheck: 'Run `redis-cli CLIENT LIST`: it names the address, database number and last command of every client.',

@@ -78,10 +78,10 @@ export const nodesAccountRejected = {
   id: 'nodes-account-rejected',
   title: 'Nodes cannot use MySQL, and their account cannot log in from here',
   likely: [
-    { cause: "the account's password or grants have changed", check: "a login from a node's machine gets Access denied too" },
+    { cause: "the account's password or grants have changed", check: "check whether a login from a node's machine gets Access denied too" },
     {
       cause: 'the account is valid for the addresses of the nodes only, and they cannot reach MySQL',
-      check: "a login from a node's machine gets no connection",
+      check: "check whether a login from a node's machine gets no connection",
     },
   ],
   severity: 'critical',

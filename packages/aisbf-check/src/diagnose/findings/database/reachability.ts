@@ -106,7 +106,7 @@ function servesUsersMeanwhile({ view, failures }: Match): boolean {
 
 const BLOCKED_FROM_HERE: PossibleCause = {
   cause: 'a firewall, tunnel or bind address keeps only this machine from reaching MySQL',
-  check: "`mysqladmin ping` succeeds on a node's machine",
+  check: "check whether `mysqladmin ping` succeeds on a node's machine",
 };
 
 const OTHER_ADDRESS: PossibleCause = {
@@ -115,12 +115,18 @@ const OTHER_ADDRESS: PossibleCause = {
 };
 
 const FAILED_LOOK_UP_CAUSES: Wording['likely'] = [
-  { cause: 'a firewall, route or name lookup keeps the node from reaching MySQL', check: "its log says Can't connect (error 2003)" },
+  {
+    cause: 'a firewall, route or name lookup keeps the node from reaching MySQL',
+    check: "check whether its log says Can't connect (error 2003)",
+  },
   {
     cause: "MySQL rejects the node's account or address, or is at a connection limit",
-    check: 'its log has error 1045, 1130, 1040 or 1226',
+    check: 'check whether its log has error 1045, 1130, 1040 or 1226',
   },
-  { cause: 'the node fails in its own code or connection pool', check: 'its log has an exception that does not come from MySQL' },
+  {
+    cause: 'the node fails in its own code or connection pool',
+    check: 'check whether its log has an exception that does not come from MySQL',
+  },
 ];
 
 export const databaseUnreachable = {
@@ -153,7 +159,11 @@ export const databaseUnreachable = {
     'from-here': {
       when: ({ view }) => failedDatabaseLookups(view).length === 0,
       title: 'The shared MySQL is unreachable from here',
-      likely: [BLOCKED_FROM_HERE, OTHER_ADDRESS, { cause: 'MySQL is down', check: "`mysqladmin ping` fails on a node's machine too" }],
+      likely: [
+        BLOCKED_FROM_HERE,
+        OTHER_ADDRESS,
+        { cause: 'MySQL is down', check: "check whether `mysqladmin ping` fails on a node's machine too" },
+      ],
     },
     // This narrows `from-here`: the database that the nodes use is not down.
     'only-from-here': {

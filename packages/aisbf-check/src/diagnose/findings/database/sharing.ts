@@ -103,7 +103,7 @@ export const nodeOnAnotherDatabase = {
       next: identifyServer,
       title: '{suspect} uses a copy or a lagging replica of the shared database',
       firstCheck:
-        "Compare the database address in {suspect}'s aisbf.json (mysql_host, mysql_port) with another node's. If they differ, run `SHOW REPLICA STATUS` there. If not, restart the node: it reads that file only when it starts.",
+        "Compare the database address in {suspect}'s aisbf.json (mysql_host, mysql_port, mysql_database) with another node's. If the server differs, run `SHOW REPLICA STATUS` there. If not, restart the node: it reads that file only when it starts.",
     },
     // With only one node, the run cannot tell the node from the whole cluster.
     'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[wholeClusterSuspect]] },
@@ -153,14 +153,15 @@ export const noNodeUsesTheDatabase = {
       likely: [
         {
           cause: 'the cluster file names a copy of the database that the nodes use',
-          check: 'new rows of real users are missing from the declared database',
+          check: 'check whether new rows of real users are missing from the declared database',
         },
         {
           cause: 'the nodes use a copy or a lagging replica',
-          check: "`SHOW REPLICA STATUS` on the nodes' database host shows a lag, or its newest rows are old",
+          check: "check whether `SHOW REPLICA STATUS` on the nodes' database host shows a lag, or its newest rows are old",
         },
       ],
-      firstCheck: "Compare the database address in the nodes' aisbf.json (mysql_host, mysql_port) with `mysql.url` in the cluster file.",
+      firstCheck:
+        "Compare the database address in the nodes' aisbf.json (mysql_host, mysql_port, mysql_database) with `mysql.url` in the cluster file.",
     },
     'account-unknown': {
       // The nodes' account is a rival suspect, because it may see a second schema. Only a login with that account can rule this out.
@@ -178,8 +179,11 @@ export const noNodeUsesTheDatabase = {
       attribution: 'ambiguous',
       title: 'No node recognises tokens from the shared database',
       likely: [
-        { cause: 'no node uses that database', check: 'the startup log of a node names a backend other than MySQL' },
-        { cause: 'the tokens were changed, deactivated or deleted', check: 'user_api_tokens has no active rows for these users' },
+        { cause: 'no node uses that database', check: 'check whether the startup log of a node names a backend other than MySQL' },
+        {
+          cause: 'the tokens were changed, deactivated or deleted',
+          check: 'check whether user_api_tokens has no active rows for these users',
+        },
       ],
       firstCheck:
         'Run again with `--allow mutates`, which tests a new token to distinguish these causes. Or read user_api_tokens, then the startup log of a node.',

@@ -27,11 +27,11 @@ import { someFailureHasData } from '../match-queries.js';
 const OUTAGE_CAUSES: Wording['likely'] = [
   {
     cause: 'the process ends or restarts (out of memory, a failing liveness probe, a crash)',
-    check: '`journalctl -u UNIT`, `docker inspect` or `kubectl describe pod` shows it',
+    check: 'check whether `journalctl -u UNIT`, `docker inspect` or `kubectl describe pod` shows it',
   },
   {
     cause: 'a firewall, port forward or proxy in front of the node rejected connections during that time',
-    check: 'the process is older than the run, and its log has only a gap',
+    check: 'check whether the process is older than the run, and its log has only a gap',
   },
 ];
 
@@ -94,7 +94,7 @@ export const nodeUnreachable = {
     unconfirmed: {
       title: { one: '{suspect} does not respond from here', several: '{suspects} do not respond from here' },
       likely: [
-        { cause: '{suspect} is down, and the balancer avoids it', check: "the balancer's statistics show it as down" },
+        { cause: '{suspect} is down, and the balancer avoids it', check: "check whether the balancer's statistics show it as down" },
         {
           cause: 'a firewall or route keeps only this machine from reaching {suspect}',
           check: "send GET / to it from the balancer's machine",

@@ -196,10 +196,13 @@ export const nodeProxyReturnsErrors = {
   likely: [
     {
       cause: 'a proxy or sidecar in front of {suspects} generates the errors',
-      check: "its log has them, and the node's access log does not",
+      check: "check whether its log has them, and the node's access log does not",
     },
-    { cause: 'a firewall or proxy near this machine generates them', check: "the same request succeeds from an application's machine" },
-    { cause: "the node's own server or a middleware generates them", check: "the node's access log shows the same status" },
+    {
+      cause: 'a firewall or proxy near this machine generates them',
+      check: "check whether the same request succeeds from an application's machine",
+    },
+    { cause: "the node's own server or a middleware generates them", check: "check whether the node's access log shows the same status" },
   ],
   severity: 'error',
   layer: 'node',

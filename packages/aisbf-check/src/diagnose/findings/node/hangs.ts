@@ -14,10 +14,10 @@ export const nodeRequestsHang = {
   id: 'node-requests-hang',
   title: '{suspect}: chats and model listings hang',
   likely: [
-    { cause: '{suspect} cannot reach Redis', check: '`redis-cli PING` from its machine hangs' },
+    { cause: '{suspect} cannot reach Redis', check: 'check whether `redis-cli PING` from its machine hangs' },
     {
       cause: '{suspect} cannot reach any provider (DNS, outbound proxy, firewall)',
-      check: "a request from its machine to a provider's endpoint hangs",
+      check: "check whether a request from its machine to a provider's endpoint hangs",
     },
   ],
   severity: 'error',

@@ -140,7 +140,10 @@ export const nodeWorkersDiffer = {
   id: 'node-workers-differ',
   title: { one: '{suspect} accepts a user token only intermittently', several: '{suspects} accept a user token only intermittently' },
   likely: [
-    { cause: 'one worker fell back to SQLite, or uses another database', check: 'the startup log of each process names its database' },
+    {
+      cause: 'one worker fell back to SQLite, or uses another database',
+      check: 'compare the databases in the startup logs of the processes',
+    },
     {
       cause: 'a proxy spreads reads over a database and its lagging replica',
       check: 'repeat `SELECT @@hostname` on new connections to the database host of aisbf.json',
@@ -169,9 +172,9 @@ export const nodeWorkersDiffer = {
       firstCheck:
         "Find out where the database address in the nodes' aisbf.json leads: from a node's machine, repeat `SELECT @@hostname, @@port` on new connections.",
       likely: [
-        { cause: 'that address leads to several servers, or to a lagging replica', check: 'the results differ' },
-        { cause: 'another client keeps changing the tokens', check: 'the rows of user_api_tokens change between two reads' },
-        { cause: 'a worker of each node fell back to SQLite', check: 'the startup log of each process names its database' },
+        { cause: 'that address leads to several servers, or to a lagging replica', check: 'check whether the results differ' },
+        { cause: 'another client keeps changing the tokens', check: 'check whether the rows of user_api_tokens change between two reads' },
+        { cause: 'a worker of each node fell back to SQLite', check: 'compare the databases in the startup logs of the processes' },
       ],
     },
     'by-path': {
@@ -192,11 +195,11 @@ export const nodeWorkersDiffer = {
       likely: [
         {
           cause: 'a proxy or sidecar replaces the Authorization header on these paths',
-          check: "the request succeeds on the node's own port",
+          check: "check whether the request succeeds on the node's own port",
         },
         {
           cause: 'a proxy sends these paths to another service or environment',
-          check: "the request is missing from the node's access log",
+          check: "check whether the request is missing from the node's access log",
         },
       ],
     },
@@ -216,10 +219,13 @@ export const nodeWorkersDiffer = {
       likely: [
         {
           cause: 'the node runs short of file descriptors, memory or database connections',
-          check: 'its log has the same exception for each error',
+          check: 'check whether its log has the same exception for each error',
         },
-        { cause: 'one of several workers is broken', check: 'all errors in the log come from one process id' },
-        { cause: 'a proxy in front generates the errors', check: "the failed requests are missing from the node's access log" },
+        { cause: 'one of several workers is broken', check: 'check whether all errors in the log come from one process id' },
+        {
+          cause: 'a proxy in front generates the errors',
+          check: "check whether the failed requests are missing from the node's access log",
+        },
       ],
       title: {
         one: '{suspect} returns errors for some identical requests',

@@ -6,8 +6,14 @@ const LINK_ADVICE =
   "From {node}'s machine, connect to the endpoint of {provider} twenty times: name lookup, route, proxy. If all succeed, look at its status page.";
 
 const CAUSES_OF_FAILED_CALLS = [
-  { cause: 'The provider has an outage, or rejects the request', check: 'the request fails from other networks too; see its status page' },
-  { cause: "The nodes' outbound proxy or firewall fails these calls", check: 'the request succeeds from a machine in another network' },
+  {
+    cause: 'The provider has an outage, or rejects the request',
+    check: 'check whether the request fails from other networks too; see its status page',
+  },
+  {
+    cause: "The nodes' outbound proxy or firewall fails these calls",
+    check: 'check whether the request succeeds from a machine in another network',
+  },
   { cause: 'Its endpoint or type is misconfigured', check: "compare them with the provider's documentation" },
 ] as const;
 
@@ -33,9 +39,9 @@ export const providerDown = {
       likely: [
         {
           cause: 'this request and a setting of its route make the node fail before the call',
-          check: '`aisbf-check reproduce --config` shows that no chat reaches a provider',
+          check: 'check whether `aisbf-check reproduce --config` shows that no chat reaches a provider',
         },
-        { cause: 'the provider or the link to it fails', check: "a request from a node's machine to its endpoint fails too" },
+        { cause: 'the provider or the link to it fails', check: "check whether a request from a node's machine to its endpoint fails too" },
       ],
       firstCheck: CLUE_ADVICE.exception.firstCheck,
     },
@@ -84,8 +90,14 @@ export const providerDownCovered = {
 } as const satisfies FindingDefinition;
 
 const CAUSES_OF_SOME_FAILED_CALLS = [
-  { cause: 'The provider is overloaded, or one of its servers fails', check: 'its status page or its own log shows the errors' },
-  { cause: "The nodes' outbound proxy or NAT fails some calls", check: "its log has the errors, and the provider's has none" },
+  {
+    cause: 'The provider is overloaded, or one of its servers fails',
+    check: 'check whether its status page or its own log shows the errors',
+  },
+  {
+    cause: "The nodes' outbound proxy or NAT fails some calls",
+    check: "check whether its log has the errors, and the provider's has none",
+  },
 ] as const;
 
 export const providerIntermittent = {
@@ -142,9 +154,12 @@ export const providerMalformedResponses = {
   symptom: null,
   fix: 'route-policy',
   likely: [
-    { cause: 'A proxy or web filter responds instead of the provider', check: 'the response is an error page or a login page' },
-    { cause: 'Its endpoint or type is misconfigured', check: 'the response is a web page, or that of another API' },
-    { cause: 'The provider sends broken responses', check: 'the response is the same from another network' },
+    {
+      cause: 'A proxy or web filter responds instead of the provider',
+      check: 'check whether the response is an error page or a login page',
+    },
+    { cause: 'Its endpoint or type is misconfigured', check: 'check whether the response is a web page, or that of another API' },
+    { cause: 'The provider sends broken responses', check: 'check whether the response is the same from another network' },
   ],
   firstCheck: ENDPOINT_CHECK,
   variants: {

@@ -4,8 +4,8 @@ export const providerSlow = {
   id: 'provider-slow',
   title: 'Provider {suspect} responds too slowly on every node',
   likely: [
-    { cause: 'The provider or its model is slow', check: 'a request to its endpoint is as slow from another network' },
-    { cause: "The nodes' outbound proxy or DNS delays these calls", check: "it is slow from a node's machine only" },
+    { cause: 'The provider or its model is slow', check: 'check whether a request to its endpoint is as slow from another network' },
+    { cause: "The nodes' outbound proxy or DNS delays these calls", check: "check whether it is slow from a node's machine only" },
   ],
   severity: 'error',
   layer: 'provider',

@@ -8,8 +8,8 @@ export const nodeCannotReachProvider = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   likely: [
-    { cause: '{node} has another endpoint or key for {provider}', check: "its providers.json differs from another node's" },
-    { cause: 'Its outbound network differs', check: 'curl to the endpoint fails from its machine only' },
+    { cause: '{node} has another endpoint or key for {provider}', check: "check whether its providers.json differs from another node's" },
+    { cause: 'Its outbound network differs', check: 'check whether curl to the endpoint fails from its machine only' },
   ],
   firstCheck:
     "Compare the entry of {provider} in {node}'s providers.json (endpoint, API key) with another node's. Then connect to the endpoint from {node}'s machine: name lookup, route, proxy, firewall.",
@@ -38,9 +38,9 @@ export const nodeDisabledProvider = {
       likely: [
         {
           cause: 'only {node} keeps {provider} disabled',
-          check: 'the same chat through {node} is still rejected, and succeeds on another node',
+          check: 'check whether the same chat through {node} is still rejected, and succeeds on another node',
         },
-        { cause: 'a cluster-wide cooldown ended during the run', check: 'the same chat through {node} succeeds now' },
+        { cause: 'a cluster-wide cooldown ended during the run', check: 'check whether the same chat through {node} succeeds now' },
       ],
     },
   },

@@ -12,10 +12,13 @@ export const providerRateLimits = {
   symptom: null,
   fix: 'route-policy',
   likely: [
-    { cause: 'The account has reached its rate limit at the provider', check: "the provider's usage page shows the rejected requests" },
+    {
+      cause: 'The account has reached its rate limit at the provider',
+      check: "check whether the provider's usage page shows the rejected requests",
+    },
     {
       cause: 'A gateway between the nodes and the provider limits the calls',
-      check: "its log has the rejections, and the provider's has none",
+      check: "check whether its log has the rejections, and the provider's has none",
     },
   ],
   firstCheck: "Look at the provider's quota, and spread the load over other members of the rotations.",
@@ -43,8 +46,8 @@ export const providerRejectsCalls = {
       title: providerCallsTitle('fail with HTTP 404'),
       fix: null,
       likely: [
-        { cause: 'The path of the endpoint is wrong', check: 'the list of models below that endpoint is not found either' },
-        { cause: 'The provider does not have the requested model', check: 'its model list loads but lacks that model' },
+        { cause: 'The path of the endpoint is wrong', check: 'check whether the list of models below that endpoint is missing too' },
+        { cause: 'The provider does not have the requested model', check: 'check whether its model list loads but lacks that model' },
       ],
       firstCheck:
         "Compare the path of the endpoint of {suspect} in {configuration} with the provider's documentation, then list its models.",
@@ -81,9 +84,15 @@ export const providerRejectsCalls = {
     forbidden: {
       title: providerCallsTitle('are denied with {error}'),
       likely: [
-        { cause: 'The key or the account lacks a permission', check: 'the same request is denied from any machine' },
-        { cause: "The provider blocks the nodes' region or address", check: 'it succeeds with the same key from another network' },
-        { cause: 'An outbound proxy denies the call', check: "the response is the proxy's page, and its log has the request" },
+        { cause: 'The key or the account lacks a permission', check: 'check whether the same request is denied from any machine' },
+        {
+          cause: "The provider blocks the nodes' region or address",
+          check: 'check whether it succeeds with the same key from another network',
+        },
+        {
+          cause: 'An outbound proxy denies the call',
+          check: "check whether the response is the proxy's page, and its log has the request",
+        },
       ],
       firstCheck:
         "From a node's machine, send one request to {suspect}, and check whether the response is about a permission or the region.",
@@ -93,11 +102,11 @@ export const providerRejectsCalls = {
 
 const AFTER_SPEC = {
   likely: [
-    { cause: '{suspect} rejects {request}, which started a cooldown', check: 'the log of {node} has its error' },
-    { cause: '{suspect} fails every call', check: 'a plain chat fails at its own endpoint too' },
+    { cause: '{suspect} rejects {request}, which started a cooldown', check: 'check whether the log of {node} has its error' },
+    { cause: '{suspect} fails every call', check: 'check whether a plain chat fails at its own endpoint too' },
     {
       cause: 'The nodes refused {suspect} before this run',
-      check: "that log has no call to it, and the dashboard's providers page says why",
+      check: "read the dashboard's providers page if that log has no call to it",
     },
   ],
   firstCheck:
@@ -114,9 +123,9 @@ export const providerUnavailable = {
   likely: [
     {
       cause: 'calls that {suspect} rejected or failed have started a cooldown',
-      check: "a node's log has its error, and which requests got it",
+      check: "look in a node's log for its error, and for the requests that got it",
     },
-    { cause: '{suspect} is switched off, or over a usage limit', check: 'the dashboard says so' },
+    { cause: '{suspect} is switched off, or over a usage limit', check: 'check whether the dashboard says so' },
   ],
   firstCheck: 'Open the providers page of the dashboard: is {suspect} switched off, over a usage limit, or in cooldown?',
   variants: {

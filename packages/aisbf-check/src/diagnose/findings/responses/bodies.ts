@@ -61,7 +61,10 @@ export const requestSizeLimited = {
   id: 'request-size-limited',
   title: 'Large requests are refused through the balancer but not by the nodes',
   likely: [
-    { cause: 'the balancer limits request bodies, or cannot buffer them', check: 'its error log has a line for the refused request' },
+    {
+      cause: 'the balancer limits request bodies, or cannot buffer them',
+      check: 'check whether its error log has a line for the refused request',
+    },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
   ],
@@ -162,7 +165,10 @@ export const responsesCorrupted = {
     'balancer-truncated': {
       title: 'Long responses through the balancer arrive truncated',
       likely: [
-        { cause: 'the balancer cannot buffer long responses', check: 'its error log reports a failed write to a temporary file' },
+        {
+          cause: 'the balancer cannot buffer long responses',
+          check: 'check whether its error log reports a failed write to a temporary file',
+        },
         EDGE_BEFORE_BALANCER,
         PROXY_BEHIND_BALANCER,
       ],

@@ -36,8 +36,11 @@ import { someFailureHasData } from '../match-queries.js';
 const MIN_ERROR_DELAY_MS = 1000;
 
 const SLOW_NODE_CAUSES: Wording['likely'] = [
-  { cause: "{suspect}'s machine is overloaded", check: "GET / is slow on the node's own machine too" },
-  { cause: 'the link to {suspect} is slow (a VPN, a proxy, another region)', check: "GET / is fast on the node's own machine" },
+  { cause: "{suspect}'s machine is overloaded", check: "check whether GET / is slow on the node's own machine too" },
+  {
+    cause: 'the link to {suspect} is slow (a VPN, a proxy, another region)',
+    check: "check whether GET / is fast on the node's own machine",
+  },
 ];
 
 const isLongDelay = (testCase: JudgedCase): boolean => dataNumber(testCase, 'ms') >= MIN_ERROR_DELAY_MS;
@@ -69,9 +72,9 @@ export const balancerSlow = {
   likely: [
     {
       cause: 'the balancer is overloaded, or waits for DNS, a node or its queue',
-      check: "GET / is slow on the balancer's own machine too",
+      check: "check whether GET / is slow on the balancer's own machine too",
     },
-    { cause: 'the link from here to the balancer is slow', check: "GET / is fast on the balancer's own machine" },
+    { cause: 'the link from here to the balancer is slow', check: "check whether GET / is fast on the balancer's own machine" },
   ],
   severity: 'error',
   layer: 'balancer',
@@ -187,9 +190,9 @@ export const nodePauses = {
   likely: [
     {
       cause: 'the process of {suspect} pauses (a busy machine, swapping, a blocking call)',
-      check: "GET / is sometimes slow on the node's own machine too",
+      check: "check whether GET / is sometimes slow on the node's own machine too",
     },
-    { cause: 'the link to {suspect} loses or delays packets', check: "GET / is never slow on the node's own machine" },
+    { cause: 'the link to {suspect} loses or delays packets', check: "check whether GET / is never slow on the node's own machine" },
   ],
   severity: 'warning',
   layer: 'node',

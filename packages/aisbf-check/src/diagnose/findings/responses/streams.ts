@@ -64,7 +64,7 @@ export const balancerBuffersStreams = {
   id: 'balancer-buffers-streams',
   title: 'Streams through the balancer arrive all at once (buffered)',
   likely: [
-    { cause: 'the balancer buffers or compresses responses', check: 'nginx does so unless it has `proxy_buffering off`' },
+    { cause: 'the balancer buffers or compresses responses', check: 'check whether nginx lacks `proxy_buffering off`' },
     PROXY_BEHIND_BALANCER,
     EDGE_BEFORE_BALANCER,
   ],
@@ -137,7 +137,7 @@ export const balancerCutsStreams = {
   id: 'balancer-cuts-streams',
   title: 'Streams through the balancer end too early',
   likely: [
-    { cause: 'a time or size limit of the balancer ends them', check: 'its log says which side closed the connection' },
+    { cause: 'a time or size limit of the balancer ends them', check: 'read in its log which side closed the connection' },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
   ],
