@@ -17,6 +17,8 @@ interface Subject {
 const INTERNAL_CODE =
   /\b(garbage|no-answer|too-slow|unknown-token|(upstream|balancer|providers)-failed|(internal|gateway)-error|(headers|body|connect|store)-timeout)\b/;
 
+const LEADING_SPEC = /^(\S+:\d+:|(spec )?"[^"]+") /;
+
 const responseOf = (outcome: Outcome) => (outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined);
 
 const isBareServerError = (outcome: Outcome): boolean => responseOf(outcome)?.body.trim() === 'Internal Server Error';
@@ -45,6 +47,8 @@ const MISTAKES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     evidence.outside.failed > 0 && evidence.facts.some((fact) => /^(all )?\d.* fails? .*and pass(es)? /.test(fact)),
   'says that every other request fails, although all or none do': ({ finding: { symptom, pattern }, hasPassingTests }) =>
     symptom === 'every-other-request-fails' && (!hasPassingTests || pattern === 'slow'),
+  'has lines of evidence that differ only in their spec': ({ finding: { id, evidence } }) =>
+    id !== 'spec-unclear' && new Set(evidence.facts.map((fact) => fact.replace(LEADING_SPEC, ''))).size < evidence.facts.length,
   'prints an internal code': ({ finding }) => finding.evidence.facts.some((fact) => INTERNAL_CODE.test(fact)),
   'names the same diagnosis as the next command': ({ finding }) => /^aisbf-check diagnose(?! --spec)/.test(finding.next),
 };

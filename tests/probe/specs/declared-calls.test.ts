@@ -34,7 +34,7 @@ test.each(FORMS)('a healthy %s is called after its members, and on every node', 
 test.each(FORMS)('a %s with a dead spare passes, and a warning names the spare and the spared nodes', async (_, options) => {
   const { document, ...run } = await runWith({ 'beta/m': DOWN }, options);
   expect(run).toMatchObject({ exitCode: 0, findings: [{ severity: 'warning', suspects: ['beta'] }], routeCalls: 1 });
-  expect(JSON.stringify(document.findings)).toMatch(/it was not sent to n\d and n\d/);
+  expect(JSON.stringify(document.findings)).toMatch(/chats were not sent to n\d and n\d/);
 });
 
 test.each(FORMS)('a %s whose first member is in cooldown passes on every node, with a warning', async (_, options) => {

@@ -16,7 +16,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 import { specOf } from '../../specs/spec-of.js';
-import { joinAllNames } from '../phrases/suspect-names.js';
+import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
 /** True if the test case tests what the user declared for a route: its chat, its limits, or its stream. */
@@ -55,21 +55,22 @@ export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
     const { code, servedBy } = interpretResponse(question, outcome).meaning;
     const [broken, spares] = partition(question.factors.candidates ?? [], (provider) => suspects.includes(provider));
     if (question.kind !== 'http' || code !== 'completed' || broken.length === 0 || spares.length === 0) return [];
-    const server = servedBy === undefined ? `can still use ${joinAllNames(spares)}` : `was served by ${servedBy}`;
-    return `${question.chat?.declared?.route} responded, and ${server}`;
+    const server = servedBy === undefined ? `can still use ${joinAllNames(spares)}` : `used ${servedBy}`;
+    return { route: question.chat?.declared?.route ?? '', server };
   });
   if (served.length === 0) return claim;
-  const facts = [...claim.finding.facts, ...unique(served)];
+  const servedFacts = [...groupedBy(served, ({ server }) => server)].map(
+    ([server, calls]) => `${joinNamesShort(unique(calls.map(({ route }) => route)))} responded, and ${server}`,
+  );
+  const facts = [...claim.finding.facts, ...servedFacts];
   return { ...claim, standsAlone: true, finding: { ...claim.finding, severity: 'warning', facts } };
 }
 
 export function sparedTargetFacts(view: RunView, claim: Claim): readonly string[] {
   if (!claim.finding.culprits.some(({ factor }) => factor === 'provider')) return [];
   const spared = casesWithIds(view, claim.explains).filter((testCase) => wasSpared(view, testCase));
-  return [...groupedBy(spared, ({ cell }) => specOf(view.ctx.cluster, cell)?.name ?? cell.route)].map(([name, cases]) => {
-    const targets = unique(cases.map(({ cell }) => cell.node ?? 'the balancer'));
-    return `"${name}" passed everywhere it was sent; to avoid a cooldown, it was not sent to ${joinAllNames(targets)}`;
-  });
+  const targets = unique(spared.map(({ cell }) => cell.node ?? 'the balancer'));
+  return targets.length === 0 ? [] : [`to avoid a cooldown, some chats were not sent to ${joinNamesShort(targets)}`];
 }
 
 export function routesReachingProviders(view: RunView, providers: readonly string[]): readonly string[] {

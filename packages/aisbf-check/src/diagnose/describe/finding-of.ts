@@ -1,5 +1,5 @@
-import { compact, omit, once } from 'es-toolkit';
-import { casesWithIds, unique } from '../../judge/result-queries.js';
+import { compact, omit, once, uniqBy } from 'es-toolkit';
+import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -9,6 +9,7 @@ import { patternOfClaim } from '../facts/claim-pattern.js';
 import { failedRequestCommand } from '../phrases/failed-request.js';
 import { suspectNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
+import { failureFact } from '../specs/failure-facts.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
 import { acceptLinesOf } from './accept-lines.js';
 import { factsOf, textsOf } from './claim-texts.js';
@@ -28,6 +29,13 @@ const specificTitle = (view: RunView, claim: Claim): string | undefined =>
   claim.wording?.values['item'] === undefined
     ? differenceTitle(valueDifferencesOf(view, claim), suspectNames(claim.finding.culprits))
     : undefined;
+
+/** The lines about specs that fail for the same reason differ only in their positions. */
+function withoutRepeats(view: RunView, { explains }: Claim, facts: readonly string[]): readonly string[] {
+  const failures = casesWithIds(view, explains).filter(isFailedCase);
+  const reasonsByFact = new Map(failures.map((failure) => [failureFact(failure), failure.verdict.reason]));
+  return uniqBy(facts, (fact) => reasonsByFact.get(fact) ?? fact);
+}
 
 /**
  * Puts a final claim into words.
@@ -54,7 +62,7 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
     get next() {
       return next();
     },
-    evidence: { ...evidenceOf(view, claim, unique(compact(facts))), ...omitUndefined({ quote }) },
+    evidence: { ...evidenceOf(view, claim, withoutRepeats(view, claim, compact(facts))), ...omitUndefined({ quote }) },
     checks: unique(casesWithIds(view, claim.explains).map((testCase) => testCase.cell.check)),
     ...specFailuresIn(view, claim.explains),
     waived: null,

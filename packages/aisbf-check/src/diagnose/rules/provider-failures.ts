@@ -1,3 +1,4 @@
+import { difference } from 'es-toolkit';
 import { probedNodesOf, type ResultCode, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { routesReachingProviders } from '../claims/declared-routes.js';
@@ -11,7 +12,7 @@ import { isCoveredByRotations, routesNamingProvider, routesSurviveWithout, route
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { ERROR_ADVICE } from '../phrases/error-advice.js';
-import { joinAllNames } from '../phrases/suspect-names.js';
+import { joinAllNames, listFact } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
 /** A provider gets the first finding whose `codes` include all of its failures. */
@@ -83,9 +84,6 @@ function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly:
     : { id: 'provider-down-covered', variant: isCalledDirectly ? 'called-directly-with-error' : 'with-error', values: { error } };
 }
 
-const listFact = (label: string, items: readonly string[]): readonly string[] =>
-  items.length === 0 ? [] : [`${label}: ${items.join(', ')}`];
-
 /** `broken` has all providers that complete through no node. */
 export function failingProvidersClaim(view: RunView, group: readonly ProviderStatus[], broken: ReadonlySet<string>): Claim {
   const providers = group.map(({ provider }) => provider);
@@ -111,7 +109,7 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
       ...(nodesInCooldown.length > 0 ? [`in cooldown on ${joinAllNames(nodesInCooldown)}`] : []),
       ...(rotationsHaveSubstitute ? ['every rotation that uses it has another member that works'] : []),
       ...listFact('declared routes that call it directly', directRoutes),
-      ...listFact('declared routes that may reach it', indirectRoutes),
+      ...listFact('declared routes that may reach it', difference(indirectRoutes, deadRoutes)),
     ],
     explains,
     ...(isSeenOnOneNode ? { attribution: 'aliased' as const, rivals: [[nodeSuspect(node), ...suspects]] } : {}),

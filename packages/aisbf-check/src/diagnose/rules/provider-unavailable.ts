@@ -28,7 +28,7 @@ import { possibleRespondersOf } from '../facts/responding-providers.js';
 import { routesNamingProvider, routesSurviveWithout } from '../facts/rotations.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
 import { uncachedChatCommand } from '../phrases/safe-commands.js';
-import { joinAllNames } from '../phrases/suspect-names.js';
+import { joinAllNames, listFact } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 /**
@@ -81,7 +81,7 @@ function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: 
       ...(failover === undefined ? [] : [failover.fact]),
       `${plural(cooling.length, 'node')} refused ${provider} without calling it: ${quoteResponses(refusals)}`,
       ...facts,
-      ...(routes.length > 0 ? [`declared routes that call it directly: ${routes.join(', ')}`] : []),
+      ...listFact('declared routes that call it directly', routes),
     ],
     next: uncachedChatCommand(view, first.request),
     explains: affectedCases.filter((testCase) => !isFailedCase(testCase) || failedWith(testCase, 'all-providers-failed')),

@@ -22,7 +22,7 @@ import { directCallsToProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
-import { joinNamesShort } from '../phrases/suspect-names.js';
+import { joinNamesShort, listFact } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 const RULE = 'release-defects';
@@ -66,7 +66,7 @@ function claimsForProviderTypes(view: RunView, types: ReadonlyMap<string, string
       facts: [
         `${broken.map(([provider, type]) => `${provider} has the type ${type}`).join(', ')}; this release fails such chats before it calls the provider`,
         `responses: ${quoteResponses(errors)}`,
-        ...(routes.length > 0 ? [`declared routes that failed or were skipped as a result: ${routes.join(', ')}`] : []),
+        ...listFact('declared routes that failed or were skipped as a result', routes),
       ],
       explains: providers.flatMap((provider) => casesExplainedByProvider(view, provider)),
     }),

@@ -12,6 +12,7 @@ import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { specCases } from '../facts/spec-cases.js';
 import { repeatRequestCommand } from '../phrases/safe-commands.js';
+import { listFact } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] => unique(calls.map(({ request }) => destinationName(request.to)));
@@ -34,7 +35,7 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
     finding: { id: 'provider-probe-fails', values: { where: describeNodes(view, nodes) } },
     isHarmless: routesSurviveWithout(view, provider, broken) && specsHaveOtherProviders,
     suspects: [{ factor: 'provider', level: provider }],
-    facts: [...(routes.length > 0 ? [`declared routes that depend on it: ${routes.join(', ')}`] : [])],
+    facts: listFact('declared routes that depend on it', routes),
     next: first && repeatRequestCommand(view, first.request),
     explains: casesExplainedByProvider(view, provider).filter(({ verdict }) => verdict.status !== 'fail'),
   });

@@ -4,7 +4,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { type ConfigItem, declaredItems, kindsThatNoNodeHas, nodeListings } from '../facts/node-listings.js';
-import { joinAllNames } from '../phrases/suspect-names.js';
+import { joinAllNames, listFact } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 /** A member with one of these provider names refers to another rotation or to an autoselect. */
@@ -84,7 +84,7 @@ function claimFor(view: RunView, group: readonly AffectedRotation[]): Claim {
     suspects: unique([...group.flatMap(({ nearest }) => nearest), ...directRoutes]).map((route) => ({ factor: 'route', level: route })),
     facts: [
       ...(kindsThatNoNodeHas(view).includes('provider') ? ['no node lists any provider'] : []),
-      ...(directRoutes.length > 0 ? [`declared routes that call such a provider directly: ${directRoutes.join(', ')}`] : []),
+      ...listFact('declared routes that call such a provider directly', directRoutes),
       ...group.map(
         (broken) =>
           `the rotation ${broken.rotation} names ${joinAllNames(broken.missing)}, which no node lists; ${broken.isEmpty ? 'it has no other member' : 'its other members exist'}`,

@@ -21,10 +21,10 @@ const locationOf = (test: JudgedCase): string => `${dataString(test, 'file')}:${
 export const failureFact = (test: JudgedCase): string =>
   dataString(test, 'file') === '' ? test.verdict.reason : `${locationOf(test)}: ${test.verdict.reason}`;
 
-/** Lists the expectations that failed. If a line of a spec fails in the same way on 3 nodes, only the first response is quoted. */
+/** Lists the expectations that failed. If several nodes or specs fail in the same way, only the first response is quoted. */
 export function expectationFacts(failures: readonly JudgedCase[]): readonly string[] {
   const examples = uniqBy(failures, (test) => `${test.cell.part} ${locationOf(test)} ${test.verdict.code}`);
-  const facts = unique(examples.map(failureFact));
+  const facts = uniqBy(examples, ({ verdict }) => verdict.reason).map(failureFact);
   if (facts.length <= MAX_EXPECTATION_FACTS) return facts;
   return [...facts.slice(0, MAX_EXPECTATION_FACTS), `${facts.length} expectations fail in total`];
 }

@@ -31,7 +31,7 @@ type Mechanism = 'cooldown' | 'fallback' | 'same-error' | 'no-reason';
 /**
  * Reports a symptom as part of the claim (proposed finding) against a provider, if that provider explains every failure of the symptom.
  * @example One claim says that `beta` fails some calls. Another says that a spec (a user's YAML test) fails, on an answer that `gamma`
- * gave in place of `beta`. Only `beta` is reported, and its evidence names the spec.
+ * gave in place of `beta`. Only `beta` is reported, and it explains the spec.
  */
 export const groupSymptomsUnderProvider = claimByClaim((view, claims, effect) => {
   if (!isSymptom(effect)) return claims;
@@ -114,9 +114,7 @@ function describeEffects(view: RunView, cause: Claim, effect: Claim, failures: r
   const facts = failuresBy('fallback').flatMap((failure) => {
     const chat = decisiveChat(view, failure);
     if (chat === undefined) return [];
-    // A test case without a route belongs to a spec, whose name is in `part`.
-    const subject = failure.cell.route ?? `spec "${failure.cell.part}"`;
-    return `${subject} fails on the response from ${possibleRespondersOf(view, chat).join(' or ')}, which took over from ${providers}`;
+    return `tests fail on the response from ${possibleRespondersOf(view, chat).join(' or ')}, which took over from ${providers}`;
   });
   const withoutReason = failuresBy('no-reason').length;
   if (withoutReason > 0) facts.push(`${plural(withoutReason, 'more chat')} that may reach ${providers} failed without giving a reason`);
