@@ -12,6 +12,8 @@ interface Subject {
   /** True if the evidence of one of these test cases includes an SQL query. */
   readonly hasRows: boolean;
   readonly hasPassingTests: boolean;
+  /** True if the finding's failures are on some nodes, and another node has no sign of them. */
+  readonly sparesNode: boolean;
 }
 
 const INTERNAL_CODE =
@@ -49,14 +51,24 @@ const MISTAKES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     symptom === 'every-other-request-fails' && (!hasPassingTests || pattern === 'slow'),
   'has lines of evidence that differ only in their spec': ({ finding: { id, evidence } }) =>
     id !== 'spec-unclear' && new Set(evidence.facts.map((fact) => fact.replace(LEADING_SPEC, ''))).size < evidence.facts.length,
+  'says "every node", although one shows no failure': ({ finding, sparesNode }) =>
+    /every node/i.test(finding.title) && !suspects(finding, 'entry') && sparesNode,
+  'says "every test", although some pass': ({ finding: { title, evidence } }) =>
+    /every test/i.test(title) && evidence.inside.failed < evidence.inside.of,
   'prints an internal code': ({ finding }) => finding.evidence.facts.some((fact) => INTERNAL_CODE.test(fact)),
   'names the same diagnosis as the next command': ({ finding }) => /^aisbf-check diagnose(?! --spec)/.test(finding.next),
 };
 
 function subjectOf({ view, causes }: Assessment, finding: Finding): Subject {
   const failures = view.cells.filter(({ id, verdict }) => verdict.status === 'fail' && causes.get(id)?.includes(finding) === true);
+  const providers = finding.culprits.filter(({ factor }) => factor === 'provider').map(({ level }) => level);
+  const failedCalls = view.record.observations.filter(
+    ({ question, outcome }) => providers.includes(question.factors.provider ?? '') && responseOf(outcome)?.status === 500,
+  );
+  const failingNodes = new Set([...failures, ...failedCalls.map(({ question }) => question)].flatMap(({ factors }) => factors.node ?? []));
   return {
     finding,
+    sparesNode: failingNodes.size > 0 && view.ctx.cluster.nodes.some(({ id, drain }) => drain === undefined && !failingNodes.has(id)),
     outcomes: failures.flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '')?.outcome ?? []),
     hasRows: failures.some(({ verdict }) => verdict.evidence.some((key) => view.seen.get(key)?.question.kind === 'sql')),
     hasPassingTests: view.cells.some(({ verdict }) => verdict.status === 'pass'),

@@ -11,6 +11,8 @@ export interface ChosenWording {
   readonly variants: readonly (string | undefined)[];
   /** The values of the placeholders in the texts. */
   readonly values: Readonly<Record<string, string | number>>;
+  /** The nodes that stand in for "every node" in the title, if the run saw the problem on these only. */
+  readonly onlyOn?: readonly string[];
 }
 
 /**

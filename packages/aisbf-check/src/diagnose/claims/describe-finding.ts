@@ -20,6 +20,18 @@ function formFor(text: Text, suspects: readonly Suspect[]): string {
 const fill = (text: string, values: Values): string =>
   text.replace(PLACEHOLDER, (placeholder, name: string) => String(values[name] ?? placeholder));
 
+/** In the template of a title, "every node" is a placeholder that keeps its words unless the run saw fewer nodes. */
+function limitedTo(nodes: readonly string[] | undefined, template: string): string {
+  if (nodes === undefined) return template;
+  const names = joinNamesShort(nodes);
+  const phrases: Readonly<Record<string, string>> = {
+    'Every node': nodes.length === 1 ? names : `Each of ${names}`,
+    'every node': names,
+    'every node and provider': `${names} with every provider`,
+  };
+  return template.replace(/every node( and provider)?/i, (phrase) => phrases[phrase] ?? phrase);
+}
+
 /** A later variant overrides an earlier variant. */
 function variantsOf(named: NamedFinding | ChosenWording): readonly (Variant | undefined)[] {
   return wordingOf(named).variants.map((name) => (name === undefined ? undefined : definitionOf(named.id).variants?.[name]));
@@ -58,7 +70,12 @@ export function describeFinding(named: NamedFinding | ChosenWording, suspects: r
   const causes = compact(likely ?? []).map(({ cause, check }) => ({ cause: fillInFull(cause), check: fillInFull(check) }));
   return {
     id,
-    title: fill(formFor(title, suspects), { ...values, suspect: shortList, suspects: shortList, quotedSuspects }),
+    title: fill(limitedTo(wordingOf(named).onlyOn, formFor(title, suspects)), {
+      ...values,
+      suspect: shortList,
+      suspects: shortList,
+      quotedSuspects,
+    }),
     severity,
     symptom,
     layer,

@@ -16,6 +16,7 @@ import { factsOf, textsOf } from './claim-texts.js';
 import { decisiveRequestCommand } from './decisive-request.js';
 import { differenceTitle } from './difference-title.js';
 import { denialAdvice, knownAdvice } from './known-advice.js';
+import { withObservedExtent } from './observed-extent.js';
 import { observedSymptom } from './observed-symptom.js';
 import { quotedErrorOf } from './quoted-error.js';
 import { specFailuresIn } from './spec-failures.js';
@@ -43,7 +44,7 @@ function withoutRepeats(view: RunView, { explains }: Claim, facts: readonly stri
  */
 export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Finding {
   const ownView = isSpecClaim(claim) ? view : ruleView;
-  const { title, ...ownAdvice } = textsOf(claim);
+  const { title, ...ownAdvice } = textsOf(withObservedExtent(view, claim));
   const ownFacts = [...factsOf(claim), ...valueFacts(view, claim), ...storeFacts(view, claim)];
   const { quote = claim.quote, advice } = quotedErrorOf(ownView, claim, ownFacts) ?? {};
   const { pattern, fact: patternFact } = isSpecClaim(claim) ? {} : patternOfClaim(ruleView, claim);

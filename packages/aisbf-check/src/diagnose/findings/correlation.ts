@@ -194,6 +194,7 @@ export const everythingFails = {
   fix: null,
   firstCheck: 'Send one of the failing probes of {checks} by hand and read the whole response.',
   variants: {
+    'some-pass': { title: 'Test cases of {checks} fail across the cluster' },
     'no-response': { layer: 'network', fix: 'infrastructure' },
     'server-error': SERVER_ERROR,
   },
