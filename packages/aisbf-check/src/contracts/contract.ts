@@ -112,7 +112,7 @@ export interface InventoryQuery {
   readonly sql: string;
 }
 
-/** Provider and model of one member of a rotation. */
+/** One model of a rotation, which is a route that tries its members by weight, the highest first, and fails over to the next. */
 export interface Member {
   readonly provider: string;
   readonly model: string;

@@ -2,7 +2,7 @@ import type { ChatHarm } from '../model/probe-request.js';
 
 // How a node counts a provider's failures (docs/internals/aisbf 8). A completed chat sets the count to 0.
 
-/** At this count, a node puts the provider into cooldown on all nodes. */
+/** At this count, a node starts a cooldown: all nodes stop calling the provider for a while, for applications too. */
 export const COOLDOWN_FAILURES = 3;
 export const DEFAULT_COOLDOWN_SECONDS = 300;
 

@@ -32,8 +32,7 @@ import { withSpecsAsRouteCalls } from './specs/route-calls.js';
 import { isSpecClaim } from './specs/spec-claims.js';
 import { findingsOfUnclearSpecs, isCoveredByDroppedFieldClaims } from './specs/unclear-specs.js';
 
-// A rule recognizes one kind of fault and proposes claims: possible findings, with the test cases that each would explain.
-// Passes then choose among those claims and correct them. Each claim that remains is worded as a finding.
+// Rules propose claims. Passes then choose among them and correct them. Each claim that remains is worded as a finding.
 
 /**
  * Turns the results of a run into findings. It decides on the causes, words them, and only then applies the waivers, so that a waiver
@@ -96,7 +95,7 @@ export function checksThatShow(view: RunView, { id, culprits }: Finding): readon
 
 /**
  * Runs the rules and all three stages of passes: `choose`, `locate` and `settle`.
- * @param ruleView the run as rules see it, in which the chat of a spec (a user's YAML test) counts as a call of its route
+ * @param ruleView the run as rules see it, in which the chat of a spec counts as a call of its route
  */
 function finalClaims(
   view: RunView,
@@ -129,7 +128,7 @@ export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules, 
 const runPasses = (passes: readonly Pass[], view: RunView, claims: readonly Claim[]): readonly Claim[] =>
   passes.reduce((current, pass) => pass.run(view, current), claims);
 
-/** If the run was made from several machines (vantage points), the rules see the tests of one machine at a time. */
+/** If the run was made from several vantage points, the rules see the tests of one machine at a time. */
 function proposeClaims(view: RunView, rules: readonly Rule[]): readonly Claim[] {
   const claimsFrom = (vantageView: RunView): readonly Claim[] => {
     const claims = rules.flatMap((rule) => {

@@ -8,9 +8,6 @@ import { decisiveChat, modelOfChat, nodeOfChat } from './chats.js';
 import { nodeListings } from './node-listings.js';
 import { errorTextOf } from './stated-error.js';
 
-// A rotation is a route with several members, each a provider's model with a weight. A node tries the members with the highest weight
-// first, and fails over to the others. An autoselect is a route that chooses one of several rotations for each chat.
-
 export const memberName = ({ provider, model }: Member): string => `${provider}/${model}`;
 
 /**

@@ -23,7 +23,7 @@ interface ClaimPattern {
 }
 
 /**
- * Decides which failure pattern a claim (a proposed finding) shows. A pattern that the checks themselves report comes first. Otherwise it
+ * Decides which failure pattern a claim shows. A pattern that the checks themselves report comes first. Otherwise it
  * is read from a series: the requests, in the order of sending, that reached one `site`. A site is a component, such as `[aisbf-3]`, or
  * the link from one to another, such as `[aisbf-3, mysql]`. The result is empty if neither shows a pattern.
  *

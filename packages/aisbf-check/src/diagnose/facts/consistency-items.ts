@@ -22,7 +22,7 @@ import { differsOnlyInTime } from './spec-cases.js';
 const itemIdOf = ({ cell }: JudgedCase): string | undefined => cell.part;
 
 /**
- * Returns a view of the run in which the items are the only specs (the tests that a user writes in YAML), and their test cases are the
+ * Returns a view of the run in which the items are the only specs, and their test cases are the
  * only test cases. The code that diagnoses failed specs then works for items too. The test cases keep their ids.
  */
 export const itemsAsSpecs = memoizePerObject((view: RunView): RunView => {

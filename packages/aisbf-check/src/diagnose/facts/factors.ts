@@ -4,7 +4,7 @@ import type { FactorName, Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
 
 // The terms come from the design of experiments. A factor is something that varies between test cases, such as the node. A level is one
-// of its values, such as `aisbf-3`. A suspect is a factor with a level. `testCase.cell` holds the fields that identify a test case.
+// of its values, such as `aisbf-3`. `testCase.cell` holds the fields that identify a test case.
 
 /**
  * The factors whose failure rates are compared. This order breaks ties between suspects.
@@ -35,7 +35,7 @@ export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly str
     case 'vantage':
       return toList(testCase.cell[factor]);
     case 'spec':
-      // A spec is a test that the user wrote. `part` tells the test cases of one check apart, and here it holds the spec's name.
+      // `part` tells the test cases of one check apart, and here it holds the spec's name.
       return toList(testCase.cell.part);
     case 'provider':
       return providersOf(testCase);

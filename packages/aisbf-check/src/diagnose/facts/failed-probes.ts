@@ -66,14 +66,14 @@ function failsOnHealthyCluster({ ctx: { contract } }: RunView, { question: reque
 /** True if the test case failed, or if a finding lists it as an effect, as when the fault left it inconclusive. */
 function isReported(view: RunView, { explained: idsExplainedByFindings }: Diagnosis, testCase: JudgedCase): boolean {
   if (isFailedCase(testCase)) return true;
-  // Failures on aisbf-3 can pause a provider on all nodes (a cooldown). The finding names only aisbf-3, so the 503 of aisbf-1 is still news.
+  // Failures on aisbf-3 can start a cooldown. The finding names only aisbf-3, so the 503 of aisbf-1 is still news.
   return idsExplainedByFindings.has(testCase.id) && !wasRefusedForCooldown(testCase, view);
 }
 
 const passedWithExpectedError = ({ ctx }: RunView, testCase: JudgedCase): boolean =>
   isPassedCase(testCase) && ctx.cluster.routes.some(({ id, expect }) => id === testCase.cell.route && expect.status !== 200);
 
-/** A suspect is a kind of component (`factor`) with a name. Suspects of other kinds than these, such as a route, account for no probe. */
+/** Suspects of other kinds than these, such as a route, account for no probe. */
 function mayHaveCaused({ factor, level: name }: Suspect, { question: request, outcome }: Observation): boolean {
   const { node, identity, provider, candidates: possibleProviders = [], entry } = request.factors;
   const wentThroughBalancer = entry === 'balancer';

@@ -60,7 +60,7 @@ export function suspectsOfSeries({ site: [first, farEnd] }: RequestSeries): read
   return components.map(({ kind, id }) => ({ factor: FACTOR_BY_KIND[kind], level: id }));
 }
 
-/** True if the claim (a proposed finding) blames every suspect of the series. */
+/** True if the claim blames every suspect of the series. */
 export function blamesSuspectsOf({ finding: { culprits: blamed } }: Claim, series: RequestSeries): boolean {
   const isBlamed = ({ factor, level }: Suspect): boolean => blamed.some((other) => other.factor === factor && other.level === level);
   return suspectsOfSeries(series).every(isBlamed);

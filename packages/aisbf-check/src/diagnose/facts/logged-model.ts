@@ -3,7 +3,7 @@ import { decisiveChat, modelOfChat } from './chats.js';
 import { specOfCase } from './spec-cases.js';
 
 /**
- * A spec (a test that the user wrote) can replay a request from an application's log, whose model is then sent exactly as it is spelt
+ * A spec can replay a request from an application's log, whose model is then sent exactly as it is spelt
  * there. Decides whether the node rejected that model only for its spelling, and returns both spellings if so.
  *
  * @example

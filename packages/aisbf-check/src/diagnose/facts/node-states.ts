@@ -75,7 +75,7 @@ const requestsHealth = ({ verdict }: JudgedCase): boolean => verdict.evidence.so
 /** Returns the test cases in which a node served a request that had no token, or a wrong one. */
 function acceptedWithoutValidToken(view: RunView): readonly JudgedCase[] {
   const authCases = [...casesOfCheck(view, 'identities'), ...casesOfCheck(view, 'auth-matrix')];
-  // An identity is a declared caller with a token. The test cases that name none include those that send no token or a made-up one.
+  // The test cases that name no identity include those that send no token or a made-up one.
   const withoutValidToken = authCases.filter(({ cell }) => cell.identity === undefined);
   // A proxy or a patch may leave `/health` open while everything else needs a token, so it counts only if nothing else was tested.
   const onOtherPaths = withoutValidToken.filter((testCase) => !requestsHealth(testCase));

@@ -9,9 +9,8 @@ import { chatsOf, isProviderError, nodeOfChat, reachableProvidersOf } from './ch
 import { isCompleted } from './provider-calls.js';
 import { neverCompletes } from './responding-providers.js';
 
-// After 2 failed chats with a provider on one node, AISBF stops calling that provider on all nodes for a while: a cooldown. That also hits
-// real applications, so the report must say if this run's own chats started one. A chat calls its provider directly, or calls a rotation,
-// which fails over from one provider to the next. Times are in milliseconds since the run began; a chat lasts from `fromMs` to `toMs`.
+// A cooldown also hits real applications, so the report must say if this run's own chats started one.
+// Times are in milliseconds since the run began; a chat lasts from `fromMs` to `toMs`.
 
 /** A cooldown that a chat of this run started. */
 export interface OwnCooldown {

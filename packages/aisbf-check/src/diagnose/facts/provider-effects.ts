@@ -41,7 +41,7 @@ function neededChatFailed(testCase: JudgedCase): boolean {
 
 /**
  * The checks of the cache and the database watch what a completed chat writes there. True if that chat failed, or was skipped so that the
- * node would not pause the provider (a cooldown). Such a test case may name no provider, so any failing provider is taken to explain it.
+ * node would not start a cooldown. Such a test case may name no provider, so any failing provider is taken to explain it.
  */
 function isStoreCaseThatLostItsChat(testCase: JudgedCase, onlyOnNode: string | undefined): boolean {
   const chatWasSkipped = testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';

@@ -3,7 +3,6 @@ import { dataFieldIs, dataStrings, directChats, failsWith, isFailedCase, provide
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 
-// A rotation is a route with several providers, which fails over from one to the next. An autoselect chooses among rotations.
 // These functions decide how much a failing provider matters. `broken` always holds the providers that are known to fail.
 // They judge by `directChats`: the chats of every route that were sent to a node's own address, and not through the balancer.
 

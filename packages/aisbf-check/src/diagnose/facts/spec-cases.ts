@@ -5,8 +5,8 @@ import { SPECS_CHECK, type Spec } from '../../model/spec.js';
 import { specOf } from '../../specs/spec-of.js';
 import { decisiveChat, isWrittenByNode } from './chats.js';
 
-// A spec is a test that the user wrote in YAML, with one or more steps. It has a test case for each node, or the balancer, on which it
-// begins. Such a test case has `specs` in `cell.check`, the spec's name in `cell.part`, and an id that begins with `specs/`.
+// A spec has a test case for each node, or the balancer, on which it begins.
+// Such a test case has `specs` in `cell.check`, the spec's name in `cell.part`, and an id that begins with `specs/`.
 
 export const specOfCase = ({ ctx }: RunView, { cell }: JudgedCase): Spec | undefined => specOf(ctx.cluster, cell);
 

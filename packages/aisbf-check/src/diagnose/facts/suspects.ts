@@ -1,7 +1,5 @@
 import type { Suspect } from '../../model/finding.js';
 
-// A suspect is a component that a finding blames. `factor` is its kind and `level` is its name, as in `{ factor: 'node', level: 'aisbf-3' }`.
-
 export const nodeSuspect = (nodeId: string): Suspect => ({ factor: 'node', level: nodeId });
 export const settingSuspect = (settingName: string): Suspect => ({ factor: 'setting', level: settingName });
 export const providerSuspect = (providerId: string): Suspect => ({ factor: 'provider', level: providerId });

@@ -1,7 +1,7 @@
 import { casesOfCheck, dataFlag, dataString, identityOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
-// An identity is a caller that the cluster file declares, with a token. A node that rejects a token does not reveal whether it is missing,
+// A node that rejects a token does not reveal whether it is missing,
 // inactive or another user's. The check `identities` therefore reads the token's row from MySQL, in the test case whose `part` is `row`.
 
 const tokenRowCaseOf = (view: RunView, identity: string): JudgedCase | undefined =>

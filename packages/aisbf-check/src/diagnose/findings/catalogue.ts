@@ -12,7 +12,7 @@ export interface CatalogueEntry extends FindingDefinition {
   readonly outranks?: readonly FindingId[];
 }
 
-/** All findings, sorted by id. If 2 proposed findings are equally strong, the diagnosis prefers the one that comes first here. */
+/** All findings, sorted by id. If 2 claims are equally strong, the diagnosis prefers the one that comes first here. */
 export const catalogue: readonly CatalogueEntry[] = Object.values(definitions).toSorted((a, b) => (a.id < b.id ? -1 : 1));
 
 const byId = new Map<string, CatalogueEntry>(catalogue.map((definition) => [definition.id, definition]));

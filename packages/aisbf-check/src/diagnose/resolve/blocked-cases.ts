@@ -17,7 +17,7 @@ const blockedCasesOf = memoizePerObject(({ cells }: RunView) =>
 const chatKey = ({ route, identity }: TestCase, node: string | undefined): string => JSON.stringify([route, identity, node]);
 
 /**
- * Extends a claim (proposed finding) to the latency, cost and streaming tests that were blocked by a failed chat which it explains.
+ * Extends a claim to the latency, cost and streaming tests that were blocked by a failed chat which it explains.
  * @example A claim explains why the chat of `admin` on the route `chat-default` fails on `aisbf-3`. It then also explains why the latency
  * of that chat could not be measured.
  */

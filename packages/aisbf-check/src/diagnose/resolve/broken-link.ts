@@ -4,9 +4,6 @@ import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
 import type { Claim } from '../rule.js';
 
-// A run can be made from several machines, which are called vantage points. A claim is a finding that a rule proposes.
-// Each of its suspects (`culprits`) has a kind (`factor`) and a name (`level`). The kind `everything` stands for the whole cluster.
-
 /** Rules report these findings when a component does not respond. From a single machine, a broken link looks the same. */
 const UNREACHABLE_FINDINGS: readonly string[] = [
   'node-unreachable',

@@ -15,7 +15,7 @@ export const chooseCauses: ReviseClaims = (view, claims) => {
 };
 
 /**
- * Picks the claims (proposed findings) to report: few claims that together explain as many failed test cases as possible.
+ * Picks the claims to report: few claims that together explain as many failed test cases as possible.
  * A claim that explains only inconclusive test cases is picked afterwards, and only if some of those are still unexplained.
  * @param isPreferred tells whether one finding outranks another, as a specific finding outranks a vague one
  * @example Tests 1, 2 and 3 fail. One claim explains 1 and 2, another explains 3, and a third explains all of them. The third is picked.

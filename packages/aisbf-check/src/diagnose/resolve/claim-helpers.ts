@@ -7,7 +7,7 @@ import { severityRank } from '../../model/severity.js';
 import type { Severity } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
 
-/** The work of one pass: it takes the claims (proposed findings) so far, and returns the claims for the next pass. */
+/** The work of one pass: it takes the claims so far, and returns the claims for the next pass. */
 export type ReviseClaims = (view: RunView, claims: readonly Claim[]) => readonly Claim[];
 
 /**

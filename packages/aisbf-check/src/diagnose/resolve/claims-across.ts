@@ -6,7 +6,7 @@ import type { Claim } from '../rule.js';
 import { blameLinkIfReachable, keyAcrossVantages } from './broken-link.js';
 import { explainedBy, hasSuspect } from './claim-helpers.js';
 
-/** A claim (proposed finding), with the part of the run from which it was made: the tests from one machine, which is called a vantage point. */
+/** A claim, with the part of the run from which it was made: the tests from one machine, which is called a vantage point. */
 interface VantageClaim {
   readonly view: VantageView;
   readonly claim: Claim;

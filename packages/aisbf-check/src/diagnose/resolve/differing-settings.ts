@@ -39,7 +39,7 @@ export const isProviderSetting = ({ name }: DifferingSetting): boolean => FILE_B
 export const isDifference = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'same-inventory', 'same-version', 'consistency') && failedWith(testCase, 'differs', 'differs-no-majority');
 
-/** Returns the failed comparisons behind a claim (proposed finding) that nodes differ. Only the rule `inventory` makes such claims. */
+/** Returns the failed comparisons behind a claim that nodes differ. Only the rule `inventory` makes such claims. */
 export const differencesOf = (view: RunView, claim: Claim): readonly JudgedCase[] =>
   claim.rule === 'inventory' ? casesWithIds(view, claim.explains).filter(isDifference) : [];
 

@@ -23,7 +23,7 @@ import {
 const MERGED_KINDS: readonly FactorName[] = ['node', 'identity', 'spec', 'everything'];
 
 /**
- * Merges the claims (proposed findings) that say the same about different nodes, tokens (identities) or specs (a user's YAML tests).
+ * Merges the claims that say the same about different nodes, tokens (identities) or specs.
  * @example One claim says that the token of `alice` lacks the API scope, and another says so of `bob`.
  * They become one finding: `The tokens of "alice" and "bob" lack the API scope`.
  */

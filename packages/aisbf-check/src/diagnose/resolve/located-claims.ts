@@ -5,7 +5,7 @@ import type { Claim } from '../rule.js';
 import { withCasesBlockedByChats } from './blocked-cases.js';
 
 /**
- * Turns the results of the statistics (attributions) into claims (proposed findings), so that they are reported like those of rules.
+ * Turns the results of the statistics (attributions) into claims, so that they are reported like those of rules.
  * @example The attribution "these 6 failed chats correlate with `aisbf-2`" becomes a claim against that node, which explains the 6 chats
  * and the latency, cost and streaming tests that they left without a result.
  */

@@ -11,7 +11,7 @@ import { evidenceIdsOf, explainedBy, type ReviseClaims } from './claim-helpers.j
 import { type Component, isAffectedBy, type Source } from './failure-source.js';
 
 /**
- * Merges the claims (proposed findings) that go back to one source of failures: a node, the balancer, a store or a link between them.
+ * Merges the claims that go back to one source of failures: a node, the balancer, a store or a link between them.
  * A source that fails at random hits unrelated checks, and each check's rule makes a claim of its own.
  * @example `aisbf-3` drops some connections, which happen to hit a login, a listing and a chat. One claim against `aisbf-3` remains.
  */

@@ -32,8 +32,8 @@ import { verifyClaims } from './verify.js';
 import { preferWhatWorks } from './what-works.js';
 
 /**
- * Rules propose claims: possible findings, each with its suspects and the test cases that it would explain. Their claims overlap, and some
- * are wrong. A pass is one step that turns them into the findings of the report. `passes.test.ts` has a recorded run that needs each pass.
+ * The claims of rules overlap, and some are wrong. A pass is one step that turns them into the findings of the report.
+ * `passes.test.ts` has a recorded run that needs each pass.
  * @example MySQL hangs, so requests time out on every node. One rule blames MySQL, and another blames the nodes.
  * The pass `stalled-store` leaves only the claim against MySQL.
  */
@@ -44,8 +44,8 @@ export interface Pass {
 }
 
 /**
- * The passes run in three stages, because each stage sees the run differently. `choose` and `locate` see the chat of a spec (a user's YAML
- * test) as an ordinary call of its route, and only `settle` sees the spec itself. `choose` also lacks the test cases that would mislead
+ * The passes run in three stages, because each stage sees the run differently. `choose` and `locate` see the chat of a spec
+ * as an ordinary call of its route, and only `settle` sees the spec itself. `choose` also lacks the test cases that would mislead
  * the rules, such as those that failed on a wrong URL path in the user's file.
  */
 export type Passes = Readonly<Record<'choose' | 'locate' | 'settle', readonly Pass[]>>;

@@ -15,7 +15,7 @@ interface Candidate {
 type IsBetter = (first: Candidate, second: Candidate) => boolean;
 
 /**
- * Picks few claims (proposed findings) that together explain the target test cases, and returns them in their original order.
+ * Picks few claims that together explain the target test cases, and returns them in their original order.
  * This is the set cover problem, and the solution is greedy.
  * @param isPreferred tells whether one finding outranks another, as a specific finding outranks a vague one
  * @example Claim A explains the tests 1, 2, 3 and 4, B explains 1, 2 and 5, and C explains 3, 4 and 6. Only B explains 5 and only C

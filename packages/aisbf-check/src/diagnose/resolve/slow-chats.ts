@@ -13,7 +13,7 @@ import { hasSuspect, type ReviseClaims } from './claim-helpers.js';
 const MAX_DURATION_RATIO = 2;
 
 /**
- * Replaces the claims (proposed findings) about exceeded latency limits with one claim against the whole cluster, if chats are about
+ * Replaces the claims about exceeded latency limits with one claim against the whole cluster, if chats are about
  * equally slow with every provider on every node. Chance then decides which of them exceed a limit.
  * @example Chats with `alpha` take 5200 ms and exceed their limit. All others take 2800 ms, and stay within it. `alpha` is not blamed.
  */

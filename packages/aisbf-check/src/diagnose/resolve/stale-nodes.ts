@@ -29,7 +29,7 @@ const STALE_NODES_RULE = 'stale-nodes';
 /**
  * Blames the nodes for a user's missing route, if MySQL has that route. The user's configuration is then right, and the nodes are stale.
  * @example Every node responds `400 "User provider 'alice-home' not found"`, but the table `user_providers` has that row. The claim
- * (proposed finding) that the route is missing is replaced with `node-stale-user-config`.
+ * that the route is missing is replaced with `node-stale-user-config`.
  */
 export const blameNodesIfMysqlHasRoute: ReviseClaims = (view, claims) =>
   claims.map((claim) => {
@@ -38,7 +38,7 @@ export const blameNodesIfMysqlHasRoute: ReviseClaims = (view, claims) =>
     return doesMysqlHaveAll ? claimAgainstAllNodes(view, claim) : claim;
   });
 
-/** These kinds of suspect only say which request fails: its route, its spec (a user's YAML test) or its token. */
+/** These kinds of suspect only say which request fails: its route, its spec or its token. */
 const REQUEST_SUSPECTS: readonly FactorName[] = ['route', 'spec', 'identity'];
 
 /** Returns the users' items that no node knows, if such items account for every failure of the claim. Otherwise it returns none. */

@@ -6,8 +6,8 @@ import type { Claim } from '../rule.js';
 import { type ReviseClaims, suspectsOf } from './claim-helpers.js';
 
 /**
- * Rewords the claim (proposed finding) that all nodes refuse a provider, if neither store gives them a reason. AISBF keeps manual switches
- * and usage limits in MySQL, and the pause after failed calls (a cooldown) in Redis. Without any of these, the nodes hold an old state.
+ * Rewords the claim that all nodes refuse a provider, if neither store gives them a reason. AISBF keeps manual switches
+ * and usage limits in MySQL, and cooldowns in Redis. Without any of these, the nodes hold an old state.
  * @example Every node says that `beta` is disabled, but MySQL has no row for it, and Redis no key. The title becomes
  * "Nodes refuse provider beta, which no store disables", and the advice is to restart a node.
  */

@@ -7,8 +7,8 @@ import type { Claim } from '../rule.js';
 import { explainedBy, type ReviseClaims } from './claim-helpers.js';
 
 /**
- * Keeps a failure from hiding a cooldown that it did not cause. After failed calls, AISBF skips a provider for a while (a cooldown),
- * which leaves tests inconclusive. `chooseCauses` would drop the cooldown claim (proposed finding) if a failure claim listed those tests.
+ * Keeps a failure from hiding a cooldown that it did not cause. A cooldown leaves tests inconclusive.
+ * `chooseCauses` would drop the cooldown claim if a failure claim listed those tests.
  * @example `aisbf-1` has `alpha` in cooldown, and a table in MySQL is unreadable. The claim against MySQL also lists the inconclusive
  * chats with `alpha`. This pass takes them off that list, so that both problems are reported.
  */

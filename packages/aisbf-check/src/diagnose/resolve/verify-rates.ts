@@ -11,7 +11,7 @@ import type { Claim } from '../rule.js';
  */
 export const VERIFIABLE_SUSPECT_KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const satisfies readonly FactorName[];
 
-/** The part of a claim (proposed finding) that is verified at one time: its suspects of one kind, such as the node `aisbf-3`. */
+/** The part of a claim that is verified at one time: its suspects of one kind, such as the node `aisbf-3`. */
 export interface Blame {
   readonly view: RunView;
   readonly claim: Claim;

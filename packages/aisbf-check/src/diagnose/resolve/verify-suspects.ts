@@ -17,7 +17,7 @@ import { type Blame, componentsAtFault, failsNoMoreThanOthers, passesDifferingOn
 const REFUTATIONS = [failsNoMoreThanOthers, failsMostlyWithoutSuspects, failsOnlyOnSomePaths, isOtherProviderFailing, hasNoFailedChat];
 
 /**
- * True if the run clears a node, token, route, provider or balancer that a claim (proposed finding) suspects.
+ * True if the run clears a node, token, route, provider or balancer that a claim suspects.
  * Each kind of suspect is tested separately, and one cleared kind refutes the claim.
  * @example A claim says that `aisbf-3` cannot reach `beta`, but the same chats fail on all 3 nodes. That clears the node.
  */

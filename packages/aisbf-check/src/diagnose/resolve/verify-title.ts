@@ -29,7 +29,7 @@ const SUCCESSES_THAT_CONTRADICT: Readonly<Record<string, FindSuccesses>> = {
 } satisfies Partial<Record<FindingId, FindSuccesses>>;
 
 /**
- * True if the title of a claim (proposed finding) says that nothing works at its suspects, and a request succeeded there all the same.
+ * True if the title of a claim says that nothing works at its suspects, and a request succeeded there all the same.
  * A fault may begin during a run, so only a success after the first failure counts.
  * @example A claim says that `aisbf-2` is unreachable. A request to it failed at second 1, and one that was sent at second 4 got a `200`.
  */

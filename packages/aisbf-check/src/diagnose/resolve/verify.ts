@@ -15,7 +15,7 @@ import { hasRefutedSuspect } from './verify-suspects.js';
 import { isTitleContradicted } from './verify-title.js';
 
 /**
- * Rejects each claim (proposed finding) that the run contradicts, however it was made. Its failures get another explanation.
+ * Rejects each claim that the run contradicts, however it was made. Its failures get another explanation.
  * @example A claim blames `aisbf-3` for requests that fail only on `aisbf-1`. It is dropped, and the failure rates point to `aisbf-1`.
  */
 export const verifyClaims: ReviseClaims = (view, claims) => {
@@ -32,7 +32,7 @@ export function isRefuted(view: RunView, claim: Claim): boolean {
 const routeCallViewOf = memoizePerObject((view: RunView) => withSpecsAsRouteCalls(view));
 
 /**
- * Prefers the view in which each spec (a user's YAML test) is replaced by a call of its route, since only that says which providers it
+ * Prefers the view in which each spec is replaced by a call of its route, since only that says which providers it
  * reaches. Some failures are missing there: a spec that gets a wrong reply is a passed call, and one that sends no chat is left out.
  */
 function viewToVerifySuspectsIn(view: RunView, claim: Claim): RunView {

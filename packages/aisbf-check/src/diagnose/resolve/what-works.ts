@@ -29,11 +29,11 @@ import {
 /**
  * Decides which nodes are wrong when nodes differ in a setting (configuration drift). The rules blame the minority. But if requests fail
  * with one value and pass with another, this pass blames the nodes on which they fail, even if those are the majority.
- * @example Only `aisbf-1` has a new endpoint for `beta`, and chats with `beta` fail on `aisbf-2` and `aisbf-3`. The claims (proposed
- * findings) about the drift and about the failed chats become one claim: the configuration of `aisbf-2` and `aisbf-3` differs.
+ * @example Only `aisbf-1` has a new endpoint for `beta`, and chats with `beta` fail on `aisbf-2` and `aisbf-3`. The claims
+ * about the drift and about the failed chats become one claim: the configuration of `aisbf-2` and `aisbf-3` differs.
  */
 export const preferWhatWorks: ReviseClaims = (view, proposed) => {
-  // This pass does not apply to a run that was made from several machines (vantage points).
+  // This pass does not apply to a run that was made from several vantage points.
   if (view.vantages !== undefined) return proposed;
   const differences = proposed.flatMap((claim) => differencesOf(view, claim)).filter(isOfSetting);
   const settings = uniqBy(differences, settingNameOf).map((difference) => settingOf(view, difference));

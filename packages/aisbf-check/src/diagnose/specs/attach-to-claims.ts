@@ -8,8 +8,7 @@ import { involvesClaimSuspects, suspectNames } from './claim-suspects.js';
 import { testsExplainedBy } from './explained-tests.js';
 import { claimsForFailedTests } from './unexplained-failures.js';
 
-// A claim is a finding that a built-in rule proposes, with the ids of the test cases that it `explains`. Specs are the user's own tests.
-// If they fail because of a fault that already has a claim, they are added to that claim, so that one fault gives one finding.
+// If specs fail because of a fault that already has a claim, they are added to that claim, so that one fault gives one finding.
 
 interface Fault {
   readonly claim: Claim;

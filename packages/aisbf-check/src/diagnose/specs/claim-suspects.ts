@@ -5,7 +5,7 @@ import { involvesSuspects } from '../facts/factors.js';
 import { isOnUnknownNode, mayBeCausedByNodes, specOfCase } from '../facts/spec-cases.js';
 import type { Claim } from '../rule.js';
 
-/** Returns the names of the suspects of one kind, such as `['aisbf-2']` for `node`. A claim is a proposed finding. */
+/** Returns the names of the suspects of one kind, such as `['aisbf-2']` for `node`. */
 export function suspectNames({ finding }: Claim, kind: FactorName): readonly string[] {
   const suspects = finding.culprits.filter(({ factor }) => factor === kind);
   return suspects.map(({ level: name }) => name);

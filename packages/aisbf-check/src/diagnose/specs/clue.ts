@@ -28,7 +28,7 @@ export interface FailedChat {
   readonly test: JudgedCase;
   readonly chat: ExchangeWithResponse;
   /**
-   * A rotation is a route over several models, its members. If the run also sent this request to each member separately, this has the
+   * If the run also sent this request to each member of its rotation separately, this has the
    * text of each error that it got, by `PROVIDER/MODEL`. Otherwise it is empty.
    */
   readonly memberErrors: ReadonlyMap<string, string>;

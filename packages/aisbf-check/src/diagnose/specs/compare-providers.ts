@@ -6,7 +6,7 @@ import { comparableTests } from './equal-requests.js';
 import { attemptsOf } from './repeat-counts.js';
 import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
 
-/** Who may have written one reply. It is a single provider, unless a rotation (a route over several) replied without naming one. */
+/** Who may have written one reply. It is a single provider, unless a rotation replied without naming one. */
 export type PossibleProviders = readonly string[];
 
 /** Says which providers replied rightly, and which wrongly, to one request. */

@@ -7,7 +7,7 @@ import type { Action, Assertion, Spec } from '../../model/spec.js';
 import { specCases, specOfCase } from '../facts/spec-cases.js';
 import { assertionsOf, failedAssertionOf } from './wrong-replies.js';
 
-// A spec is a test that the user writes in YAML. Two specs may send the same request and differ only in its `model`, which selects the
+// Two specs may send the same request and differ only in its `model`, which selects the
 // route and so the provider. If one passes and the other fails, the provider made the difference. This file finds such specs.
 
 /** Returns what a step sends, except for the model, in a form that can be compared as JSON. */

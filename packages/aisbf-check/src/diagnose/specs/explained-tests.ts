@@ -19,14 +19,13 @@ import { involvesClaimSuspects, suspectNames } from './claim-suspects.js';
 
 /** A fault that a built-in rule has found, such as a node on the wrong database. */
 interface KnownFault {
-  /** The proposed finding, which names the suspects. */
   readonly claim: Claim;
   /** The failed test cases that the claim explains so far. */
   readonly failures: readonly JudgedCase[];
 }
 
 /**
- * Decides which failed tests of one spec (a test that the user wrote) are effects of a known fault. All of this must hold for such a test:
+ * Decides which failed tests of one spec are effects of a known fault. All of this must hold for such a test:
  * 1. It involves the fault's suspects.
  * 2. No test without the suspects fails in the same way.
  * 3. It got the kind of error that the fault is known to cause. Or the spec passes without the suspects, and the fault is one that can
@@ -75,7 +74,7 @@ function showsErrorOfFault(test: JudgedCase, { claim, failures }: KnownFault): b
   if (!hasError(test)) return false;
   // A test that was only late fits only a fault that makes other requests late too.
   if (failedOnlyByTiming(test)) return failures.some(failedOnlyByTiming);
-  // A failing provider shows as its error, or as the node's refusal to call it for a while (a cooldown).
+  // A failing provider shows as its error, or as a cooldown.
   const blamesProvider = suspectNames(claim, 'provider').length > 0;
   if (blamesProvider) return isProviderCode(test.verdict.code) || hasCode(test, 'in-cooldown');
   // Where a node gives no response, the balancer sends an error of its own, such as 502. `basis` is the failed response.

@@ -3,7 +3,7 @@ import { dataStrings, servingNodeOf, unique } from '../../judge/result-queries.j
 import type { JudgedCase } from '../../judge/run-view.js';
 import { nodesOfFailedStep } from '../facts/spec-cases.js';
 
-// A spec is a test that the user writes, and it runs once on each node. Its later steps may run on other nodes, as in "write here, then
+// A spec runs once on each node. Its later steps may run on other nodes, as in "write here, then
 // read on all others". So each failed step involves a pair of nodes, often the same twice: where its test started, and where it ran.
 
 /** A pair of equal nodes is returned as one node. So is a pair whose start node is unknown, because the balancer did not name it. */

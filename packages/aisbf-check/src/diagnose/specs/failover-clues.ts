@@ -12,8 +12,7 @@ import { droppedForOllamaClue } from './dropped-clues.js';
 import { attemptsOf } from './repeat-counts.js';
 import { possibleServingProviders } from './wrong-replies.js';
 
-// A rotation is a route over several models, its members. A node tries the member with the highest weight first, and silently falls back
-// to the next if that one fails. So a wrong reply may come from a fallback, while the real problem is the member that did not reply.
+// A failover is silent. So a wrong reply may come from a fallback, while the real problem is the member that did not reply.
 // This file finds clues to that: hints for the finding about a failed chat. The `variant` of a clue selects the advice.
 
 /** False for a chat that got an error instead of a reply. */

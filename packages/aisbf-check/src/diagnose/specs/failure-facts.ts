@@ -10,7 +10,7 @@ import { areFromSameTemplate } from './equal-requests.js';
 import { rateOfRepeats } from './repeat-counts.js';
 import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
 
-// A fact is a line of evidence that a report prints under a finding. This file writes the facts about the failed tests of specs.
+// This file writes the evidence about the failed tests of specs.
 // In such a test, `cell.part` is the name of the spec.
 
 const MAX_EXPECTATION_FACTS = 4;
@@ -54,7 +54,7 @@ function passingSiblingFacts(view: RunView, failure: JudgedCase | undefined): re
   return names.length === 0 ? [] : [`other specs of the same "each" passed: ${joinNamesShort(names)}`];
 }
 
-/** A rotation is a route over several providers, its members. The run may have sent its failed chat to each of them separately. */
+/** The run may have sent the failed chat of a rotation to each member separately. */
 function failingMemberFacts(wrongReplies: readonly JudgedCase[]): readonly string[] {
   const members = unique(wrongReplies.flatMap((failure) => dataStrings(failure, 'failingMembers')));
   return members.length === 0 ? [] : [`when sent to each member separately, it fails with ${members.join(', ')}`];

@@ -9,7 +9,7 @@ import { nodesToBlame } from './failing-nodes.js';
 import { attemptsOf, failsSometimes, isConfirmedByRepeats, mayVary } from './repeat-counts.js';
 
 /**
- * A spec is a test that the user writes. It runs once for each identity (token) on each node, and through the balancer.
+ * A spec runs once for each identity (token) on each node, and through the balancer.
  * The scope of its failures names the components that the failed tests share and the passed tests lack.
  */
 export interface FailureScope {

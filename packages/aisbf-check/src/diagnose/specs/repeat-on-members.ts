@@ -8,7 +8,7 @@ import { countRounds, failsSometimes } from './repeat-counts.js';
 import { risksFailedProvider } from './repeat-safety.js';
 import { hasWrongReply } from './wrong-replies.js';
 
-// A rotation is a route over several models, its members, and its response does not always say which of them replied. To find the source
+// The response of a rotation does not always say which member replied. To find the source
 // of a wrong reply, the run can send the same chat to each member separately. This file decides whether to send such a round.
 
 const MAX_ROUNDS = 4;

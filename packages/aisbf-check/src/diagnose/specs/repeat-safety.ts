@@ -6,8 +6,8 @@ import { changesCluster } from '../../specs/permissions.js';
 import { decisiveChat } from '../facts/chats.js';
 import { specCases } from '../facts/spec-cases.js';
 
-// A run may repeat a failed spec (a test that the user wrote) to find its cause. This file decides when that could harm the cluster.
-// The main risk is a cooldown: after a few failed calls, AISBF stops calling a provider for minutes, also for real users.
+// A run may repeat a failed spec to find its cause. This file decides when that could harm the cluster.
+// The main risk is a cooldown.
 
 const expectsRejection = (step: SpecStep): boolean => expectedRejectionOf(step) !== undefined;
 
@@ -33,7 +33,7 @@ export function risksFailedProvider(view: RunView, test: JudgedCase): boolean {
 
 /**
  * Decides whether repeating this test could start a cooldown of a provider that has already failed for some spec.
- * - On released nodes, a single failure starts one if the chat is streamed, or goes to a rotation (a route over several providers).
+ * - On released nodes, a single failure starts one if the chat is streamed, or goes to a rotation.
  * - A plain chat to one provider must fail twice on the same node. The runner does not send the second, so this kind may be repeated.
  */
 export function mayStartCooldown(view: RunView, test: JudgedCase): boolean {

@@ -66,7 +66,7 @@ export function roundWithControls(view: RunView, failures: readonly JudgedCase[]
   const tests = [...chosenFailures, ...controls];
   const requestCount = sumBy(tests, ({ cell }) => maxOwnRequests(view.ctx, spec, cell));
   if (requestCount > maxRequests) return undefined;
-  // After too many failed calls, AISBF stops calling a provider for a while (a cooldown), also for real users.
+  // Further failed calls could start a cooldown.
   if (tests.some((test) => mayStartCooldown(view, test))) return undefined;
   return { cells: tests.map(({ id }) => id), unchanged: true };
 }

@@ -16,7 +16,7 @@ import { hasError, isResponseWrittenByNode } from '../facts/spec-cases.js';
 import { cachedResponseOf } from './cached-responses.js';
 import type { SpecWithRoute } from './spec-route.js';
 
-// A spec is a test that the user writes, with its own prompt and expectations. So its chat can fail although the route (the model that
+// A spec has its own prompt and expectations. So its chat can fail although the route (the model that
 // it calls) works. This file decides what the test of a spec says about the route itself: that it works, that it fails, or nothing.
 
 /**

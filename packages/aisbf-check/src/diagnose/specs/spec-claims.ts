@@ -15,7 +15,7 @@ import { failsSometimes } from './repeat-counts.js';
 import { cluesInResponse, cluesInResponseOrRequest } from './response-clues.js';
 import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
 
-// A claim is a proposed finding. This file builds the two kinds of claim about specs, the tests that users write in YAML:
+// This file builds the two kinds of claim about specs:
 // - with a scope, which is the component that the failures depend on: `Spec "a" fails on aisbf-2`. Its `kind` is, for example, `node`,
 //   `provider` (the request passes with other providers) or `provider-error` (every failure is an error of a provider).
 // - without a scope, so that the spec itself is the suspect: `Spec "a" fails`
@@ -37,7 +37,7 @@ function shortened(name: string): string {
   return characters.length <= MAX_NAME_LENGTH_IN_TITLE ? name : `${characters.slice(0, MAX_NAME_LENGTH_IN_TITLE - 1).join('')}…`;
 }
 
-/** A clue is a hint in the responses, such as a reply that was cut off. The strongest is first, and its variant must come last to win. */
+/** The strongest clue is first, and its variant must come last to win. */
 const variantsOfClues = (clues: readonly Clue[]) => clues.map(({ variant }) => variant).toReversed();
 
 const valuesOfClues = (clues: readonly Clue[]) => Object.fromEntries(clues.flatMap(({ values = {} }) => Object.entries(values)));

@@ -12,7 +12,7 @@ import { casesBySpec } from '../facts/spec-cases.js';
 import { safeRerunCommand } from '../phrases/safe-commands.js';
 import type { Claim } from '../rule.js';
 
-// A spec is a test that the user writes in YAML, and it can pass without testing what its author meant. For example,
+// A spec can pass without testing what its author meant. For example,
 // `json: { error: { not: x } }` holds for any response without a field `error`. Such a line gets a warning, either when the file is
 // loaded or when a test sees the response. This file turns those warnings into findings with the id `spec-unclear`.
 
@@ -138,7 +138,7 @@ export function findingsOfUnclearSpecs(view: RunView): readonly Finding[] {
  * that AISBF drops. Such a field always gets a warning, which would only repeat the failure. The finding is left out as a whole, so any
  * other warning in it stays hidden until those specs pass.
  *
- * @param claims the proposed findings for failed tests
+ * @param claims the claims about failed tests
  * @example A spec sends `response_format`, which no node passes on, and fails because the reply is no JSON. Only the failure is reported.
  */
 export function isCoveredByDroppedFieldClaims(unclear: Finding, claims: readonly Claim[]): boolean {

@@ -11,8 +11,8 @@ import { cluesInResponse } from './response-clues.js';
 import { scopesAcrossSpecs } from './scope-across-specs.js';
 import { claimsWithoutScope, claimWithScope } from './spec-claims.js';
 
-// Every failed test of a spec must end up in a finding. This file groups those that no built-in rule explains, and makes a claim (a
-// proposed finding) for each group. It groups by scope: the component that the failures depend on, such as one node or one provider.
+// Every failed test of a spec must end up in a finding. This file groups those that no built-in rule explains, and makes a claim
+// for each group. It groups by scope: the component that the failures depend on, such as one node or one provider.
 
 /**
  * Failures with the same suspects form one group, whatever their spec. A cached response on a node is another problem than other failures

@@ -14,7 +14,7 @@ import { explainedBy, failuresOf, highestSeverity, withFacts, withRivals } from 
 import type { ComparedCalls } from './compared-calls.js';
 
 /**
- * Builds the claim (proposed finding) that a provider fails some calls. It replaces claims that blamed a node, a token or the balancer
+ * Builds the claim that a provider fails some calls. It replaces claims that blamed a node, a token or the balancer
  * for those calls without enough evidence. If no call failed elsewhere, their suspects are not ruled out, and the finding is uncertain.
  * @param calls the calls to the provider that involved the former suspects (`atSuspects`), and the others (`elsewhere`)
  * @example 1 call to `beta` failed through `aisbf-3`, and 21 passed through all 3 nodes. The claim blames `beta`, and its evidence says
@@ -73,7 +73,7 @@ function intermittentFinding(failures: readonly JudgedCase[], failedCallCount: n
     failures.length > 0 && failures.every((failure) => failedWith(failure, code));
   if (allFailedWith('too-slow')) return { id, variant: 'slow' };
   if (allFailedWith('too-expensive')) return { id, variant: 'expensive' };
-  // AISBF pauses a provider (a cooldown) only after several failed calls, even if this run saw just one.
+  // A cooldown starts only after several failed calls, even if this run saw just one.
   const hasFailedOnce = failedCallCount === 1 && !isInCooldown;
   return { id, variant: hasFailedOnce ? 'once' : undefined };
 }

@@ -17,14 +17,14 @@ import { claimAgainstProvider } from './provider-claim.js';
 import { isBeyondChance } from './significance.js';
 
 /**
- * Tests each claim (proposed finding) that a provider fails only on one path: through some nodes, with some tokens, or through the balancer.
+ * Tests each claim that a provider fails only on one path: through some nodes, with some tokens, or through the balancer.
  * A provider that fails at random can look like that. The claim stays if no call on another path (a control) failed, and enough of those
  * passed to rule out chance. Otherwise the provider itself is blamed.
  * @example 2 calls to `beta` get a transient error, through `aisbf-2` and `aisbf-3`, and 2 pass through `aisbf-1`. That may be chance,
  * so `beta` is blamed, and the two nodes are reported as an alternative.
  */
 export const requireControlsForProviders: ReviseClaims = (view, proposed) => {
-  // This pass does not apply to a run that was made from several machines (vantage points).
+  // This pass does not apply to a run that was made from several vantage points.
   if (view.vantages !== undefined) return proposed;
   let claims = proposed;
   // A claim without such a provider is in no group, and stays as it is.

@@ -11,12 +11,12 @@ import { failuresOf, type ReviseClaims, suspectsOf, withFacts, withRivals } from
 import { isBeyondChance } from './significance.js';
 
 /**
- * Tests each claim (proposed finding) that a spec (a user's YAML test) fails only on some nodes. A model answers differently each time,
+ * Tests each claim that a spec fails only on some nodes. A model answers differently each time,
  * so a spec can fail on one node by chance. Unless the counts rule that out, the spec is reported, with the nodes as an alternative.
  * @example 1 spec gets a wrong answer on `aisbf-2`, and passes on the other 2 nodes: no node is blamed. If 3 specs do so, `aisbf-2` is.
  */
 export const requireControlsForSpecs: ReviseClaims = (view, claims) => {
-  // This pass does not apply to a run that was made from several machines (vantage points).
+  // This pass does not apply to a run that was made from several vantage points.
   if (view.vantages !== undefined) return claims;
   return claims.flatMap((claim) => {
     const isUnproven = mayFailAtRandom(view, claim) && !doCountsConfirmNodes(view, claim);

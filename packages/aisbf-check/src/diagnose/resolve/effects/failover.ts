@@ -18,7 +18,6 @@ export function hasFailedBefore(view: RunView, provider: string, chat: Exchange)
 
 /**
  * True if a test failed on the response of a fallback provider, which was called only because the preferred `provider` was failing.
- * A rotation is an AISBF route over several providers. It prefers the one with the highest weight, and fails over to the others.
  * @param chat the chat on which the test failed
  * @example A rotation gives `beta` the weight 3 and `gamma` the weight 1. After `beta` has returned an error, `gamma` responds to
  * a chat, and its answer fails the test. The result is true for `beta`.
@@ -29,7 +28,7 @@ export function wasServedByFallback(view: RunView, failure: JudgedCase, chat: Ex
   const isPreferredFailing = neverCompletes(view, provider) || hasFailedBefore(view, provider, chat);
   if (!isPreferredFailing) return false;
 
-  // A spec (a user's YAML test) may demand that a certain provider serves the chat. If that demand failed, it says which is preferred.
+  // A spec may demand that a certain provider serves the chat. If that demand failed, it says which is preferred.
   const assertion = failedAssertionOf(view, failure);
   if (assertion?.kind === 'servedBy' || assertion?.kind === 'answeredBy') return assertion.providers.includes(provider);
 

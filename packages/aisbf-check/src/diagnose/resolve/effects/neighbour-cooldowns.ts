@@ -11,8 +11,8 @@ import { isAboutRefusedProvider } from './own-cooldowns.js';
 /**
  * Blames a neighbour (another environment on the same Redis) if our nodes refuse a provider for no reason of their own. AISBF keeps in
  * Redis which providers are disabled, so a neighbour that writes under our key prefix disables them for us too.
- * @example `staging` shares our prefix, and our nodes refuse `beta`, although no call of this run failed there. The claim (proposed
- * finding) about `beta` becomes part of the claim against `staging`.
+ * @example `staging` shares our prefix, and our nodes refuse `beta`, although no call of this run failed there. The claim
+ * about `beta` becomes part of the claim against `staging`.
  */
 export const groupRefusalsUnderNeighbour = claimByClaim((view, claims, claim) => {
   if (!isAboutRefusedProvider(claim)) return claims;

@@ -8,10 +8,10 @@ import { claimByClaim, groupUnderCause, suspectsOf } from '../claim-helpers.js';
 import { wasServedByFallback } from './failover.js';
 
 /**
- * Reports the effects of a cooldown as part of the fault that started it. After failed calls, AISBF stops calling a provider for a while
- * (a cooldown). The nodes share that state, so a fault of one node makes all nodes refuse the provider.
+ * Reports the effects of a cooldown as part of the fault that started it.
+ * The nodes share that state, so a fault of one node makes all nodes refuse the provider.
  * @example Every chat fails on `aisbf-3`, and the run's own chats there start a cooldown of `beta`. Then `aisbf-2` refuses the routes that
- * need `beta`. The claim (proposed finding) against `aisbf-2` becomes part of the claim against `aisbf-3`.
+ * need `beta`. The claim against `aisbf-2` becomes part of the claim against `aisbf-3`.
  */
 export const groupCooldownUnderItsCause = claimByClaim((view, claims, claim) => {
   const cooldowns = cooldownsThatExplain(view, claim);
@@ -47,7 +47,7 @@ function failedBecauseOf(view: RunView, failure: JudgedCase, { provider, fromMs:
 
 /** True if the claim blames the node or the provider of the chat that started the cooldown, or the link between the two. */
 function explainsStartOf(claim: Claim, { node = '', provider }: OwnCooldown): boolean {
-  // A refusal or a failed spec (a user's YAML test) is a symptom, even if it names that node or provider.
+  // A refusal or a failed spec is a symptom, even if it names that node or provider.
   if (isAboutRefusedProvider(claim) || isSpecClaim(claim)) return false;
   const suspectedNodes = suspectsOf(claim, 'node');
   const suspectedProviders = suspectsOf(claim, 'provider');

@@ -29,8 +29,8 @@ import { hasFailedBefore, wasServedByFallback } from './failover.js';
 type Mechanism = 'cooldown' | 'fallback' | 'same-error' | 'no-reason';
 
 /**
- * Reports a symptom as part of the claim (proposed finding) against a provider, if that provider explains every failure of the symptom.
- * @example One claim says that `beta` fails some calls. Another says that a spec (a user's YAML test) fails, on an answer that `gamma`
+ * Reports a symptom as part of the claim against a provider, if that provider explains every failure of the symptom.
+ * @example One claim says that `beta` fails some calls. Another says that a spec fails, on an answer that `gamma`
  * gave in place of `beta`. Only `beta` is reported, and it explains the spec.
  */
 export const groupSymptomsUnderProvider = claimByClaim((view, claims, effect) => {

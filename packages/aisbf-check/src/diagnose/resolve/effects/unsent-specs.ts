@@ -10,8 +10,8 @@ import { involvesClaimSuspects } from '../../specs/claim-suspects.js';
 import { evidenceIdsOf, hasSuspect, type ReviseClaims, suspectsOf, withFacts } from '../claim-helpers.js';
 
 /**
- * Once chats hang, the runner stops sending the tests of specs (a user's YAML tests). This pass gives each unsent test to the first claim
- * (proposed finding) that can make chats hang, and whose suspects the test would have used.
+ * Once chats hang, the runner stops sending the tests of specs. This pass gives each unsent test to the first claim
+ * that can make chats hang, and whose suspects the test would have used.
  * @example Chats hang on all 3 nodes, and 20 specs are not sent to them. The claim that every chat fails then explains those tests, and
  * says "chats hang, so 60 tests could not be sent".
  */

@@ -20,7 +20,7 @@ const MAX_CHATS_IN_QUEUE = 2;
  * Moves the blame for time-outs from the balancer to the nodes that hung behind it. While a request through the balancer is late, the
  * run sends `GET /` directly to every node (a side probe). A node that does not respond to it is called silent.
  * @example 2 of 40 requests through the balancer time out. Both times `aisbf-2` is silent, and the other nodes respond.
- * The claim (proposed finding) against the balancer becomes part of one against `aisbf-2`.
+ * The claim against the balancer becomes part of one against `aisbf-2`.
  */
 export const blameSilentNodesBehindBalancer: ReviseClaims = (view, claims) => {
   const balancerClaims = claims.filter((claim) => pointsAtBalancer(view, claim));
@@ -45,7 +45,7 @@ export const blameSilentNodesBehindBalancer: ReviseClaims = (view, claims) => {
 
 const isThroughBalancer = ({ request }: Exchange): boolean => request.to.kind === 'balancer';
 
-/** True if the claim blames the balancer (the `entry`), or a spec (a user's YAML test) that fails only by timing out through it. */
+/** True if the claim blames the balancer (the `entry`), or a spec that fails only by timing out through it. */
 function pointsAtBalancer(view: RunView, claim: Claim): boolean {
   if (suspectsOf(claim, 'entry').includes('balancer')) return true;
   if (!suspectsOnly(claim, 'spec')) return false;

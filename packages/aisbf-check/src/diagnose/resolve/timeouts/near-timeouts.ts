@@ -11,7 +11,7 @@ import { hasOnlyTimeouts } from './timed-out-requests.js';
 
 /**
  * Blames the whole cluster for time-outs on several nodes, if even the fastest chat took half the time limit or more. Chance then decides
- * which chats complete, so the claims (proposed findings) that statistics made from the failure rates are replaced.
+ * which chats complete, so the claims that statistics made from the failure rates are replaced.
  * @example With a time limit of 60 s, chats time out on 2 nodes, and the fastest chat of the run takes 45 s. No node or route is blamed.
  */
 export const mergeTimeoutsIfAllChatsAreSlow: ReviseClaims = (view, claims) => {

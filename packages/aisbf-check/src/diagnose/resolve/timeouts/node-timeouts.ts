@@ -10,7 +10,7 @@ import { claimByClaim, failuresOf, groupUnderCause, replacing, suspectsOf, suspe
 import { findStalledStoreClaim } from './stalled-store.js';
 import { hasOnlyTimeouts } from './timed-out-requests.js';
 
-/** Decides whether a node is at fault, for each claim (proposed finding) whose failures are all time-outs. */
+/** Decides whether a node is at fault, for each claim whose failures are all time-outs. */
 export const decideNodeTimeouts = claimByClaim((view, claims, claim) => {
   if (blamesSomeNodes(view, claim) && hasOnlyTimeouts(view, claim)) return requireComparisonOfNodes(view, claims, claim);
   if (suspectsOnly(claim, 'spec') && hasOnlyTimeouts(view, claim)) return groupSpecUnderStalledNode(view, claims, claim);
@@ -45,7 +45,7 @@ function requireComparisonOfNodes(view: RunView, claims: readonly Claim[], nodeC
 }
 
 /**
- * Blames a node that is known to stall for the time-outs of a spec (a user's YAML test), unless the spec timed out on another node too.
+ * Blames a node that is known to stall for the time-outs of a spec, unless the spec timed out on another node too.
  * @example One claim says that `aisbf-1` pauses, and a spec times out on `aisbf-1` and through the balancer. Only the node is reported.
  */
 function groupSpecUnderStalledNode(view: RunView, claims: readonly Claim[], specClaim: Claim): readonly Claim[] {

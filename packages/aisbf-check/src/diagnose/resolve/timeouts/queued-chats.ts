@@ -11,10 +11,10 @@ import { failedChatsToSuspects, timedOutRequests } from './timed-out-requests.js
  * Blames a hanging provider for the chats that were queued behind a call to it. An AISBF node goes on waiting for a provider after its
  * client has given up, and serves nothing else meanwhile. A chat that times out then says nothing about its own provider.
  * @example A chat with `alpha` times out on `aisbf-1`. The node responds to nothing more, and the next chat, with `beta`, times out too.
- * The claim (proposed finding) against `beta` becomes part of the claim against `alpha`.
+ * The claim against `beta` becomes part of the claim against `alpha`.
  */
 export const groupQueuedChatsUnderProvider = claimByClaim((view, claims, claim) => {
-  // A queued chat can be mistaken for a fault of its provider, or of its spec (a user's YAML test).
+  // A queued chat can be mistaken for a fault of its provider, or of its spec.
   const mayBeMistaken = suspectsOnly(claim, 'provider') || suspectsOnly(claim, 'spec');
   if (!mayBeMistaken) return claims;
   const chatsOfFailures = failuresOf(view, claim).map((failure) => decisiveChat(view, failure));

@@ -10,8 +10,8 @@ import { failedChatsToSuspects, timedOutRequests } from './timed-out-requests.js
 
 /**
  * Blames a slow or hanging store (MySQL or Redis) for all delays, if requests are delayed on every node. Every node waits for the store,
- * so those delays are no evidence against a node, a provider or a spec (a user's YAML test).
- * @example Our own query to MySQL times out, and so do requests to `aisbf-1`, `aisbf-2` and `aisbf-3`. The claims (proposed findings)
+ * so those delays are no evidence against a node, a provider or a spec.
+ * @example Our own query to MySQL times out, and so do requests to `aisbf-1`, `aisbf-2` and `aisbf-3`. The claims
  * about those requests become part of the claim against MySQL.
  */
 export const groupDelaysUnderStore: ReviseClaims = (view, claims) => {
