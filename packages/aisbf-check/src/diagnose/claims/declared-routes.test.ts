@@ -5,6 +5,7 @@ import { diagnosedRerun } from '../../../testing/stored/diagnosed.js';
 import { http, httpOf, instead, patched, type Where } from '../../../testing/stored/edits.js';
 import { stored } from '../../../testing/stored/records.js';
 import type { RerunOptions } from '../../../testing/stored/rerun.js';
+import { diagnosedWith } from '../../../testing/stored/scenarios/scenario.js';
 
 const checks = checksNamed('node-health', 'same-inventory', 'route-matrix');
 const said = (options: RerunOptions): readonly string[] =>
@@ -76,7 +77,8 @@ it('a release is too old only before the oldest recorded one', () => {
 
 it('says nothing about what Redis holds if the cluster file has none', () => {
   const edits = [saying(overAlpha(), 503, "Provider 'alpha' is manually disabled")];
-  const facts = diagnosedRerun({ checks, edits, undeclared: ['redis'] }).findings.flatMap(({ evidence }) => evidence.facts);
+  const { findings } = diagnosedWith({ checks: ['node-health', 'same-inventory', 'route-matrix'], edits, undeclared: ['redis'] });
+  const facts = findings.flatMap(({ evidence }) => evidence.facts);
   expect(facts).toContain('MySQL has no disable flag for alpha');
   expect(facts.join()).not.toContain('nor Redis');
 });
