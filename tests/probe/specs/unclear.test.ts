@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { githubReporter } from '../../../packages/aisbf-check/src/report/github.js';
+import { renderShort } from '../../../packages/aisbf-check/src/report/short.js';
+import { renderTerminal } from '../../../packages/aisbf-check/src/report/terminal.js';
 import { CaseOutcomes } from '../../../packages/aisbf-check/src/run/vitest/case-outcomes.js';
 import { findingTests } from '../../../packages/aisbf-check/src/run/vitest/finding-tests.js';
+import { findingNotices } from '../../../packages/aisbf-check/src/run/vitest/plugin/notices.js';
 import { completion, type Respond, runSpecs } from './scripted-cluster.js';
 
 const node: Respond = ({ url, headers, body }) => {
@@ -67,6 +70,18 @@ test('an unclear default is one warning at its line, which fails the run only on
     { outcome: { state: 'failed', message: expect.stringContaining('app.yaml:2') } },
   ]);
   expect(await runSpecs(file, node, { failOn: 'warning' })).toMatchObject({ exitCode: 1 });
+});
+
+test('each of six warnings has its reason, once', async () => {
+  const fields = ['aa', 'bb', 'cc', 'dd', 'ee', 'ff'];
+  const specs = fields.map((field) => `- { name: ${field}, request: GET /, expect: { json: { ${field}: { not: x } } } }`);
+  const { view, document } = await runSpecs(specs.join('\n'), node);
+  const reports = [
+    renderTerminal(view, document, { color: false }),
+    renderShort(view, document),
+    findingNotices(document, undefined).join(),
+  ];
+  for (const report of reports) expect(report.match(/(?<=no\s+field\s+)\w+/g), report).toEqual(fields);
 });
 
 test('warns if sameOnAllNodes has only one node', async () => {

@@ -52,6 +52,11 @@ function evidenceBeside(differences: readonly Difference[], finding: Finding): r
   return evidenceLines(finding).filter((line) => line !== finding.evidence.quote || !errors.some((error) => line.includes(`"${error}"`)));
 }
 
+/** The title of an unclear spec names only a place. So where a report shows nothing but the title, it shows the reasons instead. */
+export function standaloneTitle({ id, title, waived, evidence }: Finding): string {
+  return id === 'spec-unclear' && waived === null ? evidence.facts.slice(0, MAX_BRIEF_LINES).join('. ') : title;
+}
+
 export function explainedSpecLines({ specs = [] }: Finding, limit = MAX_SPECS): readonly string[] {
   const shown = specs.length > limit ? specs.slice(0, limit - 1) : specs;
   return [...shown.map((name) => oneLine(name)), ...(shown.length === specs.length ? [] : [`and ${specs.length - shown.length} more`])];

@@ -3,7 +3,7 @@ import { changeLines } from '../model/change-lines.js';
 import { differenceLine } from './differences/difference-text.js';
 import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
-import { evidenceLines, explainedSpecLines, reproduceCommand, waivedText } from './finding-text.js';
+import { evidenceLines, explainedSpecLines, reproduceCommand, standaloneTitle, waivedText } from './finding-text.js';
 import { headlineOf } from './headline.js';
 import { oneLine } from './one-line.js';
 import { proxyText } from './proxy-text.js';
@@ -61,7 +61,7 @@ export function renderShort(view: RunView, document: Document): string {
   const footer = document.record === null ? [versionsLine(view, document)] : [recordLine, versionsLine(view, document)];
   const freeLines = MAX_LINES - header.length - details.length - footer.length;
   const others = [
-    ...otherFindings.map(({ severity, title }) => `also ${severity}: ${title}`),
+    ...otherFindings.map((finding) => `also ${finding.severity}: ${standaloneTitle(finding)}`),
     ...document.findings.flatMap(({ title, waived }) => (waived === null ? [] : `waived: ${title} (${waivedText(waived)})`)),
   ];
   // If the other findings do not all fit, one line is kept free to count the rest.

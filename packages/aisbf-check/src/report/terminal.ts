@@ -8,7 +8,7 @@ import { differenceLines } from './differences/difference-terminal.js';
 import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { renderFailingCases, renderFailureSummary } from './failing-cases.js';
-import { findingHeadline, renderFinding, reproduceCommand } from './finding-text.js';
+import { findingHeadline, renderFinding, reproduceCommand, standaloneTitle } from './finding-text.js';
 import { renderFoldedGrid, renderGrid } from './grid.js';
 import { headlineOf } from './headline.js';
 import type { Reporter } from './reporter.js';
@@ -130,7 +130,10 @@ function renderResult(report: Report, { fullFindings, briefFindings }: Detail): 
     joinLines(
       ...findings.slice(briefFindings).flatMap((finding, index) => {
         const differences = briefFindings + index < FINDINGS_WITH_DIFFERENCES ? differencesFor(document, finding) : [];
-        return [findingHeadline(finding, style, width), ...differenceLines(differences, style, width)];
+        return [
+          findingHeadline({ ...finding, title: standaloneTitle(finding) }, style, width),
+          ...differenceLines(differences, style, width),
+        ];
       }),
     ),
   );
