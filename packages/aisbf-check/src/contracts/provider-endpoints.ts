@@ -1,5 +1,6 @@
 import type { ModelRef } from './contract.js';
 import { routedPath } from './inference-paths.js';
+import { modelName, parseModel } from './model-grammar.js';
 import type { QuirkId } from './quirks.js';
 
 const BROKEN_ENDPOINTS: readonly { readonly pattern: RegExp; readonly quirk: QuirkId }[] = [
@@ -44,4 +45,21 @@ export function modelInPath(path: string, model: string): ModelRef | undefined {
   if (name === 'autoselect' || name === 'autoselections') return { kind: 'autoselect', id: model };
   const withoutProviderPrefix = model.slice(model.indexOf('/') + 1);
   return { kind: 'provider', id: name, model: withoutProviderPrefix };
+}
+
+/**
+ * Returns the route that the path and the model of a chat mean together, and the spelling of the model that nodes accept on that path.
+ * Returns undefined if only the model names the route.
+ */
+export function routeInPath(path: string, model: string): { readonly route: string; readonly accepted: string } | undefined {
+  const inPath = modelInPath(path, model);
+  if (inPath === undefined || model === '') return undefined;
+  const inModel = parseModel(model);
+  if (inPath.kind !== 'provider') {
+    const route = inModel?.kind === inPath.kind ? inModel : inPath;
+    return { route: modelName(route), accepted: route.id };
+  }
+  // `/api/v2`, or a name before a rotation, is rather a balancer's path than a provider's.
+  if (/^v\d+$/i.test(inPath.id) || (inModel !== undefined && inModel.kind !== 'provider')) return undefined;
+  return { route: modelName(inPath), accepted: inModel === undefined ? modelName(inPath) : model };
 }

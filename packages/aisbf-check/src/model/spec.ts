@@ -35,8 +35,8 @@ export type SpecWarning = {
   readonly line: number;
   readonly column: number;
   readonly message: string;
-  /** Set if the response is at fault, and not the line. */
-  readonly cause?: 'call-ids' | 'unknown-token';
+  /** Set if the response or a ticket's request is at fault, and not the line. */
+  readonly cause?: 'call-ids' | 'unknown-token' | 'token-form' | 'balancer-path';
 };
 
 export type JsonType = 'string' | 'number' | 'boolean' | 'array' | 'object' | 'null';
@@ -110,6 +110,8 @@ export interface ChatAction {
   readonly model: string;
   /** True if `model` comes from a logged request. It is then sent as it is spelt, and no other name is tried. */
   readonly isModelLogged?: true;
+  /** The `model` of the body, if the path names the route too: `support` under `/api/rotations`, for `rotation/support`. */
+  readonly modelInBody?: string;
   /** The path and the headers of a curl command. Without them, the path follows the token. */
   readonly path?: string;
   readonly headers?: Readonly<Record<string, string>>;

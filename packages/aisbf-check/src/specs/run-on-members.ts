@@ -50,7 +50,7 @@ function* allowedMembers({ ctx, identity, origin }: SpecTest, { action, as, expe
 
 const stepFor = (step: ChatStep, { provider, model }: Member): SpecStep => ({
   ...omit(step, ['withinMs']),
-  action: { ...omit(step.action, ['allowsCache', 'isModelLogged', 'path']), model: `${provider}/${model}` },
+  action: { ...omit(step.action, ['allowsCache', 'isModelLogged', 'modelInBody', 'path']), model: `${provider}/${model}` },
   expect: step.expect.filter(({ kind }) => !ROUTE_EXPECTATIONS.includes(kind) && kind !== 'sameOnAllNodes'),
 });
 

@@ -10,7 +10,7 @@ const OWNER_ONLY = { mode: 0o600 };
 /** A spec writes literal braces as `{{lbraces}}`. */
 const VARIABLE = /\{\{\s*(?!lbraces\b)[A-Za-z_]\w*\s*\}\}/;
 
-const curlSchema = z.object({ path: z.string(), headers: z.record(z.string(), z.string()).default({}) });
+const curlSchema = z.object({ path: z.string(), headers: z.record(z.string(), z.string()).default({}), model: z.string().optional() });
 const chatStepSchema = z.looseObject({
   chat: z.looseObject({ messages: z.array(z.unknown()), file: z.never().optional() }),
   curl: curlSchema.optional(),
@@ -32,8 +32,11 @@ export async function writeClusterFile(path: string, cluster: { readonly specs?:
     const { data } = chatStepSchema.safeParse(step);
     if (data === undefined) return step;
     // Variables are not filled in within a request file.
-    const inline = pickBy(data.chat, (value, key) => key === 'model' || VARIABLE.test(JSON.stringify(value)));
-    const request = { ...omit(data.chat, Object.keys(inline)), model: data.chat['model'] };
+    const inline = pickBy(
+      data.chat,
+      (value, key) => (key === 'model' && data.curl?.model === undefined) || VARIABLE.test(JSON.stringify(value)),
+    );
+    const request = { ...omit(data.chat, Object.keys(inline)), model: data.curl?.model ?? data.chat['model'] };
     const file = `recorded-request-${requests.size + 1}.${data.curl === undefined ? 'json' : 'curl'}`;
     const body = JSON.stringify(request);
     requests.set(file, (data.curl === undefined ? body : curlCommand(data.curl, body)).replaceAll('{{lbraces}}', '{{'));

@@ -20,7 +20,7 @@ function writtenAction({ action, effect }: Step): WrittenSpec {
     case 'chat':
       return {
         chat: { model: action.model, ...omit(action.fields, OWN_CHAT_KEYS) },
-        curl: action.path && { path: action.path, headers: action.headers },
+        curl: action.path && { path: action.path, headers: action.headers, model: action.isModelLogged && action.modelInBody },
         cache: action.allowsCache && 'allow',
         forceStream: action.forceStream,
       };

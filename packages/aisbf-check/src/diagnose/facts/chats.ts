@@ -1,6 +1,7 @@
 import { isPlainObject } from 'es-toolkit';
 import { isOwnRejection } from '../../contracts/error-texts.js';
 import type { Exchange } from '../../contracts/exchange.js';
+import { routeInPath } from '../../contracts/provider-endpoints.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { sentExchanges } from './exchanges.js';
@@ -26,8 +27,14 @@ export function decisiveChat(view: RunView, { verdict }: JudgedCase): Exchange |
 /** Returns the node that got the chat, or undefined if it went through a balancer that does not name the node. */
 export const nodeOfChat = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
 
-export const modelOfChat = ({ request: { body } }: Exchange): string | undefined =>
+export const modelInBodyOf = ({ request: { body } }: Exchange): string | undefined =>
   isPlainObject(body) && typeof body['model'] === 'string' ? body['model'] : undefined;
+
+/** Returns the route that a chat calls, which its path may name in part. */
+export function modelOfChat(chat: Exchange): string | undefined {
+  const model = modelInBodyOf(chat);
+  return model && (routeInPath(chat.request.path, model)?.route ?? model);
+}
 
 /** Returns the provider that a chat names, or else every provider that its route may choose. The list is empty if they are unknown. */
 export function reachableProvidersOf({ request: { factors, chat } }: Exchange): readonly string[] {

@@ -1,5 +1,6 @@
+import { routeInPath } from '../../contracts/provider-endpoints.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { decisiveChat, modelOfChat } from './chats.js';
+import { decisiveChat, modelInBodyOf } from './chats.js';
 import { specOfCase } from './spec-cases.js';
 
 /**
@@ -12,7 +13,10 @@ import { specOfCase } from './spec-cases.js';
 export function misspeltModelOf(view: RunView, testCase: JudgedCase): Readonly<Record<'sent' | 'accepted', string>> | undefined {
   const chat = decisiveChat(view, testCase);
   if (chat === undefined) return undefined;
-  const sent = modelOfChat(chat) ?? '';
+  const sent = modelInBodyOf(chat) ?? '';
+  const inPath = routeInPath(chat.request.path, sent);
+  const wasRejected = !chat.reading.meaning.reachedProvider && [400, 404].includes(chat.reading.status ?? 0);
+  if (inPath !== undefined) return wasRejected && inPath.accepted !== sent ? { sent, accepted: inPath.accepted } : undefined;
   const steps = specOfCase(view, testCase)?.steps ?? [];
   const isFromLog = steps.some(({ action }) => action.kind === 'chat' && action.isModelLogged && action.model === sent);
   const wasRejectedAsMalformed = chat.reading.meaning.code === 'model-malformed';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { holdsCurlCommand, readCurlCommand } from './curl-command.js';
-import { CommandError } from './shell-command.js';
+import { CommandError } from './shell-word.js';
 
 const PATH = '/api/v1/chat/completions';
 const BODY = { model: 'a/b', messages: [{ role: 'user', content: 'It\'s $5, "or" `so`!\nC:\\x' }] };
@@ -80,6 +80,67 @@ test.each([
   })();
   expect(error).toMatchObject({ message: expect.stringContaining(message) });
   expect(error instanceof CommandError && text.slice(0, error.offset).split('\n')).toHaveLength(line);
+});
+
+const ADDRESS = `https://a.example${PATH}`;
+const REST = `${TYPE} -d ${SINGLE}`;
+const GOOD = `curl ${ADDRESS} ${REST}`;
+
+test.each([
+  `{code:bash}\n${GOOD}\n{code}`,
+  `See {code}${GOOD}{code} and more`,
+  `{noformat}URL=${ADDRESS}\ncurl ${REST} $URL{noformat}`,
+  `{{${GOOD}}}`,
+  `{code}\ncurl ${ADDRESS} ${TYPE} -d @- <<'END'\n${JSON_TEXT}\nEND{code}`,
+  `\`\`\`curl <${ADDRESS}> ${REST}\`\`\``,
+  `curl "<${ADDRESS}|a.example/api/v1/…>" ${REST}`,
+  `URL=<https://a.example|a.example>\ncurl $URL${PATH} ${REST}`,
+  `curl [${ADDRESS}] ${REST}`,
+  `curl [${ADDRESS}](${ADDRESS}) ${REST}`,
+  `curl --location -g --request POST '${ADDRESS}' \\\n--header 'Authorization: ••••••' \\\n--header 'Cookie: session=1' \\\n${REST}`,
+  `${GOOD} -H 'authority: a.example' -H 'Connection: keep-alive' -H 'x-csrf-token: 1' -b '_ga=1' --compressed --insecure ;`,
+  `${GOOD} -H 'Authorization: Bearer 1' -H 'x-api-key: 1' \\\n > out.json && echo ok\n- curl -v shows nothing`,
+  `${GOOD} | jq \\\n -r .`,
+  ...['', 'Bearer', 'Bearer ***', 'Bearer <token>', '[REDACTED]', 'xxxx', '$AUTH'].map((value) => `${GOOD} -H "Authorization: ${value}"`),
+])('reads %j without a warning', (text) => {
+  expect(read(text)).toEqual({ path: PATH, headers: { 'content-type': 'application/json' }, body: BODY });
+  expect(readCurlCommand(text).warnings).toEqual([]);
+});
+
+test.each([
+  ...[
+    ["-H 'X-Api-Key: hush'", 'the header x-api-key, and return 401'],
+    ["-H 'hush-token: hush'", 'this header, and return 401'],
+    ['-u me:hush', 'password, and return 401'],
+    ['-b token=hush', 'cookie, and return 401'],
+    ...['hush', 'bearer hush', 'Bearer: hush', 'Basic hush', '$TOKEN'].map((value) => [`-H "Authorization: ${value}"`, 'return 401']),
+    ["-H 'Authorization: Bearer  hush'", 'return 403'],
+    ["-H 'X-Session-Id: hush'", 'does not send the header x-session-id'],
+    ['-sG', 'ignores -G'],
+    ['--hush', 'ignores this option'],
+    ['\\ -H X-A:hush', 'ignores this word'],
+    ['hush', 'ignores this word'],
+    ['&& wget hush', 'the rest of this line'],
+  ].map(([words, message = '']) => [`${GOOD} \\\n ${words}`, message] as const),
+  [`curl ${REST} \\\n ${ADDRESS}?api_key=hush`, 'the query parameter api_key, and return 401'],
+  [`curl ${ADDRESS} \\\n -d ${SINGLE}`, 'return 500; send "Content-Type: application/json"'],
+  [`${GOOD}\n -H 'X-A: hush'`, 'ends before this option'],
+  [`me:~$ ${GOOD}\nme:~$ ${GOOD}`, 'second curl command'],
+])('warns of line 2 in %j, and quotes no value', (text = '', message = '') => {
+  const { warnings } = readCurlCommand(text);
+  expect(warnings).toMatchObject([{ message: expect.stringContaining(message) }]);
+  expect(text.slice(0, warnings[0]?.offset).split('\n')).toHaveLength(2);
+  expect(JSON.stringify(warnings)).not.toContain('hush');
+});
+
+test.each([
+  ['an unclosed here-document', `curl ${ADDRESS} -d @- <<END${'\n'.repeat(1e6)}`, 'no closed here-document'],
+  ['a doubled variable', `A=ab\n${'A=$A$A\n'.repeat(40)}${GOOD}`, 'too large'],
+  ['a variable that is used too often', `A=${'a'.repeat(1e5)}\n${GOOD} "${'$A'.repeat(1e5)}"`, 'too large'],
+  ['countless words', GOOD + ' -s'.repeat(1e6), 'more than 10000 words'],
+  ['countless options in one word', `${GOOD} -${'s'.repeat(1e6)}`, 'too many options'],
+])('refuses %s', (_, text, message) => {
+  expect(() => readCurlCommand(text)).toThrow(message);
 });
 
 test('a JSON body that quotes a command is no command', () => {

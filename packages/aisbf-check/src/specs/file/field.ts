@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import type { Path, PlainScalar } from '../../cluster-file/yaml-source.js';
 import { missingValueError, toValidationErrors } from '../../cluster-file/zod-problems.js';
-import type { SourceLocation } from '../../model/spec.js';
+import type { SourceLocation, SpecWarning } from '../../model/spec.js';
 import type { SpecSource } from './spec-source.js';
 import { type Bindings, fillText, fillValue, isMap } from './variables.js';
 
@@ -125,6 +125,13 @@ export class Field {
     const { line, column } = this.location;
     this.warn(message);
     this.source.unclear.push({ line, column, message: `under "${this.path.findLast((key) => typeof key === 'string')}", ${message}` });
+  }
+
+  /** Like {@link warnAsUnclear}, for a message that names its own place in a file that the spec refers to. */
+  warnOfFile(message: string, cause?: SpecWarning['cause']): void {
+    const { line, column } = this.location;
+    this.warn(message);
+    this.source.unclear.push({ line, column, message, ...(cause && { cause }) });
   }
 
   /** Returns the value if it fits the schema. Otherwise it reports why not. */

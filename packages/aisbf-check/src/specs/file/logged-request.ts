@@ -1,13 +1,15 @@
 import { attempt, mapValues, omit, omitBy } from 'es-toolkit';
 import { z } from 'zod';
+import type { Cluster } from '../../cluster-file/cluster.js';
 import { modelNameSchema, nonEmptyString } from '../../cluster-file/value-schemas.js';
+import { routeInPath } from '../../contracts/provider-endpoints.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { ChatAction } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
-import { type CurlRequest, failIfUnresolved, holdsCurlCommand, readCurlCommand } from './curl-command.js';
+import { type CurlRequest, holdsCurlCommand, readCurlCommand } from './curl-command.js';
 import { type DataFile, isYamlFile, parseDataFile, positionAt, readDataText } from './data-file.js';
 import type { Field } from './field.js';
-import { CommandError } from './shell-command.js';
+import { CommandError, failIfUnresolved } from './shell-word.js';
 import { chatSchema } from './spec-schema.js';
 import { escapeVariables, isMap } from './variables.js';
 
@@ -45,7 +47,7 @@ function whyNoRequest(value: unknown): string {
   return wrapper === undefined ? 'it has no messages' : `keep only the request that is under "${wrapper}"`;
 }
 
-function fieldsOf(file: DataFile | undefined, overridden: readonly string[]): Fields | undefined {
+function fieldsOf(file: DataFile | undefined, overridden: readonly string[], path = ''): Fields | undefined {
   if (file === undefined) return undefined;
   const { value } = file;
   const isTemplate = overridden.includes('messages') && isMap(value) && 'model' in value && !('choices' in value);
@@ -54,7 +56,8 @@ function fieldsOf(file: DataFile | undefined, overridden: readonly string[]): Fi
   const sent = omitBy(value, (item, key) => item === null || overridden.includes(key));
   const credential = Object.keys(sent).find((key) => CREDENTIAL_KEY.test(key));
   if (credential !== undefined) return file.fail([credential], 'may hold a credential; remove it, and name an identity with as');
-  if (!overridden.includes('model') && !modelNameSchema.safeParse(sent['model']).success)
+  const isNamedByPath = typeof sent['model'] === 'string' && routeInPath(path, sent['model']) !== undefined;
+  if (!overridden.includes('model') && !isNamedByPath && !modelNameSchema.safeParse(sent['model']).success)
     return file.fail(['model'], 'names no route; add model beside file, such as rotation/ID or PROVIDER/MODEL');
   const fields = file.read(requestSchema, sent);
   return fields && literalFields(fields);
@@ -62,32 +65,49 @@ function fieldsOf(file: DataFile | undefined, overridden: readonly string[]): Fi
 
 export type LoggedRequest = Pick<ChatAction, 'fields' | 'path' | 'headers'>;
 
-/** @throws {CommandError} if a field that is sent has a variable without a value */
-function curlFieldsOf({ body }: CurlRequest, parse: () => DataFile | undefined, overridden: readonly string[]): Fields | undefined {
-  const [, value] = attempt((): unknown => JSON.parse(body.text));
-  const sent = isMap(value) ? JSON.stringify(omit(value, overridden)) : body.text;
-  failIfUnresolved({ ...body, text: sent }, ', or write that field beside file');
-  return fieldsOf(parse(), overridden);
+function failIfSentFieldIsUnresolved({ body }: CurlRequest, overridden: readonly string[]): void {
+  const [, sent] = attempt(() => {
+    const value: unknown = JSON.parse(body.text);
+    return isMap(value) ? JSON.stringify(omit(value, overridden)) : body.text;
+  });
+  failIfUnresolved({ ...body, text: sent ?? body.text }, ', or write that field beside file');
 }
 
-function readCurlFile(field: Field, file: string, text: string, overridden: readonly string[]): LoggedRequest | undefined {
+/** A node's address in the cluster file already has the path under which a proxy serves it. */
+function withoutBasePath(path: string, { entry, nodes }: Cluster): string {
+  const bases = [...(entry === undefined ? [] : [entry]), ...nodes].map(({ url }) => new URL(url).pathname.replace(/\/$/, ''));
+  return path.slice(bases.find((base) => base !== '' && path.startsWith(`${base}/api/`))?.length ?? 0);
+}
+
+function readCurlFile(
+  field: Field,
+  file: string,
+  text: string,
+  overridden: readonly string[],
+  cluster: Cluster,
+): LoggedRequest | undefined {
+  const placeOf = (offset: number): string => {
+    const { line, column } = positionAt(text, offset);
+    return `${file}:${line}:${column}`;
+  };
   try {
     const curl = readCurlCommand(text);
-    const fields = curlFieldsOf(curl, () => parseDataFile(field, file, curl.body.text, positionAt(text, curl.body.offset + 1)), overridden);
-    const path = curl.path.text.split('{{username}}').map(escapeVariables).join('{{username}}');
+    failIfSentFieldIsUnresolved(curl, overridden);
+    for (const { offset, message, cause } of curl.warnings) field.warnOfFile(`${placeOf(offset)} ${message}`, cause);
+    const path = withoutBasePath(curl.path.text, cluster).split('{{username}}').map(escapeVariables).join('{{username}}');
+    const fields = fieldsOf(parseDataFile(field, file, curl.body.text, positionAt(text, curl.body.offset + 1)), overridden, path);
     return fields && { fields, path, headers: mapValues(curl.headers, escapeVariables) };
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
-    const { line, column } = positionAt(text, error.offset);
-    return field.fail(`${file}:${line}:${column} ${error.message}`);
+    return field.fail(`${placeOf(error.offset)} ${error.message}`);
   }
 }
 
 /** Reads a curl command, or the body of a chat request as an application logs it, without the `overridden` fields. */
-export function readLoggedRequest(field: Field, file: string, overridden: readonly string[]): LoggedRequest | undefined {
+export function readLoggedRequest(field: Field, file: string, overridden: readonly string[], cluster: Cluster): LoggedRequest | undefined {
   const text = readDataText(field, file);
   if (text === undefined) return undefined;
-  if (!isYamlFile(file) && holdsCurlCommand(text)) return readCurlFile(field, file, text.replaceAll('\r\n', '\n'), overridden);
+  if (!isYamlFile(file) && holdsCurlCommand(text)) return readCurlFile(field, file, text.replaceAll('\r\n', '\n'), overridden, cluster);
   const fields = fieldsOf(parseDataFile(field, file, text), overridden);
   return fields && { fields };
 }

@@ -1,9 +1,9 @@
 import { zip } from 'es-toolkit';
 import type { z } from 'zod';
-import type { Cluster } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { modelNameSchema } from '../../cluster-file/value-schemas.js';
 import { parseModel } from '../../contracts/model-grammar.js';
+import { routeInPath } from '../../contracts/provider-endpoints.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ChatAction } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
@@ -74,21 +74,14 @@ function readMessages(chat: Field, { prompt, messages }: WrittenChat, scope: Var
   });
 }
 
-/** A node's address in the cluster file already has the path under which a proxy serves it. */
-function withoutBasePath(path: string, { entry, nodes }: Cluster): string {
-  const bases = [...(entry === undefined ? [] : [entry]), ...nodes].map(({ url }) => new URL(url).pathname.replace(/\/$/, ''));
-  return path.slice(bases.find((base) => base !== '' && path.startsWith(`${base}/api/`))?.length ?? 0);
-}
-
 function readRequestFile(chat: Field, file: string, scope: VariableScope): LoggedRequest {
   const overridden = chat.keys.map((key) => (key === 'prompt' ? 'messages' : key));
-  const request = readLoggedRequest(chat.get('file'), file, overridden) ?? { fields: {} };
+  const request = readLoggedRequest(chat.get('file'), file, overridden, scope.cluster) ?? { fields: {} };
   const dropped = Object.keys(request.fields).filter((key) => !PASSED_ON.includes(key));
   // The application loses these fields too, so the spec still tests what it should.
   if (dropped.length > 0) chat.get('file').warn(`released nodes do not pass ${dropped.join(', ')} on to providers`);
-  if (request.path === undefined) return request;
-  checkVariables(chat.get('file').withText(request.path), scope);
-  return { ...request, path: withoutBasePath(request.path, scope.cluster) };
+  if (request.path !== undefined) checkVariables(chat.get('file').withText(request.path), scope);
+  return request;
 }
 
 export function readChat(chat: Field, scope: VariableScope): ChatAction | undefined {
@@ -115,9 +108,12 @@ export function readChat(chat: Field, scope: VariableScope): ChatAction | undefi
     ...omitUndefined({ tools: toolList }),
   };
   if (typeof model !== 'string') return undefined;
+  const isModelLogged = !chat.get('model').exists;
+  const inPath = routeInPath(logged?.path ?? '', model);
   // `read` reports a malformed model name. A name with a `{{variable}}` is not known before the run, so it cannot be checked here.
-  if (chat.get('model').exists && variablesIn(model).length === 0) chat.get('model').read(modelNameSchema);
+  if (!isModelLogged && inPath === undefined && variablesIn(model).length === 0) chat.get('model').read(modelNameSchema);
   const declaredModels = scope.cluster.routes.map((route) => route.model);
   warnOfMisspeltModel(chat.get('model').or(chat.get('file')), model, declaredModels);
-  return { kind: 'chat', model, ...(!chat.get('model').exists && { isModelLogged: true }), ...logged, fields };
+  const names = inPath === undefined ? { model } : { model: inPath.route, modelInBody: isModelLogged ? model : inPath.accepted };
+  return { kind: 'chat', ...names, ...(isModelLogged && { isModelLogged }), ...logged, fields };
 }

@@ -1,107 +1,106 @@
-import { split } from 'shlex';
-
-/** An argument of a command, as the shell would pass it. */
-export interface Word {
-  readonly text: string;
-  /** The word begins at this index of the pasted text. */
-  readonly offset: number;
-}
+import { CommandError, END_OF_CODE, matchAt, unresolvedIn, type WarnAt, type Word, WordReader } from './shell-word.js';
 
 export interface ShellCommand {
   readonly words: readonly Word[];
   /** The here-document that the command gets as its standard input. */
-  readonly input: Word | undefined;
+  readonly input: (Word & { readonly end: number }) | undefined;
+  /** The words end at this index. */
   readonly end: number;
 }
 
-/** Says what cannot be read in a pasted command. Its message never quotes a value, which may be a token. */
-export class CommandError extends Error {
-  constructor(
-    readonly offset: number,
-    message: string,
-  ) {
-    super(message);
-  }
-}
+const MAX_WORDS = 10_000;
 
-// No shell runs, so a variable without a value stays in its word, between two private-use characters.
-const unresolved = (name: string): string => `\uE000${name}\uE001`;
-
-/** Returns the first variable or `$(...)` in a word whose value is not known. */
-export const unresolvedIn = (text: string): string | undefined => /\uE000(\$[\w(.)]+)\uE001/.exec(text)?.[1];
-
-type Variables = ReadonlyMap<string, string>;
-
-const SUBSTITUTION = String.raw`\$\((?:[^()]|\([^()]{0,500}\)){0,2000}\)`;
-const untilUnescaped = (quote: string): string => String.raw`[^${quote}\\]*(?:\\[^][^${quote}\\]*)*${quote}`;
-/** A word consists of such pieces. `<your token>` is a placeholder in a ticket, and no redirection. */
-const PIECE = new RegExp(
-  [
-    String.raw`(?<literal>\$'${untilUnescaped("'")}|'[^']*'|\\[^\s]|\\ (?! *\n))`,
-    `"(?<quoted>${untilUnescaped('"')})`,
-    String.raw`(?<bare>${SUBSTITUTION}|<\w[\w -]{0,40}>|\$?[^\s'"\\|;&<>()$\x60]+|\$)`,
-  ].join('|'),
+/** A terminal shows `> ` at the start of a continued line. Before the name of a file, it is a redirection. */
+const PROMPT = String.raw`\s*> (?!(?:/dev/null|[\w/.][\w/.-]{0,200}\.\w+)(?:\s|$))`;
+const SEPARATOR = new RegExp(String.raw`[^\S\n]+|\\[^\S\n]*\n(?:${PROMPT})?|[\d&]?>[>&]?[^\S\n]*[^\s;|]+`, 'y');
+const HERE_DOCUMENT = /<<-?[^\S\n]*(?<quote>['"]?)(?<label>\w{1,200})\k<quote>/y;
+const ASSIGNMENT = /(?:^|; |&& |```|\{(?:code|noformat)[^{}\n]{0,80}\})[ \t\xa0]*(?:\$ )?(?:export )?([A-Za-z_]\w*)(\+?)=/gm;
+/** These may follow a command without changing its request. */
+const HARMLESS_END = new RegExp(
+  String.raw`$|[\n#)]|\\\s*$|\|(?!\|)|\x60(?![\w/])|${END_OF_CODE}|(?:;|&&?|\|\|)[ \t]*(?:$|[\n#)}\\\x60]|(?:done|fi|then|do|echo|printf|sleep|wait|true|exit|break|cat|jq|curl)\b)`,
   'y',
 );
-/** A terminal shows `> ` at the start of a continued line, and a ticket often has spaces after the backslash. */
-const SEPARATOR = /(?:[^\S\n]|\\[^\S\n]*\n(?:\s*> )?|\d?>[>&]?[^\S\n]*[^\s;|]+)*/y;
-const EXPANSION = new RegExp(String.raw`\\([^])|\$(\w+)|\$\{(\w+)(?::?-([^{}]{0,200}))?\}|${SUBSTITUTION}|\x60[^\x60]*\x60`, 'g');
-const HERE_DOCUMENT = /<<-?[^\S\n]*(?<quote>['"]?)(?<label>\w+)\k<quote>[^\n]*\n(?<body>[\s\S]*?)\n\s*\k<label>(?=\s|$)/y;
-const ASSIGNMENT = /^[^\S\n]*(?:\$ )?(?:export )?([A-Za-z_]\w*)=/gm;
+const OPTION_ON_NEXT_LINE = /(?:#[^\n]*)?\n(?:\s*#[^\n]*\n){0,20}\s*(?:> )?(?=-[a-zA-Z]{1,4}(?:[\s'"]|$)|--[a-z])/y;
 
-function matchAt(pattern: RegExp, text: string, offset: number): RegExpExecArray | null {
-  pattern.lastIndex = offset;
-  return pattern.exec(text);
-}
-
-/** Fills in variables as the shell does between double quotes, which shlex does not do. */
-function expand(text: string, variables: Variables, escapable = '$`"\\'): string {
-  return text.replace(EXPANSION, (written, escaped?: string, name?: string, braced?: string, fallback?: string) => {
-    if (escaped === '\n') return '';
-    if (escaped !== undefined) return escapable.includes(escaped) ? escaped : written;
-    const variable = name ?? braced;
-    return variable === undefined ? unresolved('$(...)') : (variables.get(variable) ?? fallback ?? unresolved(`$${variable}`));
-  });
-}
-
-function wordAt(source: string, offset: number, variables: Variables): { readonly text: string; readonly end: number } {
-  let text = '';
-  let end = offset;
-  for (let piece = matchAt(PIECE, source, end); piece !== null; piece = matchAt(PIECE, source, end)) {
-    const { literal, quoted, bare = '' } = piece.groups ?? {};
-    text += literal === undefined ? expand(quoted?.slice(0, -1) ?? bare, variables) : split(literal).join('');
-    end += piece[0].length;
+function readVariables(source: string, start: number, reader: WordReader): void {
+  for (const { 0: assignment, 1: name = '', 2: plus, index } of source.slice(0, start).matchAll(ASSIGNMENT)) {
+    const { text, doubt, end } = reader.wordAt(index + assignment.length);
+    const earlier = plus === '+' ? reader.variables.get(name) : undefined;
+    const isPrefix = matchAt(/(?:[ \t]|\\\n){1,200}(?:\w+=\S{0,500} ){0,9}curl\b/y, source, end) !== null;
+    reader.variables.set(name, {
+      text: (earlier?.text ?? '') + text,
+      doubt: isPrefix
+        ? 'bash does not fill in a variable that is set in front of curl, but the spec does; set it on a line of its own'
+        : (doubt ?? earlier?.doubt),
+    });
   }
-  return { text, end };
 }
 
-function variablesBefore(source: string, offset: number): Variables {
-  const variables = new Map<string, string>();
-  for (const { 0: assignment, 1: name = '', index } of source.slice(0, offset).matchAll(ASSIGNMENT))
-    variables.set(name, wordAt(source, index + assignment.length, variables).text);
-  return variables;
+/** Replaces the quoted values of variables by spaces, because a prompt there may quote a command. Offsets stay the same. */
+export function withoutValues(source: string): string {
+  const reader = new WordReader(source);
+  let blanked = '';
+  for (const { 0: assignment, index } of source.matchAll(ASSIGNMENT)) {
+    const start = index + assignment.length;
+    if (start < blanked.length || matchAt(/\$?['"]/y, source, start) === null) continue;
+    const { text, end } = reader.wordAt(start);
+    if (unresolvedIn(text) !== '$(...)') blanked += source.slice(blanked.length, start) + ' '.repeat(end - start);
+  }
+  return blanked + source.slice(blanked.length);
 }
 
-function hereDocumentAt(source: string, offset: number, variables: Variables): Word | undefined {
-  const { quote, body } = matchAt(HERE_DOCUMENT, source, offset)?.groups ?? {};
-  if (body === undefined) return undefined;
-  return { text: quote === '' ? expand(body, variables, '$`\\') : body, offset: source.indexOf('\n', offset) + 1 };
+function skipSeparators(source: string, start: number, warn: WarnAt): number {
+  let offset = start;
+  for (let match = matchAt(SEPARATOR, source, offset); match !== null; match = matchAt(SEPARATOR, source, offset)) {
+    if (/^\\[^\n]/.test(match[0]))
+      warn(offset, 'a space follows this backslash, so bash ends the command here, while the spec reads on; remove the space');
+    else if (/[^\S \t\n]/.test(match[0])) warn(offset, 'bash does not take this character for a space, but the spec does; type it again');
+    offset += match[0].length;
+  }
+  if (source.slice(start, offset) === '\\\n' && /[^\s|]/.test(source[offset] ?? ''))
+    warn(start, 'bash joins the words around this backslash, and the spec does not; put a space before it');
+  return offset;
+}
+
+function readHereDocument(source: string, opening: RegExpExecArray, reader: WordReader, warn: WarnAt): ShellCommand['input'] {
+  const { quote, label } = opening.groups ?? {};
+  const offset = source.indexOf('\n', opening.index) + 1;
+  const closing = matchAt(new RegExp(String.raw`\n[^\S\n]*${label}(?=[\s\x60{]|$)`, 'g'), source, offset);
+  if (offset === 0 || closing === null) return undefined;
+  const written = source.slice(offset, closing.index);
+  const { text, doubt } = quote === '' ? reader.expand({ text: written, offset }, '$`\\') : { text: written };
+  if (doubt !== undefined) warn(offset, doubt);
+  return { text, offset, end: closing.index };
+}
+
+function warnOfUnreadRest(source: string, end: number, warn: WarnAt): void {
+  if (matchAt(HARMLESS_END, source, end) === null)
+    warn(end, 'the spec ignores the rest of this line; remove it, or use quotes if it belongs to the request');
+  const gap = matchAt(OPTION_ON_NEXT_LINE, source, end);
+  if (gap !== null)
+    warn(end + gap[0].length, 'the command ends before this option, so it is not sent; end each line above it with a backslash');
 }
 
 /**
  * Reads the command that begins at `start`, up to the end of its line, a pipe or a comment. Variables that the lines above set are filled in.
  * @throws {CommandError}
  */
-export function readShellCommand(source: string, start: number): ShellCommand {
-  const variables = variablesBefore(source, start);
+export function readShellCommand(source: string, start: number, warn: WarnAt): ShellCommand {
+  const reader = new WordReader(source);
+  readVariables(source, start, reader);
   const words: Word[] = [];
   let offset = start;
   while (source[offset] !== '#') {
-    const { text, end } = wordAt(source, offset, variables);
+    const { text, doubt, end, isSplit } = reader.wordAt(offset);
     if (/['"]/.test(source[end] ?? '')) throw new CommandError(end, 'this quote is never closed');
     if (end === offset) break;
+    if (words.length === MAX_WORDS) throw new CommandError(offset, `the command has more than ${MAX_WORDS} words; keep only the request`);
+    if (doubt !== undefined) warn(offset, doubt);
+    if (isSplit) warn(offset, 'bash splits this into several words, and the spec does not; write it out, in quotes');
     words.push({ text, offset });
-    offset = end + (matchAt(SEPARATOR, source, end)?.[0].length ?? 0);
+    offset = skipSeparators(source, end, warn);
   }
-  return { words, input: hereDocumentAt(source, offset, variables), end: offset };
+  const opening = matchAt(HERE_DOCUMENT, source, offset);
+  warnOfUnreadRest(source, skipSeparators(source, offset + (opening?.[0].length ?? 0), warn), warn);
+  return { words, input: opening === null ? undefined : readHereDocument(source, opening, reader, warn), end: offset };
 }

@@ -12,7 +12,11 @@ import { sendInference } from './send-inference.js';
 
 function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging<SentStep> {
   const filled = fillJson(action.fields, call.variables);
-  const fields = withTokenLimit({ ...(isJsonObject(filled) ? filled : {}), model: target.model }, call);
+  const modelInBody = action.modelInBody === undefined ? target.model : fillText(action.modelInBody, call.variables);
+  const fields: ChatAction['fields'] = {
+    ...withTokenLimit({ ...(isJsonObject(filled) ? filled : {}), model: target.model }, call),
+    model: modelInBody,
+  };
   const model = call.ctx.contract.parseModel(target.model);
   return sendInference(
     { ...call, id: `${call.id} ${target.model}` },
