@@ -1,5 +1,6 @@
 import { type Denial, denialOf } from '../../contracts/denials.js';
 import { responseView } from '../../contracts/http-response.js';
+import { isUnservedPath } from '../../contracts/unserved-path.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange } from './exchanges.js';
 import { misspeltModelOf } from './logged-model.js';
@@ -13,7 +14,7 @@ import { misspeltModelOf } from './logged-model.js';
  */
 export function denialOfCase(view: RunView, testCase: JudgedCase): Denial | undefined {
   const exchange = decisiveExchange(view, testCase);
-  if (exchange === undefined || exchange.reading.isFromGateway) return undefined;
+  if (exchange === undefined || exchange.reading.isFromGateway || isUnservedPath(exchange)) return undefined;
   // A node rejects a misspelt model with the same message as a user who lacks the admin role, so that message is no denial in this case.
   if (misspeltModelOf(view, testCase) !== undefined) return undefined;
   return denialOf(responseView(exchange.http));

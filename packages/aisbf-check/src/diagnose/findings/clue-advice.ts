@@ -17,6 +17,10 @@ export const CLUE_ADVICE = {
     adviceFits: 'any',
     firstCheck: 'Have the application send the model {accepted}. Nodes do not accept {sent} on this path.',
   },
+  path: {
+    adviceFits: 'any',
+    firstCheck: 'Have the application call {chatPath}. If a balancer should map its path to that one, check the rules of that balancer.',
+  },
   'own-error': {
     layer: 'node',
     adviceFits: 'any',

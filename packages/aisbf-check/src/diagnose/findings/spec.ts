@@ -19,6 +19,7 @@ export const specFails = {
   variants: {
     ...CLUE_ADVICE,
     spelling: { ...CLUE_ADVICE.spelling, title: failsWith('on the spelling of its model') },
+    path: { ...CLUE_ADVICE.path, title: failsWith('on a path that nodes do not serve') },
     'own-error': { ...CLUE_ADVICE['own-error'], title: failsWith('with an error of the nodes') },
     'not-called': { ...CLUE_ADVICE['not-called'], title: failsWith('without a call to a provider') },
     exception: { ...CLUE_ADVICE.exception, title: failsWith('with an exception in the nodes') },
@@ -58,6 +59,14 @@ export const specUnclear = {
   fix: null,
   firstCheck: 'Correct that line of the spec, or make its intent explicit.',
   variants: {
+    'token-form': {
+      title: '{place} has a token in a form that nodes reject',
+      firstCheck: 'Have the application send `Authorization: Bearer $TOKEN`. Then correct the curl command.',
+    },
+    'balancer-path': {
+      title: '{place} tested only the balancer, and no node',
+      firstCheck: "Look up in the balancer's rules which path the nodes get, and write that one.",
+    },
     'call-ids': {
       title: '{place} got tool calls without unique ids',
       firstCheck:

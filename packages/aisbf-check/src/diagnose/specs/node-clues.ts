@@ -1,6 +1,7 @@
 import type { ChatMeaning } from '../../contracts/contract.js';
 import { isOwnRejection } from '../../contracts/error-texts.js';
-import { plural } from '../../judge/result-queries.js';
+import { isUnservedPath } from '../../contracts/unserved-path.js';
+import { identityOf, plural } from '../../judge/result-queries.js';
 import { classifyError } from '../../model/error-classes.js';
 import { misspeltModelOf } from '../facts/logged-model.js';
 import { isCompleted } from '../facts/provider-calls.js';
@@ -15,6 +16,12 @@ export function misspeltModelClue({ view, test }: FailedChat): Clue | undefined 
   const spellings = misspeltModelOf(view, test);
   if (spellings === undefined) return undefined;
   return { variant: 'spelling', clearsProviders: true, facts: [`the logged request names the model ${spellings.sent}`], values: spellings };
+}
+
+export function unservedPathClue({ view, test, chat }: FailedChat): Clue | undefined {
+  if (chat.request.chat?.isOtherInference || !isUnservedPath(chat)) return undefined;
+  const chatPath = view.ctx.contract.chatPath(identityOf(view, test.cell.identity)?.username);
+  return { variant: 'path', clearsProviders: true, facts: ['no supported release has the path of this chat'], values: { chatPath } };
 }
 
 /** The errors with these codes say that a provider failed or is unavailable. */

@@ -1,6 +1,7 @@
 import { isEqual, uniqBy } from 'es-toolkit';
 import type { ModelRef } from '../../contracts/contract.js';
 import type { Exchange } from '../../contracts/exchange.js';
+import { isUnservedPath } from '../../contracts/unserved-path.js';
 import { mayLackRole, rootListing } from '../../engine/chat/role.js';
 import { hasCode, identityOf, isFailedCase, isPassedCase, probedNodesOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -8,6 +9,7 @@ import { memoizePerObject } from '../../model/once.js';
 import type { Spec } from '../../model/spec.js';
 import type { TestResult } from '../../model/test-result.js';
 import { chatsOf, decisiveChat, isProviderError, modelOfChat, reachableProvidersOf } from '../facts/chats.js';
+import { decisiveExchange } from '../facts/exchanges.js';
 import { misspeltModelOf } from '../facts/logged-model.js';
 import { jsonFrom } from '../facts/node-listings.js';
 import { timedOut } from '../facts/node-states.js';
@@ -68,6 +70,8 @@ function failedForReasonOfSpec(view: RunView, spec: Spec, test: JudgedCase): boo
   if (setsOwnTimeout && timedOut(test)) return true;
   // The node reacted to this very request: it blocked the prompt, for example, or split it into parts.
   if (isResponseWrittenByNode(view, test)) return true;
+  const exchange = decisiveExchange(view, test);
+  if (exchange !== undefined && isUnservedPath(exchange)) return true;
   const gotCachedResponse = cachedResponseOf(view, test) !== undefined;
   const hasMisspeltModel = misspeltModelOf(view, test) !== undefined;
   return gotCachedResponse || hasMisspeltModel;

@@ -16,8 +16,7 @@ import type { Claim } from '../rule.js';
 // `json: { error: { not: x } }` holds for any response without a field `error`. Such a line gets a warning, either when the file is
 // loaded or when a test sees the response. This file turns those warnings into findings with the id `spec-unclear`.
 
-/** A warning has a cause if the response is at fault: its tool calls lack unique ids, or the node did not know the token. */
-const causeSchema = z.enum(['call-ids', 'unknown-token']);
+const causeSchema = z.enum(['call-ids', 'unknown-token', 'token-form', 'balancer-path']);
 const warningSchema = z.object({ line: z.number(), column: z.number(), message: z.string(), cause: causeSchema.exactOptional() });
 const storedWarnings = z.array(warningSchema).catch([]);
 
@@ -81,7 +80,7 @@ interface UnclearLine {
   readonly place: string;
   readonly specs: readonly string[];
   readonly messages: readonly string[];
-  readonly isAboutToolCallIds: boolean;
+  readonly causes: readonly SpecWarning['cause'][];
 }
 
 function unclearLines(view: RunView): readonly UnclearLine[] {
@@ -92,7 +91,7 @@ function unclearLines(view: RunView): readonly UnclearLine[] {
     place,
     specs: uniq(ofLine.map(({ specName }) => specName)),
     messages: uniq(ofLine.map(({ message }) => message)),
-    isAboutToolCallIds: ofLine.every(({ cause }) => cause === 'call-ids'),
+    causes: ofLine.map(({ cause }) => cause),
   }));
 }
 
@@ -102,7 +101,8 @@ const factsOfLine = ({ place, messages }: UnclearLine): readonly string[] => mes
 function findingOf(view: RunView, lines: readonly UnclearLine[], check: string): Finding {
   const { place = '', specs = [] } = lines[0] ?? {};
   const suspects = specs.map((name): Suspect => ({ factor: 'spec', level: name }));
-  const variant = lines.every(({ isAboutToolCallIds }) => isAboutToolCallIds) ? 'call-ids' : undefined;
+  const [cause, ...otherCauses] = uniq(lines.flatMap(({ causes }) => causes));
+  const variant = otherCauses.length === 0 && cause !== 'unknown-token' ? cause : undefined;
   return {
     ...describeFinding({ id: 'spec-unclear', variants: [variant], values: { place } }, suspects),
     culprits: suspects,
