@@ -76,10 +76,13 @@ it.each<[string, string[], boolean]>([
   ['budget', [], true],
   ['budget', ['failover'], false],
   ['interrupted', [], false],
+  ['observer-failed', [], false],
+  ['store-unreachable', [], false],
 ])('a check of the route of a spec, skipped as %s with require: %j, is excused: %s', (because, require, expected) => {
   const view = viewWith([], { require });
   const specRoutes = [{ id: 'r', model: 'alpha/m', identities: ['ops'], expect: { status: 200 }, isFromSpecs: true as const }];
-  const testCase = caseWith({ check: 'failover', route: 'r' }, 'not-evaluated', { because });
+  const skipped = caseWith({ check: 'failover', route: 'r' }, 'not-evaluated', { because });
+  const testCase = { ...skipped, verdict: { ...skipped.verdict, code: because } };
   expect(isExcused(testCase, { ...view, ctx: { ...view.ctx, specRoutes } })).toBe(expected);
 });
 
@@ -215,4 +218,10 @@ it('the declared tests that a small budget left out of the plan count as deselec
 it('if no selected test ran, only those that lack a permission count as forbidden', () => {
   const cells = [FORBIDDEN, caseWith({ ...SPEC_ON_N1, node: 'n2' }, 'not-evaluated'), caseWith(HEALTH.cell, 'not-applicable')];
   expect(settled(runWith(cells), { mustRunOneOf: new Set(cells.map(({ id }) => id)) }).forbidden).toEqual([FORBIDDEN]);
+});
+
+it('the chat of a declared route is required beside the listed checks, if the run may send chats', () => {
+  const cells = [caseWith({ check: 'route-matrix', route: 'r', node: 'n1' }, 'not-evaluated')];
+  expect(requiredChecks(runWith(cells, { require: ['a'], allow: ['spends'] }), [])).toEqual(['a', 'route-matrix']);
+  expect(requiredChecks(runWith(cells, { require: ['a'], allow: [] }), [])).toEqual(['a']);
 });
