@@ -114,6 +114,12 @@ it('an export filters the reason of an interruption', () => {
   expect(text).toMatch(/"interrupted":"stopped by x\d+"/);
 });
 
+it('an export still blames a provider that only the error of a rotation names', () => {
+  const { text, hasSameFindings } = exported(stored('provider-down-with-readme'));
+  expect(findingsIn(recordOf(eventsOf(text)))).toMatchObject([{ id: 'provider-down' }]);
+  expect(hasSameFindings).toBe(true);
+});
+
 describe('a custom check', () => {
   it('has its result in the export', () => {
     const own = defineCheck({

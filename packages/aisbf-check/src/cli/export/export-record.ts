@@ -36,10 +36,10 @@ interface ExportSettings {
 }
 
 /** Returns the id and the suspects of each finding. An export renames the specs, so their names cannot be compared. */
-function comparableFindings({ document }: Assessment): unknown {
+function comparableFindings({ document }: Assessment, rename = (name: string) => name): unknown {
   return document.findings.map(({ id, culprits }) => {
     const suspects = culprits.filter(({ factor }) => factor !== 'spec');
-    return { id, suspects };
+    return { id, suspects: suspects.map(({ factor, level }) => [factor, factor === 'provider' ? rename(level) : level]) };
   });
 }
 
@@ -85,7 +85,8 @@ export function exportRecord(record: RunRecord, checks: readonly Check[], { word
   const summary = {
     replaced: filter.replaced(),
     storedResultCount: exportedRuns.flatMap(({ storedResults }) => storedResults).length,
-    hasSameFindings: isDeepStrictEqual(comparableFindings(exportAssessment), comparableFindings(originalAssessment)),
+    // A provider that only responses name has a placeholder in the export.
+    hasSameFindings: isDeepStrictEqual(comparableFindings(exportAssessment), comparableFindings(originalAssessment, filter.text)),
   };
   const lines = [...headerComments(exportAssessment, summary, name), ...allEvents.map((event) => JSON.stringify(event))];
   return { ...summary, text: `${lines.join('\n')}\n` };

@@ -4,9 +4,14 @@ import type { WordFilter } from './word-filter.js';
 /** These properties hold prompts and completions, which are private even if they consist of allowed words. */
 const CHAT_TEXT_PROPERTIES = new Set(['content', 'reasoning', 'reasoning_content', 'arguments', 'text', 'refusal', 'input']);
 
+/** A node reports a failed rotation as the text of a completion. The diagnosis reads the providers and the error from it. */
+const ROTATION_FAILURE = 'All providers in rotation ';
+
 /** An empty chat text stays empty, because an empty answer is a symptom. */
 function filteredString(text: string, property: string, filter: WordFilter): string {
-  const isChatText = CHAT_TEXT_PROPERTIES.has(property) && text !== '';
+  // In a stream, only the id tells such a report from a reply.
+  if (property === 'id' && /^error-.*\d{7}/.test(text)) return `error-${filter.whole(text)}`;
+  const isChatText = CHAT_TEXT_PROPERTIES.has(property) && text !== '' && !text.startsWith(ROTATION_FAILURE);
   return isChatText ? filter.whole(text) : filter.text(text);
 }
 
