@@ -33,7 +33,7 @@ test('a healthy lab passes with at most 150 requests, and the report says what w
   expect(spent.completions).toBeGreaterThan(0);
   expect(requests).toBeLessThanOrEqual(150);
   expect(text).toMatch(LEFT_OUT);
-  expect(stderr).toMatch(/^route \S+: (\d+) of \1 tests passed$/m);
+  expect(stderr).not.toMatch(/^route /m);
 });
 
 test('a required check of a later stage still runs', async ({ lab }) => {

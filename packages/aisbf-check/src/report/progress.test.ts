@@ -50,6 +50,16 @@ test('an early finding that is not among the final ones is reported as revised',
   expect(written.slice(2)).toEqual(['withdrawn: n2 does not respond\n']);
 });
 
+test('the lines of a log do not grow with the nodes or specs that fail', () => {
+  const written: string[] = [];
+  const progress = createProgress({ write: (text) => written.push(text) });
+  for (const node of ['n1', 'n2', 'n3', 'n4']) {
+    progress.waiting([node], 3);
+    progress.finding(aFinding({ culprits: [{ factor: 'node', level: node }] }));
+  }
+  expect(written.map((line) => line.split(':')[0])).toEqual(['waiting', 'so far', 'waiting']);
+});
+
 test('a store that refuses connections is announced immediately, and only once', () => {
   const written: string[] = [];
   const progress = createProgress({ write: (text) => written.push(text) });

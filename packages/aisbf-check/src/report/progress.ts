@@ -30,6 +30,7 @@ const CLEAR_LINE = '\r\u001b[2K';
 const CLEAR_LINE_ABOVE = '\u001b[1A\u001b[2K';
 /** The number of temporary lines is limited, because lines that scroll off a terminal cannot be cleared. */
 const MAX_TEMPORARY_LINES = 10;
+const MAX_WAITING_NOTICES = 2;
 const MAX_NAMES = 4;
 const DEFAULT_COLUMNS = 80;
 
@@ -87,6 +88,7 @@ export function createProgress(out: ProgressStream): Progress {
       temporaryLines += 1;
     }
   };
+  let waitingNotices = 0;
   let isPlanned = false;
   let lastTarget = '';
   let waitingFor: readonly string[] = [];
@@ -112,6 +114,8 @@ export function createProgress(out: ProgressStream): Progress {
   return {
     note,
     finding(finding) {
+      // One cause can give a finding for each spec, route or node.
+      if (announcedFindings.some(({ id }) => id === finding.id)) return;
       announcedFindings.push(finding);
       announce(earlyFindingText(finding));
     },
@@ -120,7 +124,9 @@ export function createProgress(out: ProgressStream): Progress {
       showStatus();
     },
     waiting(components, seconds) {
-      announce(`waiting: a request to ${listNames(components)} has had no response for ${seconds} s`);
+      waitingNotices += 1;
+      if (waitingNotices <= MAX_WAITING_NOTICES)
+        announce(`waiting: a request to ${listNames(components)} has had no response for ${seconds} s`);
     },
     revise(final) {
       const kept = final.map(identify);

@@ -6,7 +6,6 @@ import { withCurrentNodes } from '../../cluster-file/resolve-nodes.js';
 import type { TestDataEvent } from '../../model/test-data.js';
 import { createProgress } from '../../report/progress.js';
 import type { ReportFormat } from '../../report/registry.js';
-import { specProgress } from '../../report/specs/spec-progress.js';
 import { plural } from '../../report/words.js';
 import { type RunChecksResult, runChecks, type Subject, subjectOf } from '../../run/run-checks.js';
 import { narrowedBy, type Selected } from '../../run/selected.js';
@@ -109,7 +108,6 @@ async function probeCluster(
   const record = listeners && options.record !== undefined ? resolve(io.cwd, options.record) : recordPath(options.record, cluster, io);
   const timeoutMs = options.timeout ?? (await plannedTimeout(cluster, selected, options.shard));
   const progress = createProgress(io.stderr);
-  const specs = specProgress(cluster, progress.note);
   using interrupt = onInterrupt(io.stderr);
   try {
     const comparisonOptions = against && (await readBothClusters(against, { signal: interrupt.signal, timeoutMs, now: io.now() }));
@@ -136,10 +134,8 @@ async function probeCluster(
       onEvent(event) {
         // bin/start.js listens on this channel to tune V8 for the size of the run.
         if (event.type === 'planned') channel('aisbf-check:planned').publish({ cases: event.cells.length });
-        if (event.type === 'planned') specs.planned(event.cells);
         progress.event(event);
       },
-      onJudged: specs.judged,
       onFinding: progress.finding,
       onWaiting: progress.waiting,
       onPending: progress.pending,
