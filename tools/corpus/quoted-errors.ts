@@ -62,7 +62,7 @@ function isIntended(view: RunView, observation: Observation): boolean {
 function firstLinesOf(report: string, { title }: Finding): string {
   const lines = report.split('\n');
   const start = lines.findIndex((line) => {
-    const [, beginning] = /^(?:CRITICAL|ERROR|WARNING) {2}(?:\[[^\]]*\] )?(.+)/.exec(line) ?? [];
+    const [, beginning] = /^(?:CRITICAL|ERROR|WARNING) {2}(?:\[[^\]]*\] )?(.+)/.exec(line.replace(/ \(and( \d+.*)?$/, '')) ?? [];
     return beginning !== undefined && title.replace(/\s+/g, ' ').startsWith(beginning);
   });
   return start === -1 ? '' : stableWords(lines.slice(start, start + FIRST_LINES).join(' '));

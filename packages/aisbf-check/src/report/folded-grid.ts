@@ -1,7 +1,8 @@
-import { groupedBy, isFailedCase } from '../judge/result-queries.js';
+import { groupedBy, isFailedCase, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { lacksSettingOrPermission } from './additions.js';
-import { columnOf, type Grid, markOf, SHARED_COLUMNS } from './grid-data.js';
+import type { Document } from './document.js';
+import { columnOf, finishGrid, type Grid, markOf, SHARED_COLUMNS, suspectColumnsOf } from './grid-data.js';
 import { plural } from './words.js';
 
 const isFailedOrInconclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || testCase.verdict.status === 'unknown';
@@ -31,16 +32,18 @@ function foldLabels(names: readonly string[], kept: readonly string[], noun: str
  * Builds a compact table of results by check and node. Each failing check gets a row, and all other checks share one row. If there are more than
  * `maxNodes` nodes, the columns are folded in the same way.
  */
-export function foldedGrid(view: RunView, maxRows: number, maxNodes: number): Grid {
+export function foldedGrid(view: RunView, document: Document, maxRows: number, maxNodes: number): Grid {
   // Test cases that only lack a setting or a permission are reported elsewhere.
   const testCases = view.cells.filter((testCase) => testCase.verdict.status !== 'not-applicable' && !lacksSettingOrPermission(testCase));
-  const usedColumns = new Set(testCases.map(columnOf));
+  const suspects = suspectColumnsOf(view, document);
+  const usedColumns = new Set([...testCases.map(columnOf), ...suspects]);
   const nodes = view.ctx.cluster.nodes.map(({ id }) => id).filter((id) => usedColumns.has(id));
   const nodeOf = ({ cell }: JudgedCase) => (cell.entry === 'balancer' ? undefined : cell.node);
   const checkOf = ({ cell }: JudgedCase) => cell.check;
 
   // One column and one row are reserved for the folded nodes and checks.
-  const keptNodes = nodes.length <= maxNodes ? nodes : worstNames(testCases, nodeOf, maxNodes - 1);
+  const worstNodes = unique([...nodes.filter((node) => suspects.includes(node)), ...worstNames(testCases, nodeOf, maxNodes)]);
+  const keptNodes = nodes.length <= maxNodes ? nodes : worstNodes.slice(0, maxNodes - 1);
   const keptChecks = worstNames(testCases, checkOf, maxRows - 1);
   const columnLabels = foldLabels(nodes, keptNodes, 'node');
   const rowLabels = foldLabels([...new Set(testCases.map(checkOf))], keptChecks, 'check');
@@ -52,6 +55,6 @@ export function foldedGrid(view: RunView, maxRows: number, maxNodes: number): Gr
     const byColumn = groupedBy(byRow.get(rowLabel) ?? [], columnLabelOf);
     return { check: rowLabel, marks: columns.map((column) => markOf(byColumn.get(column) ?? [])) };
   });
-  // The balancer and cluster columns have a leading slash internally, so that they cannot clash with a node id.
-  return { columns: columns.map((name) => name.replace(/^\//, '')), rows };
+  const suspectLabels = suspects.map((column) => columnLabels.get(column) ?? column);
+  return finishGrid({ columns, rows }, suspectLabels);
 }

@@ -1,7 +1,9 @@
-import { casesOfCheck, groupedBy, isPassedCase } from '../judge/result-queries.js';
+import { casesOfCheck, groupedBy, isFailedCase, isPassedCase } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
+import type { Suspect } from '../model/finding.js';
 import type { ResultStatus } from '../model/test-result.js';
 import { mergeStatuses } from './check-summary.js';
+import type { Document } from './document.js';
 import { MARKS } from './words.js';
 
 export interface GridMark {
@@ -41,13 +43,38 @@ export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
   return { status, text: `${MARKS[status]}${countText}` };
 }
 
-export function gridOf(view: RunView): Grid {
+function columnOfSuspect({ factor, level }: Suspect): string | undefined {
+  if (factor === 'node') return level;
+  return factor === 'entry' && level === 'balancer' ? BALANCER_COLUMN : undefined;
+}
+
+/** Returns the columns that the findings of a failed run point to. A cause without a column of its own gets that of the cluster, if no test failed. */
+export function suspectColumnsOf(view: RunView, document: Document | undefined): readonly string[] {
+  if (document?.verdict !== 'fail') return [];
+  const unwaived = document.findings.filter(({ waived }) => waived === null);
+  const errors = unwaived.filter(({ severity }) => severity !== 'warning');
+  const suspects = (errors.length > 0 ? errors : unwaived).flatMap(({ culprits }) => culprits);
+  const columns = suspects.flatMap((suspect) => columnOfSuspect(suspect) ?? []);
+  return columns.length > 0 || view.cells.some(isFailedCase) ? columns : [CLUSTER_COLUMN];
+}
+
+/** A suspect whose tests were withheld has no cross, so it gets one in a row of its own. */
+export function finishGrid({ columns, rows }: Grid, suspects: readonly string[]): Grid {
+  const hasCross = (index: number): boolean => rows.some(({ marks }) => marks[index]?.status === 'fail');
+  const lacksCross = columns.some((column, index) => suspects.includes(column) && !hasCross(index));
+  const cross: GridMark = { status: 'fail', text: MARKS.fail };
+  const suspectRow = { check: 'suspect', marks: columns.map((column) => (suspects.includes(column) ? cross : undefined)) };
+  return { columns: columns.map((name) => name.replace(/^\//, '')), rows: lacksCross ? [suspectRow, ...rows] : rows };
+}
+
+export function gridOf(view: RunView, document?: Document): Grid {
+  const suspects = suspectColumnsOf(view, document);
   const checks = view.record.started.checks.map(({ id }) => id).filter((id) => casesOfCheck(view, id).length > 0);
-  const usedColumns = new Set(view.cells.map(columnOf));
+  const usedColumns = new Set([...view.cells.map(columnOf), ...suspects]);
   const columns = [...view.ctx.cluster.nodes.map(({ id }) => id), ...SHARED_COLUMNS].filter((column) => usedColumns.has(column));
   const rows = checks.map((check) => {
     const byColumn = groupedBy(casesOfCheck(view, check), columnOf);
     return { check, marks: columns.map((column) => markOf(byColumn.get(column) ?? [])) };
   });
-  return { columns: columns.map((name) => name.replace(/^\//, '')), rows };
+  return finishGrid({ columns, rows }, suspects);
 }

@@ -1,4 +1,5 @@
 import type { RunView } from '../judge/run-view.js';
+import type { Document } from './document.js';
 import { foldedGrid } from './folded-grid.js';
 import { type Grid, gridOf } from './grid-data.js';
 import { plainTable } from './plain-table.js';
@@ -35,9 +36,9 @@ const sliceColumns = ({ columns, rows }: Grid, start: number, end?: number): Gri
 });
 
 /** Renders the result of every check on every node. If the columns do not fit in `width`, they are split over several tables. */
-export function renderGrid(view: RunView, style: Style, width: number): string {
+export function renderGrid(view: RunView, style: Style, width: number, document?: Document): string {
   const tables: string[] = [];
-  for (let remaining = gridOf(view); remaining.columns.length > 0; ) {
+  for (let remaining = gridOf(view, document); remaining.columns.length > 0; ) {
     const count = fittingColumns(remaining, width);
     tables.push(renderTable(sliceColumns(remaining, 0, count), style));
     remaining = sliceColumns(remaining, count);
@@ -49,9 +50,9 @@ const MAX_NODE_COLUMNS = 8;
 /** The narrowest table has one column for the worst node and one for all other nodes. */
 const MIN_NODE_COLUMNS = 2;
 
-export function renderFoldedGrid(view: RunView, style: Style, width: number, maxRows: number): string {
+export function renderFoldedGrid(view: RunView, document: Document, style: Style, width: number, maxRows: number): string {
   for (let nodeColumns = Math.min(MAX_NODE_COLUMNS, view.ctx.cluster.nodes.length); ; nodeColumns -= 1) {
-    const grid = foldedGrid(view, maxRows, nodeColumns);
+    const grid = foldedGrid(view, document, maxRows, nodeColumns);
     if (grid.rows.length === 0) return '';
     if (nodeColumns <= MIN_NODE_COLUMNS || fittingColumns(grid, width) === grid.columns.length) return renderTable(grid, style);
   }

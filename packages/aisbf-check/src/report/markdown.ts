@@ -78,8 +78,8 @@ const VERDICT_LABELS: Readonly<Record<Document['verdict'], string>> = {
   unknown: 'inconclusive',
 };
 
-function renderGrid(view: RunView): string {
-  const { columns, rows } = gridOf(view);
+function renderGrid(view: RunView, document: Document): string {
+  const { columns, rows } = gridOf(view, document);
   if (rows.length === 0) return '';
   const lines = rows.map(({ check, marks }) => markdownRow([check, ...marks.map((mark) => mark?.text ?? '')]));
   return [
@@ -162,7 +162,7 @@ export function renderMarkdown(view: RunView, document: Document): string {
     ...[...unwaived, ...waived].map((finding) => renderFinding(finding, document)),
     renderComparisonMarkdown(view, document),
     renderSpecsMarkdown(view, document),
-    collapsible('Results by check and node', [renderGrid(view), renderConvergence(view)]),
+    collapsible('Results by check and node', [renderGrid(view, document), renderConvergence(view)]),
     collapsible('Not tested, and why', [renderUntestedChecks(document)]),
     renderFailedCases(view),
     notes.map((note) => `- ${markdownText(note)}`).join('\n'),

@@ -62,9 +62,9 @@ describe('the terminal report', () => {
     expect(renderTerminal(sick, document, { color: false, all: true })).not.toContain(CANARY);
   });
 
-  test('groups similar failures, and shows each test case with its command with --all', () => {
+  test('groups similar failures without a finding, and shows each test case with its command with --all', () => {
     const document = buildDocument(sick, sickDiagnosis, options);
-    const grouped = renderTerminal(sick, document, { color: false });
+    const grouped = renderTerminal(sick, { ...document, findings: [] }, { color: false });
     const all = renderTerminal(sick, document, { color: false, all: true });
     expect(grouped).toContain('route-matrix > route "chat" on n2 as ops and 1 more like it');
     expect(all).toContain('route-matrix/n2/ops/code/direct/-');
@@ -122,6 +122,15 @@ describe('the report fits on a screen', () => {
     for (const { title } of findings) expect(text).toContain(title);
     expect(text).toMatch(/node-77 +199 other nodes\n/);
   });
+});
+
+test.each([false, true])('the grid of a red run marks a suspect whose tests were withheld (all: %s)', (all) => {
+  const view = viewOf([health('n1', true), judged({ check: 'node-health', node: 'n2' }, 'not-evaluated', 'not sent')]);
+  const reportOf = (finding = aFinding()) =>
+    renderTerminal(view, buildDocument(view, { findings: [finding], explained: new Set() }, options), { color: false, all });
+  expect(reportOf()).toContain('               n1  n2\n  suspect          ✗\n');
+  expect(reportOf(aFinding({ culprits: [{ factor: 'provider', level: 'alpha' }] }))).toMatch(/cluster\n {2}suspect {19}✗\n/);
+  expect(reportOf(aFinding({ severity: 'warning' }))).not.toContain('suspect');
 });
 
 test('skipped tests do not look like passed ones, and their reason is shown', () => {

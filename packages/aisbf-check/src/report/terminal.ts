@@ -1,6 +1,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
+import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { RunView } from '../judge/run-view.js';
+import type { Finding } from '../model/finding.js';
 import { type Addition, suggestedAdditionsOf } from './additions.js';
 import { additionLines, stepAfterPass } from './additions-text.js';
 import { renderComparison } from './comparison/comparison-terminal.js';
@@ -9,12 +11,20 @@ import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { renderFailingCases, renderFailureSummary } from './failing-cases.js';
 import { findingHeadline, renderFinding, reproduceCommand, standaloneTitle } from './finding-text.js';
+import { causesFirst, foldFindings, restatesFailure } from './folded-findings.js';
 import { renderFoldedGrid, renderGrid } from './grid.js';
 import { headlineOf } from './headline.js';
 import type { Reporter } from './reporter.js';
 import { singleNodeWarningOf } from './single-node.js';
-import { isSpecCase } from './specs/spec-cases.js';
-import { renderSpecFailures, renderSpecList, withoutShownFailures } from './specs/spec-terminal.js';
+import type { AlikeFailures } from './specs/alike-failures.js';
+import {
+  blockPerTest,
+  failureBlocks,
+  renderFailureBlock,
+  renderOtherSpecs,
+  renderSpecList,
+  withoutShownFailures,
+} from './specs/spec-terminal.js';
 import { type Style, styleOf } from './style.js';
 import {
   renderChecksWithoutResult,
@@ -49,6 +59,7 @@ export interface TerminalOptions {
 interface Report {
   readonly view: RunView;
   readonly document: Document;
+  readonly blocks: readonly AlikeFailures[];
   readonly additions: readonly Addition[];
   readonly style: Style;
   readonly width: number;
@@ -62,27 +73,50 @@ interface Detail {
   readonly gridRows: number;
   readonly examples: number;
   readonly specRows: number;
+  readonly specBlocks: number;
+  readonly valueLength: number;
+  readonly findingsPerId: number;
+  /** The most differences under one finding. */
+  readonly differences: number;
 }
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
-const MAX_DETAIL: Detail = { fullFindings: UNLIMITED, briefFindings: UNLIMITED, gridRows: 12, examples: 2, specRows: 50 };
+const MAX_DETAIL: Detail = {
+  fullFindings: UNLIMITED,
+  briefFindings: UNLIMITED,
+  gridRows: 12,
+  examples: 2,
+  specRows: 5,
+  specBlocks: 3,
+  valueLength: UNLIMITED,
+  findingsPerId: UNLIMITED,
+  differences: UNLIMITED,
+};
+const MAX_PASSED_SPEC_ROWS = 50;
 
-/** These reductions are applied in order until the report fits on a screen. The titles of findings are always shown. */
+/** These reductions are applied in order until the report fits on a screen. */
 const REDUCTIONS: readonly Partial<Detail>[] = [
   { examples: 0 },
-  { gridRows: 5 },
+  { gridRows: 5, specRows: 2, valueLength: 340 },
   { fullFindings: 1 },
-  { gridRows: 1 },
+  { gridRows: 1, specRows: 1 },
   { fullFindings: 0 },
-  { briefFindings: 2 },
+  { briefFindings: 2, specBlocks: 2, valueLength: 160 },
   { briefFindings: 1 },
+  { specBlocks: 1 },
 ];
+
+/** These hide titles and responses, so only a report that is still too long gets them. */
+const LAST_REDUCTIONS: readonly Partial<Detail>[] = [{ findingsPerId: 3 }, { differences: 1 }, { findingsPerId: 1 }, { specBlocks: 0 }];
 
 /** The first findings, up to this number, keep their differences even if the report then exceeds a screen. */
 const FINDINGS_WITH_DIFFERENCES = 3;
 
 /** A screen has 40 rows, of which the progress lines above the report take 2. */
-const MAX_ROWS = 38;
+const SCREEN_ROWS = 38;
+/** With its progress lines, a longer report still stays within 50 rows. */
+const MAX_ROWS = 43;
+const MAX_CLOSING_TITLES = 3;
 
 const HEADLINE_COLORS = {
   PASS: 'green',
@@ -93,6 +127,8 @@ const HEADLINE_COLORS = {
   TRUNCATED: 'yellow',
 } as const;
 
+const isCause = (finding: Finding): boolean => failsRun(finding, 'error') && !restatesFailure(finding);
+
 const joinLines = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n');
 const joinBlocks = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n\n');
 
@@ -101,7 +137,11 @@ function renderHeadline(word: keyof typeof HEADLINE_COLORS, text: string, { styl
   return `${paint(style.bold(word))}  ${wrap(text, width, `${word}  `.length)}`;
 }
 
-function renderResult(report: Report, { fullFindings, briefFindings }: Detail): string {
+const shownDifferences = (document: Document, finding: Finding, { differences }: Detail) =>
+  differencesFor(document, finding).slice(0, differences);
+
+function renderResult(report: Report, shownFindings: readonly Finding[], detail: Detail): string {
+  const { fullFindings, briefFindings } = detail;
   const { view, document, style, width } = report;
   const truncation = truncationWarningOf(view);
   const omitsAdvice = true;
@@ -109,8 +149,7 @@ function renderResult(report: Report, { fullFindings, briefFindings }: Detail): 
   // A failed run has no headline, so it begins with a finding.
   const singleNode = singleNodeWarningOf(view);
   const label = singleNode === undefined || truncation !== undefined ? '' : `[${singleNode.label}] `;
-  const waivedLast = document.findings.toSorted((a, b) => Number(a.waived !== null) - Number(b.waived !== null));
-  const findings = waivedLast.map((finding, index) => {
+  const findings = shownFindings.map((finding, index) => {
     const isFirstLine = index === 0 && headline === undefined;
     return isFirstLine ? { ...finding, title: `${label}${finding.title}` } : finding;
   });
@@ -124,12 +163,18 @@ function renderResult(report: Report, { fullFindings, briefFindings }: Detail): 
     renderProxy(document, style, width),
     ...findings.slice(0, briefFindings).map((finding, index) => {
       const recordPath = finding === reproducible ? document.record : null;
-      const options = { style, width, record: recordPath, brief: index >= fullFindings, differences: differencesFor(document, finding) };
-      return renderFinding(withoutShownFailures(finding, view), options);
+      const options = {
+        style,
+        width,
+        record: recordPath,
+        brief: index >= fullFindings,
+        differences: shownDifferences(document, finding, detail),
+      };
+      return renderFinding(finding, options);
     }),
     joinLines(
       ...findings.slice(briefFindings).flatMap((finding, index) => {
-        const differences = briefFindings + index < FINDINGS_WITH_DIFFERENCES ? differencesFor(document, finding) : [];
+        const differences = briefFindings + index < FINDINGS_WITH_DIFFERENCES ? shownDifferences(document, finding, detail) : [];
         return [
           findingHeadline({ ...finding, title: standaloneTitle(finding) }, style, width),
           ...differenceLines(differences, style, width),
@@ -160,24 +205,43 @@ function renderEnd({ view, document, additions, style, width }: Report): string 
   );
 }
 
-/** Repeats the titles of the findings at the end of a long report, because its start scrolls out of view. */
-const renderFindingTitles = ({ document, style, width }: Report): string =>
-  joinLines(...document.findings.filter(({ waived }) => waived === null).map((finding) => findingHeadline(finding, style, width)));
+/** Repeats the first causes at the end of a long report, because its start scrolls out of view. */
+function renderClosingHeadline(findings: readonly Finding[], { style, width }: Report): string {
+  const causes = findings.filter((finding, index) => (index === 0 ? finding.waived === null : isCause(finding)));
+  return joinLines(...causes.slice(0, MAX_CLOSING_TITLES).map((finding) => findingHeadline(finding, style, width)));
+}
 
-const renderSpecs = (report: Report, specRows: number): string =>
-  joinBlocks(renderSpecFailures(report.view, report, specRows === UNLIMITED), renderSpecList(report.document, report, specRows));
+/** The warning against another run stays, even if its finding is reduced to a title. */
+function renderCooldownWarning(detailed: readonly Finding[], { view, document, style, width }: Report): string {
+  const warning = cooldownWarningOf(view);
+  if (warning === undefined || document.remarks?.includes(warning)) return '';
+  return detailed.some(({ firstCheck }) => firstCheck.includes(warning)) ? '' : style.yellow(wrap(warning, width));
+}
 
-const hasFailedSpec = ({ cells }: RunView): boolean => cells.some((test) => isSpecCase(test) && test.verdict.status === 'fail');
+const listsEverySpec = ({ document, blocks }: Report): boolean => document.exitCode === 0 && blocks.length === 0;
 
-function renderScreen(report: Report, detail: Detail, extraSections = '', repeatsTitles = false): string {
+function renderScreen(report: Report, detail: Detail, lists = ''): string {
   const { view, document, style, width } = report;
-  const results = joinLines(renderFoldedGrid(view, style, width, detail.gridRows), renderFailureSummary(view, detail.examples, report));
-  const joinSections = document.findings.length === 0 && extraSections === '' ? joinLines : joinBlocks;
-  return joinBlocks(
-    joinSections(renderResult(report, detail), extraSections, results),
-    repeatsTitles ? renderFindingTitles(report) : '',
-    joinLines(renderSkipped(view, document, style, width), renderNotes(report), renderEnd(report)),
+  const blocks = report.blocks.slice(0, detail.specBlocks);
+  const findings = foldFindings(document.findings, view, detail.findingsPerId).map((finding) =>
+    withoutShownFailures(finding, blocks, document),
   );
+  const detailed = findings.slice(0, detail.briefFindings);
+  const differences = findings.slice(0, FINDINGS_WITH_DIFFERENCES).flatMap((finding) => shownDifferences(document, finding, detail));
+  const sections = joinBlocks(
+    lists,
+    ...blocks.map((block) => renderFailureBlock(block, report, { findings: detailed, differences, maxValueLength: detail.valueLength })),
+    listsEverySpec(report) ? '' : renderOtherSpecs(blocks, report, detail.specRows),
+  );
+  // A finding already says what its failed tests would say.
+  const examples = findings.length === 0 || document.verdict === 'unknown' ? detail.examples : 0;
+  const results = joinLines(renderFoldedGrid(view, document, style, width, detail.gridRows), renderFailureSummary(view, examples, report));
+  const joinSections = findings.length === 0 && sections === '' ? joinLines : joinBlocks;
+  const body = joinSections(renderResult(report, findings, detail), sections, results);
+  const notes = joinLines(renderCooldownWarning(detailed, report), renderSkipped(view, document, style, width), renderNotes(report));
+  const text = joinBlocks(body, joinLines(notes, renderEnd(report)));
+  if (sections === '' || countScreenRows(text, width) <= SCREEN_ROWS) return text;
+  return joinBlocks(body, joinLines(notes, renderClosingHeadline(findings, report), renderEnd(report)));
 }
 
 /** Counts the screen rows that a text takes, including those that the terminal adds when it wraps a long command. */
@@ -186,41 +250,37 @@ const countScreenRows = (text: string, width: number): number =>
     .split('\n')
     .reduce((rows, line) => rows + Math.max(1, Math.ceil(line.length / width)), 0);
 
-function renderFitting(report: Report, detail = MAX_DETAIL, [reduction, ...laterReductions] = REDUCTIONS): string {
-  const text = renderScreen(report, detail);
-  if (reduction !== undefined && countScreenRows(text, report.width) > MAX_ROWS)
-    return renderFitting(report, { ...detail, ...reduction }, laterReductions);
-  return report.document.specs === undefined && renderComparison(report) === '' ? text : renderWithSpecs(report, detail);
+function reducedDetail(report: Report, maxRows: number, detail: Detail, [reduction, ...later]: readonly Partial<Detail>[]): Detail {
+  if (reduction === undefined || countScreenRows(renderScreen(report, detail), report.width) <= maxRows) return detail;
+  return reducedDetail(report, maxRows, { ...detail, ...reduction }, later);
 }
 
-/** The list of specs shrinks if that lets a failure fit on the screen. */
-function renderWithSpecs(report: Report, detail: Detail): string {
-  const { view, document, width } = report;
-  const sectionsWith = (specRows: number): string =>
-    joinBlocks(renderComparison(report), document.specs === undefined ? '' : renderSpecs(report, specRows));
-  const notPassed = Math.min(detail.specRows, document.specs?.filter(({ status }) => status !== 'pass').length ?? 0);
-  for (const specRows of hasFailedSpec(view) ? [detail.specRows, notPassed, 0] : []) {
-    const text = renderScreen(report, detail, sectionsWith(specRows));
-    if (countScreenRows(text, width) <= MAX_ROWS) return text;
-  }
-  const sections = sectionsWith(hasFailedSpec(view) ? notPassed : detail.specRows);
-  return renderScreen(report, detail, sections, countScreenRows(sections, width) > MAX_ROWS / 2);
+function renderFitting(report: Report): string {
+  const preferredRows = report.blocks.length === 0 ? SCREEN_ROWS : MAX_ROWS;
+  const detail = reducedDetail(report, MAX_ROWS, reducedDetail(report, preferredRows, MAX_DETAIL, REDUCTIONS), LAST_REDUCTIONS);
+  // These lists are what the user ran the command for, so they may exceed the screen.
+  const lists = joinBlocks(renderComparison(report), listsEverySpec(report) ? renderSpecList(report, MAX_PASSED_SPEC_ROWS) : '');
+  return renderScreen(report, detail, lists);
 }
 
 function renderAll(report: Report): string {
   const { view, document, additions, style, width } = report;
   const failing = renderFailingCases(view, report);
-  const specs = renderSpecs(report, UNLIMITED);
+  const findings = causesFirst(document.findings).map((finding) => withoutShownFailures(finding, report.blocks, document));
+  const blockDetail = { findings: [], differences: [], maxCommandLength: UNLIMITED, maxValueLength: UNLIMITED };
+  const specs = [...report.blocks.map((block) => renderFailureBlock(block, report, blockDetail)), renderSpecList(report, UNLIMITED)].join(
+    '\n\n',
+  );
   return joinBlocks(
-    renderResult(report, MAX_DETAIL),
+    renderResult(report, findings, MAX_DETAIL),
     renderComparison(report),
     specs,
-    joinLines(renderGrid(view, style, width), style.dim(`  ${LEGEND}`)),
+    joinLines(renderGrid(view, style, width, document), style.dim(`  ${LEGEND}`)),
     joinLines(...additionLines(additions, width)),
     joinLines(renderChecksWithoutResult(document, style, width), renderNotes(report)),
     renderConvergence(view, style),
     failing,
-    failing === '' && specs === '' ? '' : renderFindingTitles(report),
+    failing === '' && specs === '' ? '' : renderClosingHeadline(findings, report),
     renderEnd(report),
   );
 }
@@ -228,7 +288,8 @@ function renderAll(report: Report): string {
 /** Renders the default text report: the result and the findings, the table of checks by node, and the next step. The text ends with a newline. */
 export function renderTerminal(view: RunView, document: Document, options: TerminalOptions): string {
   const width = Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, options.width ?? DEFAULT_WIDTH));
-  const report = { view, document, additions: suggestedAdditionsOf(view), style: styleOf(options.color), width };
+  const blocks = options.all === true ? blockPerTest(view) : failureBlocks(view, document);
+  const report = { view, document, blocks, additions: suggestedAdditionsOf(view), style: styleOf(options.color), width };
   return terminalText(`${options.all === true ? renderAll(report) : renderFitting(report)}\n`);
 }
 

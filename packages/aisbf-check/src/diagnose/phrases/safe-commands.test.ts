@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { aFinding } from '../../../testing/report/a-view.js';
 import { healthy, stored } from '../../../testing/stored/records.js';
 import { allChecks } from '../../checks/registry.js';
 import { renderMarkdown } from '../../report/markdown.js';
@@ -25,6 +26,12 @@ describe('after alpha has rejected the key of one node', () => {
   ])('%s warns once, and has no next command', (_, render) => {
     expect(render().replaceAll(/\s+/g, ' ').split(WARNING)).toHaveLength(2);
     expect(render()).not.toMatch(/^\s*next\b|curl -/im);
+  });
+
+  it('the terminal warns also if it shows only the title of that finding', () => {
+    const others = ['a', 'b', 'c', 'd', 'e'].map((id) => aFinding({ id }));
+    const text = renderTerminal(view, { ...document, findings: [...others, ...document.findings] }, { color: false });
+    expect(text.replaceAll(/\s+/g, ' ').split(WARNING)).toHaveLength(2);
   });
 
   it('Vitest and Allure warn instead of inviting another run', () => {

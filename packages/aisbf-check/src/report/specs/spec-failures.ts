@@ -25,7 +25,7 @@ export interface FailureDetails {
   readonly at: SourceLocation;
   /** The position as text, such as `specs/app.yaml:9:15`. */
   readonly position: string;
-  /** Where the tests ran, such as `on aisbf-1 as shop, on aisbf-3 as shop`. */
+  /** Where the tests ran, such as `on aisbf-1, on aisbf-3 as shop`. */
   readonly targets: string;
   readonly frame: string | undefined;
   readonly fields: readonly (readonly [label: string, text: string])[];
@@ -54,9 +54,11 @@ export function specFailures(view: RunView, separately = false): readonly SpecFa
 }
 
 function targetsOf(cases: readonly JudgedCase[]): string {
-  const targets = unique(cases.map(({ cell }) => targetText(cell)));
-  const shown = targets.slice(0, MAX_TARGETS);
-  return `${shown.join(', ')}${targets.length > shown.length ? ` and ${targets.length - shown.length} more` : ''}`;
+  const identities = unique(cases.map(({ cell }) => cell.identity));
+  const sharedIdentity = cases.length > 1 && identities.length === 1 ? identities[0] : undefined;
+  const targets = unique(cases.map(({ cell }) => targetText(sharedIdentity === undefined ? cell : { ...cell, identity: undefined })));
+  const more = targets.length > MAX_TARGETS ? `and ${targets.length - MAX_TARGETS} more` : '';
+  return [targets.slice(0, MAX_TARGETS).join(', '), more, targetText({ identity: sharedIdentity })].filter(Boolean).join(' ');
 }
 
 /** A long curl command gives way to the command that runs the spec again. */
@@ -66,7 +68,7 @@ function commandOf({ spec, first }: SpecFailure, view: RunView, maxLength: numbe
   return safeRerunCommand(view, hasSpecResult(first) ? { spec: spec.name } : { checks: [first.cell.check] });
 }
 
-const valuesOf = (testCase: JudgedCase, view: RunView) => shortFormMismatch(testCase, view) ?? specDataOf(testCase.verdict);
+export const valuesOf = (testCase: JudgedCase, view: RunView) => shortFormMismatch(testCase, view) ?? specDataOf(testCase.verdict);
 
 /** Returns a `received` field for each distinct value, because nodes that fail at the same line may have returned different values. */
 function receivedFields(cases: readonly JudgedCase[], view: RunView): FailureDetails['fields'] {

@@ -81,9 +81,8 @@ test.each(['text', 'markdown', 'html'] as const)('%s lists the specs of a passin
     expect(text).toContain(part);
 });
 
-test('the terminal shows a failure where it was written, and lists failing specs first', async () => {
+test('the terminal shows a failure where it was written, and --all lists failing specs first', async () => {
   const text = await render('text', red);
-  expect(text).toMatch(/^ {2}specs +the version is shown$/m);
   expect(text).toContain(
     [
       '✗ the version is shown > on n2 as ops',
@@ -98,18 +97,21 @@ test('the terminal shows a failure where it was written, and lists failing specs
     ].join('\n'),
   );
   expect(text).toMatch(/repeat +curl .*n2\.test.*\/version/);
-  expect(text).toMatch(/2 specs: 1 failed, 1 passed\n {2}✗ the version is shown +1 of 2 failed +48–61 ms\n {2}✓ a change spreads/);
+  expect(text).toContain('2 specs: 1 failed, 1 passed\n\n');
+  expect(await render('text', red, { all: true })).toMatch(
+    /2 specs: 1 failed, 1 passed\n {2}✗ the version is shown +1 of 2 failed +48–61 ms\n {2}✓ a change spreads/,
+  );
 });
 
-test('hundreds of specs are cut to a list that keeps the failing one', async () => {
+test('of hundreds of specs, the failing one is shown and the others are counted', async () => {
   const many = Array.from({ length: 300 }, (_, index) => aSpec({ name: `spec ${index}` }));
   const run = assessed(
     many,
     many.map((spec, index) => (index === 299 ? result(spec, 'n1', 'fail', mismatch) : result(spec, 'n1', 'pass', { latencyMs: 5 }))),
   );
   const text = await render('text', run);
-  expect(text).toMatch(/✗ spec 299 +1 of 1 failed/);
-  expect(text).toContain('… and 299 more specs (299 passed)');
+  expect(text).toContain('✗ spec 299 > on n1');
+  expect(text).toContain('300 specs: 1 failed, 299 passed\n\n');
   expect(await render('text', run, { all: true })).toContain('✓ spec 298');
 });
 

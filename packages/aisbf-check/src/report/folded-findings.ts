@@ -1,0 +1,37 @@
+import { sortBy } from 'es-toolkit';
+import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
+import { groupedBy } from '../judge/result-queries.js';
+import type { RunView } from '../judge/run-view.js';
+import type { Finding } from '../model/finding.js';
+import { alikeFailures } from './specs/alike-failures.js';
+
+/** True if the finding only says that a spec fails, and names no cause. */
+export const restatesFailure = ({ id }: Finding): boolean => id === 'spec-fails';
+
+export const causesFirst = (findings: readonly Finding[]): readonly Finding[] =>
+  sortBy(findings, [({ waived }) => waived !== null, ({ severity }) => severity === 'warning', restatesFailure]);
+
+/**
+ * Makes one finding of those whose specs fail alike and get the same advice.
+ * @param maxPerId further findings with the same id are counted in the title of the last one that stays
+ */
+export function foldFindings(findings: readonly Finding[], view: RunView, maxPerId = Number.POSITIVE_INFINITY): readonly Finding[] {
+  const kinds = alikeFailures(view).flatMap(({ failures }, kind) => failures.map(({ spec }) => ({ name: spec.name, kind })));
+  const kindsBySpec = groupedBy(kinds, ({ name }) => name);
+  const warning = cooldownWarningOf(view) ?? '';
+  const foldKeyOf = (finding: Finding): string => {
+    if (!restatesFailure(finding)) return finding.title;
+    const specKinds = finding.specs?.flatMap((name) => kindsBySpec.get(name)?.map(({ kind }) => kind));
+    return JSON.stringify([specKinds, finding.waived, finding.firstCheck.replace(warning, '').trim()]);
+  };
+  const titles = new Map<Finding, string>();
+  for (const sameId of groupedBy(findings, ({ id, severity, waived }) => `${id} ${severity} ${waived === null}`).values()) {
+    const alike = [...groupedBy(sameId, foldKeyOf).values()];
+    for (const [first, ...others] of [...alike.slice(0, maxPerId - 1), alike.slice(maxPerId - 1).flat()])
+      if (first !== undefined) titles.set(first, others.length === 0 ? first.title : `${first.title} (and ${others.length} more like it)`);
+  }
+  return causesFirst(findings).flatMap((finding) => {
+    const title = titles.get(finding);
+    return title === undefined ? [] : { ...finding, title };
+  });
+}
