@@ -47,7 +47,8 @@ test('spec files run beside the tests of the project, and every reporter shows w
 
   expect(exitCode).toBe(1);
   expect(countRequests(nodes, 'GET /colours').slice(0, 2)).not.toContain(0);
-  expect(stderr).toMatch(/\nERROR .*n3[^⎯]*\nReproduce it: npx --no-install aisbf-check reproduce run.ndjson$/);
+  expect(stderr).toMatch(/\nERROR .*n3.*\n\nFull report: +npx --no-install aisbf-check judge run.ndjson$/);
+  expect(stderr.match(/npx --no-install aisbf-check reproduce run.ndjson/g)).toHaveLength(1);
   expect(stdout.match(/× .* > finding: .*n3/g)).toHaveLength(1);
   expect(stdout).toContain('✓ own.test.mjs > own');
   expect(stdout).toContain('✓ aisbf-check.yaml > in place > as nobody on n1');
@@ -133,7 +134,7 @@ test.each([
   const project = await projectWith(nodes, { 'specs/colours.yaml': COLOURS, ...files });
   const { stdout, stderr, exitCode } = await project.vitest('run', '--retry=2', '--reporter=junit');
   expect(countRuns()).toBe(2);
-  expect(stderr).not.toContain('Reproduce it');
+  expect(stderr).not.toContain('Full report');
   expect(stdout).toMatch(/on n3"[^>]*>\s*<properties>\s*<property name="flaky" value="passed on retry 1"/);
   expect(exitCode).toBe(0);
 });

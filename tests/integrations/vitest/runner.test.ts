@@ -123,7 +123,7 @@ test('a failed spec has a diff, advice and the command that repeats it, and its 
   );
   expect(outcome?.message).not.toContain('(on n1)');
   expect(testsOf(file).findings).toMatchObject([{ outcome: { message: outcome?.message } }]);
-  expect(closing[0]).toMatch(/^ERROR .*first check/s);
+  expect(closing[0]).toBe('ERROR  Spec "a" fails');
 });
 
 test('the notice on an unclear spec gives the reason', async () => {

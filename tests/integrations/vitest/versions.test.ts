@@ -40,6 +40,20 @@ describe.for(VITEST_VERSIONS)('Vitest $major', (version) => {
     expect([exitCode, count(good, '/b')]).toEqual([1, 0]);
   });
 
+  test('specs that fail alike are printed once, and keep their own errors in JSON and JUnit', async () => {
+    await using good = await startTinyNode(PAGES);
+    await using bad = await startTinyNode();
+    const specsOf = (page: string) => [1, 2, 3].map((line) => `- { name: ${page}${line}, request: GET /${page} }`).join('\n');
+    const project = await projectWith([good, bad], { 'specs/a.yaml': specsOf('a'), 'specs/b.yaml': specsOf('b') });
+    const reporters = ['default', 'json', 'junit'].map((name) => `--reporter=${name}`);
+    const { stderr } = await project.vitest('run', ...reporters, '--outputFile.json=run.json', '--outputFile.junit=junit.xml');
+    expect(stderr.match(/^ FAIL .* > on n2$/gm)).toHaveLength(6);
+    expect(stderr.match(/^AssertionError: \w+/gm)?.toSorted()).toEqual(['AssertionError: ERROR', 'AssertionError: expected']);
+    expect(stderr.match(/first check/g)).toHaveLength(1);
+    for (const file of ['run.json', 'junit.xml']) expect(await project.read(file)).toContain('npx vitest run specs/b.yaml:3');
+    expect(await project.read('junit.xml')).toMatch(/name="b3 &gt; on n2"[^>]* line="3"/);
+  });
+
   test('a filter that selects all specs has the checks, also with a linked folder and requireAssertions', async () => {
     await using node = await startTinyNode(PAGES);
     const project = await projectWith([node], {

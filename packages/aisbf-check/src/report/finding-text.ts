@@ -26,17 +26,6 @@ export function findingHeadline(finding: Finding, style: Style, width: number): 
   return `${paint(style.bold(severity.toUpperCase()))}  ${style.bold(wrap(finding.title, width, severity.length + 2))}`;
 }
 
-/** Returns the title, the differences, one line of evidence and the first check. */
-export const renderCause = (finding: Finding, differences: readonly Difference[], style: Style, width: number): string =>
-  [
-    findingHeadline(finding, style, width),
-    ...differenceLines(differences, style, width),
-    ...evidenceBeside(differences, finding)
-      .slice(0, 1)
-      .map((line) => renderField('evidence', line, style, width)),
-    renderField('first check', finding.firstCheck, style, width),
-  ].join('\n');
-
 export function evidenceLines(finding: Finding): readonly string[] {
   const { inside, facts, quote } = finding.evidence;
   const counts = formatFailureCounts(finding);

@@ -3,6 +3,7 @@ import { stored } from '../../../testing/stored/records.js';
 import { allChecks } from '../../checks/registry.js';
 import { assessOnItsDay, settleAssessment } from '../../run/assess.js';
 import { CaseOutcomes } from '../../run/vitest/case-outcomes.js';
+import { findingTests } from '../../run/vitest/finding-tests.js';
 import { closingLines } from '../../run/vitest/plugin/red-run.js';
 import { allureCase } from '../allure/allure-case.js';
 import { allureRun } from '../allure/run-view.js';
@@ -53,10 +54,11 @@ describe.each([
     expect(await (await loadReporter(format)).render(run, { color: false, all: false })).toMatch(ROWS);
   });
 
-  it("shows them in Vitest's last lines", () => {
-    expect(closingLines(new CaseOutcomes(run, { withAllure: false }), { options: { cluster: 'aisbf-check.yaml' } }).join('\n')).toMatch(
-      ROWS,
-    );
+  it('shows them once in Vitest: in the error of their finding, or else in the last lines', () => {
+    const outcomes = new CaseOutcomes(run, { withAllure: false });
+    const closing = closingLines(outcomes, { options: { cluster: 'aisbf-check.yaml' } }).join('\n');
+    const errors = findingTests(outcomes).map(({ outcome }) => outcome.message);
+    expect([...errors, closing].filter((text) => ROWS.test(text))).toHaveLength(1);
   });
 
   it('shows them in Allure, at a test that did not pass', () => {

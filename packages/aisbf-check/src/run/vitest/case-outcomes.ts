@@ -8,6 +8,7 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { runnable } from '../../model/runnable.js';
 import type { ShortForm, Spec } from '../../model/spec.js';
 import type { SpecKind } from '../../model/spec-result.js';
@@ -22,6 +23,7 @@ import { terminalText } from '../../report/terminal-text.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { settleAssessment } from '../assess.js';
 import { caseDetails } from './allure-details.js';
+import { errorBlocks } from './error-blocks.js';
 import { sharedReasons } from './shared-reasons.js';
 import type { TestOutcome } from './test-outcome.js';
 
@@ -72,7 +74,8 @@ export class CaseOutcomes {
     const spec = specOrShortFormOf(judged, this.assessment.view);
     const outcome =
       hasSpecResult(judged) && spec !== undefined ? this.#specOutcome(judged, judged.verdict, spec) : this.#checkOutcome(judged);
-    return this.options.withAllure ? { ...outcome, allure: caseDetails(judged, this.assessment) } : outcome;
+    const allure = this.options.withAllure ? caseDetails(judged, this.assessment) : undefined;
+    return { ...outcome, ...omitUndefined({ allure, block: outcome.state === 'skipped' ? undefined : this.#blocks().get(id) }) };
   }
 
   #checkOutcome(judged: JudgedCase): TestOutcome {
@@ -126,6 +129,7 @@ export class CaseOutcomes {
     return [...(facts.length === 0 ? [] : [`Evidence: ${facts.join('; ')}`]), `First check: ${runnable(finding.firstCheck)}`];
   }
 
+  readonly #blocks = once(() => errorBlocks(this.assessment, this.options.failOn));
   readonly #sharedReasons = once(() => sharedReasons(this.assessment.view));
   readonly #failureFacts = once(() => new Set(this.assessment.view.cells.filter(hasSpecResult).map(failureFact)));
 

@@ -38,6 +38,7 @@ function defineTest(name: string, firstOutcome: TestOutcome, outcomeOfRetry: (re
     if (retryNumber === 0 && outcome.allure !== undefined && usesAllure()) await reportToAllure(outcome.allure, context.task.name);
     const flakyReason = retryNumber > 0 && outcome.state === 'passed' ? `passed on retry ${retryNumber}` : outcome.flaky;
     if (flakyReason !== undefined) await markFlaky(context, flakyReason);
+    if (retryNumber === 0 && outcome.block !== undefined) context.task.meta.errorBlock = outcome.block;
     endTest(outcome, context);
   });
 }

@@ -12,6 +12,7 @@ import { styleOf } from '../../report/style.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { findingDetails } from './allure-details.js';
 import type { CaseOutcomes } from './case-outcomes.js';
+import { blockOfFinding } from './error-blocks.js';
 import type { FindingTest, TestOutcome } from './test-outcome.js';
 
 const TEXT_WIDTH = 100;
@@ -33,7 +34,9 @@ function outcomeOf(finding: Finding, cases: readonly CaseId[], outcomes: CaseOut
       { ...finding, next },
       { style: styleOf(USE_COLOR), width: TEXT_WIDTH, record: document.record, differences },
     );
-    return sharedOutcome(finding, cases, outcomes) ?? { state: 'failed', message: terminalText(runnable(text)) };
+    return (
+      sharedOutcome(finding, cases, outcomes) ?? { state: 'failed', message: terminalText(runnable(text)), block: blockOfFinding(finding) }
+    );
   }
   const advice = finding.id === 'spec-unclear' ? finding.evidence.facts.join('; ') : runnable(finding.firstCheck);
   const reason = finding.waived === null ? `warning: ${advice}` : `waived ${waivedText(finding.waived)}`;

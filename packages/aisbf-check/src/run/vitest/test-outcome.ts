@@ -20,6 +20,12 @@ export interface AllureDetails {
   readonly attachments?: readonly AllureAttachment[];
 }
 
+/** Failed tests for which Vitest's summary prints one error: that of their example. */
+export interface ErrorBlock {
+  readonly id: string;
+  readonly isExample: boolean;
+}
+
 /** How one attempt of a Vitest test ends. It is plain data, because it travels between processes. */
 export interface TestOutcome {
   /** Both `failed` and `broken` fail the test. `broken` is Allure's term for a test that could not reach a result. */
@@ -35,6 +41,7 @@ export interface TestOutcome {
   readonly diff?: { readonly expected: string; readonly actual: string } | undefined;
   /** The time that the cluster took. It replaces the time that Vitest measures. */
   readonly durationMs?: number | undefined;
+  readonly block?: ErrorBlock | undefined;
   readonly allure?: AllureDetails | undefined;
 }
 

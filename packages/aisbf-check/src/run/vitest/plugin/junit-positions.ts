@@ -1,5 +1,4 @@
 import type { RunnerTask } from 'vitest';
-import type { Vitest } from 'vitest/node';
 
 /** The methods of Vitest's `JUnitReporter` that write a test case. */
 interface JUnitWriter {
@@ -30,8 +29,6 @@ function addPositions(writer: JUnitWriter): void {
 }
 
 /** Patches Vitest's JUnit reporter, which has no option or hook for a line. */
-export function addJUnitPositions(vitest: Vitest): void {
-  const reporters: unknown = Reflect.get(vitest, 'reporters');
-  if (!Array.isArray(reporters)) return;
+export function addJUnitPositions(reporters: readonly unknown[]): void {
   for (const writer of reporters.filter(isJUnitWriter)) addPositions(writer);
 }

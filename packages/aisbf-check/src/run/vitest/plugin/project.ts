@@ -13,6 +13,7 @@ import { excludeReproductions } from './reproductions.js';
 import { RunnerProcess } from './runner-process.js';
 import { acceptNamesWithoutSeparator, SelectedFiles } from './selected-files.js';
 import { setupWarnings } from './setup-mistakes.js';
+import { shareErrors } from './shared-errors.js';
 import { SpecFiles } from './spec-files.js';
 import { defineTags, tagSetsToFilter } from './spec-tags.js';
 import { vitestCommand } from './vitest-command.js';
@@ -110,7 +111,12 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   });
   // This reporter hooks into the phases of a Vitest run, and prints the causes at its end.
   const reporter: Reporter = {
-    onInit: () => addJUnitPositions(vitest),
+    onInit() {
+      const reporters: unknown = Reflect.get(vitest, 'reporters');
+      if (!Array.isArray(reporters)) return;
+      addJUnitPositions(reporters);
+      shareErrors(reporters);
+    },
     onTestRunStart(specifications) {
       endRun();
       selectedFiles.announced = specifications;

@@ -13,6 +13,7 @@ declare module 'vitest' {
 
   interface TaskMeta {
     specLine?: number;
+    errorBlock?: TestOutcome['block'];
   }
 }
 

@@ -1,5 +1,6 @@
 import { isAbsolute, join, relative } from 'node:path';
 import { fileForCommands } from '../../../cluster-file/find-cluster-file.js';
+import { cooldownWarningOf } from '../../../diagnose/phrases/safe-commands.js';
 import { failsRun } from '../../../diagnose/policy/exit-code.js';
 import { runnable } from '../../../model/runnable.js';
 import { shellQuote } from '../../../model/shell-quote.js';
@@ -9,7 +10,8 @@ import type { RunEvent } from '../../../record/events.js';
 import { recordFileName } from '../../../record/file-name.js';
 import { differenceLines } from '../../../report/differences/difference-terminal.js';
 import { differencesFor, differencesOfRun } from '../../../report/differences/run-differences.js';
-import { renderCause, reproduceCommand } from '../../../report/finding-text.js';
+import { findingHeadline } from '../../../report/finding-text.js';
+import { foldFindings, restatesFailure } from '../../../report/folded-findings.js';
 import { styleOf } from '../../../report/style.js';
 import { terminalText } from '../../../report/terminal-text.js';
 import { plural } from '../../../report/words.js';
@@ -41,7 +43,7 @@ export function commandForFile(job: RunJob, file: string, line?: number): string
   return `${job.vitestCommand ?? 'npx vitest run'} ${shellQuote(filter)}`;
 }
 
-/** Returns the lines that end the output of a run that failed. The blocks of its failed tests are often longer than a screen. */
+/** Returns the lines that end the output of a run that failed. They repeat only the titles, and the warning against another run. */
 export function closingLines(
   { assessment, options, settlement }: CaseOutcomes,
   job: Pick<RunJob, 'options' | 'userFolder'>,
@@ -51,19 +53,23 @@ export function closingLines(
   // Vitest may fail a run that the commands pass, whose document has no differences.
   const differences = differencesOfRun({ ...assessment, findings }, settlement);
   const style = styleOf(USE_COLOR);
-  const causes = findings.filter((finding) => failsRun(finding, options.failOn));
-  const shown = causes
-    .slice(0, MAX_CAUSES)
-    .map((finding) => renderCause(finding, differencesFor({ differences }, finding), style, TEXT_WIDTH));
+  const failing = findings.filter((finding) => failsRun(finding, options.failOn));
+  const causes = foldFindings(failing, assessment.view);
+  const shown = causes.slice(0, MAX_CAUSES).map((finding) => findingHeadline(finding, style, TEXT_WIDTH));
+  const warning = cooldownWarningOf(assessment.view);
   const more = causes.length > shown.length ? [`... and ${plural(causes.length - shown.length, 'more finding')}`] : [];
-  const lines = [...differenceLines(differencesFor({ differences }), style, TEXT_WIDTH), ...shown, ...more].map((text) =>
-    terminalText(runnable(text)),
-  );
+  const lines = [
+    ...differenceLines(differencesFor({ differences }), style, TEXT_WIDTH),
+    ...shown,
+    ...more,
+    ...(warning === undefined ? [] : [warning]),
+  ].map((text) => terminalText(runnable(text)));
   if (record === null) return lines;
   // `judge` needs the cluster file for the custom checks beside it.
   const file = fileForCommands(job.options.cluster, job.userFolder ?? process.cwd(), process.env);
   const judge = runnable(toolCommand({ file }, 'judge', shellQuote(record)));
   const reproduce = `${runnable('aisbf-check reproduce')} ${shellQuote(record)}`;
-  const canReproduce = causes.some((finding) => reproduceCommand(finding, record) !== undefined);
+  // The error of any other finding has this command already.
+  const canReproduce = causes.length > 0 && causes.every(restatesFailure);
   return [...lines, '', `Full report:  ${judge}`, ...(canReproduce ? [`Reproduce it: ${reproduce}`] : [])];
 }
