@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
+import { memoize } from 'es-toolkit';
 import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { RunView } from '../judge/run-view.js';
@@ -60,6 +61,8 @@ interface Report {
   readonly view: RunView;
   readonly document: Document;
   readonly blocks: readonly AlikeFailures[];
+  /** Each attempt to fit the screen needs the grid, which is slow to build for a large run. */
+  readonly gridWith: (maxRows: number) => string;
   readonly additions: readonly Addition[];
   readonly style: Style;
   readonly width: number;
@@ -235,7 +238,7 @@ function renderScreen(report: Report, detail: Detail, lists = ''): string {
   );
   // A finding already says what its failed tests would say.
   const examples = findings.length === 0 || document.verdict === 'unknown' ? detail.examples : 0;
-  const results = joinLines(renderFoldedGrid(view, document, style, width, detail.gridRows), renderFailureSummary(view, examples, report));
+  const results = joinLines(report.gridWith(detail.gridRows), renderFailureSummary(view, examples, report));
   const joinSections = findings.length === 0 && sections === '' ? joinLines : joinBlocks;
   const body = joinSections(renderResult(report, findings, detail), sections, results);
   const notes = joinLines(renderCooldownWarning(detailed, report), renderSkipped(view, document, style, width), renderNotes(report));
@@ -289,7 +292,9 @@ function renderAll(report: Report): string {
 export function renderTerminal(view: RunView, document: Document, options: TerminalOptions): string {
   const width = Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, options.width ?? DEFAULT_WIDTH));
   const blocks = options.all === true ? blockPerTest(view) : failureBlocks(view, document);
-  const report = { view, document, blocks, additions: suggestedAdditionsOf(view), style: styleOf(options.color), width };
+  const style = styleOf(options.color);
+  const gridWith = memoize((maxRows: number) => renderFoldedGrid(view, document, style, width, maxRows));
+  const report = { view, document, blocks, gridWith, additions: suggestedAdditionsOf(view), style, width };
   return terminalText(`${options.all === true ? renderAll(report) : renderFitting(report)}\n`);
 }
 

@@ -5,6 +5,7 @@ import type { Difference } from '../../differences/difference.js';
 import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
+import { memoizePerObject } from '../../model/once.js';
 import { shortenInMiddle } from '../../model/shortened.js';
 import type { Document } from '../document.js';
 import type { CasesOptions } from '../failing-cases.js';
@@ -92,14 +93,18 @@ export function failureBlocks(view: RunView, { findings }: Document): readonly A
   return blockingFirst([...unexplained, ...blockingFirst(explained).slice(0, Math.max(1, causes.length))]);
 }
 
+const factsIn = memoizePerObject((blocks: readonly AlikeFailures[]): ReadonlySet<string> => {
+  const failures = blocks.flatMap((block) => block.failures);
+  return new Set(failures.flatMap(({ cases }) => cases.map(failureFact)));
+});
+
 /** Removes from a finding what the blocks below it show as well. */
 export function withoutShownFailures(finding: Finding, blocks: readonly AlikeFailures[], { findings }: Document): Finding {
   // With several findings, the names say which specs belong to which.
   const needsNames = findings.length > 1 && !restatesFailure(finding);
   const specs = needsNames ? (finding.specs ?? []) : [];
   if (!restatesFailure(finding) && finding.id !== 'spec-fails-on-component') return { ...finding, specs };
-  const shownCases = blocks.flatMap(({ failures }) => failures).flatMap(({ cases }) => cases);
-  const shown = new Set(shownCases.map(failureFact));
+  const shown = factsIn(blocks);
   const facts = finding.evidence.facts.filter((fact) => !shown.has(fact));
   const hasBlock = facts.length < finding.evidence.facts.length;
   return { ...finding, specs, evidence: { ...finding.evidence, facts }, next: hasBlock ? '' : finding.next };
