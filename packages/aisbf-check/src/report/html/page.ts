@@ -27,8 +27,8 @@ import { specsSection } from './specs.js';
 import { STYLE } from './style.js';
 import { timelinePicture } from './timeline.js';
 
-function gridTable(view: RunView): Markup {
-  const { columns, rows } = gridOf(view);
+function gridTable(view: RunView, document: Document): Markup {
+  const { columns, rows } = gridOf(view, document);
   const head = columns.map((column) => html`<th scope="col"><span>${column}</span></th>`);
   const sorted = worstFirst(rows, ({ marks }) => marks.filter((mark) => mark !== undefined).map(({ status }) => status));
   const body = sorted.map(({ check, marks }) => {
@@ -96,7 +96,7 @@ async function renderPage(assessment: Assessment, all: boolean, sections: readon
 <body>${renderHeader(assessment)}
 <main>${findings}${specsSection(view, document, all)}
 ${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}${comparisonSection(view, document)}
-<h2>Checks</h2>${gridTable(view)}
+<h2>Checks</h2>${gridTable(view, document)}
 ${nodeDifferencesSection(view)}
 ${failedTestCases(view, all)}
 ${timelinePicture(view)}</main></body></html>
