@@ -57,6 +57,11 @@ test.for<[string, Respond, RegExp]>([
   for (const index of range(7)) expect(everything).toContain(`✗ read ${index} > on n3 as alice`);
 });
 
+test('specs that fail alike without a known cause share one finding', async () => {
+  const { stdout } = await gateWith(refuses, /n/, range(14).map(readSpec));
+  expect(stdout.match(/^ERROR .*/gm)).toEqual(['ERROR  Spec "read 0" fails (and 13 more like it)']);
+});
+
 test('specs that get the same error are one block, and the error is said once', async () => {
   const { stdout } = await gateWith(refuses, /n3/, range(14).map(readSpec));
   expect(stdout.match(/^✗ /gm)).toHaveLength(1);

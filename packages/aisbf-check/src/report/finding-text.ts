@@ -4,6 +4,7 @@ import { changeLines } from '../model/change-lines.js';
 import type { Finding, Waived } from '../model/finding.js';
 import { shellQuote } from '../model/shell-quote.js';
 import { differenceLines } from './differences/difference-terminal.js';
+import type { FoldedFinding } from './folded-findings.js';
 import { oneLine } from './one-line.js';
 import type { Style } from './style.js';
 import { FIX_WORDS, formatFailureCounts, formatOtherSuspects, plural, SYMPTOM_WORDS } from './words.js';
@@ -19,11 +20,12 @@ function renderField(label: string, text: string, style: Style, width: number): 
   return `  ${style.dim(label.padEnd(LABEL_WIDTH))}${wrap(text, width, LABEL_WIDTH + 2)}`;
 }
 
-export function findingHeadline(finding: Finding, style: Style, width: number): string {
+export function findingHeadline(finding: FoldedFinding, style: Style, width: number): string {
+  const title = finding.foldedCount ? `${finding.title} (and ${finding.foldedCount} more like it)` : finding.title;
   const severity = finding.waived !== null ? 'waived' : finding.severity;
   const severityColour = finding.severity === 'warning' ? style.yellow : style.red;
   const paint = finding.waived !== null ? style.dim : severityColour;
-  return `${paint(style.bold(severity.toUpperCase()))}  ${style.bold(wrap(finding.title, width, severity.length + 2))}`;
+  return `${paint(style.bold(severity.toUpperCase()))}  ${style.bold(wrap(title, width, severity.length + 2))}`;
 }
 
 export function evidenceLines(finding: Finding): readonly string[] {

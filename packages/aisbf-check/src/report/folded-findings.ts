@@ -5,6 +5,11 @@ import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { alikeFailures } from './specs/alike-failures.js';
 
+export interface FoldedFinding extends Finding {
+  /** The number of other findings that this one stands for. */
+  readonly foldedCount?: number;
+}
+
 /** True if the finding only says that a spec fails, and names no cause. */
 export const restatesFailure = ({ id }: Finding): boolean => id === 'spec-fails';
 
@@ -13,9 +18,9 @@ export const causesFirst = (findings: readonly Finding[]): readonly Finding[] =>
 
 /**
  * Makes one finding of those whose specs fail alike and get the same advice.
- * @param maxPerId further findings with the same id are counted in the title of the last one that stays
+ * @param maxPerId further findings with the same id are folded into the last one that stays
  */
-export function foldFindings(findings: readonly Finding[], view: RunView, maxPerId = Number.POSITIVE_INFINITY): readonly Finding[] {
+export function foldFindings(findings: readonly Finding[], view: RunView, maxPerId = Number.POSITIVE_INFINITY): readonly FoldedFinding[] {
   const kinds = alikeFailures(view).flatMap(({ failures }, kind) => failures.map(({ spec }) => ({ name: spec.name, kind })));
   const kindsBySpec = groupedBy(kinds, ({ name }) => name);
   const warning = cooldownWarningOf(view) ?? '';
@@ -24,14 +29,14 @@ export function foldFindings(findings: readonly Finding[], view: RunView, maxPer
     const specKinds = finding.specs?.flatMap((name) => kindsBySpec.get(name)?.map(({ kind }) => kind));
     return JSON.stringify([specKinds, finding.waived, finding.firstCheck.replace(warning, '').trim()]);
   };
-  const titles = new Map<Finding, string>();
+  const foldedCounts = new Map<Finding, number>();
   for (const sameId of groupedBy(findings, ({ id, severity, waived }) => `${id} ${severity} ${waived === null}`).values()) {
     const alike = [...groupedBy(sameId, foldKeyOf).values()];
     for (const [first, ...others] of [...alike.slice(0, maxPerId - 1), alike.slice(maxPerId - 1).flat()])
-      if (first !== undefined) titles.set(first, others.length === 0 ? first.title : `${first.title} (and ${others.length} more like it)`);
+      if (first !== undefined) foldedCounts.set(first, others.length);
   }
   return causesFirst(findings).flatMap((finding) => {
-    const title = titles.get(finding);
-    return title === undefined ? [] : { ...finding, title };
+    const foldedCount = foldedCounts.get(finding);
+    return foldedCount === undefined ? [] : { ...finding, foldedCount };
   });
 }

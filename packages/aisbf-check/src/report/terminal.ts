@@ -109,7 +109,7 @@ const REDUCTIONS: readonly Partial<Detail>[] = [
   { specBlocks: 1 },
 ];
 
-/** These hide titles and responses, so only a report that is still too long gets them. */
+/** These hide titles and responses, so only a red report that is still too long gets them. */
 const LAST_REDUCTIONS: readonly Partial<Detail>[] = [{ findingsPerId: 3 }, { differences: 1 }, { findingsPerId: 1 }, { specBlocks: 0 }];
 
 /** The first findings, up to this number, keep their differences even if the report then exceeds a screen. */
@@ -129,8 +129,6 @@ const HEADLINE_COLORS = {
   INCOMPLETE: 'yellow',
   TRUNCATED: 'yellow',
 } as const;
-
-const isCause = (finding: Finding): boolean => failsRun(finding, 'error') && !restatesFailure(finding);
 
 const joinLines = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n');
 const joinBlocks = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n\n');
@@ -210,7 +208,7 @@ function renderEnd({ view, document, additions, style, width }: Report): string 
 
 /** Repeats the first causes at the end of a long report, because its start scrolls out of view. */
 function renderClosingHeadline(findings: readonly Finding[], { style, width }: Report): string {
-  const causes = findings.filter((finding, index) => (index === 0 ? finding.waived === null : isCause(finding)));
+  const causes = findings.filter((finding, index) => failsRun(finding, 'error') && (index === 0 || !restatesFailure(finding)));
   return joinLines(...causes.slice(0, MAX_CLOSING_TITLES).map((finding) => findingHeadline(finding, style, width)));
 }
 
@@ -260,7 +258,8 @@ function reducedDetail(report: Report, maxRows: number, detail: Detail, [reducti
 
 function renderFitting(report: Report): string {
   const preferredRows = report.blocks.length === 0 ? SCREEN_ROWS : MAX_ROWS;
-  const detail = reducedDetail(report, MAX_ROWS, reducedDetail(report, preferredRows, MAX_DETAIL, REDUCTIONS), LAST_REDUCTIONS);
+  const preferred = reducedDetail(report, preferredRows, MAX_DETAIL, REDUCTIONS);
+  const detail = report.document.exitCode === 0 ? preferred : reducedDetail(report, MAX_ROWS, preferred, LAST_REDUCTIONS);
   // These lists are what the user ran the command for, so they may exceed the screen.
   const lists = joinBlocks(renderComparison(report), listsEverySpec(report) ? renderSpecList(report, MAX_PASSED_SPEC_ROWS) : '');
   return renderScreen(report, detail, lists);
