@@ -61,7 +61,7 @@ test('accepts --json, --model, --behave and --no-cache', async () => {
     expect(models).toContain('rotation/support');
     const response = await fetch(`${url}/api/v1/chat/completions`, {
       method: 'POST',
-      headers: { authorization: `Bearer ${globalToken}` },
+      headers: { authorization: `Bearer ${globalToken}`, 'content-type': 'application/json' },
       body: JSON.stringify({ model: 'rotation/support', messages: [] }),
     });
     expect(await response.json()).toMatchObject({ id: 'chatcmpl-beta-1', choices: [{ message: { content: 'Yes' } }] });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { chatStatusWith, STATUS_BY_CONTENT_TYPE } from '../support/content-types.js';
 import { completion, type Subject, servedBy } from '../support/subject.js';
 import { itForUsers, type Users } from '../support/users.js';
 
@@ -23,6 +24,10 @@ export function chatContract(subject: () => Subject, users: Users = 'users'): vo
       expect(response.status).toBe(200);
       expect(completion.parse(response.json)).toMatchObject({ model: answered, usage: { total_tokens: 8 } });
       expect(servedBy(response)).toBe(provider);
+    });
+
+    it.each(STATUS_BY_CONTENT_TYPE)('a chat with the content type %s gets %i', async (type, status) => {
+      expect(await chatStatusWith(type, subject().lab.clientOptions())).toBe(status);
     });
 
     it('a stream of a kilo provider is complete and ends with [DONE]', async () => {

@@ -4,6 +4,7 @@ import { failoverHeaders } from './chat/failover.js';
 import { autoselectPathChat, globalChat, providerPathChat, type RouteCall, rotationPathChat } from './chat/global-routes.js';
 import { userChat } from './chat/user-routes.js';
 import { isObject } from './json.js';
+import { jsonBodyText } from './json-body.js';
 import type { FakeNode } from './node.js';
 import type { NodeContext, NodeHonoEnv } from './node-context.js';
 import { validateChat } from './validation.js';
@@ -42,7 +43,7 @@ type Route = (call: RouteCall, c: NodeContext) => Promise<ChatResult>;
 
 function addChatRoute(app: Hono<NodeHonoEnv>, node: FakeNode, path: string, route: Route, options: RouteOptions = {}): void {
   app.post(path, async (c) => {
-    const validated = validateChat(await c.req.text(), options.strict ?? true);
+    const validated = validateChat(await jsonBodyText(c), options.strict ?? true);
     if (!validated.ok) return Response.json(validated.body, { status: 422 });
     if (node.quirks.has('chat-errors')) throw new Error('chat-errors: every chat fails on this node');
     const { userId, tokenId } = c.var.session;
@@ -64,7 +65,7 @@ function toChatBody(text: string): string {
 
 function addCompletionsRoute(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   app.post('/api/v1/completions', async (c) => {
-    const text = toChatBody(await c.req.text());
+    const text = toChatBody(await jsonBodyText(c));
     // Real AISBF means to handle the request as a chat, but fails with this Python error.
     if (node.quirks.has('completions-fail')) throw new Error("'Request' object has no attribute 'model'");
     const validated = validateChat(text);

@@ -2,6 +2,7 @@ import type { Hono } from 'hono';
 import type { ProviderConfig } from './config.js';
 import { HttpError, messageOf } from './http-error.js';
 import { isObject, type JsonObject, stringOrEmpty } from './json.js';
+import { jsonBodyText } from './json-body.js';
 import { endpointOf, type FakeNode, splitModel } from './node.js';
 import type { NodeContext, NodeHonoEnv } from './node-context.js';
 import { buildProvider } from './provider-handler.js';
@@ -34,7 +35,7 @@ const tryParseJson = (text: string): unknown => {
 };
 
 async function bodyOf(c: NodeContext): Promise<JsonObject> {
-  const body = tryParseJson(await c.req.text());
+  const body = tryParseJson(await jsonBodyText(c));
   return isObject(body) ? body : {};
 }
 
