@@ -16,6 +16,7 @@ import { omitUndefined } from './omit-undefined.js';
 import type { LabWatchdog } from './process/warden.js';
 import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
+import { rejectingRouteRules } from './upstreams/route-rules.js';
 import type { StartedUpstreams } from './upstreams/start-upstreams.js';
 import { withSharedEndpoints } from './upstreams/upstream-hosts.js';
 
@@ -53,6 +54,7 @@ export function assembleLab(parts: LabParts): RunningLab {
   const { plan, warden, nodes, staging } = parts;
   const addresses = addressesOf(parts);
   const cluster = createEditableValue(clusterDocument(plan.spec, addresses));
+  const upstreams = withSharedEndpoints(parts.upstreams, plan.spec);
   const everyNode = [...nodes, staging];
   const extraDatabases: SecondMysql[] = [];
   const startFaults: TargetedFault[] = [];
@@ -84,6 +86,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     ...omitUndefined({ docker: parts.docker }),
     cluster,
     providerSettings: parts.upstreams.settings,
+    loadScript: upstreams.script,
     startFaults,
     expected: expectedFindings,
     activeFaults: new Set(),
@@ -110,7 +113,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     balancer: parts.balancer,
     mysql: parts.mysql,
     redis: parts.redis,
-    upstreams: withSharedEndpoints(parts.upstreams, plan.spec),
+    upstreams: rejectingRouteRules(upstreams, plan.spec),
     get clusterFile() {
       return clusterText(cluster.current(), plan.undeclared);
     },

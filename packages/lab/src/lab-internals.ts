@@ -1,3 +1,4 @@
+import type { ScriptRule } from 'fake-aisbf/upstreams';
 import type { DockerHandles } from './docker/handles.js';
 import type { EditableValue } from './edits.js';
 import type { Expected, TargetedFault } from './faults/targeted-fault.js';
@@ -23,6 +24,8 @@ export interface LabInternals {
   readonly cluster: EditableValue<ClusterDocument>;
   /** Saves and restores the settings of the fake providers. */
   readonly providerSettings: Pick<ProviderSettings, 'save' | 'restore' | 'script'>;
+  /** Sets a script that may come from a file. Unlike `upstreams.script`, it accepts a rule that can never match. */
+  loadScript(rules: readonly ScriptRule[]): Promise<void>;
   /** The faults that the lab was started with, in the given order. */
   readonly startFaults: readonly TargetedFault[];
   /** The diagnosis that each of `startFaults` should produce. Nodes and other components have their names from the cluster file. */

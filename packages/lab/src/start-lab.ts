@@ -24,6 +24,7 @@ import { labSpec, MAX_NODES } from './spec/lab-spec.js';
 import { narrowLabSpec } from './spec/narrow.js';
 import { randomizeNames } from './spec/randomize-names.js';
 import type { LabSpec } from './spec/spec.js';
+import { warnOfRouteRules } from './upstreams/route-rules.js';
 import { upstreamNames } from './upstreams/upstream-hosts.js';
 import type { PlannedVariation } from './variations/plan-variation.js';
 
@@ -162,6 +163,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
   const engine = await chooseEngine(engineName, containerChoices);
   const log = options.log ?? (() => undefined);
   for (const note of spec.config?.notes ?? []) log(note);
+  warnOfRouteRules(script, spec, options.log);
   const size = spec.nodes.length === 1 ? '1 node' : `${spec.nodes.length} nodes`;
   log(`Starting ${size} (${nodeKind.name}, ${spec.contract}) with the ${await engine.describe(containerChoices)}.`);
   const startedAt = performance.now();
@@ -181,7 +183,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
     throw toStartError(cause);
   });
   try {
-    if (script.length > 0) await lab.upstreams.script(script);
+    if (script.length > 0) await lab.internals.loadScript(script);
     // `lab.reset` returns the fake providers to the settings that are saved here.
     lab.internals.providerSettings.save();
     const faults = requestedFaults.map(({ fault, target }) => fault.on(lab, target));

@@ -51,7 +51,7 @@ describe.each([false, true])('stream: %s', (stream) => {
     const state = new ProviderState('alpha');
     const server = await startProvider(state);
     const network = upstreamClient();
-    const hosted = hostProviders({ ids: ['alpha'], pause: async () => undefined, log: () => undefined });
+    const hosted = hostProviders({ ids: ['alpha'], names: { routes: [], models: [] }, pause: async () => undefined, log: () => undefined });
     hosted.behave(behaviour);
     state.behave(behaviour);
     if (behaviour.kind === 'refuse') await server.refuse();
@@ -62,7 +62,12 @@ describe.each([false, true])('stream: %s', (stream) => {
 });
 
 test('a call to a provider that hangs times out', async () => {
-  const { client, behave } = hostProviders({ ids: ['alpha'], pause: async () => undefined, log: () => undefined });
+  const { client, behave } = hostProviders({
+    ids: ['alpha'],
+    names: { routes: [], models: [] },
+    pause: async () => undefined,
+    log: () => undefined,
+  });
   behave({ kind: 'hang' });
   const call = { provider: 'alpha', method: 'POST', url: '/v1/chat/completions', body: {}, timeoutMs: 50 } as const;
   await expect(client.send(call)).rejects.toThrow('Request timed out.');

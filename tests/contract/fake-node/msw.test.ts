@@ -3,6 +3,7 @@ import { HttpResponse, http } from 'msw';
 import { setupServer } from 'msw/node';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { chatText, expectOpenAiWorks, ORDER_SCRIPT } from '../../support/openai-client.js';
+import { chatStatusWith, STATUS_BY_CONTENT_TYPE } from '../support/content-types.js';
 
 const node = await mockAisbf();
 const server = setupServer(
@@ -63,4 +64,33 @@ test('a URL without a scheme is refused', async () => {
 test('an unknown behaviour is an error', () => {
   // @ts-expect-error The kind is misspelt.
   expect(() => node.behave({ kind: 'hangs' })).toThrow('Did you mean hang?');
+});
+
+test.each(['rotation/chat', 'autoselect/auto', 'user-provider/personal', 'chat'])('a rule on the route %s is rejected', (model) => {
+  expect(() => node.script([{ when: { model }, text: 'Scripted.' }])).toThrow(`the rule for the model ${model} can never match`);
+});
+
+test('a rule may name a model as the client does, or one that is named like a rotation', async () => {
+  await using other = await mockAisbf({ models: ['beta/chat'] });
+  server.use(...other.handlers);
+  other.script([
+    { when: { model: 'alpha/chat-model' }, text: 'First.' },
+    { when: { model: 'chat' }, text: 'Second.' },
+  ]);
+  expect(await chatText(other.clientOptions(), 'alpha/chat-model')).toBe('First.');
+  expect(await chatText(other.clientOptions(), 'beta/chat')).toBe('Second.');
+  expect(await chatText(other.clientOptions(), 'beta/chat-model')).toContain('hello from beta');
+});
+
+test('a rule with times fails one chat, and starts anew when it is set again', async () => {
+  const script = [{ status: 500, times: 3 }, { text: 'At last.' }];
+  for (const model of ['alpha/chat-model', 'beta/chat-model']) {
+    node.script(script);
+    await expect(chatText(node.clientOptions(), model)).rejects.toMatchObject({ status: 500 });
+    expect(await chatText(node.clientOptions(), model)).toBe('At last.');
+  }
+});
+
+test.each(STATUS_BY_CONTENT_TYPE)('a chat with the content type %s gets %i', async (type, status) => {
+  expect(await chatStatusWith(type, node.clientOptions())).toBe(status);
 });

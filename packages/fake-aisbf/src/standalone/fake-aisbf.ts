@@ -59,8 +59,8 @@ export interface FakeNodeControls {
    */
   behave(behaviour: Behaviour, provider?: string): void;
   /**
-   * Sets what providers return: a text, JSON, a tool call or an embedding. The rules replace any earlier ones.
-   * @throws if a rule is malformed or names an unknown provider
+   * Sets what providers return: a text, JSON, a tool call, an embedding or an error. The rules replace any earlier ones.
+   * @throws if a rule is malformed, or names a route or an unknown provider
    */
   script(rules: readonly ScriptRule[]): void;
 }

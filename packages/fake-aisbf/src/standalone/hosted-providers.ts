@@ -4,6 +4,7 @@ import { UpstreamError } from '../node/upstream-error.js';
 import { type Behaviour, parseBehaviour } from '../upstreams/behaviour.js';
 import { createProviderFetchHandler } from '../upstreams/handlers.js';
 import { ProviderState } from '../upstreams/provider-state.js';
+import { assertNoRouteRule, type ConfiguredNames } from '../upstreams/route-rules.js';
 import { parseScript, type ScriptRule } from '../upstreams/script.js';
 
 /** A completion or embedding request that a provider received. */
@@ -56,13 +57,14 @@ function streamOf(response: Response): UpstreamStream {
 
 export interface HostOptions {
   readonly ids: readonly string[];
+  readonly names: ConfiguredNames;
   /** How the node waits before it repeats a call. */
   readonly pause: UpstreamClient['pause'];
   /** Receives a line for each completion and embedding. */
   readonly log: (line: string) => void;
 }
 
-export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders {
+export function hostProviders({ ids, names, pause, log }: HostOptions): HostedProviders {
   const providers = new Map(ids.map((id) => [id, createHostedProvider(id)]));
   const requests: ProviderRequest[] = [];
   const closed = new AbortController();
@@ -103,6 +105,7 @@ export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders
     },
     script(rules) {
       const script = parseScript(rules, ids);
+      assertNoRouteRule(script, names);
       for (const { state } of providers.values()) state.script = script;
     },
     client: {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import valid from 'semver/functions/valid.js';
+import { z } from 'zod';
 import { createFetchHandler, makeApp } from '../node/app.js';
 import { openCacheManager } from '../node/cache-manager.js';
 import type { NodeConfig } from '../node/config.js';
@@ -10,6 +11,7 @@ import { activeQuirks } from '../node/quirks.js';
 import { openResponseCache } from '../node/response-cache.js';
 import { IN_MEMORY, openSqlite } from '../node/sqlite.js';
 import { DEFAULT_RELEASE } from '../releases.js';
+import type { ConfiguredNames } from '../upstreams/route-rules.js';
 import { personalProviderConfig } from './default-files.js';
 import type { ClientOptions, FakeAisbfOptions, FakeNodeControls } from './fake-aisbf.js';
 import { type HostedProviders, hostProviders } from './hosted-providers.js';
@@ -60,6 +62,14 @@ function buildConfig(options: FakeAisbfOptions): NodeConfig {
   };
 }
 
+const modelNamesSchema = z.array(z.object({ name: z.string() }).transform(({ name }) => name)).catch([]);
+
+function namesIn({ providers, rotations, autoselects }: NodeConfig): ConfiguredNames {
+  const members = [...rotations.values()].flatMap((rotation) => rotation.providers);
+  const models = [...providers.values(), ...members].flatMap((owner) => modelNamesSchema.parse(owner.models));
+  return { routes: [...rotations.keys(), ...autoselects.keys()], models };
+}
+
 async function createNode(options: FakeAisbfOptions, config: NodeConfig, providers: HostedProviders): Promise<FakeNode> {
   const { port = 0, release = DEFAULT_RELEASE, contract = 'aisbf-0.99', log = ignore } = options;
   if (valid(release) === null)
@@ -91,7 +101,7 @@ export async function openInProcessNode(options: FakeAisbfOptions): Promise<InPr
     if (!isClosed) options.log?.(line);
   };
   const pause = options.retryDelays === true ? (ms: number) => sleep(ms, undefined, { ref: false }) : async () => undefined;
-  const providers = hostProviders({ ids: [...config.providers.keys(), USER.provider], pause, log });
+  const providers = hostProviders({ ids: [...config.providers.keys(), USER.provider], names: namesIn(config), pause, log });
   const node = await createNode({ ...options, log }, config, providers);
   const { data } = await modelListing(node);
   const respond = createFetchHandler(makeApp(node));

@@ -1,12 +1,13 @@
 import { type Completion, firstModelOfferedInPrompt, wordToRepeat } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 import type { ToolCall } from './response.js';
-import { matchingRules, type ScriptRule } from './script.js';
+import { countUse, matchingRules, type ScriptRule } from './script.js';
 
-/** A fake provider replies to a chat with a text or with tool calls. */
+/** A fake provider replies to a chat with a text, with tool calls or with an error. */
 export interface ChatAnswer {
   readonly text: string;
   readonly calls?: readonly ToolCall[];
+  readonly errorStatus?: number;
 }
 
 /**
@@ -17,7 +18,8 @@ function mayCall(tool: string, { tools, toolChoice, endsWithToolResult }: Comple
   return tools.includes(tool) && toolChoice !== 'none' && (!endsWithToolResult || when?.after !== undefined);
 }
 
-function scriptedAnswer({ when, text, json, toolCall, toolCalls = [] }: ScriptRule, request: Completion): ChatAnswer | undefined {
+function scriptedAnswer({ when, status, text, json, toolCall, toolCalls = [] }: ScriptRule, request: Completion): ChatAnswer | undefined {
+  if (status !== undefined) return { text: '', errorStatus: status };
   if (text !== undefined) return { text };
   if (json !== undefined) return { text: JSON.stringify(json) };
   const calls = [toolCall ?? toolCalls].flat().map((call) => ({ name: call.name, arguments: JSON.stringify(call.arguments ?? {}) }));
@@ -42,9 +44,12 @@ export function chatAnswer(state: ProviderState, completionNumber: number, reque
   // aisbf-check identifies responses by asking the model to repeat a word. That word therefore takes precedence over prepared replies.
   const word = wordToRepeat(request.text);
   if (word !== undefined) return { text: word };
-  const scripted = matchingRules(state.script ?? [], { ...request, provider: state.name })
-    .map((rule) => scriptedAnswer(rule, request))
-    .find((answer) => answer !== undefined);
+  for (const rule of matchingRules(state.script ?? [], { ...request, provider: state.name })) {
+    const answer = scriptedAnswer(rule, request);
+    if (answer === undefined) continue;
+    countUse(rule);
+    return answer;
+  }
   const greeting = `hello from ${state.name} n=${completionNumber} model=${request.model}`;
-  return scripted ?? forcedCall(request) ?? { text: greeting };
+  return forcedCall(request) ?? { text: greeting };
 }

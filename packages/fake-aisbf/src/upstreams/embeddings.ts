@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
+import { compact, uniq } from 'es-toolkit';
 import { z } from 'zod';
 import type { ProviderState } from './provider-state.js';
-import { embeddingSizeSchema, matchingRules } from './script.js';
+import { countUse, embeddingSizeSchema, matchingRules } from './script.js';
 
 const DEFAULT_SIZE = 768;
 
@@ -19,11 +20,22 @@ function vectorOf(text: string, size: number): readonly number[] {
 
 const toBase64 = (vector: readonly number[]): string => Buffer.from(new Float32Array(vector).buffer).toString('base64');
 
-export function embeddingList(state: ProviderState, body: unknown): object {
+type EmbeddingAnswer =
+  | { readonly errorStatus: number }
+  | { readonly object: 'list'; readonly model: string; readonly data: readonly object[] };
+
+export function embeddingList(state: ProviderState, body: unknown): EmbeddingAnswer {
   const { model, input, dimensions, encoding_format } = requestSchema.catch(() => requestSchema.parse({})).parse(body);
+  const script = (state.script ?? []).filter(({ embedding, status }) => embedding !== undefined || status !== undefined);
+  const rules = input.map((text) => matchingRules(script, { provider: state.name, model, text }).at(0));
+  const failing = rules.find((rule) => rule?.status !== undefined);
+  if (failing?.status !== undefined) {
+    countUse(failing);
+    return { errorStatus: failing.status };
+  }
+  for (const rule of uniq(compact(rules))) countUse(rule);
   const data = input.map((text, index) => {
-    const rule = matchingRules(state.script ?? [], { provider: state.name, model, text }).find(({ embedding }) => embedding !== undefined);
-    const vectorOrSize = rule?.embedding ?? { size: dimensions };
+    const vectorOrSize = rules[index]?.embedding ?? { size: dimensions };
     const vector = Array.isArray(vectorOrSize) ? vectorOrSize : vectorOf(text, vectorOrSize.size);
     // OpenAI's SDKs request base64 by default.
     return { object: 'embedding', index, embedding: encoding_format === 'base64' ? toBase64(vector) : vector };

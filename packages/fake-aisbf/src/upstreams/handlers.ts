@@ -62,6 +62,7 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   const rejection = protocolName === 'openai' ? rejectionOf(dialect, requestBody) : undefined;
   if (rejection !== undefined) return jsonResponse(rejection, 400);
   const answer = chatAnswer(state, completionNumber, completion);
+  if (answer.errorStatus !== undefined) return statusResponse(state, answer.errorStatus);
   const protocol = protocolForDialect(dialect, protocolName, answer.calls);
   const content: CompletionContent = {
     provider: state.name,
@@ -86,8 +87,10 @@ async function handleEmbeddings(state: ProviderState, request: Request): Promise
   state.nextNumber();
   const errorResponse = await delayOrReject(state, request);
   if (errorResponse !== undefined) return errorResponse;
+  const answer = embeddingList(state, body);
+  if ('errorStatus' in answer) return statusResponse(state, answer.errorStatus);
   const { prompt } = usageOf(state);
-  return jsonResponse({ ...embeddingList(state, body), usage: { prompt_tokens: prompt, total_tokens: prompt } });
+  return jsonResponse({ ...answer, usage: { prompt_tokens: prompt, total_tokens: prompt } });
 }
 
 /** Applies the behaviours `slow`, `hang` and `status`. Returns the error response for `status` or a revoked key, otherwise undefined. */
@@ -97,8 +100,10 @@ async function delayOrReject(state: ProviderState, request: Request): Promise<Re
   const { behaviour } = state;
   if (behaviour.kind === 'slow') await state.wait(behaviour.ms, request.signal);
   if (behaviour.kind === 'hang') await state.wait(Number.POSITIVE_INFINITY, request.signal);
-  if (behaviour.kind !== 'status') return undefined;
-  const { status, retryAfter } = behaviour;
+  return behaviour.kind === 'status' ? statusResponse(state, behaviour.status, behaviour.retryAfter) : undefined;
+}
+
+function statusResponse(state: ProviderState, status: number, retryAfter?: number): Response {
   return jsonResponse(
     { error: { message: `${state.name} answers ${status}`, type: 'upstream_error', code: status } },
     status,

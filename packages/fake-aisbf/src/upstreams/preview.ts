@@ -8,7 +8,8 @@ import type { ScriptRule } from './script.js';
 /** Returns the body with which a healthy provider would answer a plain chat or a request for embeddings. */
 export function previewResponse(script: readonly ScriptRule[], provider: string, body: object): object {
   const state = new ProviderState(provider);
-  state.script = script;
+  // A preview gets copies, so that it uses up no rule.
+  state.script = script.filter(({ status }) => status === undefined).map((rule) => ({ ...rule }));
   if (!('messages' in body)) return embeddingList(state, body);
   const request = readCompletion(body);
   const { text, calls } = chatAnswer(state, 1, request);

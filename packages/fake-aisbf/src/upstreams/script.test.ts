@@ -128,3 +128,30 @@ test.each([
 ])('the script %j is rejected', (script, message) => {
   expect(() => parseScript(script, ['alpha'])).toThrow(message);
 });
+
+describe('a rule with times', () => {
+  const statusOfChat = async (script: readonly ScriptRule[], provider: string) =>
+    (await post(script, '/v1/chat/completions', asking('Hello'), provider)).status;
+
+  test('decides that many requests of all providers together', async () => {
+    const script = [{ status: 503, times: 2 }];
+    expect([await statusOfChat(script, 'alpha'), await statusOfChat(script, 'beta'), await statusOfChat(script, 'alpha')]).toEqual([
+      503, 503, 200,
+    ]);
+  });
+
+  test('is not used up by a chat that it does not decide', async () => {
+    const script = [{ toolCall: { name: 'refund' }, times: 1 }];
+    const toolFor = async (more: object) =>
+      readAnswer(await (await post(script, '/v1/chat/completions', { ...asking('Hi'), ...more })).text()).tool;
+    expect([await toolFor({}), await toolFor({ tools }), await toolFor({ tools })]).toEqual([undefined, 'refund', undefined]);
+  });
+
+  test('counts a request for several embeddings once', async () => {
+    const script = [{ status: 429, times: 1 }, { embedding: [1], times: 2 }, { embedding: [2] }];
+    const embed = () => post(script, '/v1/embeddings', { model: 'm1', input: ['a', 'b'] });
+    expect((await embed()).status).toBe(429);
+    for (const value of [1, 1, 2])
+      expect(await (await embed()).json()).toMatchObject({ data: [{ embedding: [value] }, { embedding: [value] }] });
+  });
+});

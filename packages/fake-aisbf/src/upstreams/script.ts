@@ -1,11 +1,11 @@
 import { z } from 'zod';
 
 const MAX_EMBEDDING_SIZE = 16_384;
-const REPLY_KEYS = ['text', 'json', 'toolCall', 'toolCalls', 'embedding'] as const;
+const REPLY_KEYS = ['text', 'json', 'toolCall', 'toolCalls', 'embedding', 'status'] as const;
 
 const conditionSchema = z.strictObject({
   provider: z.string().optional(),
-  /** The model as the provider receives it, without the provider's prefix. */
+  /** The model that the provider receives, as `MODEL` or `PROVIDER/MODEL`. It is never the name of a rotation or an autoselect. */
   model: z.string().optional(),
   /** A substring of any message of a chat, or of the input of an embedding. */
   contains: z.string().optional(),
@@ -23,6 +23,10 @@ const toolCallSchema = z.strictObject(
 const ruleSchema = z
   .strictObject({
     when: conditionSchema.optional(),
+    /** The rule decides only this many requests, counted over all providers. By default there is no limit. */
+    times: z.int().positive().optional(),
+    /** The provider fails with this HTTP status. */
+    status: z.int().min(400).max(599).optional(),
     text: z.string().optional(),
     /** The provider replies with this value, serialised as JSON. */
     json: z.json().optional(),
@@ -46,13 +50,22 @@ interface ReceivedRequest {
   readonly lastText?: string;
 }
 
+/** The providers share the rules of a script. Parsing copies them, so a script that is set again starts anew. */
+const usesByRule = new WeakMap<ScriptRule, number>();
+const usesOf = (rule: ScriptRule): number => usesByRule.get(rule) ?? 0;
+const hasUsesLeft = (rule: ScriptRule): boolean => rule.times === undefined || usesOf(rule) < rule.times;
+
+export function countUse(rule: ScriptRule): void {
+  usesByRule.set(rule, usesOf(rule) + 1);
+}
+
 export function matchingRules(
   script: readonly ScriptRule[],
   { provider, model, text, lastText = text }: ReceivedRequest,
 ): readonly ScriptRule[] {
-  return script.filter(({ when = {} }) => {
+  return script.filter(hasUsesLeft).filter(({ when = {} }) => {
     const providerMatches = when.provider === undefined || when.provider === provider;
-    const modelMatches = when.model === undefined || when.model === model;
+    const modelMatches = when.model === undefined || when.model === model || when.model === `${provider}/${model}`;
     const textMatches = when.contains === undefined || (when.after ? lastText : text).includes(when.contains);
     const historyMatches = (when.after ?? []).every((part) => text.includes(part));
     return providerMatches && modelMatches && textMatches && historyMatches;

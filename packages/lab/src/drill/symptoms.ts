@@ -21,7 +21,7 @@ async function fillStagingCache({ lab, cluster, plan }: DrillLab, specs: readonl
       return { ...spec, identities: [caller], on: 'nodes', steps, cleanup: [], isUnguarded: true };
     })
     .filter(({ steps }) => steps.length > 0);
-  await lab.upstreams.script([{ when: { provider: 'staging' }, text: 'an answer of staging' }, ...(plan.labOptions.script ?? [])]);
+  await lab.internals.loadScript([{ when: { provider: 'staging' }, text: 'an answer of staging' }, ...(plan.labOptions.script ?? [])]);
   await runSpecs(
     { ...cluster, nodes: [{ id: lab.staging.spec.id, url: staging.url }], identities: [staging.identity] },
     chats,

@@ -6,6 +6,7 @@ import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
 import { logInTests } from '../log-in-tests.js';
 import { labSpecForOptions, startLab } from '../start-lab.js';
+import { warnOfRouteRules } from '../upstreams/route-rules.js';
 import { failureDifferences, findingDifferences, healthyDifferences, specResultsOf } from './differences.js';
 import { readScenario, type Scenario } from './scenario-file.js';
 import { planScenarioLab, prepareRun, type ScenarioLab } from './scenario-lab.js';
@@ -103,7 +104,8 @@ export class ScenarioRunner implements AsyncDisposable {
       await assertions?.(lab, fault);
     };
 
-    await lab.upstreams.script([...scenario.script, ...(plan.options.script ?? [])]);
+    warnOfRouteRules(scenario.script, lab.spec, logInTests);
+    await lab.internals.loadScript([...scenario.script, ...(plan.options.script ?? [])]);
     await runAssertions(undefined);
     const healthyResults = specResultsOfRun(await runChecksOnLab(ALL_SPECS));
     assertNoDifferences(scenario, 'in a healthy lab', healthyDifferences(healthyResults));

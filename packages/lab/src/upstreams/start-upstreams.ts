@@ -29,7 +29,7 @@ export interface Upstreams {
   behave(name: string, behaviour: Behaviour): Promise<void>;
   /** Sets the format of every provider's successful responses. */
   speak(dialect: Dialect): Promise<void>;
-  /** Sets what providers return: a text, JSON, a tool call or an embedding. Each call replaces all rules. {@link revert} keeps them. */
+  /** Sets what providers return: a text, JSON, a tool call, an embedding or an error. Each call replaces all rules. {@link revert} keeps them. */
   script(rules: readonly ScriptRule[]): Promise<void>;
   /**
    * Sets the model that a provider picks when a node asks it to choose from a list of models (AISBF's "autoselect").
