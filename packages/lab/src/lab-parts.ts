@@ -41,6 +41,8 @@ export interface LabNode {
   thaw(): void | Promise<void>;
   /** Returns the last lines of the node's log. */
   log(): string;
+  /** Counts how often the node has logged this text since the lab started, also before a restart. */
+  countInLog(text: string): Promise<number>;
   /**
    * Starts a second process of this node on another port, with a changed configuration. It stops with the lab.
    * Only a lab that runs as local processes supports this.

@@ -47,8 +47,8 @@ export interface Lab extends DeprecatedNames, AsyncDisposable {
   /** Reverts every active fault, including those that the lab was started with. */
   revert(): Promise<void>;
   /**
-   * Returns the lab to how it started: the initial faults and provider responses, all nodes running, and no cached responses.
-   * Whatever you wrote to MySQL stays.
+   * Returns the lab to how it started: the initial faults and provider responses, all nodes running, and no cached responses,
+   * cooldowns or counts of failures. The nodes restart only if a provider failed or was given a behaviour. Whatever you wrote to MySQL stays.
    */
   reset(): Promise<void>;
   /**

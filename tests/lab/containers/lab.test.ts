@@ -7,6 +7,7 @@ import { acceptsConnections } from '../../../packages/lab/src/faults/observe/tcp
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { send } from '../../../packages/lab/src/send.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { resetIsolatesTests } from '../../support/reset-isolates.js';
 import { chatAs, modelsOf, streamAs } from '../client.js';
 import { describeDocker } from './support/when-docker.js';
 
@@ -28,6 +29,8 @@ describeDocker('a lab in containers', () => {
       }
     }
   });
+
+  resetIsolatesTests(() => lab);
 
   it('balances by round robin and names the node', async () => {
     const served: unknown[] = [];

@@ -63,6 +63,7 @@ export async function buildProvider(node: FakeNode, id: string, userId: number |
     tracking: hasNewCounter ? { failures: 0, disabledUntil: null } : failureCounterOf(node, id),
     cache: node.cache,
     database: node.database,
+    log: node.log,
   });
   const context: ProviderCallContext = { node, id, config, state };
   return {

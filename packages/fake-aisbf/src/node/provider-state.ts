@@ -23,6 +23,7 @@ export interface ProviderStateParts {
   readonly tracking: ErrorTracking;
   readonly cache: CacheManager;
   readonly database: NodeDatabase;
+  readonly log: (line: string) => void;
 }
 
 /** A cache or database failure must not fail the request. */
@@ -95,6 +96,7 @@ export class ProviderState {
   /** Once the count has reached the threshold, every failure starts a new cooldown. */
   async recordFailure(): Promise<void> {
     this.parts.tracking.failures += 1;
+    this.parts.log(`=== PROVIDER FAILURE RECORDED ===\nProvider: ${this.parts.providerId}`);
     if (this.parts.tracking.failures >= FAILURES_BEFORE_COOLDOWN) await this.disableFor(this.parts.cooldownSeconds);
   }
 

@@ -1,26 +1,50 @@
-import { clearResponseCaches } from '../faults/delete-redis-keys.js';
-import { clearProviderCooldown, hasCooldown } from '../faults/provider-fault.js';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { sum } from 'es-toolkit';
+import { clearResponseCaches, deleteRedisKeys } from '../faults/delete-redis-keys.js';
+import { hasCooldown } from '../faults/provider-fault.js';
 import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';
 import { ensureStartedNodeReady } from '../ready.js';
-import { upstreamNames } from '../upstreams/upstream-hosts.js';
 import type { FaultInjector } from './fault-injector.js';
 
-/** A node that needs no restart is thawed, in case a test has frozen it. */
-async function restoreNode(lab: Lab, node: LabNode, mustRestart: boolean): Promise<void> {
-  if (node.running() && !mustRestart) return node.thaw();
+/** Only this line of its log shows that a node has counted a failure. Some failures never reach a provider. */
+const FAILURE_LINE = 'PROVIDER FAILURE RECORDED';
+/** These keys hold cooldowns, and the pauses that a released node learns from 429, below any prefix. */
+const PROVIDER_STATE_KEYS = ['*aisbf:provider_disabled:', '*aisbf:adaptive_rate_limiter:'];
+/** A released node whose cache is not in Redis keeps the same in these files. */
+const PROVIDER_STATE_FILES = ['cache.db', 'cache.db-wal', 'cache.db-shm', 'cache'];
+
+const failuresAtLastReset = new WeakMap<Lab, number>();
+
+async function countFailures(nodes: readonly LabNode[]): Promise<number> {
+  return sum(await Promise.all(nodes.map((node) => node.countInLog(FAILURE_LINE))));
+}
+
+/** Every node stops, because each keeps its counts in memory, and also the cooldowns that it has read from Redis. */
+async function stopAndForgetFailures(lab: Lab, nodes: readonly LabNode[]): Promise<void> {
+  await Promise.all(nodes.map((node) => node.stop()));
+  for (const prefix of PROVIDER_STATE_KEYS) await deleteRedisKeys(lab, prefix);
+  const files = nodes.flatMap(({ home }) => PROVIDER_STATE_FILES.map((name) => join(home, '.aisbf', name)));
+  await Promise.all(files.map((file) => rm(file, { recursive: true, force: true })));
+  failuresAtLastReset.set(lab, await countFailures(nodes));
+}
+
+/** A running node is thawed, in case a test has frozen it. */
+async function restoreNode(lab: Lab, node: LabNode): Promise<void> {
+  if (node.running()) return node.thaw();
   await node.restart();
   await ensureStartedNodeReady(lab, node);
 }
 
 export async function resetLab(lab: Lab, injector: FaultInjector): Promise<void> {
+  const nodes = [...lab.nodes, lab.staging];
   await injector.revertAll();
-  // `restore` reports whether a provider had been set to misbehave. Nodes count such failures in memory, and only a restart clears them.
+  // A call to a provider that misbehaved may still be under way, and fail later.
   const providersMisbehaved = await lab.internals.providerSettings.restore();
-  // The cooldowns of a team's files last for minutes, unlike the lab's own.
-  const mustRestart = providersMisbehaved || (lab.spec.config !== undefined && (await hasCooldown(lab)));
-  for (const provider of upstreamNames(lab.spec)) await clearProviderCooldown(lab, provider);
-  await Promise.all([...lab.nodes, lab.staging].map((node) => restoreNode(lab, node, mustRestart)));
+  const hasNewFailures = (await countFailures(nodes)) !== (failuresAtLastReset.get(lab) ?? 0);
+  if (providersMisbehaved || hasNewFailures || (await hasCooldown(lab))) await stopAndForgetFailures(lab, nodes);
+  await Promise.all(nodes.map((node) => restoreNode(lab, node)));
   await clearResponseCaches(lab);
   for (const fault of lab.internals.startFaults) await injector.injectTargeted(fault);
 }

@@ -17,6 +17,8 @@ export interface LabContainer {
   readonly name: string;
   alive(): boolean;
   logTail(lines?: number): string;
+  /** Reads the whole log from the engine, which puts a binary header before each line. */
+  rawLog(): Promise<string>;
   /** Returns the container's IP address in a network, or the last known one if it has stopped. Throws if it never had one. */
   addressIn(network: LabNetwork): string;
   /** Returns false if the container exited before its address could be read. */
@@ -185,6 +187,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     name: started.getName().replace(/^\//, ''),
     alive: () => state.alive,
     logTail: (lines) => log.tail(lines),
+    rawLog: async () => String(await container.logs({ stdout: true, stderr: true, follow: false })),
     ...addressLookup,
     hasAddressIn: (network) => state.addresses.has(network.name),
     async kill() {

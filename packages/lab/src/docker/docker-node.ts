@@ -78,6 +78,13 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
   const { isDirect } = context.link;
   const extras: NodeExtras = {};
   let container: LabContainer | undefined;
+  let logOfRemovedContainers = '';
+
+  async function wholeLog(): Promise<string> {
+    if (container === undefined) return '';
+    // After a failed start, the engine no longer has the last container.
+    return logOfRemovedContainers + (await container.rawLog().catch(() => node.log()));
+  }
 
   /** Returns the node's address in a network, or a closed port if the container exited before its address could be read. */
   function endpointIn(labNetwork: LabNetwork): Endpoint {
@@ -115,6 +122,7 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
         release: currentSetup.release ?? options.lab.release,
         quirks: currentSetup.quirks,
       });
+      logOfRemovedContainers = await wholeLog();
       await container?.remove();
       const labFolder = context.warden.dir;
       container = await startContainer(labFolder, {
@@ -144,6 +152,7 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
     freeze: async () => container?.pause(),
     thaw: async () => container?.unpause(),
     log: () => container?.logTail() ?? '',
+    countInLog: async (text) => (await wholeLog()).split(text).length - 1,
     async close() {
       await Promise.all([...Object.values(wires), egress].map((proxy) => proxy.close()));
     },

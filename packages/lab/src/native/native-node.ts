@@ -63,6 +63,8 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
     freeze: () => child?.freeze(),
     thaw: () => child?.thaw(),
     log: () => child?.logTail() ?? '',
+    // Every process of the node appends to the same file.
+    countInLog: async (text) => (child?.logTail(Number.POSITIVE_INFINITY) ?? '').split(text).length - 1,
     async startWorker(changeSetup) {
       const portReservation = await holdPort();
       const workerSetup = changeSetup(setup.current());
