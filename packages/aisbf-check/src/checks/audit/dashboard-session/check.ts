@@ -1,10 +1,13 @@
-import { type Check, defineCheck } from '../../../engine/check.js';
+import { sumBy } from 'es-toolkit';
+import { type Check, type CheckContext, type CostPart, defineCheck } from '../../../engine/check.js';
 import { hasStickySessions } from '../../../engine/choices.js';
+import { costOfReads } from '../../../engine/cost-parts.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import type { Judging } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { needMissing } from '../../../engine/results.js';
 import { LOGIN_SAFETY_READS, whyNotLogIn } from '../../../engine/safe-login.js';
+import type { TestCase } from '../../../model/test-case.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { judgeAsBrowser } from './browser.js';
 import { judgeSessionAccepted } from './honoured.js';
@@ -19,6 +22,15 @@ const BROWSER = 'browser';
 
 /** Each node gets 1 login and the sessions of the anchors. A node that is no anchor also gets its own session if it rejects theirs. */
 const maxSessionRequests = (nodeCount: number): number => nodeCount * (1 + MAX_ANCHORS) + Math.max(0, nodeCount - MAX_ANCHORS);
+
+/** The test cases of one account share its requests to MySQL and the nodes. `browser` needs those too, also if it runs alone. */
+function costParts({ identity, entry, part }: TestCase, { cluster }: CheckContext): readonly CostPart[] {
+  const parts = [costOfReads(LOGIN_SAFETY_READS, `safety of the login of ${identity}`)];
+  if (part !== STICKY) parts.push(costOfReads(maxSessionRequests(probedNodes(cluster).length), `sessions of ${identity}`));
+  // A test through the balancer sends 1 login, and then 1 request on each new connection.
+  if (entry === 'balancer') parts.push(costOfReads(1 + SESSION_CONNECTIONS));
+  return parts;
+}
 
 /**
  * Tests dashboard logins. The `part` of a test case selects one of 4 tests for an account:
@@ -51,13 +63,8 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
       ...(cluster.entry === undefined || legacyStores ? [] : throughBalancer(BROWSER).slice(0, 1)),
     ];
   },
-  // The test cases of one account share their logins and session requests.
-  sharesCost: ({ identity, entry }) => (entry === 'balancer' ? undefined : identity),
-  // A test through the balancer sends 1 login, and then 1 request on each new connection.
-  worstCase: ({ entry }, ctx) => ({
-    requests: entry === 'balancer' ? 1 + SESSION_CONNECTIONS : LOGIN_SAFETY_READS + maxSessionRequests(probedNodes(ctx.cluster).length),
-    completions: 0,
-  }),
+  worstCase: (testCase, ctx) => ({ requests: sumBy(costParts(testCase, ctx), ({ requests }) => requests), completions: 0 }),
+  worstCaseParts: costParts,
   *judge({ node = '', identity, part }, ctx): Judging<TestResult<DashboardSessionKind>> {
     const account = ctx.cluster.dashboards?.find(({ id }) => id === identity);
     if (account === undefined) return needMissing('a dashboard identity', `${identity} is not declared`);

@@ -25,6 +25,12 @@ export const sameInventory: Check<AgreementKind> = {
     ...baseCheck.cells(ctx),
     ...(comparesSettings(ctx) ? probedNodes(ctx.cluster).map(({ id }) => ({ check: baseCheck.id, node: id, part: SETTINGS })) : []),
   ],
+  worstCase(testCase, ctx) {
+    const { requests, completions } = baseCheck.worstCase(testCase, ctx);
+    // The settings are read in addition to the list of providers.
+    const settingsRequests = testCase.part === SETTINGS ? probedNodes(ctx.cluster).length : 0;
+    return { requests: requests + settingsRequests, completions };
+  },
   *judge(testCase, ctx) {
     if (testCase.part === SETTINGS) return yield* judgeSettings(ctx, testCase.node ?? '');
     const result = yield* baseCheck.judge(testCase, ctx);
