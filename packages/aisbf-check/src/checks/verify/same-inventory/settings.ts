@@ -116,7 +116,7 @@ export function* judgeSettings(ctx: CheckContext, node: string): Judging<TestRes
     return read.verdict.status === 'not-evaluated' ? read.verdict : notCompared(read.verdict.reason, read.verdict.evidence);
   const own = { item: SETTINGS, node, ...read.value };
   const result = judgeAgainstMajority(own, comparison);
-  if (result.status === 'unknown') return notCompared(result.reason, result.evidence);
+  if (result.status === 'unknown' && result.data.because !== 'one-process') return notCompared(result.reason, result.evidence);
   if (result.status !== 'fail') return result;
   const acceptLines = entriesToAccept(ctx.cluster, ITEM, own, comparison.groups[0]?.value ?? null).map(acceptLine);
   return { ...result, data: { ...result.data, acceptLines, isWarning: true } };
