@@ -7,7 +7,7 @@ import { judgeText } from '../corpus/judge-text.js';
 import { recordsIn } from '../corpus/new-records.js';
 import { writePack } from '../corpus/store.js';
 
-const PACK = 'current';
+const PACK = 'default';
 const NAME = 'healthy-lab';
 
 /** Records the run against a healthy lab that unit tests replay. Returns exit code 1, and stores nothing, if the run has a finding. */

@@ -4,6 +4,7 @@ import { isRecorded, labOf } from '../../testing/stored/other-sizes.js';
 import { healthy } from '../../testing/stored/records.js';
 import { contextOf, oddities, type Rerun, rerun } from '../../testing/stored/rerun.js';
 import type { Cost } from '../engine/check.js';
+import { PROBE_REVISION } from '../engine/recorded-choices.js';
 import { maxPollsWithin } from '../engine/retries.js';
 import { caseId } from '../model/case-id.js';
 import type { ConvergenceRequest, ProbeRequest, Step } from '../model/probe-request.js';
@@ -27,6 +28,10 @@ const statementsIn = (steps: readonly Step[], verb: string): number =>
   steps.filter((step) => step.kind === 'sql' && step.sql.startsWith(verb)).length;
 
 describe('a healthy cluster', () => {
+  test('was recorded with the probes that a run sends today', () => {
+    expect(healthy().started.probes, 'Please run `npm run update -- healthy-record`').toBe(PROBE_REVISION);
+  });
+
   test('passes every test case as it was recorded', () => {
     expect(oddities(rerun({ checks: recorded }))).toEqual([]);
   });
@@ -54,8 +59,8 @@ describe('a healthy cluster', () => {
   const applicable = allChecks.filter((one) => one.notApplicable(ctx) === undefined);
 
   function expectWithin(run: Rerun, { completions, requests }: Cost, id: string): void {
-    expect(completionsIn(run), id).toBeLessThanOrEqual(completions);
-    expect(mostRequests(run.sent), id).toBeLessThanOrEqual(requests);
+    expect.soft(completionsIn(run), id).toBeLessThanOrEqual(completions);
+    expect.soft(mostRequests(run.sent), id).toBeLessThanOrEqual(requests);
   }
 
   // Without the responses from release detection, a check has to send every probe that it reads.

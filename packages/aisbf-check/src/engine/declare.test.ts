@@ -100,7 +100,8 @@ describe('shared-database', () => {
   });
 
   it('says to declare a user if there is none, even if writes are allowed', () => {
-    const { results } = rerun({ checks: [sharedDatabase], cluster: { identities: [ops], routes: [] } });
+    // With `spends`, the log row of a dashboard request would prove the database.
+    const { results } = rerun({ checks: [sharedDatabase], cluster: { identities: [ops], routes: [], allow: ['mutates'] } });
     expect(results.get('shared-database/aisbf-1/-/-/-/-')).toMatchObject({ status: 'not-evaluated', data: { declare: 'identities' } });
     expect(results.get('shared-database/-/-/-/-/schema')?.status).toBe('pass');
   });

@@ -69,7 +69,8 @@ export function partRecord(
     cluster: { ...started.cluster, ...cluster },
     contract: contractOf('aisbf-0.99', decided.release, decided.quirks),
     seed: shard === undefined ? RUN : `${RUN}-${shard.index}`,
-    ...pick(recordedChoices(started, undefined), ['legacyChats', 'legacyReads', 'briefChats']),
+    ...pick(recordedChoices(started, undefined), ['legacyChats', 'legacyReads', 'legacyLogins', 'briefChats']),
+    ...(started.salt !== undefined && { salt: started.salt }),
   };
   const { cells, notApplicable, worstCase, share } = planRun(checks, ctx, undefined, fail, shard);
   const unrecordedReads = sameForSamePrompt((outcome) => outcome.kind === 'withheld' && outcome.because === 'not-asked');

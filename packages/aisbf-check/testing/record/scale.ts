@@ -14,7 +14,7 @@ export { assess } from '../../src/run/assess.js';
 
 /** The path is relative to the working directory, because a bundle does not know where its sources are. */
 const healthy = once((): RunRecord => {
-  const lines = (unpack(readFileSync('fixtures/corpus/current.ndjson.br')).get('healthy-lab') ?? '').split('\n');
+  const lines = (unpack(readFileSync('fixtures/corpus/default.ndjson.br')).get('healthy-lab') ?? '').split('\n');
   return recordOf(lines.filter((line) => line.startsWith('{')).map((line): unknown => JSON.parse(line)));
 });
 

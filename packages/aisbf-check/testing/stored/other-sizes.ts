@@ -1,6 +1,7 @@
 import type { Cluster } from '../../src/cluster-file/cluster.js';
 import type { Check } from '../../src/engine/check.js';
 import type { ConvergenceResponse, Outcome } from '../../src/model/observation.js';
+import { SPECS_CHECK } from '../../src/model/spec.js';
 import { baseCluster } from '../checks/context.js';
 import { answered } from '../checks/outcomes.js';
 import { borrowed, repeatsWord, sameForSamePrompt } from './borrowed.js';
@@ -9,8 +10,8 @@ import { healthy, stored } from './records.js';
 import type { RerunOptions } from './rerun.js';
 import { responsesIn } from './responses.js';
 
-/** Returns true if the stored run of the healthy lab included this check. A newer check finds no responses there. */
-export const isRecorded = ({ id }: Check): boolean => healthy().started.checks.some((check) => check.id === id);
+/** Returns true if the stored run of the healthy lab included this check. A newer check finds no responses there, and that lab has no specs. */
+export const isRecorded = ({ id }: Check): boolean => id !== SPECS_CHECK && healthy().started.checks.some((check) => check.id === id);
 
 /** Declarations that the healthy lab lacks. With them, every check has something to test. */
 const extraDeclarations: Partial<Cluster> = {

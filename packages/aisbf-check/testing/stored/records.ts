@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { memoize, once } from 'es-toolkit';
 import { eventsIn, unpack } from '../../../../tools/corpus/pack.js';
-import { PROBE_REVISION } from '../../src/engine/recorded-choices.js';
 import type { RunRecord } from '../../src/record/events.js';
 import { recordOf } from '../../src/record/reader.js';
 
@@ -34,6 +33,3 @@ export const stored = memoize((name: string): RunRecord => {
 
 /** Loads the run of the current probes against a healthy lab. Its components have the names in `docs/reference/faults.md`. `npm run update -- healthy-record` records it. */
 export const healthy = (): RunRecord => stored('healthy-lab');
-
-/** In a rerun of the result, checks also send the probes that were added after it was recorded. Edits must supply their responses. */
-export const withTodaysProbes = (record: RunRecord): RunRecord => ({ ...record, started: { ...record.started, probes: PROBE_REVISION } });

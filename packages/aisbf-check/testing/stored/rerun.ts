@@ -60,7 +60,7 @@ export function contextOf({ started, decided }: RunRecord = healthy(), cluster: 
     cluster: { ...started.cluster, ...cluster },
     contract,
     seed: started.seed,
-    ...pick(recordedChoices(started, undefined), ['legacyChats', 'legacyStores', 'legacyReads', 'briefChats']),
+    ...pick(recordedChoices(started, undefined), ['legacyChats', 'legacyStores', 'legacyReads', 'legacyLogins', 'briefChats']),
     specRoutes: started.specRoutes ?? [],
     ...(started.salt !== undefined && { salt: started.salt }),
   };

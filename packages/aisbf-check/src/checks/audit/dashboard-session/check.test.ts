@@ -1,3 +1,4 @@
+import { countBy } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
 import { context } from '../../../../testing/checks/context.js';
 import { answered } from '../../../../testing/checks/outcomes.js';
@@ -122,7 +123,11 @@ test('the number of requests grows with the nodes, not with their square', () =>
   const dashboards = (context().cluster.dashboards ?? []).slice(0, 1).map((account) => ({ ...account, id: 'dashboard' }));
   const run = rerun({ checks: [dashboardSession], cluster: { ...cluster, dashboards }, edits });
   expect(oddities(run)).toEqual([]);
-  expect(run.sent.length).toBe(9 + 9 * 3);
+  expect(countBy(run.sent, (request) => (request.kind === 'http' ? request.to.kind : request.kind))).toEqual({
+    node: 9 + 9 * 3,
+    balancer: 1 + 10,
+    sql: 1,
+  });
   expect(run.sent.every(({ effect }) => effect === 'read')).toBe(true);
   expect(JSON.stringify(run.sent)).not.toContain('value of');
 });

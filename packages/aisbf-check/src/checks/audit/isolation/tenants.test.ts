@@ -47,7 +47,7 @@ test("passes if a user's route has the same id but gets no response of another u
 });
 
 test('sends no request to a node if no user has such a route', () => {
-  const routes = healthy().started.cluster.routes.filter(({ model }) => /^(rotation|autoselect):/.test(model));
+  const routes = healthy().started.cluster.routes.filter(({ model }) => /^(rotation|autoselect)\//.test(model));
   expect(rerun({ checks: [isolation], cluster: { routes } }).sent.map(({ kind }) => kind)).toEqual(['sql', 'sql', 'sql']);
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { answered } from '../../../../testing/checks/outcomes.js';
 import { declareWorkers, servedBy } from '../../../../testing/stored/choices.js';
 import { type Edit, http, instead, sql, type Where } from '../../../../testing/stored/edits.js';
-import { healthy, withTodaysProbes } from '../../../../testing/stored/records.js';
+import { healthy } from '../../../../testing/stored/records.js';
 import { goesRed, type Red } from '../../../../testing/stored/reds.js';
 import { type RerunOptions, rerun } from '../../../../testing/stored/rerun.js';
 import { returning } from '../../../../testing/stored/store-responses.js';
@@ -37,6 +37,7 @@ interface Marks {
 function showing({ orders = [0, 1, 2], addresses = [1, 1, 1], counters = [0, 1, 2], locksAfter = [] }: Marks): Edit {
   const failures = new Map<string, number>();
   return ({ question }) => {
+    if (question.kind === 'sql' && question.sql.includes('email_verified = 0')) return { outcome: returning([{ own: 0, stale: 0 }]) };
     if (question.kind !== 'http' || !question.path.startsWith('/dashboard')) return undefined;
     const at = [A, B, C].indexOf(question.factors.node ?? '');
     const [order = 'hidden', address = 1] = [orders[at], addresses[at]];
@@ -229,7 +230,7 @@ test.each([
   [1, 'not-evaluated', false],
 ])('with %i sign-ups that a login would delete, nodes without a fingerprint give %s', (stale, status, logsIn) => {
   const edits = [showing(HIDDEN), instead(sql(/email_verified/), returning([{ own: 0, stale }]))];
-  const { results, sent } = rerun({ record: withTodaysProbes(healthy()), checks: [separateProcesses], edits });
+  const { results, sent } = rerun({ checks: [separateProcesses], edits });
   expect([...results.values()].map((result) => result.status)).toEqual([status, status, status]);
   expect(sent.some((request) => request.kind === 'http' && request.path === LOGIN)).toBe(logsIn);
 });

@@ -4,6 +4,7 @@ import { type Edit, http, instead } from '../../../../testing/stored/edits.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { rerun } from '../../../../testing/stored/rerun.js';
 import type { Cluster } from '../../../cluster-file/cluster.js';
+import { MARKER_IN_JSON } from '../../../model/cache-marker.js';
 import { routeMatrix } from './check.js';
 
 const DIRECT = 'aisbf-3/ops/direct-alpha/direct/-';
@@ -122,7 +123,8 @@ test('routes over one model each send their own prompt, unique on every node, an
   const routes = [route('price', { prompt: 'Is it $& or $1?', content: '^nothing$' }), route('hi', { prompt: 'Say hi.' })];
   const { results, sent } = rerun({ checks: [routeMatrix], cluster: { routes } });
   const bodies = new Set(sent.flatMap((one) => (one.kind === 'http' && one.to.kind === 'node' ? [JSON.stringify(one.body ?? null)] : [])));
-  for (const prompt of [': Is it $& or $1?"', ': Say hi."']) expect([...bodies].filter((body) => body.includes(prompt))).toHaveLength(3);
+  for (const prompt of ['"Is it $& or $1?"', '"Say hi."'])
+    expect([...bodies].filter((body) => body.replace(MARKER_IN_JSON, '').includes(prompt))).toHaveLength(3);
   expect(results.get('route-matrix/aisbf-3/ops/price/direct/-')?.reason).toMatch(/the response ".+" does not match \^nothing\$/);
   expect(results.get('route-matrix/aisbf-3/ops/hi/direct/-')?.reason).toMatch(/the response was ".+"/);
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { answered } from '../../../../testing/checks/outcomes.js';
 import { diagnosedRerun } from '../../../../testing/stored/diagnosed.js';
 import { type Edit, http, instead } from '../../../../testing/stored/edits.js';
-import { healthy, withTodaysProbes } from '../../../../testing/stored/records.js';
+import { healthy } from '../../../../testing/stored/records.js';
 import { oddities, type RerunOptions, rerun } from '../../../../testing/stored/rerun.js';
 import { routeMatrix } from '../route-matrix/check.js';
 import { sameInventory } from './check.js';
@@ -13,7 +13,7 @@ const file = (providers: object) => answered(200, { result: { providers } });
 
 /** Only aisbf-2 has these settings of the provider alpha. */
 const differing = (alpha: object, ...edits: readonly Edit[]): RerunOptions => ({
-  record: withTodaysProbes(healthy()),
+  record: healthy(),
   checks: [sameInventory],
   edits: [
     instead(http({ path: PATH }), file({ alpha: ALPHA, beta: { default_max_tokens: 9 } })),

@@ -152,7 +152,7 @@ test('skips a user that is not in the database and tries the next', () => {
       instead(({ factors }) => factors.identity === 'stranger', returning([{ n: 0 }])),
     ],
   });
-  expect(sent.filter(({ kind }) => kind === 'bracket')).toHaveLength(2);
+  expect(sent.filter(({ kind, effect }) => kind === 'bracket' && effect === 'mutates')).toHaveLength(2);
   expect(results.get(`shared-database/${FIRST}`)).toMatchObject({ status: 'pass', data: { rung: 'mutates' } });
 });
 
