@@ -56,6 +56,16 @@ jobs:
         with:
           name: records-${{ matrix.name }}
           path: reports/records
+  incidents:
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - run: sudo -E env "PATH=$PATH" npm run setup
+      - run: sudo -E env "PATH=$PATH" node tools/run.mjs incidents --verbose --allow-misses 3
   simulation:
     runs-on: ubuntu-latest
     timeout-minutes: 60

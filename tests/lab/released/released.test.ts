@@ -9,6 +9,7 @@ const SUITES = {
   'config-markers': () => import('./config-markers.suite.js'),
   faults: () => import('./faults.suite.js'),
   'in-containers': () => import('./in-containers.suite.js'),
+  incident: () => import('./incident.suite.js'),
   readme: () => import('./readme.suite.js'),
   'reproduce-guide': () => import('./reproduce-guide.suite.js'),
   reset: () => import('./reset.suite.js'),

@@ -1,0 +1,12 @@
+import { join, resolve } from 'node:path';
+import type { FaultId } from 'aisbf-check/lab';
+import { expect } from 'vitest';
+import { allFaults } from '../../../packages/lab/src/faults/registry.js';
+import { walkThrough } from '../walk-through.js';
+
+const checkout = resolve(process.env['AISBF_CHECK_CHECKOUT'] ?? join(import.meta.dirname, '../../..'));
+
+export async function expectGoodEnd(faultId: FaultId, nodeKind: 'fake' | 'real'): Promise<void> {
+  const fault = allFaults.find(({ id }) => id === faultId) ?? expect.unreachable(`the lab lacks ${faultId}`);
+  expect(await walkThrough(fault, { checkout, nodeKind })).toEqual({ gate: 1, unmet: [] });
+}
