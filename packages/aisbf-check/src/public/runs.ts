@@ -7,7 +7,6 @@ export { expiredRecords, type Retention } from '../cli/changes/expired-records.j
 export { plannedTimeout } from '../cli/cluster-run/planned-timeout.js';
 export { select } from '../cli/cluster-run/select.js';
 export { compareRuns } from '../cli/compare/compare-runs.js';
-export { areTestedAgain, type SpecsOnNodes, specsThatShow, testedSpecs } from '../cli/compare/tested-specs.js';
 export { diagnose } from '../cli/diagnose/command.js';
 export { checksHere } from '../cli/inputs/local-checks.js';
 export { clusterHere } from '../cli/inputs/local-cluster.js';
@@ -62,4 +61,13 @@ export { type RunChecksOptions, type RunChecksResult, runChecks } from '../run/r
 export { narrowedBy } from '../run/selected.js';
 export { readNamedRecord } from '../run/stored/named-record.js';
 export { runsIn } from '../run/stored/stored-runs.js';
+export {
+  areTestedAgain,
+  passedTests,
+  passedTests as testedSpecs,
+  type TestsOnNodes,
+  type TestsOnNodes as SpecsOnNodes,
+  testsThatShow,
+  testsThatShow as specsThatShow,
+} from '../run/tested-again.js';
 export { dryRunSpec } from '../specs/dry-run.js';

@@ -140,6 +140,7 @@ const endedShape = z.looseObject({
   spent: cost,
   observer: observer.exactOptional(),
   certain: z.array(z.string()).exactOptional(),
+  replayExitCode: z.number().exactOptional(),
   cutShort: z.array(z.string()).exactOptional(),
   dnsChanges: z.array(z.looseObject({ id: z.string(), left: z.array(z.string()), joined: z.array(z.string()) })).exactOptional(),
 });

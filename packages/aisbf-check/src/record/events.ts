@@ -149,6 +149,8 @@ export interface RunEnded {
   readonly certain?: readonly string[];
   /** The optional test cases that the run cut short to end before its time-out. */
   readonly cutShort?: readonly CaseId[];
+  /** The exit code of `replay`. It depends on the replayed record, so this record alone cannot give it. */
+  readonly replayExitCode?: number;
   /** The DNS names whose addresses at the end of the run differ from those at its start. */
   readonly dnsChanges?: readonly DnsChange[];
   /** The messages of internal errors in this program or its checks during the run. */

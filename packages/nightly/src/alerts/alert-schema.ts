@@ -5,7 +5,7 @@ export const alertSchema = z.object({
   version: z.literal(1),
   kind: z
     .enum(['new', 'worse', 'spreading', 'reminder', 'resolved', 'untested'])
-    .describe('Why the message is sent. spreading: at least twice as many clusters of a fleet have it. untested: its spec no longer runs.'),
+    .describe('Why the message is sent. spreading: at least twice as many clusters of a fleet have it. untested: its tests could not run.'),
   reopened: z.literal(true).exactOptional().describe('Set with the kind new, if the finding was resolved before and has returned.'),
   cluster: z.string().describe('Name of the cluster, or of the fleet.'),
   clusters: z.array(z.string()).exactOptional().describe('The clusters of a fleet that have it.'),

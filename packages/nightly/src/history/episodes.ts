@@ -1,5 +1,5 @@
 import { severityRank } from 'aisbf-check';
-import { areTestedAgain, knownFormsOf, type SpecsOnNodes, standsFor } from 'aisbf-check/runs';
+import { areTestedAgain, knownFormsOf, standsFor, type TestsOnNodes } from 'aisbf-check/runs';
 import { orderBy, pick } from 'es-toolkit';
 import type { RunFinding } from './run-summary.js';
 import type { PastRun } from './store.js';
@@ -15,7 +15,7 @@ export interface FindingEpisode extends Pick<RunFinding, 'failedChecks'> {
   readonly seen: string;
   /** The start of the first complete run without the finding, or null if it is ongoing. */
   readonly until: string | null;
-  /** The start of the first run that no longer tested the specs of the finding. The episode stays open, as nothing shows a repair. */
+  /** The start of the first run that neither had the finding nor passed its tests. The episode stays open, as nothing shows a repair. */
   readonly untestedSince?: string | undefined;
   /** The number of runs with the finding. */
   readonly runs: number;
@@ -35,7 +35,7 @@ export function coversPermissions(current: Permissions, earlier: Permissions = [
 }
 
 /** Earlier versions stored the name of a failed spec only in the fingerprint. */
-function failedSpecsOf({ failedSpecs, fingerprint }: RunFinding): SpecsOnNodes {
+function failedSpecsOf({ failedSpecs, fingerprint }: RunFinding): TestsOnNodes {
   const spec = /^spec-fails: spec (.+)/s.exec(fingerprint)?.[1];
   return failedSpecs ?? (spec === undefined ? [] : [{ spec, nodes: [] }]);
 }
@@ -74,7 +74,7 @@ function asOpenEpisodes(
 
 /**
  * Tracks each finding through a cluster's runs. A finding is resolved by the first complete run that no longer reports it.
- * That run must have all the permissions of the last run that reported the finding, and test its specs.
+ * That run must have all the permissions of the last run that reported the finding, and pass its tests.
  * An interrupted or inconclusive run is not complete.
  *
  * @param runs in chronological order
@@ -85,7 +85,7 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
   const closed: FindingEpisode[] = [];
   const resolvedCounts = new Map<string, number>();
   const permissionsAtLastSeen = new Map<string, Permissions>();
-  const specsAtLastSeen = new Map<string, SpecsOnNodes>();
+  const specsAtLastSeen = new Map<string, TestsOnNodes>();
   for (const { at, isWhole, allowed, findings, testedSpecs } of runs) {
     const reportedFingerprints = new Set(findings.map(({ fingerprint }) => fingerprint));
     for (const finding of findings.flatMap((one) => asOpenEpisodes(one, open, reportedFingerprints))) {
@@ -103,7 +103,9 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
       // A finding that has become a part of another is not repaired.
       if (findings.some((finding) => standsFor(finding, fingerprint))) continue;
       const { untestedSince = at, ...lastSeen } = episode;
-      if (testedSpecs !== undefined && !areTestedAgain(specsAtLastSeen.get(fingerprint) ?? [], testedSpecs)) {
+      // After a partial repair, the same finding with fewer suspects takes over the tests that still fail.
+      const takenOver = findings.filter((finding) => standsFor(episode, finding.fingerprint)).flatMap(failedSpecsOf);
+      if (testedSpecs !== undefined && !areTestedAgain(specsAtLastSeen.get(fingerprint) ?? [], [...testedSpecs, ...takenOver])) {
         open.set(fingerprint, { ...lastSeen, untestedSince });
         continue;
       }

@@ -1,5 +1,5 @@
 import { type Assessment, type CaseId, type Check, type ClusterChange, type Finding, fingerprintOf } from 'aisbf-check';
-import { assessmentFor, type SpecsOnNodes, specsThatShow, testedSpecs } from 'aisbf-check/runs';
+import { assessmentFor, passedTests, type TestsOnNodes, testsThatShow } from 'aisbf-check/runs';
 import { pick } from 'es-toolkit';
 import { type ClusterAndFilter, clusterAndFilterOf } from './series.js';
 
@@ -7,8 +7,8 @@ export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity' | 
   /** Equal in every run that has the same finding and blames the same components. */
   readonly fingerprint: string;
   readonly isWaived: boolean;
-  /** The specs that a later run must test to resolve the finding. */
-  readonly failedSpecs?: SpecsOnNodes | undefined;
+  /** The tests that a later run must pass to resolve the finding. */
+  readonly failedSpecs?: TestsOnNodes | undefined;
 }
 
 /** A change in the cluster, stored with the first run that detected it. It happened between the times `since` and `seen`. */
@@ -25,8 +25,8 @@ export interface RunSummary {
   /** False if the run was interrupted, cut short or inconclusive. A finding that such a run does not report may still exist. */
   readonly isWhole: boolean;
   readonly allowed: readonly string[];
-  /** It is undefined for runs that an earlier version stored. */
-  readonly testedSpecs?: SpecsOnNodes | undefined;
+  /** The tests that passed. It is undefined for runs that an earlier version stored. */
+  readonly testedSpecs?: TestsOnNodes | undefined;
   readonly findings: readonly RunFinding[];
   /** The test cases that passed, and those that failed without a known cause. Failures with a known cause appear in `findings` instead. */
   readonly results: readonly { readonly testCase: string; readonly hasPassed: boolean }[];
@@ -34,6 +34,14 @@ export interface RunSummary {
 
 /** The history knows a run by the name of its record file. This name stands in if there is no such file. */
 export const nameWithoutRecord = ({ subject, at }: Pick<RunSummary, 'subject' | 'at'>): string => `${subject.name} ${at} ${subject.scope}`;
+
+function exitCodeOf({ view, document }: Assessment): number {
+  const { started, ended } = view.record;
+  if (started.replayOf === undefined) return document.exitCode;
+  // The replay of an earlier version ran only the failed tests, and each had to pass.
+  const haveAllPassed = view.cells.length > 0 && view.cells.every(({ verdict }) => verdict.status === 'pass');
+  return ended?.replayExitCode ?? (haveAllPassed ? 0 : 1);
+}
 
 /**
  * Summarises an evaluated run for the history.
@@ -51,10 +59,10 @@ export function summariseRun(run: Assessment, checks: readonly Check[]): RunSumm
   return {
     subject: clusterAndFilterOf(view.record, checks),
     at: started.at,
-    exitCode: document.exitCode,
+    exitCode: exitCodeOf(run),
     isWhole: !isIncomplete && document.verdict !== 'unknown',
     allowed: started.cluster.allow,
-    testedSpecs: testedSpecs(run),
+    testedSpecs: passedTests(run),
     findings: document.findings.map((finding, index) => {
       // Alerts take their titles and fingerprints from the history.
       const listed = assessmentFor('service', run).document.findings[index] ?? finding;
@@ -62,7 +70,7 @@ export function summariseRun(run: Assessment, checks: readonly Check[]): RunSumm
         ...pick(listed, ['id', 'title', 'severity', 'failedChecks', 'replaces']),
         fingerprint: fingerprintOf(listed),
         isWaived: finding.waived !== null,
-        failedSpecs: specsThatShow(finding, run),
+        failedSpecs: testsThatShow(finding, run),
       };
     }),
     results,

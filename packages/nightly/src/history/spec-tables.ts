@@ -1,4 +1,4 @@
-import type { SpecsOnNodes } from 'aisbf-check/runs';
+import type { TestsOnNodes } from 'aisbf-check/runs';
 import type { Database } from 'node-sqlite3-wasm';
 import type { RunSummary } from './run-summary.js';
 
@@ -10,7 +10,7 @@ CREATE TABLE IF NOT EXISTS failed_specs (run INTEGER NOT NULL REFERENCES runs (i
   PRIMARY KEY (run, fingerprint)) WITHOUT ROWID;`;
 
 export function addSpecs(database: Database, run: number | bigint, { testedSpecs, findings }: RunSummary): void {
-  function listId(specs: SpecsOnNodes): number {
+  function listId(specs: TestsOnNodes): number {
     const json = JSON.stringify(specs);
     database.run('INSERT OR IGNORE INTO spec_lists (specs) VALUES (?)', [json]);
     return Number(database.get('SELECT id FROM spec_lists WHERE specs = ?', [json])?.['id']);
@@ -22,7 +22,7 @@ export function addSpecs(database: Database, run: number | bigint, { testedSpecs
   }
 }
 
-export const readSpecLists = (database: Database): ReadonlyMap<unknown, SpecsOnNodes> =>
+export const readSpecLists = (database: Database): ReadonlyMap<unknown, TestsOnNodes> =>
   new Map(database.all('SELECT id, specs FROM spec_lists').map((row) => [row['id'], JSON.parse(String(row['specs']))]));
 
 export function forgetSpecs(database: Database, before: string): void {

@@ -1,6 +1,6 @@
 import { type Assessment, type ClusterChange, type Finding, fingerprintOf } from 'aisbf-check';
 import { plural } from 'aisbf-check/commands';
-import { areTestedAgain, compareRuns, identify, type SpecsOnNodes, specsThatShow, standsFor, testedSpecs } from 'aisbf-check/runs';
+import { areTestedAgain, compareRuns, identify, passedTests, standsFor, type TestsOnNodes, testsThatShow } from 'aisbf-check/runs';
 
 /** Formats a time as `14:03:20`. It uses the local time zone, to match other logs of the same incident. */
 export const clockTime = (at: Date): string => at.toLocaleTimeString('en-GB');
@@ -8,7 +8,7 @@ export const clockTime = (at: Date): string => at.toLocaleTimeString('en-GB');
 export class WatchLog {
   lines = 0;
   readonly #openFindings = new Map<string, string>();
-  readonly #failedSpecs = new Map<string, SpecsOnNodes>();
+  readonly #failedSpecs = new Map<string, TestsOnNodes>();
   #previousRun: Assessment | undefined;
 
   constructor(
@@ -27,10 +27,10 @@ export class WatchLog {
     for (const { text } of clusterChanges) this.#write('CHANGED', text);
     const unwaivedFindings = findings.filter(({ waived }) => waived === null);
     for (const finding of unwaivedFindings) this.found(finding);
-    for (const finding of findings) this.#failedSpecs.set(fingerprintOf(finding), specsThatShow(finding, run));
+    for (const finding of findings) this.#failedSpecs.set(fingerprintOf(finding), testsThatShow(finding, run));
     // With `--first`, a run stops at its first finding and sets `certain`. Such a run skips checks, so it cannot resolve any finding.
     const stoppedEarly = run.view.record.ended?.certain !== undefined;
-    if (!stoppedEarly) this.#resolveAllBut(findings, testedSpecs(run));
+    if (!stoppedEarly) this.#resolveAllBut(findings, passedTests(run));
     const changedTestCases = this.#previousRun === undefined ? [] : compareRuns(this.#previousRun, run).changed;
     const newlyFailingCount = changedTestCases.filter((one) => one.after === 'fail').length;
     const passingAgainCount = changedTestCases.filter((one) => one.before === 'fail' && one.after === 'pass').length;
@@ -39,7 +39,7 @@ export class WatchLog {
     this.#previousRun = run;
   }
 
-  #resolveAllBut(findings: readonly Finding[], tested: SpecsOnNodes): void {
+  #resolveAllBut(findings: readonly Finding[], tested: TestsOnNodes): void {
     const found = findings.map(identify);
     for (const [fingerprint, title] of this.#openFindings) {
       if (found.some((finding) => standsFor(finding, fingerprint)) || !areTestedAgain(this.#failedSpecs.get(fingerprint) ?? [], tested))

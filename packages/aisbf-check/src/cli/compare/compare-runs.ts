@@ -4,7 +4,7 @@ import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { ResultStatus } from '../../model/test-result.js';
 import type { Assessment } from '../../run/assess.js';
-import { areTestedAgain, specsThatShow, testedSpecs } from './tested-specs.js';
+import { areTestedAgain, passedTests, testsThatShow } from '../../run/tested-again.js';
 
 export interface ChangedCase {
   readonly id: CaseId;
@@ -16,7 +16,7 @@ export interface Comparison {
   readonly added: readonly Finding[];
   readonly ongoing: readonly Finding[];
   readonly resolved: readonly Finding[];
-  /** Findings that are gone because their specs were not tested again. It is left out if there are none. */
+  /** Findings that are gone although their tests did not pass. It is left out if there are none. */
   readonly untested?: readonly Finding[];
   readonly changed: readonly ChangedCase[];
   /** The number of test cases that only one of the runs has. */
@@ -36,9 +36,9 @@ export function compareRuns(before: Assessment, after: Assessment): Comparison {
   const common = laterCases.filter(({ id }) => earlierStatuses.has(id));
   const onlyEarlierCount = earlierCases.length - common.length;
   const onlyLaterCount = laterCases.length - common.length;
-  const tested = testedSpecs(after);
+  const tested = passedTests(after);
   const gone = findingsNotIn(earlierFindings, laterFindings);
-  const [resolved, untested] = partition(gone, (finding) => areTestedAgain(specsThatShow(finding, before), tested));
+  const [resolved, untested] = partition(gone, (finding) => areTestedAgain(testsThatShow(finding, before), tested));
   return {
     added,
     ongoing: laterFindings.filter((finding) => !added.includes(finding)),

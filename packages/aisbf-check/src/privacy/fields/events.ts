@@ -98,6 +98,7 @@ export const JUDGED_FIELDS = {
 export const ENDED_FIELDS = {
   type: KEEP,
   at: KEEP,
+  replayExitCode: KEEP,
   durationMs: KEEP,
   spent: KEEP,
   observer: KEEP,

@@ -1,0 +1,145 @@
+import { omit, uniq } from 'es-toolkit';
+import { providerControlsOf } from '../diagnose/facts/controls.js';
+import { observationsOf } from '../judge/observer/timing-failures.js';
+import { dataString, groupedBy, isFailedCase, isPassedCase } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
+import { caseId } from '../model/case-id.js';
+import type { Finding, Suspect } from '../model/finding.js';
+import { fingerprintOf, suspectsName } from '../model/fingerprint.js';
+import type { TestCase } from '../model/test-case.js';
+import type { Assessment } from '../report/assessment.js';
+import { declaredSpecNameOf } from '../specs/short-forms.js';
+
+/** Tests, each with some of the nodes that it runs on. The history stores these lists. */
+export type TestsOnNodes = readonly {
+  /** The name of a spec, the id of a built-in test without its node, or a prerequisite in parentheses, such as `(Redis)`. */
+  readonly spec: string;
+  /** The empty name stands for the balancer and the stores. */
+  readonly nodes: readonly string[];
+  /** Tests of one group show the same thing, so one of them is enough. */
+  readonly group?: string;
+}[];
+
+const STORES = [
+  { name: 'MySQL', key: 'mysql', probe: 'sql', layer: 'database' },
+  { name: 'Redis', key: 'redis', probe: 'redis', layer: 'cache' },
+] as const;
+
+/** These tests do not apply because of what they measured: the old answer is gone, or the cluster file allows what they saw. */
+const HARMLESS_RESULTS = ['not-cached', 'sticky-sessions', 'standby', 'forwarded', 'limit-of-each-worker', 'reload-of-one-worker'];
+
+export const showsRepair = (testCase: JudgedCase): boolean =>
+  isPassedCase(testCase) ||
+  (testCase.verdict.status === 'not-applicable' && HARMLESS_RESULTS.includes(dataString(testCase, 'because') ?? ''));
+
+const prerequisite = (name: string, nodes: readonly string[] = ['']) => ({ spec: `(${name})`, nodes });
+
+export const testNameOf = ({ ctx }: RunView, testCase: TestCase): string =>
+  declaredSpecNameOf(ctx.cluster, testCase) ?? caseId(omit(testCase, ['node']));
+
+/** The ids of the nodes of a DNS name change with each rollout, so the name stands for them. */
+const lastingName = ({ ctx }: RunView, node = ''): string => ctx.cluster.nodes.find(({ id }) => id === node)?.dns ?? node;
+
+function testsOnNodes(view: RunView, testCases: readonly JudgedCase[]): TestsOnNodes {
+  const byTest = groupedBy(testCases, ({ cell }) => testNameOf(view, cell));
+  return [...byTest].map(([spec, cases]) => ({ spec, nodes: uniq(cases.map(({ cell }) => lastingName(view, cell.node))) }));
+}
+
+/** Returns the nodes and the DNS names on which every result is good. */
+function goodNodes(view: RunView, results: readonly { readonly node: string | undefined; readonly isGood: boolean }[]): readonly string[] {
+  const namesOf = (wanted: boolean) =>
+    new Set(results.filter(({ isGood }) => isGood === wanted).flatMap(({ node = '' }) => [node, lastingName(view, node)]));
+  const bad = namesOf(false);
+  return [...namesOf(true)].filter((name) => !bad.has(name)).toSorted();
+}
+
+function metPrerequisites(view: RunView): TestsOnNodes {
+  const { cluster } = view.ctx;
+  const stores = STORES.filter(({ key, probe }) => {
+    const sent = [...view.seen.all()].filter(({ question }) => question.kind === probe);
+    return cluster[key] !== undefined && (sent.length === 0 || sent.some(({ outcome }) => outcome.kind === 'answered'));
+  });
+  const controls = providerControlsOf(view).map((control) => ({ ...control, isGood: control.outcome === 'ok' }));
+  const byProvider = [...groupedBy(controls, ({ provider }) => provider)].toSorted(([a], [b]) => a.localeCompare(b));
+  return [
+    ...stores.map(({ name }) => prerequisite(name)),
+    ...cluster.allow.map((effect) => prerequisite(`--allow ${effect}`)),
+    ...byProvider.map(([provider, ofProvider]) => prerequisite(`provider ${provider}`, goodNodes(view, ofProvider))),
+  ];
+}
+
+/** A test that fails for another reason shows no repair, so only passes count. */
+export function passedTests({ view }: Assessment): TestsOnNodes {
+  const applicable = view.cells.filter((testCase) => testCase.verdict.status !== 'not-applicable' || showsRepair(testCase));
+  const tests = [...groupedBy(applicable, ({ cell }) => testNameOf(view, cell))].map(([spec, cases]) => {
+    // The short form of a route has several tests on a node, and some of them may never run.
+    const isRoute = cases.some(({ cell }) => cell.route !== undefined);
+    const counted = cases.filter(({ verdict }) => !isRoute || verdict.status !== 'not-evaluated');
+    const results = counted.map((testCase) => ({ node: testCase.cell.node, isGood: showsRepair(testCase) }));
+    return { spec, nodes: goodNodes(view, results) };
+  });
+  return [...tests, ...metPrerequisites(view)].filter(({ nodes }) => nodes.length > 0);
+}
+
+export function casesOfFinding(finding: Finding, { view, causes }: Assessment): readonly JudgedCase[] {
+  const fingerprint = fingerprintOf(finding);
+  return view.cells.filter(({ id }) => causes.get(id)?.some((cause) => fingerprintOf(cause) === fingerprint));
+}
+
+/** Returns the failed test cases of a finding. If none failed, these are the ones that it left without a result. */
+export function casesThatShow(finding: Finding, run: Assessment): readonly JudgedCase[] {
+  const cases = casesOfFinding(finding, run);
+  return cases.some(isFailedCase) ? cases.filter(isFailedCase) : cases;
+}
+
+/** Without a store or a permission, a check may pass on weaker evidence. */
+export function accessThatShows(finding: Finding, view: RunView, cases: readonly JudgedCase[]): TestsOnNodes {
+  const { cluster } = view.ctx;
+  const probes = cases.flatMap((testCase) => observationsOf(testCase, view.seen)).map(({ question }) => question);
+  const isOfCheck = cases.some(({ cell }) => declaredSpecNameOf(cluster, cell) === undefined);
+  const stores = STORES.filter(({ probe, layer }) => (isOfCheck && finding.layer === layer) || probes.some(({ kind }) => kind === probe));
+  const effects = cluster.allow.filter((allowed) => probes.some(({ effect }) => effect === allowed));
+  return [
+    ...stores.filter(({ key }) => cluster[key] !== undefined).map(({ name }) => prerequisite(name)),
+    ...effects.map((effect) => prerequisite(`--allow ${effect}`)),
+  ];
+}
+
+/** A route also passes while its broken member is in cooldown. Only a chat with that provider shows the repair. */
+export function controlsThatShow({ culprits }: Finding, view: RunView): TestsOnNodes {
+  const providers = culprits.filter(({ factor }) => factor === 'provider');
+  return providers.flatMap(({ level }) => {
+    const failed = providerControlsOf(view).filter(({ provider, outcome }) => provider === level && outcome !== 'ok');
+    return failed.length === 0 ? [] : [prerequisite(`provider ${level}`, uniq(failed.map(({ node }) => lastingName(view, node))))];
+  });
+}
+
+const involves = ({ cell }: JudgedCase, { factor, level }: Suspect): boolean =>
+  (factor === 'node' || factor === 'identity' || factor === 'route' || factor === 'entry') && cell[factor] === level;
+
+/**
+ * Returns what a later run must pass to resolve a finding. If only specs failed, that is each of them. Otherwise it is one test for each
+ * suspect, because a fault also fails tests that a healthy cluster skips.
+ */
+export function testsThatShow(finding: Finding, run: Assessment): TestsOnNodes {
+  const { view } = run;
+  const cases = casesThatShow(finding, run);
+  const isShownBySpecs = cases.every((one) => isFailedCase(one) && declaredSpecNameOf(view.ctx.cluster, one.cell) !== undefined);
+  const oneOf = (group: string, members: readonly JudgedCase[]) => testsOnNodes(view, members).map((test) => ({ ...test, group }));
+  const casesOf = (suspect: Suspect) => cases.filter((testCase) => involves(testCase, suspect));
+  return [
+    ...(isShownBySpecs ? testsOnNodes(view, cases) : oneOf(finding.id, cases)),
+    ...finding.culprits.flatMap((suspect) => oneOf(suspectsName([suspect]), casesOf(suspect))),
+    ...accessThatShows(finding, view, cases),
+    ...controlsThatShow(finding, view),
+  ];
+}
+
+/** Whether each needed test or group was tested again on one of its nodes. If those nodes are unknown, any node counts. */
+export function areTestedAgain(needed: TestsOnNodes, tested: TestsOnNodes): boolean {
+  const found = needed.filter(({ spec, nodes }) =>
+    tested.some((later) => later.spec === spec && later.nodes.some((node) => nodes.length === 0 || nodes.includes(node))),
+  );
+  const groups = new Set(found.flatMap(({ group }) => group ?? []));
+  return needed.every((test) => (test.group === undefined ? found.includes(test) : groups.has(test.group)));
+}
