@@ -178,7 +178,9 @@ test('each kind of difference fails the gate and appears in every report, and th
   expect(JSON.parse((await run('judge', 'changed.ndjson', '--json')).stdout)).toEqual(document);
 
   const printed = /^acceptedDifferences:\n( {2}- .*\n)+/m.exec(stdout)?.[0] ?? '';
+  expect(await run('replay', 'changed.ndjson')).toMatchObject({ exitCode: 1, stdout: expect.stringMatching(/^STILL FAILS +finding/) });
   await appendFile(join(place.folder, 'green.yaml'), printed);
+  expect(await run('replay', 'changed.ndjson')).toMatchObject({ exitCode: 0 });
   const accepted = await gate('green.yaml', 'blue.yaml', ...ONE_CHECK);
   expect(accepted).toMatchObject({ exitCode: 0, document: { verdict: 'pass', comparison: { unusedAcceptances: [] } } });
 });

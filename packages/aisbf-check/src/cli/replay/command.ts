@@ -5,7 +5,7 @@ import type { ReplayOptions } from './run.js';
 
 export function replayCommand(io: Io): Command {
   return new Command('replay')
-    .description('re-run only the failed test cases of a run record, to see if they are fixed')
+    .description("re-run the tests of a run record's findings, to see if they are fixed")
     .argument('<record>', 'a run record (NDJSON)')
     .option('--cluster <file>', 'cluster file (default: that of the recorded run, if it is here)')
     .option('--allow <effects>', 'permitted side effects: spends, mutates, harm', allowances)

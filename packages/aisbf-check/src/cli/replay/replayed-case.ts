@@ -1,5 +1,6 @@
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
+import { showsRepair } from '../../run/tested-again.js';
 
 export interface ReplayedCase {
   readonly id: CaseId;
@@ -12,7 +13,7 @@ export function replayedCase({ id, verdict }: JudgedCase, replay: JudgedCase | u
   if (replay === undefined)
     return { id, outcome: 'cannot-replay', why: 'this test case no longer exists: compare the cluster file with the recorded one' };
   const { status, code, reason } = replay.verdict;
-  if (status === 'pass') return { id, outcome: 'fixed', why: '' };
+  if (showsRepair(replay)) return { id, outcome: 'fixed', why: '' };
   if (status !== 'fail') return { id, outcome: 'cannot-replay', why: reason };
   if (code === verdict.code) return { id, outcome: 'still-fails', why: reason };
   return { id, outcome: 'different', why: `${reason} (before: ${verdict.reason})` };

@@ -1,25 +1,28 @@
 import { basename } from 'node:path';
-import { minBy } from 'es-toolkit';
+import { uniq } from 'es-toolkit';
 import { addressesOf, isSameCluster } from '../../cluster-file/addresses.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import type { JudgedCase } from '../../judge/run-view.js';
+import { isFailedCase } from '../../judge/result-queries.js';
 import type { Allowance } from '../../model/effect.js';
+import { BestEffortRecord } from '../../record/best-effort-record.js';
 import type { RunRecord } from '../../record/events.js';
+import { remarksOnCooldowns } from '../../report/cooldown-remarks.js';
 import { readableCaseId } from '../../report/specs/readable-id.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { plural } from '../../report/words.js';
 import { assess } from '../../run/assess.js';
 import { UsageError } from '../../run/exit-codes.js';
-import { onlyCases } from '../../run/only-cases.js';
 import { runChecks, subjectOf } from '../../run/run-checks.js';
 import { readNamedRecord } from '../../run/stored/named-record.js';
 import { recordPath } from '../options/run-options.js';
 import { shortPath } from '../output/short-path.js';
 import { onInterrupt } from '../process/interrupt.js';
 import type { Io } from '../process/io.js';
+import { type CaseFilters, chooseFindings, hasFilters, isWanted } from './chosen-findings.js';
 import { recordedClusterFile } from './recorded-cluster-file.js';
-import { type ReplayedCase, replayedCase } from './replayed-case.js';
-import { successorsOf } from './successors.js';
+import { checksToReplay, clusterToReplay } from './replay-scope.js';
+import type { ReplayedCase } from './replayed-case.js';
+import { type ReplayedFinding, verify } from './verify.js';
 
 const OUTCOME_LABELS: Readonly<Record<ReplayedCase['outcome'], string>> = {
   fixed: 'FIXED',
@@ -27,39 +30,32 @@ const OUTCOME_LABELS: Readonly<Record<ReplayedCase['outcome'], string>> = {
   different: 'DIFFERENT',
   'cannot-replay': 'CANNOT REPLAY',
 };
-/** The worst of several repeats counts. */
-const RANK_BY_STATUS = { fail: 0, unknown: 1, 'not-evaluated': 1, 'not-applicable': 1, pass: 2 } as const;
 const COLUMN_GAP = 2;
 const LABEL_WIDTH = Math.max(...Object.values(OUTCOME_LABELS).map((label) => label.length)) + COLUMN_GAP;
 
-export function replayText(cases: readonly ReplayedCase[]): string {
-  const lines = cases.map(({ id, outcome, why }) => {
-    const label = OUTCOME_LABELS[outcome].padEnd(LABEL_WIDTH);
-    return why === '' ? `${label}${readableCaseId(id)}` : `${label}${readableCaseId(id)}  ${why}`;
-  });
-  const fixedCount = cases.filter(({ outcome }) => outcome === 'fixed').length;
-  return `${[...lines, '', `${fixedCount} of ${plural(cases.length, 'failed test case')} fixed`].join('\n')}\n`;
+const outcomeLine = (name: string, { outcome, why }: Omit<ReplayedCase, 'id'>): string =>
+  `${OUTCOME_LABELS[outcome].padEnd(LABEL_WIDTH)}${name}${why === '' ? '' : `  ${why}`}`;
+
+const isFixed = ({ outcome }: Pick<ReplayedCase, 'outcome'>): boolean => outcome === 'fixed';
+
+export function replayText(cases: readonly ReplayedCase[], findings: readonly ReplayedFinding[] = []): string {
+  const lines = [
+    ...cases.map((one) => outcomeLine(readableCaseId(one.id), one)),
+    ...findings.map((one) => outcomeLine(`finding: ${one.title}`, one)),
+  ];
+  const shareOf = (all: readonly Pick<ReplayedCase, 'outcome'>[], noun: string): readonly string[] =>
+    all.length === 0 ? [] : [`${all.filter(isFixed).length} of ${plural(all.length, noun)}`];
+  const shares = [...shareOf(findings, 'finding'), ...shareOf(cases, 'failed test case')];
+  return `${[...lines, '', `${shares.join(' and ')} fixed`].join('\n')}\n`;
 }
 
-export interface ReplayOptions {
+export interface ReplayOptions extends CaseFilters {
   readonly cluster?: string;
   readonly allow?: readonly Allowance[];
-  readonly testCase?: readonly string[];
-  readonly node?: readonly string[];
-  readonly via?: 'direct' | 'balancer';
   readonly vantage?: string;
   readonly record?: string;
   readonly otherCluster?: true;
   readonly json?: true;
-}
-
-function isWanted({ id, cell }: JudgedCase, options: ReplayOptions): boolean {
-  // A test case that names a node but has no `entry` counts as direct.
-  const via = cell.entry ?? (cell.node === undefined ? undefined : 'direct');
-  const matchesId = options.testCase === undefined || options.testCase.includes(id);
-  const matchesNode = options.node === undefined || options.node.some((nodeId) => nodeId === cell.node);
-  const matchesVia = options.via === undefined || options.via === via;
-  return matchesId && matchesNode && matchesVia;
 }
 
 /** @throws {UsageError} if the record has several and none is chosen, or it lacks the chosen one */
@@ -93,7 +89,7 @@ function assertSameCluster({ started }: RunRecord, cluster: Cluster, { otherClus
   );
 }
 
-/** Exits 0 only if all test cases are fixed. */
+/** Exits 0 only if all chosen findings and their test cases are fixed. */
 export async function runReplay(path: string, options: ReplayOptions, io: Io): Promise<void> {
   const record = selectRun(await readNamedRecord(path, io.cwd), options.vantage);
   const { cluster, checks } = await subjectOf({
@@ -103,33 +99,45 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
     cwd: io.cwd,
   });
   assertSameCluster(record, cluster, options);
-  const { cells } = assess(record, checks, { now: io.now() }).view;
-  const failed = cells.filter(({ verdict }) => verdict.status === 'fail');
-  const casesToReplay = failed.filter((judged) => isWanted(judged, options));
-  if (casesToReplay.length === 0) {
-    const why = failed.length === 0 ? 'none failed in it' : 'the filters select none of its failed test cases';
+  const recorded = assess(record, checks, { now: io.now() });
+  const chosen = chooseFindings(recorded, options);
+  // A run that ended at its first finding has failures without one.
+  const otherCases = recorded.view.cells
+    .filter((testCase) => isFailedCase(testCase) && !recorded.causes.has(testCase.id) && isWanted(testCase, options))
+    .filter(() => chosen.length === 0 || options.testCase !== undefined);
+  if (chosen.length + otherCases.length === 0) {
+    const why = hasFilters(options) ? 'the filters select none of its failed test cases' : 'none failed in it, and it has no finding';
     throw new UsageError(`Failed to find a test case to replay in ${path}: ${why}. Please name another record, or select more.`);
   }
-  const successors = (failedCase: JudgedCase) => successorsOf(failedCase, record.started.cluster, cluster);
-  const ids = new Set(casesToReplay.flatMap(successors));
+  const casesToReplay = uniq([...chosen.flatMap(({ cases }) => cases), ...otherCases]);
+  const extent = casesToReplay.length === 0 ? 'the run' : plural(casesToReplay.length, 'test case');
+  io.stderr.write(`replaying ${extent} on ${describeCluster(cluster)}\n`);
+  const leftOut = recorded.document.findings.filter((finding) => !chosen.some((one) => one.finding === finding));
+  for (const { title } of leftOut) io.stderr.write(terminalText(`not verified: ${title}\n`));
+
   const newRecordPath = recordPath(options.record, cluster, io);
-  io.stderr.write(`replaying ${plural(ids.size, 'test case')} on ${describeCluster(cluster)}\n`);
+  using newRecord = new BestEffortRecord({ record: newRecordPath && shortPath(newRecordPath, io.cwd), cwd: io.cwd });
   using interrupt = onInterrupt(io.stderr);
-  const { view } = await runChecks({
-    cluster,
-    checks: onlyCases(checks, ids),
+  const replay = await runChecks({
+    ...(await clusterToReplay(cluster, record.started, interrupt.signal)),
+    ...checksToReplay(hasFilters(options) ? [] : chosen, casesToReplay, recorded, { cluster, checks }),
     disambiguate: false,
     replayOf: basename(path),
-    record: newRecordPath === undefined ? undefined : shortPath(newRecordPath, io.cwd),
     cwd: io.cwd,
     signal: interrupt.signal,
     onTestData: interrupt.onTestData,
+    onEvent(event) {
+      // The last event waits for the exit code.
+      if (event.type !== 'run-ended') newRecord.write(event);
+    },
   });
-  const cases = casesToReplay.map((failedCase) => {
-    const repeats = successors(failedCase).map((successor) => view.cells.find(({ id }) => id === successor));
-    const replayed = minBy(repeats, (repeat) => RANK_BY_STATUS[repeat?.verdict.status ?? 'unknown']);
-    return replayedCase(failedCase, replayed);
-  });
-  io.stdout.write(options.json ? `${JSON.stringify({ version: 1, cases }, null, 2)}\n` : terminalText(replayText(cases)));
-  io.end(cases.every(({ outcome }) => outcome === 'fixed') ? 0 : 1);
+  const { cases, findings } = verify(chosen, otherCases, { recorded, replay });
+  const exitCode = [...cases, ...findings].every(isFixed) ? 0 : 1;
+  const { ended } = replay.view.record;
+  if (ended !== undefined) newRecord.write({ ...ended, replayExitCode: exitCode });
+  io.stdout.write(
+    options.json ? `${JSON.stringify({ version: 1, cases, findings }, null, 2)}\n` : terminalText(replayText(cases, findings)),
+  );
+  for (const remark of remarksOnCooldowns(replay.view, [])) io.stderr.write(terminalText(`${remark}\n`));
+  io.end(exitCode);
 }

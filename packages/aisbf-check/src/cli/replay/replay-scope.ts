@@ -1,0 +1,54 @@
+import { omit } from 'es-toolkit';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { JudgedCase } from '../../judge/run-view.js';
+import type { RunStarted } from '../../record/events.js';
+import { isFilteredOrShard } from '../../record/gaps.js';
+import type { Assessment } from '../../report/assessment.js';
+import { onlyCases } from '../../run/only-cases.js';
+import type { RunChecksOptions, Subject } from '../../run/run-checks.js';
+import { casesOfFinding, testNameOf } from '../../run/tested-again.js';
+import { specNameOfCachedAnswer } from '../../specs/cached-answer-case.js';
+import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { readClusters } from '../cluster-run/against/read-clusters.js';
+import type { ChosenFinding } from './chosen-findings.js';
+import { successorsOf } from './successors.js';
+
+/**
+ * Selects the tests of the findings on all their targets. The other nodes are the controls: the diagnosis compares with them, and the guard
+ * against cooldowns spares a failing provider only if it works elsewhere.
+ * @param chosen is empty if the user has selected test cases
+ */
+export function checksToReplay(
+  chosen: readonly ChosenFinding[],
+  cases: readonly JudgedCase[],
+  recorded: Assessment,
+  { cluster, checks }: Subject,
+): Pick<RunChecksOptions, 'checks' | 'quick' | 'skipped'> {
+  const { view } = recorded;
+  const { started } = view.record;
+  const hasFindingWithoutTests = chosen.some((one) => one.cases.length === 0);
+  if (hasFindingWithoutTests && !isFilteredOrShard(started)) return { checks, skipped: [], quick: started.quick };
+
+  // A built-in check reads the responses of its other test cases, and the traffic of the user's tests.
+  const isBuiltIn = ({ cell }: JudgedCase): boolean => declaredSpecNameOf(started.cluster, cell) === undefined;
+  const byFinding = chosen.map(({ finding }) => casesOfFinding(finding, recorded));
+  const needsWholeRun = byFinding.some((ofFinding) => ofFinding.every(isBuiltIn));
+  const ofFindings = byFinding.flat();
+  const wholeChecks = new Set(ofFindings.filter(isBuiltIn).map(({ cell }) => cell.check));
+  const tests = new Set([...cases, ...ofFindings].flatMap(({ cell }) => [testNameOf(view, cell), specNameOfCachedAnswer(cell)]));
+  const needed = view.cells.filter(({ cell }) => needsWholeRun || wholeChecks.has(cell.check) || tests.has(testNameOf(view, cell)));
+  return { checks: onlyCases(checks, new Set(needed.flatMap((testCase) => successorsOf(testCase, started.cluster, cluster)))) };
+}
+
+/** The replay of a `gate --against` compares with the recorded reference, and avoids the addresses that led to it. */
+export async function clusterToReplay(
+  cluster: Cluster,
+  { compared, cluster: recorded }: RunStarted,
+  signal: AbortSignal,
+): Promise<Pick<RunChecksOptions, 'cluster' | 'compared'>> {
+  if (compared === undefined) return { cluster };
+  const wasProbed = (name: string): boolean => recorded.neighbours.some((one) => one.name === name && one.probe !== undefined);
+  const neighbours = cluster.neighbours.map((neighbour) => (wasProbed(neighbour.name) ? neighbour : omit(neighbour, ['probe'])));
+  const candidate = { ...(recorded.entry === undefined ? omit(cluster, ['entry']) : cluster), neighbours };
+  return readClusters({ candidate, reference: { cluster, source: compared.source, recorded: compared.reference }, notes: [] }, { signal });
+}

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { aWorkspace } from './command-line.js';
+import { startTinyNode, type TinyNode, tinyClusterFile } from './tiny-node.js';
+
+/** The first node keeps its address, so each file describes the same cluster. */
+const fileOf = (nodes: readonly TinyNode[], more = ''): string => `${tinyClusterFile(nodes)}${more}\n`;
+
+test('a warning does not keep a replay red, a missing test does, and the history has the exit code of each replay', async () => {
+  await using workspace = await aWorkspace();
+  await using first = await startTinyNode();
+  await using broken = await startTinyNode({ models: false });
+  await using repaired = await startTinyNode();
+  const optionalSpec = 'specs: [{ name: optional, request: GET /, severity: warning, expect: { body: Paris } }]';
+  async function replayOn(...nodes: TinyNode[]) {
+    await workspace.write('aisbf-check.yaml', fileOf(nodes, optionalSpec));
+    const { exitCode, stdout } = await workspace.run('replay', 'reports/red.ndjson');
+    expect((await workspace.run('history')).stdout).toMatch(new RegExp(`replay of red.ndjson .* exit code ${exitCode}`));
+    return [exitCode, /^(.+?) +finding: n2 /m.exec(stdout)?.[1]];
+  }
+  await workspace.write('aisbf-check.yaml', fileOf([first, broken], optionalSpec));
+  expect(await workspace.run('nightly', '--record', 'reports/red.ndjson')).toMatchObject({ exitCode: 1 });
+
+  expect(await replayOn(first, broken)).toEqual([1, 'STILL FAILS']);
+  expect(await replayOn(first)).toEqual([1, 'CANNOT REPLAY']);
+  expect(await replayOn(first, repaired)).toEqual([0, 'FIXED']);
+});
+
+test('replay verifies a finding about the cluster file, which has no test', async () => {
+  await using workspace = await aWorkspace();
+  await using node = await startTinyNode();
+  const waiver = 'waivers: [{ finding: node-unreachable, culprits: [n1], reason: moving, expires: "2020-01-01" }]';
+  const outcomes = async () => JSON.parse((await workspace.run('replay', 'red.ndjson', '--json')).stdout).findings;
+  await workspace.write('aisbf-check.yaml', fileOf([node], waiver));
+  expect(await workspace.run('gate', '--quick', '--fail-on', 'warning', '--record', 'red.ndjson')).toMatchObject({ exitCode: 1 });
+  expect(await outcomes()).toContainEqual(expect.objectContaining({ id: 'waiver-expired', outcome: 'still-fails' }));
+  await workspace.write('aisbf-check.yaml', fileOf([node]));
+  expect(await outcomes()).toContainEqual(expect.objectContaining({ id: 'waiver-expired', outcome: 'fixed' }));
+});
