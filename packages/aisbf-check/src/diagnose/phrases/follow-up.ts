@@ -156,8 +156,7 @@ export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: 
   );
 }
 
-export const scanKeysCommand = (view: RunView, pattern: string): string =>
-  redisCli(view, `--scan --pattern ${shellQuote(pattern)} --count 100 | head`);
+export const scanKeysCommand = (view: RunView, pattern: string): string => redisCli(view, `--scan --pattern ${shellQuote(pattern)} | head`);
 
 /** Returns a command that prints the certificate of a test case's target: a node, the balancer, or a neighbouring environment named by `part`. */
 export function showCertificateCommand({ ctx: { cluster } }: RunView, { node, entry, part }: TestCase): string {
