@@ -28,8 +28,7 @@ function resultCodeOf({ http: { status }, reading }: HttpExchange): SpecResult['
 
 function isRefusal({ http: { status }, reading }: HttpExchange): boolean {
   if (status === 401 || status === 403) return true;
-  const isErrorFromNode = status >= 400 && !reading.isFromGateway;
-  return isErrorFromNode && REJECTIONS.includes(reading.meaning.code);
+  return status >= 400 && REJECTIONS.includes(reading.meaning.code);
 }
 
 export function evaluateStatusOf(assertion: ExpectedOf<'status' | 'refused'>, exchange: HttpExchange): Met | Mismatch {
