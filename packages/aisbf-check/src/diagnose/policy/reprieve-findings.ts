@@ -6,13 +6,13 @@ import type { NamedFinding } from '../claims/named-finding.js';
 import { catalogue, findDefinition } from '../findings/catalogue.js';
 import { currentFindingId } from './finding-aliases.js';
 
-function reprieveFinding(named: NamedFinding, about: string, facts: readonly string[], topic: string): Finding {
+function reprieveFinding(named: NamedFinding, about: string, facts: readonly string[], next = ''): Finding {
   return {
     ...describeFinding(named, []),
     culprits: [],
     about,
     evidence: { inside: { failed: 0, of: 0 }, outside: { failed: 0, of: 0 }, facts },
-    next: `aisbf-check explain ${topic}`,
+    next,
     checks: [],
     attribution: 'attributed',
     rivals: [],
@@ -30,7 +30,7 @@ function waiverFinding(named: NamedFinding, { finding, culprits, specs = [], exp
   const about = [finding, ...culprits.toSorted(), ...specs, ...expectations].join(' ');
   const scope = culprits.length === 0 ? '' : ` for ${culprits.join(', ')}`;
   const facts = [`it waives "${finding}"${scope} until ${expires}: ${reason}`, ...unknownIdHint(finding)];
-  return reprieveFinding(named, about, facts, finding);
+  return reprieveFinding(named, about, facts, `aisbf-check explain ${finding}`);
 }
 
 export const findingOfExpiredWaiver = (waiver: Waiver): Finding =>
@@ -44,6 +44,6 @@ export function findingsOfExpiredDrains({ nodes }: Cluster): readonly Finding[] 
     if (expiredDrain === undefined) return [];
     const { expires, reason } = expiredDrain;
     const named: NamedFinding = { id: 'waiver-expired', variant: 'drain', values: { node: id, date: expires } };
-    return reprieveFinding(named, `drain ${id}`, [`runs test ${id} again; the reason for its drain was: ${reason}`], named.id);
+    return reprieveFinding(named, `drain ${id}`, [`${id} is tested again; it was drained for: ${reason}`]);
   });
 }
