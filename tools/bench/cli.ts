@@ -11,6 +11,10 @@ const BENCHMARKS: Tasks = {
   diagnosis: { description: 'accuracy on simulated clusters with hidden causes', steps: [BUILD_STEP, ['scripts/bench-diagnosis.mjs']] },
   sim: { description: 'verdicts of whole gates on simulated clusters, on a virtual clock', steps: [toolStep('sim')] },
   'quick-gate': { description: 'gate and gate --quick compared with a curl loop', steps: [BUILD_STEP, toolStep('quick-gate')] },
+  'many-specs': {
+    description: 'CPU time and memory of a gate with 400 chat specs on 30 nodes',
+    steps: [BUILD_STEP, toolStep('many-specs')],
+  },
   loop: { description: 'diagnose compared with a bare loop of the same requests', steps: [BUILD_STEP, ['scripts/bench.mjs']] },
   scale: {
     description: 'time and memory to judge the run of a large cluster',
