@@ -6,23 +6,38 @@ interface WaitingTask {
   readonly generator: Judging<unknown>;
   awaited: readonly ProbeRequest[];
   steps: number;
+  isFinished: boolean;
 }
 
 /** Stops a generator that never finishes from keeping the run alive forever. */
 const MAX_STEPS = 10_000;
 const STEP_LIMIT_MESSAGE = `it still waits for probes after ${MAX_STEPS} steps`;
 
+function distinctProbesIn(lists: Iterable<readonly ProbeRequest[]>): readonly ProbeRequest[] {
+  // The test cases of a comparison all yield the same long list. Reading it each time would be quadratic.
+  const longLists = new Set<readonly ProbeRequest[]>();
+  const probes = new Map<string, ProbeRequest>();
+  for (const list of lists) {
+    if (list.length > 1) {
+      if (longLists.has(list)) continue;
+      longLists.add(list);
+    }
+    for (const probe of list) if (!probes.has(probe.key)) probes.set(probe.key, probe);
+  }
+  return [...probes.values()];
+}
+
 /** Runs generators cooperatively. It sends nothing: its caller sends the returned probes and calls it again. */
 export class CheckDriver {
   #waiting: WaitingTask[] = [];
   /** The probe lists that were yielded since probes were last returned to the caller. */
-  #newlyAwaited = new Set<readonly ProbeRequest[]>();
+  readonly #newlyAwaited = new Set<readonly ProbeRequest[]>();
 
   /** Starts a generator. @throws whatever its first step throws */
   add(generator: Judging<unknown>): void {
     const step = generator.next();
     if (step.done === true) return;
-    this.#waiting.push({ generator, awaited: step.value, steps: 0 });
+    this.#waiting.push({ generator, awaited: step.value, steps: 0, isFinished: false });
     this.#newlyAwaited.add(step.value);
   }
 
@@ -32,20 +47,31 @@ export class CheckDriver {
    * @returns the distinct awaited probes that have no response yet; an empty list once all generators have finished
    */
   advance(responses: Responses, onError: (generator: Judging<unknown>, error: unknown) => void): readonly ProbeRequest[] {
+    this.resumeAll(responses, onError);
+    return distinctProbesIn(this.#waiting.map(({ awaited }) => awaited));
+  }
+
+  /** Like `advance`, but does not list the probes, which takes long in a large run. Returns false once all generators have finished. */
+  resumeAll(responses: Responses, onError: (generator: Judging<unknown>, error: unknown) => void): boolean {
     for (;;) {
       this.#resumeReady(responses, onError);
-      const pending = this.#pendingIn(new Set(this.#waiting.map(({ awaited }) => awaited)), responses);
-      if (pending.length > 0) return pending;
-      const idle = this.#waiting.filter(({ awaited }) => awaited.length === 0);
-      if (idle.length === 0) return [];
-      this.#step(idle, responses, onError);
+      this.#newlyAwaited.clear();
+      if (this.#waiting.length === 0) return false;
+      if (this.#waiting.some(({ awaited }) => awaited.length > 0)) return true;
+      this.#step(this.#waiting, responses, onError);
     }
+  }
+
+  awaitsAnyOf(keys: ReadonlySet<string>): boolean {
+    return this.#waiting.some(({ awaited }) => awaited.some(({ key }) => keys.has(key)));
   }
 
   /** Like `advance`, but for use while probes are in flight. Returns only newly awaited probes. Generators that yielded an empty list keep waiting. */
   advanceWhileInFlight(responses: Responses, onError: (generator: Judging<unknown>, error: unknown) => void): readonly ProbeRequest[] {
     this.#resumeReady(responses, onError);
-    return this.#newlyAwaited.size === 0 ? [] : this.#pendingIn(this.#newlyAwaited, responses);
+    const probes = distinctProbesIn(this.#newlyAwaited);
+    this.#newlyAwaited.clear();
+    return probes.filter(({ key }) => responses.get(key) === undefined);
   }
 
   #resumeReady(responses: Responses, onError: (generator: Judging<unknown>, error: unknown) => void): void {
@@ -60,41 +86,28 @@ export class CheckDriver {
     let runnable = this.#waiting.filter(({ awaited }) => isReady(awaited));
     while (runnable.length > 0) {
       this.#step(runnable, responses, onError);
-      const unfinished = new Set(this.#waiting);
-      runnable = runnable.filter((task) => unfinished.has(task) && isReady(task.awaited));
+      runnable = runnable.filter((task) => !task.isFinished && isReady(task.awaited));
     }
-  }
-
-  /** Returns the distinct probes in these lists that have no response yet. It also clears `#newlyAwaited`, because these probes will now be sent. */
-  #pendingIn(lists: ReadonlySet<readonly ProbeRequest[]>, responses: Responses): readonly ProbeRequest[] {
-    this.#newlyAwaited = new Set();
-    const pending = new Map<string, ProbeRequest>();
-    for (const awaited of lists) {
-      for (const request of awaited)
-        if (!pending.has(request.key) && responses.get(request.key) === undefined) pending.set(request.key, request);
-    }
-    return [...pending.values()];
   }
 
   #step(tasks: readonly WaitingTask[], responses: Responses, onError: (generator: Judging<unknown>, error: unknown) => void): void {
-    const finished = new Set<WaitingTask>();
     for (const task of tasks) {
       try {
         task.steps += 1;
         if (task.steps > MAX_STEPS) throw new Error(STEP_LIMIT_MESSAGE);
         const step = task.generator.next(responses);
         if (step.done === true) {
-          finished.add(task);
+          task.isFinished = true;
           continue;
         }
         task.awaited = step.value;
         this.#newlyAwaited.add(step.value);
       } catch (error) {
-        finished.add(task);
+        task.isFinished = true;
         onError(task.generator, error);
       }
     }
-    if (finished.size > 0) this.#waiting = this.#waiting.filter((task) => !finished.has(task));
+    if (tasks.some((task) => task.isFinished)) this.#waiting = this.#waiting.filter((task) => !task.isFinished);
   }
 }
 

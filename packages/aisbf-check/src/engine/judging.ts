@@ -115,10 +115,13 @@ export function valueFrom<T>(generator: Judging<T>, responses: Responses): T | u
 export function* together<T>(generators: Iterable<Judging<T>>): Judging<readonly T[]> {
   const tasks = [...generators].map((generator) => ({ generator, step: generator.next() }));
   for (;;) {
-    const awaitedLists = tasks.flatMap(({ step }) => (step.done === true ? [] : [step.value]));
-    const areAllDone = awaitedLists.length === 0;
+    const areAllDone = tasks.every(({ step }) => step.done === true);
     if (areAllDone) return tasks.flatMap(({ step }) => (step.done === true ? [step.value] : []));
-    const pending = awaitedLists.flat();
+    // This runs for each step of each test case, and `flatMap` is several times slower than a loop.
+    const pending: ProbeRequest[] = [];
+    for (const { step } of tasks) {
+      if (step.done !== true) for (const probe of step.value) pending.push(probe);
+    }
     const responses: Responses = yield pending;
     // If no probe is pending, every unfinished generator was waiting in `afterAll`. That wait is now over, so each is resumed exactly once.
     const wereAllIdle = pending.length === 0;

@@ -83,15 +83,15 @@ export function replayRounds<T>(checks: readonly Judging<T>[], observations: rea
   const rounds = roundsOf(observations);
   const unreplayedKeys = new Set(observations.map(({ question }) => question.key));
   let nextRound = 0;
-  for (let pending = driver.advance(responses, onError); pending.length > 0; pending = driver.advance(responses, onError)) {
-    if (pending.some(({ key }) => unreplayedKeys.has(key))) {
+  while (driver.resumeAll(responses, onError)) {
+    if (driver.awaitsAnyOf(unreplayedKeys)) {
       for (const observation of rounds[nextRound] ?? []) {
         responses.add(observation);
         unreplayedKeys.delete(observation.question.key);
       }
       nextRound += 1;
     } else {
-      for (const request of pending) responses.addPlaceholder(request);
+      for (const request of driver.advance(responses, onError)) responses.addPlaceholder(request);
     }
   }
   return results;

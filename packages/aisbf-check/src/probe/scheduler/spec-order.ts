@@ -39,18 +39,20 @@ export class SpecOrder {
     if (this.#positions.size < 2) return wanted;
     const earliest = new Map<string, number>();
     const earliestFor = (provider: string): number => earliest.get(provider) ?? Number.POSITIVE_INFINITY;
-    for (const probe of [...wanted, ...pending]) {
-      const position = this.#probePositions.get(probe.key);
-      if (position !== undefined)
-        for (const provider of providersOf(probe)) earliest.set(provider, Math.min(position, earliestFor(provider)));
-    }
-    return wanted.filter((probe) => {
-      const position = this.#probePositions.get(probe.key);
+    const probes = wanted.concat(pending);
+    const positions = probes.map(({ key }) => this.#probePositions.get(key));
+    probes.forEach((probe, index) => {
+      const position = positions[index];
+      if (position === undefined) return;
+      for (const provider of providersOf(probe)) if (position < earliestFor(provider)) earliest.set(provider, position);
+    });
+    return wanted.filter((probe, index) => {
+      const position = positions[index];
       // The later steps of a test bypass the queue, so its first step waits in their place.
       const isFirstStep = probe.step !== undefined && probe.step.isFollowUp !== true;
       if (position === undefined || !isFirstStep) return true;
       const providers = providersOf(probe).includes(ANY_PROVIDER) ? [...earliest.keys()] : providersOf(probe);
-      return providers.every((provider) => position <= Math.min(earliestFor(provider), earliestFor(ANY_PROVIDER)));
+      return providers.every((provider) => position <= earliestFor(provider) && position <= earliestFor(ANY_PROVIDER));
     });
   }
 

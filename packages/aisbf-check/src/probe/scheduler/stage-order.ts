@@ -53,8 +53,9 @@ export class StageOrder {
   }
 
   due(wanted: Probes, pending: Probes): Probes {
-    const current = [...wanted, ...pending].reduce((earliest, probe) => Math.min(earliest, this.#turnOf(probe)), Number.POSITIVE_INFINITY);
-    return wanted.filter((probe) => !this.#turns.has(probe.key) || this.#turnOf(probe) === current);
+    const turns = wanted.concat(pending).map((probe) => this.#turnOf(probe));
+    const current = turns.reduce((earliest, turn) => Math.min(earliest, turn), Number.POSITIVE_INFINITY);
+    return wanted.filter((probe, index) => turns[index] === current || !this.#turns.has(probe.key));
   }
 
   #assignTurns(probes: Probes, caseTurn: number, isAfterLoad: boolean): void {
@@ -70,7 +71,8 @@ export class StageOrder {
 
   /** A bracket starts with the request that it encloses, which would otherwise be sent twice. */
   #turnOf(probe: ProbeRequest): number {
-    return Math.min(this.#turnOfKey(probe), ...(probe.kind === 'bracket' ? probe.stimuli.map((one) => this.#turnOfKey(one)) : []));
+    if (probe.kind !== 'bracket') return this.#turnOfKey(probe);
+    return Math.min(...[probe, ...probe.stimuli].map((part) => this.#turnOfKey(part)));
   }
 
   #turnOfKey({ key }: ProbeRequest): number {

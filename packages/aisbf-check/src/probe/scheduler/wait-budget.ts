@@ -89,6 +89,7 @@ function stalledProviderOf(ledgers: Ledgers, request: ProbeRequest): string | un
   // The balancer may choose the node on which the provider stalled.
   for (const ledger of isClusterWide || own.name === BALANCER ? ledgers.all : [own]) {
     const stalled = new Set(stallsOf(ledgers, ledger).map((stall) => stall.request));
+    if (stalled.size === 0) continue;
     const hasStalled = (chat: EndedRequest | undefined): boolean => chat !== undefined && stalled.has(chat.request);
     const isSevere = (chat: EndedRequest, index: number, chats: readonly EndedRequest[]): boolean =>
       hasStalled(chat) &&
@@ -106,6 +107,7 @@ const mayShowWhichProviderStalls = (ledger: Ledger, request: ProbeRequest): bool
 /** True if a target stalled for long, or if most of its chats were late whatever their provider, as they are behind a slow database. */
 function hasCostMuchTime(ledgers: Ledgers, ledger: Ledger): boolean {
   const stalls = stallsOf(ledgers, ledger);
+  if (stalls.length === 0) return false;
   const [chats, stalledChats] = [ledger.ended.filter(isChat), stalls.filter(isChat)];
   const lostChats = stalledChats.filter(({ request, failure }) => failure !== undefined && chatOf(request)?.kind === 'direct');
   const areMostChatsLate = stalledChats.length >= MIN_STALLED_CHATS && 2 * stalledChats.length > chats.length;
