@@ -1,4 +1,5 @@
 import type { HttpResponse, Outcome } from '../model/observation.js';
+import { memoizePerObject } from '../model/once.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { Refusal } from '../model/refusal.js';
 import { type Author, authorOfFailure, authorOfHttp, isFromGateway } from './author.js';
@@ -28,6 +29,8 @@ export interface ResponseReading {
 
 /** The meaning of a 2xx response to a provider request that is not a chat (`isOtherInference`), such as a request for embeddings. */
 const OTHER_INFERENCE_SUCCEEDED: ChatMeaning = { code: 'completed', reachedProvider: true, detail: 'completed' };
+
+const meaningOf = memoizePerObject(classifyChatResponse);
 
 /** Computes each field on demand, because a large run has tens of thousands of responses and most callers need only one field. */
 class HttpReading implements ResponseReading {
@@ -71,7 +74,7 @@ class HttpReading implements ResponseReading {
     // Some releases drop the end of a provider's streams. That is tolerated only if the HTTP body itself arrived in full.
     const mayEndEarly = chat?.mayEndEarly === true && this.#http.incomplete !== true;
     const isStream = response.contentType.startsWith('text/event-stream');
-    return mayEndEarly && isStream ? classifyStreamResponse(response, mayEndEarly) : classifyChatResponse(response);
+    return mayEndEarly && isStream ? classifyStreamResponse(response, mayEndEarly) : meaningOf(response);
   }
 }
 

@@ -1,4 +1,5 @@
 import { isPlainObject, uniqBy } from 'es-toolkit';
+import type { Identity } from '../../cluster-file/cluster.js';
 import { reportedUsage } from '../../contracts/completion-details.js';
 import type { Member, ModelRef } from '../../contracts/contract.js';
 import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../../contracts/exchange.js';
@@ -10,6 +11,7 @@ import { attempt, type Judging, observe, together } from '../judging.js';
 import { identityOf, nodesReachedThrough } from '../nodes.js';
 import { modelName, routesByModel } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
+import { sharedAcrossCases } from '../shared.js';
 import { controlChatOf } from './controls.js';
 import { fetchRouteProviders } from './members.js';
 
@@ -51,6 +53,25 @@ function answerersOf(members: readonly Member[], names: readonly (string | undef
   return named.length > 0 ? named : members;
 }
 
+interface RouteOnNode {
+  readonly node: string;
+  readonly model: ModelRef;
+  readonly identity: Identity;
+}
+
+const membersWithReportedNames = sharedAcrossCases(
+  ({ node, model, identity }: RouteOnNode) => JSON.stringify([node, model, identity.id]),
+  function* (ctx, { node, model, identity }) {
+    const route = yield* fetchRouteProviders(ctx, toNode(node), model, identity);
+    const members = route.responding ?? route.members;
+    const isControlled = (member: Member): boolean =>
+      route.members.find(({ provider }) => provider === member.provider)?.model === member.model;
+    const names: (string | undefined)[] = [];
+    for (const member of members) names.push(isControlled(member) ? yield* reportedNameOf(ctx, node, member) : undefined);
+    return { members, names };
+  },
+);
+
 function* failoverOn(
   ctx: CheckContext,
   node: string,
@@ -61,12 +82,7 @@ function* failoverOn(
   const { key, factors, chat: harm } = chat.request;
   const identity = identityOf(ctx.cluster, factors.identity ?? '') ?? ctx.cluster.identities[0];
   if (identity === undefined || harm === undefined) return [];
-  const route = yield* fetchRouteProviders(ctx, toNode(node), model, identity);
-  const members = route.responding ?? route.members;
-  const isControlled = (member: Member): boolean =>
-    route.members.find(({ provider }) => provider === member.provider)?.model === member.model;
-  const names: (string | undefined)[] = [];
-  for (const member of members) names.push(isControlled(member) ? yield* reportedNameOf(ctx, node, member) : undefined);
+  const { members, names } = yield* membersWithReportedNames(ctx, { node, model, identity });
   const answerers = answerersOf(members, names, chat);
   // Members of equal weight take turns, so each may have come before the other.
   const mayPrecede = (member: Member) => (answerer: Member) =>

@@ -4,10 +4,12 @@ import type { ModelRef } from '../../contracts/contract.js';
 import { sendControlChats } from '../../engine/chat/controls.js';
 import { reachableProviders } from '../../engine/chat/disabled-providers.js';
 import { fetchRouteProviders, type RouteProviders } from '../../engine/chat/members.js';
+import type { CheckContext } from '../../engine/check.js';
 import { attempt, end, type Judging, together } from '../../engine/judging.js';
 import { identityOf, nodesReachedThrough } from '../../engine/nodes.js';
 import { providerRoutingKind } from '../../engine/probes/chat.js';
 import { toNode } from '../../engine/probes/http.js';
+import { sharedAcrossCases } from '../../engine/shared.js';
 import { Secret } from '../../model/secret.js';
 import { NOBODY } from '../../model/spec.js';
 import type { StepCall } from '../step-call.js';
@@ -27,14 +29,19 @@ export interface RouteMembers {
   readonly listed: readonly string[] | undefined;
 }
 
+interface RouteCall {
+  readonly to: StepCall['to'];
+  readonly caller: Identity;
+  readonly model: ModelRef;
+  readonly isStream: boolean;
+}
+
 function* membersOnNode(
-  call: StepCall,
+  ctx: CheckContext,
   node: string,
-  model: ModelRef,
-  isStream: boolean,
+  { caller, model, isStream }: RouteCall,
 ): Judging<{ readonly members: RouteProviders; readonly reachable: readonly string[] }> {
-  const { ctx } = call;
-  const route = yield* fetchRouteProviders(ctx, toNode(node), model, callerOf(call));
+  const route = yield* fetchRouteProviders(ctx, toNode(node), model, caller);
   if (!isSingleProvider(model)) {
     const reachable = yield* reachableProviders(ctx, toNode(node), route);
     return { members: route, reachable };
@@ -46,14 +53,9 @@ function* membersOnNode(
   return { members: route, reachable: route.providers };
 }
 
-/**
- * Returns the providers of a route. For a rotation, an autoselect or a stream, it also sends a non-streaming chat to each provider.
- * The runner requires that proof that the providers work.
- * Ends the test case if the target is a node that does not respond.
- */
-export function* routeMembers(call: StepCall, model: ModelRef, isStream: boolean): Judging<RouteMembers> {
-  const { ctx, to } = call;
-  const attempts = yield* together(nodesReachedThrough(ctx, to).map((node) => attempt(membersOnNode(call, node, model, isStream))));
+function* lookUpMembers(ctx: CheckContext, call: RouteCall): Judging<RouteMembers> {
+  const { to, model } = call;
+  const attempts = yield* together(nodesReachedThrough(ctx, to).map((node) => attempt(membersOnNode(ctx, node, call))));
   const [first] = attempts;
   const gotNoResponse = first?.kind === 'ended' && first.verdict.code === 'no-answer';
   if (to.kind === 'node' && gotNoResponse) end(first.verdict);
@@ -64,3 +66,16 @@ export function* routeMembers(call: StepCall, model: ModelRef, isStream: boolean
   const listed = uniq(nodeResults.flatMap(({ members }) => members.listed ?? members.providers));
   return { reachable, listed: listed.length === 0 ? undefined : listed };
 }
+
+const lookUpOnce = sharedAcrossCases(
+  ({ to, caller, model, isStream }: RouteCall) => JSON.stringify([to, caller.id, model, isStream]),
+  lookUpMembers,
+);
+
+/**
+ * Returns the providers of a route. For a rotation, an autoselect or a stream, it also sends a non-streaming chat to each provider.
+ * The runner requires that proof that the providers work.
+ * Ends the test case if the target is a node that does not respond.
+ */
+export const routeMembers = (call: StepCall, model: ModelRef, isStream: boolean): Judging<RouteMembers> =>
+  lookUpOnce(call.ctx, { to: call.to, caller: callerOf(call), model, isStream });
