@@ -1,3 +1,4 @@
+import { countBy, maxBy } from 'es-toolkit';
 import { didYouMean } from '../cluster-file/did-you-mean.js';
 import { readLegacyReason } from '../compat/legacy-reasons.js';
 import { testsDeclaredRoute } from '../diagnose/claims/declared-routes.js';
@@ -113,8 +114,8 @@ export function inconclusiveChecksOf(view: RunView, checks: readonly Check[], bl
     const unmetCheck = unmetById.get(check);
     if (unmetCheck !== undefined) return [describeCheckWithoutCases(unmetCheck, view, checks)];
     const cases = blocking.filter(({ cell }) => cell.check === check);
-    const reasonCount = ({ verdict }: JudgedCase): number => cases.filter((other) => other.verdict.reason === verdict.reason).length;
-    const [caseWithCommonestReason] = cases.toSorted((a, b) => reasonCount(b) - reasonCount(a));
+    const countsByReason = countBy(cases, ({ verdict }) => verdict.reason);
+    const caseWithCommonestReason = maxBy(cases, ({ verdict }) => countsByReason[verdict.reason] ?? 0);
     if (caseWithCommonestReason === undefined) return [];
     return [
       {

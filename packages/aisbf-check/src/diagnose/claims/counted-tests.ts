@@ -30,16 +30,16 @@ function acceptsSomeUser(view: RunView, suspects: Claim['finding']['culprits']):
 export function describeCountedTests(view: RunView, cases: readonly JudgedCase[], { culprits, layer }: Claim['finding']): Counted {
   const casesByCheck = [...groupedBy(cases, ({ cell }) => cell.check)];
   const checks = casesByCheck.sort(([, a], [, b]) => b.length - a.length).map(([check]) => check);
-  const evaluatedCasesOfSuspects = checks
-    .flatMap((check) => casesOfCheck(view, check))
-    .filter((testCase) => isConclusive(testCase) && involvesSuspects(testCase, culprits));
-  const isAll = evaluatedCasesOfSuspects.length === cases.length;
   const onlyCheck = checks.length === 1 ? checks[0] : undefined;
-  if (onlyCheck === 'route-matrix') return { noun: 'chat', isAll };
   if (onlyCheck === SPECS_CHECK && view.ctx.cluster.specs !== undefined) {
     const specCount = new Set(cases.map(({ cell }) => cell.part)).size;
     return { noun: 'test', which: specCount === 1 ? 'of this spec' : 'of these specs', isAll: true };
   }
+  const evaluatedCasesOfSuspects = checks
+    .flatMap((check) => casesOfCheck(view, check))
+    .filter((testCase) => isConclusive(testCase) && involvesSuspects(testCase, culprits));
+  const isAll = evaluatedCasesOfSuspects.length === cases.length;
+  if (onlyCheck === 'route-matrix') return { noun: 'chat', isAll };
   const blamesIdentity = culprits.some(({ factor }) => factor === 'identity');
   if (checks.length > 1 && !blamesIdentity) {
     if (cases.every((testCase) => needsUser(view, testCase))) {

@@ -1,5 +1,6 @@
 import { dataStrings, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { Spec, SpecStep } from '../../model/spec.js';
 import { expectedRejectionOf } from '../../specs/judge-rejection.js';
 import { changesCluster } from '../../specs/permissions.js';
@@ -8,6 +9,10 @@ import { specCases } from '../facts/spec-cases.js';
 
 // A run may repeat a failed spec to find its cause. This file decides when that could harm the cluster.
 // The main risk is a cooldown.
+
+const failedProvidersOf = memoizePerObject(
+  (view: RunView) => new Set(specCases(view).flatMap((test) => dataStrings(test, 'failedProviders'))),
+);
 
 const expectsRejection = (step: SpecStep): boolean => expectedRejectionOf(step) !== undefined;
 
@@ -27,8 +32,7 @@ export function isSafeToRepeat(spec: Spec): boolean {
 /** True if the test may call a provider that has already failed for some spec, unless the user accepts that risk (`allow: [harm]`). */
 export function risksFailedProvider(view: RunView, test: JudgedCase): boolean {
   if (view.ctx.cluster.allow.includes('harm')) return false;
-  const failedProviders = specCases(view).flatMap((other) => dataStrings(other, 'failedProviders'));
-  return providersOf(test).some((provider) => failedProviders.includes(provider));
+  return providersOf(test).some((provider) => failedProvidersOf(view).has(provider));
 }
 
 /**

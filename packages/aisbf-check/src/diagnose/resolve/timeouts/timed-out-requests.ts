@@ -29,6 +29,7 @@ export const timedOutRequests = (view: RunView): readonly Exchange[] =>
  */
 export function failedChatsToSuspects(view: RunView, claim: Claim): readonly Exchange[] {
   const providers = suspectsOf(claim, 'provider');
+  if (providers.length === 0) return [];
   return chatsOf(view).filter((chat) => providers.includes(chat.request.factors.provider ?? '') && !isCompleted(chat));
 }
 
