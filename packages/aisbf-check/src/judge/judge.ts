@@ -10,6 +10,7 @@ import { omitUndefined } from '../model/omit-undefined.js';
 import type { Factors } from '../model/probe-request.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
+import { withFields } from '../model/with-fields.js';
 import type { RunRecord } from '../record/events.js';
 import { basisOf } from './basis.js';
 import { withoutCutShort } from './cut-short.js';
@@ -82,15 +83,16 @@ function resultsOf(
   return results;
 }
 
-const factorsOf = (testCase: TestCase, result: TestResult): Factors => ({
-  ...omitUndefined({ node: testCase.node, identity: testCase.identity, route: testCase.route, entry: testCase.entry }),
-  ...result.factors,
-});
+const factorsOf = (testCase: TestCase, result: TestResult): Factors =>
+  withFields(
+    omitUndefined({ node: testCase.node, identity: testCase.identity, route: testCase.route, entry: testCase.entry }),
+    result.factors ?? {},
+  );
 
 export function withBasis(testCase: JudgedCase, responses: Responses): JudgedCase {
   const { verdict } = testCase;
   const basis = verdict.status === 'fail' || verdict.status === 'unknown' ? basisOf(verdict, responses) : undefined;
-  return basis === undefined ? testCase : { ...testCase, basis };
+  return basis === undefined ? testCase : withFields(testCase, { basis });
 }
 
 /**

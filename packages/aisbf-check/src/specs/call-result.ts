@@ -6,6 +6,7 @@ import type { Destination, ProbeRequest } from '../model/probe-request.js';
 import type { SourceLocation, Spec, SpecWarning } from '../model/spec.js';
 import type { SpecKind } from '../model/spec-result.js';
 import type { TestResult } from '../model/test-result.js';
+import { withFields } from '../model/with-fields.js';
 import type { Evaluation, Mismatch, Undecided } from './expect/mismatch.js';
 import type { Variables } from './variables.js';
 
@@ -42,7 +43,7 @@ export interface CallResult {
 
 export const locatedAt = (result: SpecResult, { file }: Spec, { line, column, text }: SourceLocation): SpecResult => ({
   ...result,
-  data: { ...result.data, file, line, column, sourceLine: text },
+  data: withFields(result.data, { file, line, column, sourceLine: text }),
 });
 
 export const warningsAt = (evaluation: Evaluation, { line, column }: SourceLocation): readonly SpecWarning[] =>

@@ -13,6 +13,7 @@ import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import type { SourceLocation } from '../model/spec.js';
 import { isStatementTimeout } from '../model/statement-timeout.js';
+import { withFields } from '../model/with-fields.js';
 import { capturesOf, evaluateOrRecall } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
 import { evaluateCapture } from './expect/captures.js';
@@ -92,7 +93,7 @@ function* baseResultOf(
   const { status, code, data } = yield* sendAndJudgeChat(ctx, request);
   // `judgeCall` adds its own list of failed providers.
   const { failedProviders: _listedInResponse, ...chatData } = data;
-  const chatResult = { ...base, data: { ...base.data, ...chatData } };
+  const chatResult = { ...base, data: withFields(base.data, chatData) };
   return status === 'pass' ? { base: chatResult } : { base: chatResult, chatCode: code };
 }
 
@@ -192,7 +193,7 @@ export function* judgeCall(call: StepCall): Judging<CallResult> {
   const failedProviders = request.kind === 'http' ? failedProvidersOf(request, observation) : {};
   return {
     to,
-    result: { ...result, data: { ...result.data, ...failedProviders }, ...providersIn(request) },
+    result: withFields(result, { data: withFields(result.data, failedProviders), ...providersIn(request) }),
     sent: { request, variables: call.variables },
     response,
     captured: response && capturesOf(step, response, observation.beforeRedaction),

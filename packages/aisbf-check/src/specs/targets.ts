@@ -4,6 +4,7 @@ import { toNode } from '../engine/probes/http.js';
 import type { Destination } from '../model/probe-request.js';
 import { NOBODY, SPECS_CHECK, type Spec, type SpecStep } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
+import { withFields } from '../model/with-fields.js';
 import { isStoreAction } from './send/store-request.js';
 
 const BALANCER: Destination = { kind: 'balancer' };
@@ -59,7 +60,7 @@ export function testCasesOf(ctx: CheckContext, spec: Spec): readonly TestCase[] 
   if ([...spec.steps, ...spec.cleanup].every(({ action }) => isStoreAction(action))) return casesPerIdentity;
   return specTargets(ctx, spec).flatMap((to) =>
     casesPerIdentity.map(
-      (test): TestCase => (to.kind === 'node' ? { ...test, node: to.id, entry: 'direct' } : { ...test, entry: 'balancer' }),
+      (test): TestCase => withFields(test, to.kind === 'node' ? { node: to.id, entry: 'direct' } : { entry: 'balancer' }),
     ),
   );
 }

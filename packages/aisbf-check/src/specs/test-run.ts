@@ -10,6 +10,7 @@ import type { Spec, SpecStep } from '../model/spec.js';
 import type { StepOptions } from '../model/step-options.js';
 import type { TestData } from '../model/test-data.js';
 import type { Json } from '../model/test-result.js';
+import { withFields } from '../model/with-fields.js';
 import type { CallResult } from './call-result.js';
 import { expectsProviderError } from './expect/status.js';
 import { judgeOnTarget } from './judge-on-target.js';
@@ -122,7 +123,8 @@ export class TestRun {
     const { ctx, spec, identity } = this.#test;
     const id = `${this.#id}, step ${allStepsOf(spec).indexOf(step)}, poll ${pollCount}`;
     const source = { spec, step, id, variables: this.#variablesFor(step, to, this.#variables) };
-    return { ...source, ctx, to, pauseMs, identity: step.as ?? identity, options: { ...this.#options(step, to, pollCount), source } };
+    const options = withFields(this.#options(step, to, pollCount), { source });
+    return withFields(source, { ctx, to, pauseMs, identity: step.as ?? identity, options });
   }
 
   #options(step: SpecStep, to: Destination, pollCount: number): StepOptions {

@@ -1,5 +1,6 @@
 import type { Assertion, SourceLocation, Spec, SpecStep } from '../model/spec.js';
 import type { UnmetExpectation } from '../model/spec-result.js';
+import { withFields } from '../model/with-fields.js';
 import type { SpecResult } from './call-result.js';
 import { conditionsIn, type Evaluation } from './expect/mismatch.js';
 
@@ -50,7 +51,7 @@ export function withUnmetExpectations(
       };
     });
   if (added.length === 0) return result;
-  return { ...result, data: { ...result.data, unmetExpectations: [...(result.data.unmetExpectations ?? []), ...added] } };
+  return { ...result, data: withFields(result.data, { unmetExpectations: [...(result.data.unmetExpectations ?? []), ...added] }) };
 }
 
 /** Returns what one call did not meet. A call without a usable response fails before its expectations are evaluated. */

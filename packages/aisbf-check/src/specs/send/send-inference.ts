@@ -8,6 +8,7 @@ import { modelName, providerRoutingKind } from '../../engine/probes/chat.js';
 import { toNode } from '../../engine/probes/http.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
+import { withFields } from '../../model/with-fields.js';
 import type { SentStep, StepCall } from '../step-call.js';
 import { httpRequest, type RequestParts } from './http-request.js';
 import { callerOf, routeMembers } from './route-members.js';
@@ -24,12 +25,8 @@ export interface Inference {
 
 export function inferenceRequest(call: StepCall, parts: RequestParts, chat: ChatHarm, provider?: string): HttpRequest {
   const request = httpRequest(call, parts);
-  const factors = {
-    ...request.factors,
-    ...omitUndefined({ provider }),
-    ...(chat.providers && { candidates: chat.providers }),
-  };
-  return { ...request, effect: 'spends', factors, chat };
+  const factors = withFields(request.factors, omitUndefined({ provider, candidates: chat.providers }));
+  return withFields(request, { effect: 'spends', factors, chat });
 }
 
 /**
