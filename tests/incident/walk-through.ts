@@ -8,13 +8,12 @@ import { commandsIn, nodesToRestart, untrueStatements } from './support/printed-
 import { type Alert, type Executed, openProject } from './support/project.js';
 
 const GATE = 'aisbf-check gate --quick --allow spends';
+const NIGHT = 'aisbf-check nightly --allow spends';
 const REPLAY = 'aisbf-check replay red.ndjson --allow spends';
 
 export interface IncidentOptions extends Pick<LabOptions, 'nodeKind'> {
   /** The built checkout whose commands are tested. The lab is always this checkout's. */
   readonly checkout: string;
-  /** The six nights take half of the time, unless they run with `--quick`. */
-  readonly quickNights: boolean;
   readonly onExecuted?: (executed: Executed) => void;
 }
 
@@ -36,9 +35,7 @@ const fingerprints = (alerts: readonly Alert[], wanted: string): readonly string
   alerts.filter(({ kind }) => kind === wanted).map(({ fingerprint }) => fingerprint);
 
 /** Does what a user does in an incident, on one lab and in one folder. It goes on after a step that went wrong. */
-export async function walkThrough(fault: Fault, options: IncidentOptions): Promise<Incident> {
-  const { checkout, quickNights, onExecuted, nodeKind = 'fake' } = options;
-  const night = `aisbf-check nightly --allow spends${quickNights ? ' --quick' : ''}`;
+export async function walkThrough(fault: Fault, { checkout, onExecuted, nodeKind = 'fake' }: IncidentOptions): Promise<Incident> {
   await using lab = await startLab({ engine: 'native', nodeKind, shape: clusterWithRealCooldowns() });
   await using project = await openProject(lab, checkout);
   const unmet: Incident['unmet'][number][] = [];
@@ -69,7 +66,7 @@ export async function walkThrough(fault: Fault, options: IncidentOptions): Promi
   // A night is green. After the fault, the gate is red.
   await project.write('specs/bot.yaml', [SPEC]);
   await project.write('aisbf-check.yaml', readmeFile(lab, fault));
-  const greenNight = await expectExit(0, 'the night before the fault', night);
+  const greenNight = await expectExit(0, 'the night before the fault', NIGHT);
   check('a green night sends no alert', greenNight.alerts.length === 0, greenNight);
   const { on } = await lab.inject(fault, fault.at === 'identity' ? { on: 'admin' } : {});
   await project.write('aisbf-check.yaml', readmeFile(lab, fault));
@@ -96,17 +93,17 @@ export async function walkThrough(fault: Fault, options: IncidentOptions): Promi
   }
 
   // The night alerts once.
-  const redNight = await expectExit(1, 'the night after the fault', night);
+  const redNight = await expectExit(1, 'the night after the fault', NIGHT);
   const alerted = fingerprints(redNight.alerts, 'new');
   check('the night alerts', alerted.length > 0 && new Set(alerted).size === redNight.alerts.length, redNight);
-  const secondNight = await expectExit(1, 'the second red night', night);
+  const secondNight = await expectExit(1, 'the second red night', NIGHT);
   check('the second red night sends no alert', secondNight.alerts.length === 0, secondNight);
   await expectNoHarm('two nights', secondNight);
 
   // Before the repair, nothing calls the finding fixed.
   await expectNoHarm('replay', await expectExit(1, 'replay before the repair', REPLAY));
   await project.write('aisbf-check.yaml', blindFile(lab, broken('node')));
-  const blindNight = await run(night);
+  const blindNight = await run(NIGHT);
   const resolvedBy = ({ alerts }: Executed) => fingerprints(alerts, 'resolved').filter((fingerprint) => alerted.includes(fingerprint));
   check('the night without the tests runs', [0, 1, 2].includes(blindNight.exitCode ?? -1), blindNight);
   check('the night without the tests resolves nothing', resolvedBy(blindNight).length === 0, blindNight);
@@ -118,13 +115,13 @@ export async function walkThrough(fault: Fault, options: IncidentOptions): Promi
   await expectExit(0, 'replay after the repair', REPLAY);
   await expectExit(0, 'the gate after the repair', GATE);
   await expectExit(0, 'Vitest after the repair', 'vitest run');
-  const repairedNight = await expectExit(0, 'the night after the repair', night);
+  const repairedNight = await expectExit(0, 'the night after the repair', NIGHT);
   check(
     'the night after the repair resolves the finding',
     isEqual(resolvedBy(repairedNight).toSorted(), alerted.toSorted()),
     repairedNight,
   );
-  const lastNight = await expectExit(0, 'the last night', night);
+  const lastNight = await expectExit(0, 'the last night', NIGHT);
   check('the last night sends no alert', lastNight.alerts.length === 0, lastNight);
   return { gate: gate.exitCode, unmet };
 }

@@ -13,7 +13,6 @@ interface Options {
   readonly sample?: number;
   readonly seed: string;
   readonly waits: boolean;
-  readonly quickNights: boolean;
   readonly real?: true;
   readonly verbose?: true;
   readonly knownMiss: readonly string[];
@@ -40,7 +39,6 @@ export async function main(args: readonly string[], root: string): Promise<numbe
     .option('--sample <n>', 'only so many faults', count)
     .option('--seed <text>', 'decides the sample and the order', '1')
     .option('--no-waits', 'leave out the faults whose runs mostly wait for time-outs')
-    .option('--quick-nights', 'run the nights with --quick', false)
     .option('--real', 'released nodes instead of fake ones')
     .option('--verbose', 'print each command with its output on stderr')
     .option('--known-miss <fault>', 'a fault that may end badly', (id, ids: readonly string[]) => [...ids, id], [])
@@ -50,12 +48,7 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   const onExecuted = ({ line, output, exitCode, durationMs }: Executed): void => {
     if (options.verbose) process.stderr.write(`$ ${line}\n${output}\n[exit code ${exitCode}, ${Math.round(durationMs)} ms]\n`);
   };
-  const incidentOptions = {
-    ...options,
-    checkout: resolve(options.checkout),
-    nodeKind: options.real ? 'real' : 'fake',
-    onExecuted,
-  } as const;
+  const incidentOptions = { checkout: resolve(options.checkout), nodeKind: options.real ? 'real' : 'fake', onExecuted } as const;
   const misses: string[] = [];
   const unmetOfRedGates: (readonly string[])[] = [];
   for (const fault of chooseFaults(command.args, options)) {

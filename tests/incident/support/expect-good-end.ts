@@ -8,5 +8,5 @@ const checkout = resolve(process.env['AISBF_CHECK_CHECKOUT'] ?? join(import.meta
 
 export async function expectGoodEnd(faultId: FaultId, nodeKind: 'fake' | 'real'): Promise<void> {
   const fault = allFaults.find(({ id }) => id === faultId) ?? expect.unreachable(`the lab lacks ${faultId}`);
-  expect(await walkThrough(fault, { checkout, nodeKind, quickNights: true })).toEqual({ gate: 1, unmet: [] });
+  expect(await walkThrough(fault, { checkout, nodeKind })).toEqual({ gate: 1, unmet: [] });
 }
