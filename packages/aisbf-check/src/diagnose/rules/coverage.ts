@@ -6,7 +6,7 @@ import type { Finding, Suspect } from '../../model/finding.js';
 import { shellQuote } from '../../model/shell-quote.js';
 import { isFilteredOrShard } from '../../record/gaps.js';
 import { describeFinding } from '../claims/describe-finding.js';
-import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
+import { safeRerunCommand } from '../phrases/safe-commands.js';
 
 /** Only requests of users need the database. Without a user identity, a node that fell back to its own SQLite file looks healthy. */
 function missingUserFindings({ ctx: { cluster }, record }: RunView): readonly Finding[] {
@@ -52,7 +52,7 @@ function skippedLoginFindings(view: RunView): readonly Finding[] {
         outside: { failed: 0, of: 0 },
         facts: [`tests that need the login did not run: ${checks.join(', ')}`],
       },
-      next: rerunDiagnoseCommand(view, { checks }),
+      next: safeRerunCommand(view, { checks }) ?? '',
       checks,
       attribution: 'attributed',
       rivals: [],
