@@ -33,7 +33,7 @@ export const releasedDashboard: DashboardSurface = {
   openPage: '/dashboard/api/auth-check',
   rotation: { path: '/dashboard/api/rotation', id: 'rotation_id', config: 'config' },
   reload: '/dashboard/user/reload-config',
-  citation: 'docs/internals/aisbf 6, 1.9',
+  citation: 'docs/internals/aisbf 2.1, 1.9',
 };
 
 export type LoginMeaning = 'logged-in' | 'refused' | 'unknown';

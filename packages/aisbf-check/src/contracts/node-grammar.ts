@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { ResponseView } from './response-view.js';
 import { clientRateLimitSchema, tierErrorSchema } from './schemas.js';
 
-/** Nodes send this `Server` header with every response (docs/internals/aisbf 7). A gateway may replace it with its own name. */
+/** Nodes send this `Server` header with every response (docs/internals/aisbf 1.10). A gateway may replace it with its own name. */
 const NODE_SERVER = /^uvicorn\b/i;
 
 const routeError = z.looseObject({ detail: z.unknown().refine((value) => value !== undefined) });

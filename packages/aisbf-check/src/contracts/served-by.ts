@@ -7,7 +7,7 @@ const completionSchema = z.looseObject({ id: z.string(), model: z.string() });
 const ID_MADE_BY_NODE = /^(ollama|google|anthropic|claude|kiro|codex)-/;
 
 /**
- * Returns the provider that served a completion, if the response reveals it (docs/internals/aisbf 1.6 and 7). It does so in two cases:
+ * Returns the provider that served a completion, if the response reveals it (docs/internals/aisbf 1.6 and 1.10). It does so in two cases:
  * - After a failover, the field `aisbf_failover` names the provider.
  * - In a completion that the node builds itself, `model` is `PROVIDER/MODEL`. In others it is the provider's own name for the model.
  */
@@ -22,6 +22,6 @@ export function servedBy(json: unknown): string | undefined {
 
 /**
  * Whether the response reports that the first provider failed and another one responded. A node reports that only with the setting
- * `notify_on_failover` (docs/internals/aisbf 7).
+ * `notify_on_failover` (docs/internals/aisbf 1.10).
  */
 export const failedOver = (json: unknown): boolean => switchedSchema.safeParse(json).success;

@@ -10,7 +10,7 @@ import { sqlRequest } from './probes/sql.js';
 import { notEvaluated } from './results.js';
 import { withoutResponse } from './without-response.js';
 
-// A dashboard login deletes users whose `email_verified` is 0 (docs/internals/aisbf 6):
+// A dashboard login deletes users whose `email_verified` is 0 (docs/internals/aisbf 2.1):
 // - the user who logs in, if the account is older than 24 hours
 // - whoever logs in, every sign-up that has not logged in for 14 days. Any start of a node does that too, so only declared users count.
 

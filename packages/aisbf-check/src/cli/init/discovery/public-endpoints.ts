@@ -4,7 +4,7 @@ import { requestsToReachAllNodes } from '../../../engine/balancer/balancer-roots
 import type { GetResult, HttpGet } from './http-get.js';
 import type { BalancerResponse, DiscoveredNode } from './observations.js';
 
-/** This public path redirects to the login page, and so reveals the node's own address (measured in docs/internals/aisbf 6, 7). */
+/** This public path redirects to the login page, and so reveals the node's own address (measured in docs/internals/aisbf 2.1, 1.10). */
 const REDIRECT_PATH = '/dashboard';
 
 function ownAddress(result: GetResult): { readonly ownAddress?: string } {
