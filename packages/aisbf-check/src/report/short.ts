@@ -1,3 +1,4 @@
+import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import type { RunView } from '../judge/run-view.js';
 import { changeLines } from '../model/change-lines.js';
 import { differenceLine } from './differences/difference-text.js';
@@ -32,6 +33,13 @@ function findingLines(finding: Document['findings'][number], compared: readonly 
   ];
 }
 
+/** The finding that holds the warning may be waived. */
+function withCooldownWarning(lines: readonly string[], view: RunView): readonly string[] {
+  const warning = cooldownWarningOf(view);
+  if (warning === undefined || lines.some((line) => line.includes(warning))) return lines;
+  return [...lines, warning];
+}
+
 function versionsLine({ record: { started, decided } }: RunView, document: Document): string {
   const parts = [
     `aisbf-check ${started.tool}`,
@@ -55,7 +63,8 @@ export function renderShort(view: RunView, document: Document): string {
   const header = headline === undefined ? [] : [`${headline.word}  ${oneLine(headline.text)}`];
   const differences = [...differencesFor(document), ...(firstFinding === undefined ? [] : differencesFor(document, firstFinding))];
   const compared = differences.slice(0, 1).map(differenceLine);
-  const details = firstFinding === undefined ? compared : findingLines(firstFinding, compared);
+  const observed = firstFinding === undefined ? compared : findingLines(firstFinding, compared);
+  const details = withCooldownWarning(observed, view);
   const reproduce = firstFinding && reproduceCommand(firstFinding, document.record);
   const recordLine = reproduce === undefined ? `record: ${document.record}` : `reproduce: ${reproduce}`;
   const footer = document.record === null ? [versionsLine(view, document)] : [recordLine, versionsLine(view, document)];

@@ -34,6 +34,10 @@ describe('after alpha has rejected the key of one node', () => {
     expect(text.replaceAll(/\s+/g, ' ').split(WARNING)).toHaveLength(2);
   });
 
+  it.each([[[]], [[aFinding({ id: 'other' })]]])('the short report warns also if it does not show that finding (%#)', (findings) => {
+    expect(renderShort(view, { ...document, findings })).toContain(WARNING);
+  });
+
   it('Vitest and Allure warn instead of inviting another run', () => {
     const outcomes = new CaseOutcomes(assessment, { failOn: 'error', withAllure: true });
     const red = notPassed.map(({ id }) => outcomes.outcomeOf(id)).filter(({ state }) => state !== 'skipped');
