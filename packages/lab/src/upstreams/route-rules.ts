@@ -21,6 +21,6 @@ export function rejectingRouteRules(upstreams: Upstreams, spec: LabSpec): Upstre
 }
 
 /** A script that may come from a file only gets a warning, because earlier versions loaded that file. */
-export function warnOfRouteRules(script: readonly ScriptRule[], spec: LabSpec, log: (line: string) => void = console.warn): void {
+export function warnOfRouteRules(script: readonly ScriptRule[], spec: LabSpec, log: (line: string) => void = process.emitWarning): void {
   for (const problem of routeRuleProblems(script, namesIn(spec))) log(`In the script, ${problem}`);
 }

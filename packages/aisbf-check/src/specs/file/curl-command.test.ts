@@ -121,7 +121,7 @@ test.each([
     ['\\ -H X-A:hush', 'ignores this word'],
     ['hush', 'ignores this word'],
     ['&& wget hush', 'the rest of this line'],
-  ].map(([words, message = '']) => [`${GOOD} \\\n ${words}`, message] as const),
+  ].map(([words, message = '']) => [`${GOOD} \\\n ${words}`, message]),
   [`curl ${REST} \\\n ${ADDRESS}?api_key=hush`, 'the query parameter api_key, and return 401'],
   [`curl ${ADDRESS} \\\n -d ${SINGLE}`, 'return 500; send "Content-Type: application/json"'],
   [`${GOOD}\n -H 'X-A: hush'`, 'ends before this option'],
