@@ -4,6 +4,7 @@ import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
+import { runnable } from '../model/runnable.js';
 import { type Addition, suggestedAdditionsOf } from './additions.js';
 import { additionLines, stepAfterPass } from './additions-text.js';
 import { renderComparison } from './comparison/comparison-terminal.js';
@@ -247,7 +248,7 @@ function renderScreen(report: Report, detail: Detail, lists = ''): string {
 
 /** Counts the screen rows that a text takes, including those that the terminal adds when it wraps a long command. */
 const countScreenRows = (text: string, width: number): number =>
-  stripVTControlCharacters(text)
+  runnable(stripVTControlCharacters(text))
     .split('\n')
     .reduce((rows, line) => rows + Math.max(1, Math.ceil(line.length / width)), 0);
 
