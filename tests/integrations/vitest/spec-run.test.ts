@@ -158,12 +158,13 @@ test('a colon in a model is translated with a note, except in a logged request',
   );
   expect(outcomes).toMatchObject([{ state: 'failed' }, { state: 'passed' }]);
   expect(notices.filter((notice) => notice.includes('is sent as rotation/chat'))).toHaveLength(1);
-  expect(closing).toContain('Have the application send the model rotation/chat');
+  expect(closing).toContain('fails on the spelling of its model');
+  expect(outcomes[0]?.message).toContain('Have the application send the model rotation/chat');
 });
 
 test('a refusal leads to the setting that decides it', async () => {
-  const { closing } = await runOnFake('specs: [{ name: a, as: ops, request: GET /api/u/alice/none/models }]');
-  expect(closing).toContain('auth.tokens of aisbf.json');
+  const { outcomes } = await runOnFake('specs: [{ name: a, as: ops, request: GET /api/u/alice/none/models }]');
+  expect(outcomes[0]?.message).toContain('auth.tokens of aisbf.json');
 });
 
 test('a failed provider is not called until its cooldown has ended', async () => {
@@ -171,4 +172,12 @@ test('a failed provider is not called until its cooldown has ended', async () =>
   failed.add([{ node: 'n1', provider: 'alpha' }], 0);
   expect(failed.recent(299_000)).toEqual([{ node: 'n1', provider: 'alpha' }]);
   expect(failed.recent(300_000)).toEqual([]);
+});
+
+test('specs that miss the same expectation share an error only if they get the same advice', async () => {
+  const specs = ['alpha', 'alpha', 'beta'].map(
+    (provider, index) => `{ name: s${index}, as: ops, chat: { model: ${provider}/chat-model, prompt: p${index} }, expect: { content: x } }`,
+  );
+  const { outcomes } = await runOnFake(`specs: [${specs.join(', ')}]`);
+  expect(new Set(outcomes.map(({ block }) => block?.id)).size).toBe(2);
 });

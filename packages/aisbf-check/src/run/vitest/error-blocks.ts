@@ -4,7 +4,7 @@ import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { Severity } from '../../model/test-case.js';
 import type { Assessment } from '../../report/assessment.js';
-import { restatesFailure } from '../../report/folded-findings.js';
+import { adviceOf, restatesFailure } from '../../report/folded-findings.js';
 import { failureKindOf } from '../../report/specs/alike-failures.js';
 import { casesBySpec } from '../../report/specs/spec-cases.js';
 import type { ErrorBlock } from './test-outcome.js';
@@ -25,7 +25,8 @@ export function errorBlocks({ view, causes, document }: Assessment, failOn: Seve
     const { id, verdict } = testCase;
     if (verdict.status === 'pass') continue;
     const cause = (causes.get(id) ?? []).map(fingerprintOf).find((fingerprint) => findingBlocks.has(fingerprint));
-    const kind = JSON.stringify([cause, failureKindOf(testCase, view)]);
+    const restating = causes.get(id)?.find(restatesFailure);
+    const kind = JSON.stringify([cause, restating && adviceOf(restating, view), failureKindOf(testCase, view)]);
     const example = exampleByKind.get(kind);
     if (example !== undefined) blocks.set(id, { id: example, isExample: false });
     else if (cause !== undefined && (verdict.status !== 'fail' || causesWithExample.has(cause)))
