@@ -1,4 +1,5 @@
 import { omit } from 'es-toolkit';
+import { stageOf } from '../../checks/stages.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { RunStarted } from '../../record/events.js';
@@ -36,7 +37,10 @@ export function checksToReplay(
   const ofFindings = byFinding.flat();
   const wholeChecks = new Set(ofFindings.filter(isBuiltIn).map(({ cell }) => cell.check));
   const tests = new Set([...cases, ...ofFindings].flatMap(({ cell }) => [testNameOf(view, cell), specNameOfCachedAnswer(cell)]));
-  const needed = view.cells.filter(({ cell }) => needsWholeRun || wholeChecks.has(cell.check) || tests.has(testNameOf(view, cell)));
+  // The diagnosis rules causes out with the first stage.
+  const isControl = (testCase: JudgedCase): boolean => chosen.length > 0 && isBuiltIn(testCase) && stageOf(testCase.cell) === 'verify';
+  const isOfFinding = ({ cell }: JudgedCase): boolean => wholeChecks.has(cell.check) || tests.has(testNameOf(view, cell));
+  const needed = view.cells.filter((testCase) => needsWholeRun || isOfFinding(testCase) || isControl(testCase));
   return { checks: onlyCases(checks, new Set(needed.flatMap((testCase) => successorsOf(testCase, started.cluster, cluster)))) };
 }
 
