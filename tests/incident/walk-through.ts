@@ -68,7 +68,7 @@ export async function walkThrough(fault: Fault, { checkout, onExecuted, nodeKind
   await project.write('aisbf-check.yaml', readmeFile(lab, fault));
   const greenNight = await expectExit(0, 'the night before the fault', NIGHT);
   check('a green night sends no alert', greenNight.alerts.length === 0, greenNight);
-  const { on } = await lab.inject(fault, fault.at === 'identity' ? { on: 'admin' } : {});
+  const { on } = await lab.inject(fault, fault.targets(lab.spec).includes('admin') ? { on: 'admin' } : {});
   await project.write('aisbf-check.yaml', readmeFile(lab, fault));
   const { culprits } = fault.expect(lab.spec, on ?? '');
   const broken = (kind: string) => culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
@@ -101,7 +101,9 @@ export async function walkThrough(fault: Fault, { checkout, onExecuted, nodeKind
   await expectNoHarm('two nights', secondNight);
 
   // Before the repair, nothing calls the finding fixed.
-  await expectNoHarm('replay', await expectExit(1, 'replay before the repair', REPLAY));
+  const earlyReplay = await expectExit(1, 'replay before the repair', REPLAY);
+  check('replay sees the fault again', /^(STILL FAILS|DIFFERENT)/m.test(earlyReplay.output), earlyReplay);
+  await expectNoHarm('replay', earlyReplay);
   await project.write('aisbf-check.yaml', blindFile(lab, broken('node')));
   const blindNight = await run(NIGHT);
   const resolvedBy = ({ alerts }: Executed) => fingerprints(alerts, 'resolved').filter((fingerprint) => alerted.includes(fingerprint));
