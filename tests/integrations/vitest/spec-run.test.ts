@@ -179,5 +179,5 @@ test('specs that miss the same expectation share an error only if they get the s
     (provider, index) => `{ name: s${index}, as: ops, chat: { model: ${provider}/chat-model, prompt: p${index} }, expect: { content: x } }`,
   );
   const { outcomes } = await runOnFake(`specs: [${specs.join(', ')}]`);
-  expect(new Set(outcomes.map(({ block }) => block?.id)).size).toBe(2);
+  expect(new Set(outcomes.map((outcome) => outcome?.block?.id)).size).toBe(2);
 });
