@@ -35,7 +35,7 @@ test('the page of two nights has the grid of specs below the findings, each chan
   expect(page).toContain('Last 30 days: 2 runs');
   expect(page).not.toContain('draft');
   expect(page).toMatch(
-    /<\/article><h2>Specs[^<]*<\/h2><div[^>]*><table.*?>n1<.*?>n2<.*?>root<.*?<\/th><td class="pass">✓<\/td><td class="fail">/,
+    /<\/article><h2>Specs[^<]*<\/h2><div[^>]*><table.*?>n1<.*?>n2 <small class="fail">suspect<.*?>root<.*?<\/th><td class="pass">✓<\/td><td class="fail">/,
   );
   expect(page.match(/n2 stopped responding/g)).toHaveLength(1);
   expect(page).toMatch(/between \d{4}-\d\d-\d\d [^<]* UTC<\/p><p>n2 stopped responding/);

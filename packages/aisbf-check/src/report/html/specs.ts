@@ -2,7 +2,7 @@ import { html } from 'hono/html';
 import { groupedBy } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Document } from '../document.js';
-import { columnOf, type GridMark, markOf, SHARED_COLUMNS } from '../grid-data.js';
+import { columnOf, type GridMark, markOf, SHARED_COLUMNS, suspectColumnsOf } from '../grid-data.js';
 import { casesBySpec } from '../specs/spec-cases.js';
 import { failureDetails, type SpecFailure, specFailures } from '../specs/spec-failures.js';
 import {
@@ -41,12 +41,16 @@ function specRow({ spec, result, latency, convergence }: SpecRow, marks: readonl
   return html`<tr><th scope="row">${name}${dimNote(areMarksEnough ? '' : result)}${dimNote(convergence)}</th>${fields}<td>${latency}</td></tr>`;
 }
 
-function specGrid(view: RunView, rows: readonly SpecRow[]): Markup {
+function specGrid(view: RunView, rows: readonly SpecRow[], suspects: readonly string[]): Markup {
   const casesByName = new Map(casesBySpec(view).map(({ spec, cases }) => [spec.name, groupedBy(cases, columnOf)]));
   const usedColumns = new Set([...casesByName.values()].flatMap((byColumn) => [...byColumn.keys()]));
   const columns = [...view.ctx.cluster.nodes.map(({ id }) => id), ...SHARED_COLUMNS].filter((column) => usedColumns.has(column));
   const marksOf = ({ spec }: SpecRow) => columns.map((column) => markOf(casesByName.get(spec.name)?.get(column) ?? []));
-  const head = [...columns, 'latency'].map((column) => html`<th scope="col"><span>${column.replace(/^\//, '')}</span></th>`);
+  // A suspect may have no cross, because its tests were withheld or passed.
+  const suspectNote = (column: string): Markup => (suspects.includes(column) ? html` <small class="fail">suspect</small>` : EMPTY_MARKUP);
+  const head = [...columns, 'latency'].map(
+    (column) => html`<th scope="col"><span>${column.replace(/^\//, '')}${suspectNote(column)}</span></th>`,
+  );
   const table = html`<table class="grid specs"><thead><tr><th scope="col">spec</th>${head}</tr></thead><tbody>${rows.map((row) => specRow(row, marksOf(row)))}</tbody></table>`;
   return html`<div class="scroll" tabindex="0" role="region" aria-label="Results by spec and node">${table}</div>`;
 }
@@ -61,7 +65,8 @@ function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): M
   return html`<details ${isOpen ? 'open' : ''}>${summary}<dl><dt>source</dt><dd><code>${position}</code>${source}</dd>${fieldRows}${repeat}</dl></details>`;
 }
 
-export function specsSection(view: RunView, { specs, verdict }: Document, all: boolean): Markup {
+export function specsSection(view: RunView, document: Document, all: boolean): Markup {
+  const { specs, verdict } = document;
   if (specs === undefined) return EMPTY_MARKUP;
   const { rows, hiddenRowsNote } = specRows(specs, all ? specs.length : MAX_ROWS);
   const failures = specFailures(view, all);
@@ -71,7 +76,7 @@ export function specsSection(view: RunView, { specs, verdict }: Document, all: b
   const skippedText = verdict === 'fail' ? lackingPermissionText(specs) : '';
   const hiddenFailureCount = failures.length - shown.length;
   const hiddenFailuresText = hiddenFailureCount === 0 ? '' : `… and ${plural(hiddenFailureCount, 'more spec failure')}`;
-  return html`<h2>Specs: ${statusCounts(specs)}</h2>${note(skippedText)}${specGrid(view, rows)}${note(hiddenRowsNote)}
+  return html`<h2>Specs: ${statusCounts(specs)}</h2>${note(skippedText)}${specGrid(view, rows, suspectColumnsOf(view, document))}${note(hiddenRowsNote)}
 ${shown.map((failure, index) => failureSection(failure, view, index < MAX_OPEN_FAILURES))}
 ${note(hiddenFailuresText)}`;
 }
