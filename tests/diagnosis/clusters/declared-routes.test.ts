@@ -143,7 +143,7 @@ describe('a provider that fails', () => {
     const nodes = await twoNodes();
     for (const node of nodes) node.behave({ kind: 'status', status: 500 }, 'alpha');
     const { exitCode, facts } = await diagnose(nodes, { routes: [route('autoselect:auto'), route('beta/chat-model', { id: 'other' })] });
-    expect(facts).toContain('declared routes that may reach it: app');
+    expect(facts).toContain('declared routes that have no working provider left: app');
     expect(exitCode).toBe(1);
   });
 
