@@ -4,6 +4,7 @@ import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest } from '../model/probe-request.js';
 import { describeGroup } from './describe-group.js';
 import type { Difference } from './difference.js';
+import { withoutVolatileParts } from './outline-response.js';
 import { groupsWithDifferences, hasError, type RequestGroup, type Variant, withOnlySamples } from './request-groups.js';
 import { type Sample, samplesOf } from './samples.js';
 
@@ -105,10 +106,14 @@ function ranked(candidates: readonly Candidate[]): readonly Candidate[] {
   );
 }
 
+/** One error can come with several statuses, which must not take the places of other errors. */
+const errorsOf = (variants: readonly Variant[]): readonly string[] =>
+  variants.map(({ response: { error }, signature }) => (error === undefined ? signature : withoutVolatileParts(error)));
+
 /** Chooses the fewest groups that show each unexpected response, and then those that show it on further nodes. */
 function choose(candidates: readonly Candidate[]): readonly Candidate[] {
   const chosen = new Set<Candidate>();
-  for (const newsOf of [signaturesOf, sightingsOnNodes]) {
+  for (const newsOf of [errorsOf, signaturesOf, sightingsOnNodes]) {
     const shown = new Set([...chosen].flatMap(({ variants }) => newsOf(variants)));
     for (const candidate of candidates) {
       const news = newsOf(candidate.variants).filter((item) => !shown.has(item));
