@@ -8,7 +8,8 @@ import { path, writeGenerated } from './generated.mjs';
 const idOf = (line) => line.split(',')[0];
 
 const records = readdirSync(path('fixtures/corpus'))
-  .filter((file) => /^[^.]+\.yaml$/.test(file))
+  // The current pack is left out, so that recording it again does not change the product.
+  .filter((file) => /^[^.]+\.yaml$/.test(file) && file !== 'current.yaml')
   .flatMap((file) => Object.values(parse(readFileSync(path(`fixtures/corpus/${file}`), 'utf8'))))
   .filter(({ faults }) => faults?.length === 1);
 

@@ -1,20 +1,21 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
+import { partition } from 'es-toolkit';
 import { addRecords } from './add-records.js';
 import { chooseRecords } from './choose.js';
 import { type Difference, differenceOf, differenceText } from './difference.js';
 import { judgeAll } from './judge-all.js';
 import { plantedBlameText } from './planted-blame.js';
+import { hasCurrentProbes } from './probe-revision.js';
 import { quotedErrorsText } from './quoted-errors.js';
 import { type Pack, readPacks, writeExpected } from './store.js';
-import type { Expectation } from './stored.js';
+import type { Expectation, StoredRecord } from './stored.js';
 import { traceOf } from './trace.js';
 import { unrelatedDifferencesText } from './unrelated-differences.js';
 
 /** Summarizes in how many records the diagnosis names every faulty component, and in how many it suspects a healthy one. */
-function summaryText(records: ReadonlyMap<string, Expectation>): string {
-  const all = [...records.values()];
+function summaryText(all: readonly Expectation[]): string {
   const faulty = all.filter(({ faults }) => faults.length > 0);
   const healthy = all.filter(({ faults }) => faults.length === 0);
   const naming = faulty.filter(({ wrong }) => !wrong.some((line) => line.startsWith('misses ')));
@@ -26,6 +27,15 @@ function summaryText(records: ReadonlyMap<string, Expectation>): string {
     `${passing.length} of ${healthy.length} healthy clusters end with exit code 0, ${quiet.length} without even a warning`,
     `${all.filter(({ wrong }) => wrong.length === 0).length} of ${all.length} records are right in everything that is expected of them`,
   ].join('\n');
+}
+
+/** Older records show that stored data opens, and only current ones show what a run finds today. So they are counted apart. */
+function summariesByAge(records: readonly StoredRecord[], judged: ReadonlyMap<string, Expectation>): string {
+  const [current, older] = partition(records, ({ text }) => hasCurrentProbes(text));
+  return Object.entries({ current, older })
+    .filter(([, group]) => group.length > 0)
+    .map(([age, group]) => `With ${age} probes:\n${summaryText(group.flatMap(({ name }) => judged.get(name) ?? []))}`)
+    .join('\n');
 }
 
 function recordNamed(packs: readonly Pack[], name: string): string {
@@ -86,7 +96,8 @@ const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
 async function compare(corpus: string, packs: readonly Pack[], patterns: readonly string[], accepting: Acceptance): Promise<number> {
   const started = performance.now();
-  const judged = await judgeAll(chooseRecords(packs, patterns));
+  const chosen = chooseRecords(packs, patterns);
+  const judged = await judgeAll(chosen);
   const expected = new Map(packs.flatMap((pack) => [...pack.expected]));
   const differences = [...judged].flatMap(
     ([name, now]) => differenceOf(name, expected.get(name) ?? { ...now, says: [], wrong: [], snapshot: [] }, now) ?? [],
@@ -97,7 +108,7 @@ async function compare(corpus: string, packs: readonly Pack[], patterns: readonl
   print(plantedBlameText([...judged.values()].flatMap(({ planted = [] }) => planted)));
   print(quotedErrorsText([...judged.values()].flatMap(({ quoted = [] }) => quoted)));
   print(unrelatedDifferencesText(judged));
-  print(summaryText(judged));
+  print(summariesByAge(chosen, judged));
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
   print(
     `${judged.size} records in ${seconds} s, ${differences.length} differ${accepted.length > 0 ? `, ${accepted.length} accepted` : ''}`,
@@ -139,7 +150,8 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   }
   if (add !== undefined) {
     if (pack === undefined) throw new Error('Failed to add records: no pack is named. Please add --pack NAME.');
-    print(summaryText(await addRecords({ corpus, packs, from: add, pack })));
+    const added = await addRecords({ corpus, packs, from: add, pack });
+    print(summaryText([...added.values()]));
     return 0;
   }
   return await compare(corpus, packs, patterns, { better: values.accept, worse: values['accept-worse'] });

@@ -32,12 +32,15 @@ const faultsIn = (id: string, { findings }: Wanted): readonly InForce[] =>
 
 const startShape = z.looseObject({ type: z.literal('run-started'), cluster: z.looseObject({ file: z.string().optional() }) });
 
-/** Removes the path of the cluster file from a record. It is private to this machine, and does not affect the diagnosis. */
+/** Certificate authorities, token files and specs of a lab have paths below this folder. */
+const LAB_FOLDER = /[^"{]*\/aisbf-lab-[^/"]+\//g;
+
+/** Removes the paths of the cluster file and the lab from a record. They are private to this machine, and do not affect the diagnosis. */
 function withoutFile(line: string): string {
   if (!line.startsWith('{"type":"run-started"')) return line;
   const { cluster, ...started } = startShape.parse(JSON.parse(line));
   const { file: _, ...rest } = cluster;
-  return JSON.stringify({ ...started, cluster: rest });
+  return JSON.stringify({ ...started, cluster: rest }).replaceAll(LAB_FOLDER, '/lab/');
 }
 
 function readText(path: string): string {

@@ -59,14 +59,18 @@ function readExpected(folder: string, packName: string): ReadonlyMap<string, Exp
   );
 }
 
-export function readPacks(folder: string): readonly Pack[] {
-  const names = readdirSync(folder).flatMap((file) => (file.endsWith(PACKED) ? [file.slice(0, -PACKED.length)] : []));
-  return names.toSorted().map((name) => ({
+export function readPack(folder: string, name: string): Pack {
+  return {
     name,
     records: unpack(readFileSync(join(folder, `${name}${PACKED}`))),
     expected: readExpected(folder, name),
     wantedOf: readWanted(folder, name),
-  }));
+  };
+}
+
+export function readPacks(folder: string): readonly Pack[] {
+  const names = readdirSync(folder).flatMap((file) => (file.endsWith(PACKED) ? [file.slice(0, -PACKED.length)] : []));
+  return names.toSorted().map((name) => readPack(folder, name));
 }
 
 export function writeExpected(folder: string, name: string, expected: ReadonlyMap<string, Expectation>): void {

@@ -21,6 +21,10 @@ const UPDATES: Tasks = {
     description: 'the record of a healthy lab that unit tests replay',
     steps: [BUILD_STEP, toolStep('record-healthy')],
   },
+  'current-records': {
+    description: "the corpus's records of today's probes: each native fault, or those that you name",
+    steps: [BUILD_STEP, toolStep('record-current')],
+  },
   recordings: { description: 'the responses of a released node in fixtures/recordings', steps: [BUILD_STEP, ['scripts/record.mjs']] },
   contracts: {
     description: 'the results of the contract suite in releases/',

@@ -91,7 +91,7 @@ async function scoreInNewLab(lab: LabOptions, fault: FaultCase, options: ScoreOp
   }
 }
 
-async function scoreInReusedLab(reusableLab: ReusableLab, fault: FaultCase, options: ScoreOptions): Promise<FaultOutcome> {
+export async function scoreInReusedLab(reusableLab: ReusableLab, fault: FaultCase, options: ScoreOptions): Promise<FaultOutcome> {
   try {
     const outcome = await scoreFault(await reusableLab.get(), fault, options);
     if (!outcome.healed) await reusableLab.drop();
