@@ -7,8 +7,10 @@ import { chooseRecords } from '../../../tools/corpus/choose.js';
 import { differenceOf, differenceText } from '../../../tools/corpus/difference.js';
 import { judgeText } from '../../../tools/corpus/judge-text.js';
 import { PLANTED_KINDS } from '../../../tools/corpus/planted-blame.js';
+import { hasCurrentProbes } from '../../../tools/corpus/probe-revision.js';
 import { readPacks } from '../../../tools/corpus/store.js';
 import { countUnrelated, isHeldOut } from '../../../tools/corpus/unrelated-differences.js';
+import { CURRENT_PACK, plannedRecords } from '../../../tools/record-current/plan.js';
 
 // These tests are in one file, because another file may run in another process and judge each record again.
 const records = readPacks(join(import.meta.dirname, '../../../fixtures/corpus')).flatMap((pack) =>
@@ -16,6 +18,7 @@ const records = readPacks(join(import.meta.dirname, '../../../fixtures/corpus'))
     pack: pack.name,
     name,
     wanted,
+    isCurrent: hasCurrentProbes(text),
     expected: pack.expected.get(name) ?? expect.unreachable(),
     judged: once(() => judgeText(text, faults, wanted)),
   })),
@@ -25,6 +28,16 @@ const titled = (some: typeof records) => some.map((record) => [`${record.pack}/$
 it.for(titled(records))('the record %s gives the expected findings', ([, { name, expected, judged }]) => {
   const difference = differenceOf(name, expected, judged());
   expect(difference && differenceText(difference), 'If that is wanted, run `npm run update -- snapshots`').toBeUndefined();
+});
+
+it("the current pack has a run of today's probes for each native fault, and for each symptom with README's file", () => {
+  const recorded = records.filter(({ pack, isCurrent }) => pack === CURRENT_PACK && isCurrent).map(({ name }) => name);
+  const planned = plannedRecords().map(({ name }) => name);
+  expect(recorded.toSorted(), 'Please run `npm run update -- current-records`').toEqual(planned.toSorted());
+});
+
+it('a record of earlier probes does not count as current', () => {
+  expect(records.find(({ name }) => name === 'healthy-lab@revision-1')?.isCurrent).toBe(false);
 });
 
 describe('the lookalikes', () => {
