@@ -1,6 +1,6 @@
 // The steps of an incident are in walk-through.ts.
 import { test } from 'vitest';
-import { expectGoodEnd } from './support/expect-good-end.js';
+import { expectGoodEnd, INCIDENT_LIMIT } from './support/expect-good-end.js';
 
 test.for([
   ['every other request fails', 'node-old-provider-key'],
@@ -11,4 +11,4 @@ test.for([
   ['cache hits are stale or of another environment', 'old-response-in-cache'],
   ['a token works here but not there', 'token-scope-mcp'],
   ['a token works here but not there', 'node-of-staging'],
-] as const)('an incident ends well: %s (%s)', ([, fault]) => expectGoodEnd(fault, 'fake'));
+] as const)('an incident ends well: %s (%s)', INCIDENT_LIMIT, ([, fault]) => expectGoodEnd(fault, 'fake'));

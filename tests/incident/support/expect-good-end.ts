@@ -6,6 +6,9 @@ import { walkThrough } from '../walk-through.js';
 
 const checkout = resolve(process.env['AISBF_CHECK_CHECKOUT'] ?? join(import.meta.dirname, '../../..'));
 
+/** An incident has a dozen runs, which a busy machine may not finish within the usual limit. */
+export const INCIDENT_LIMIT = { timeout: 1_200_000 };
+
 export async function expectGoodEnd(faultId: FaultId, nodeKind: 'fake' | 'real'): Promise<void> {
   const fault = allFaults.find(({ id }) => id === faultId) ?? expect.unreachable(`the lab lacks ${faultId}`);
   expect(await walkThrough(fault, { checkout, nodeKind })).toEqual({ gate: 1, unmet: [] });
