@@ -44,3 +44,8 @@ describe('the short report, for a ticket', () => {
     expect(renderShort(quiet, document)).toMatch(/^PASS 1 test passed in 1 of 2 checks/);
   });
 });
+
+test('a cause comes before a finding that only says that a spec fails', () => {
+  const findings = [aFinding({ id: 'spec-fails', title: 'Spec "a" fails' }), aFinding({ title: 'the cause' })];
+  expect(linesOf(findings)).toEqual(expect.arrayContaining(['ERROR  the cause', 'also error: Spec "a" fails']));
+});

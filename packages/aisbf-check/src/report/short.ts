@@ -5,6 +5,7 @@ import { differenceLine } from './differences/difference-text.js';
 import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { evidenceLines, explainedSpecLines, reproduceCommand, standaloneTitle, waivedText } from './finding-text.js';
+import { causesFirst } from './folded-findings.js';
 import { headlineOf } from './headline.js';
 import { oneLine } from './one-line.js';
 import { proxyText } from './proxy-text.js';
@@ -57,7 +58,7 @@ function versionsLine({ record: { started, decided } }: RunView, document: Docum
  * versions.
  */
 export function renderShort(view: RunView, document: Document): string {
-  const [firstFinding, ...otherFindings] = document.findings.filter(({ waived }) => waived === null);
+  const [firstFinding, ...otherFindings] = causesFirst(document.findings).filter(({ waived }) => waived === null);
   const truncation = truncationWarningOf(view);
   const headline = truncation === undefined ? headlineOf(document) : { word: 'TRUNCATED', text: truncation };
   const header = headline === undefined ? [] : [`${headline.word}  ${oneLine(headline.text)}`];

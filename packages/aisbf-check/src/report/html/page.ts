@@ -7,6 +7,7 @@ import { differencesFor } from '../differences/run-differences.js';
 import type { Document } from '../document.js';
 import { durationText } from '../duration-text.js';
 import { groupSimilarCases } from '../failing-cases.js';
+import { causesFirst } from '../folded-findings.js';
 import { gridOf } from '../grid-data.js';
 import { headlineOf } from '../headline.js';
 import { repeatCommand } from '../repeat.js';
@@ -86,9 +87,7 @@ function renderHeader({ view, document }: Assessment): Markup {
 /** `sections` is extra HTML from the caller, which is inserted unescaped. */
 async function renderPage(assessment: Assessment, all: boolean, sections: readonly string[]): Promise<string> {
   const { view, document } = assessment;
-  const unwaived = document.findings.filter(({ waived }) => waived === null);
-  const waived = document.findings.filter((finding) => finding.waived !== null);
-  const findings = [...unwaived, ...waived].map((finding, index, inOrder) =>
+  const findings = causesFirst(document.findings).map((finding, index, inOrder) =>
     findingSection(withoutEarlierChanges(finding, inOrder.slice(0, index)), document.record, differencesFor(document, finding)),
   );
   const page = await html`<!doctype html>
