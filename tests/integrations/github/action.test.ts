@@ -43,7 +43,9 @@ beforeAll(async () => {
   };
   // The user's repository has only a cluster file. The action's checkout is this repository, which is already built.
   await execa('git', ['init', '--quiet', job.workspace]);
-  const { name, nodes, identities } = parse(lab.clusterFile);
+  const { name, nodes, identities: accounts } = parse(lab.clusterFile);
+  // Without MySQL, the login of a dashboard account is skipped, which is a warning.
+  const identities = accounts.filter((account: object) => 'token' in account);
   const notify = `notify:\n  github: { repository: ops/cluster, token: "\${GITHUB_TOKEN}", api: "${receivers.url}" }\n`;
   await writeFile(inWorkspace('aisbf-check.yaml'), `${stringify({ name, nodes, identities, limits: { observeMs: 0 } })}${notify}`);
 });

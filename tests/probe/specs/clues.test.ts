@@ -69,7 +69,7 @@ const READ_LOG = /^Check the log of n\d to see why alpha did not serve/;
 test.each([
   ['Provider alpha did not serve a request with tools', UNAVAILABLE, TOOLS, 1, READ_LOG],
   ['Provider alpha did not serve a request with tools', IN_COOLDOWN, TOOLS, 1, READ_LOG],
-  ['Every node refuses to call provider alpha', UNAVAILABLE, '', 1, READ_LOG],
+  ['n[0-9] refuses to call provider alpha', UNAVAILABLE, '', 1, READ_LOG],
   ['Provider alpha has reached its usage limit', "Provider 'alpha' is disabled by a usage limit for 9s", TOOLS, 1, /^Raise the quota/],
   // The route prefers beta here, so the spec never reached alpha.
   ['Every node refuses to call provider alpha', UNAVAILABLE, TOOLS, 20, /^Open the providers page/],
@@ -82,7 +82,7 @@ test.each([
   };
   const { document } = await runSpecs(spec('rotation:r', fields), respond, { allow, quick: true });
   expect(document.findings.filter(({ id }) => id === 'provider-unavailable')).toMatchObject([
-    { title, firstCheck: expect.stringMatching(firstCheck) },
+    { title: expect.stringMatching(`^${title}$`), firstCheck: expect.stringMatching(firstCheck) },
   ]);
 });
 
