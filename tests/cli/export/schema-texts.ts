@@ -30,7 +30,9 @@ function takesText(schema: Schema): boolean {
 
 /** Lists the keys of a JSON Schema that take a text. Below a shared definition, a key is named after that, as in `matcher.equals`. */
 export function textKeysOf(schemaName: string, files: readonly unknown[]): readonly TextKey[] {
-  const root: Schema = JSON.parse(readFileSync(new URL(`../../../schema/${schemaName}.schema.json`, import.meta.url), 'utf8'));
+  const root: Schema = JSON.parse(
+    readFileSync(new URL(`../../../packages/aisbf-check/schema/${schemaName}.schema.json`, import.meta.url), 'utf8'),
+  );
   const visited = new Set<string>();
 
   function* walk(schema: Schema, name: string, values: readonly unknown[]): Generator<TextKey> {
