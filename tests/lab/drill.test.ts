@@ -90,7 +90,7 @@ test('the table gives a route its own providers, and a spec only where it differ
   );
   expect(result.stdout).not.toMatch(/^ +no answer comes from staging/m);
   expect(result.stdout).toContain('\na node down  ✓ for all\n');
-  expect(result.stderr).toMatch(/\[2\/17\] alpha down \(about \d.* left\)/);
+  expect(result.stderr).toMatch(/\[1\/17\] no outage \(about \d.* left\)\n.*\[2\/17\] alpha down/);
 });
 
 test('names the specs that notice each symptom, in the files only', async () => {
