@@ -16,9 +16,10 @@ function targetOf({ question }: Observation): string | undefined {
 
 /** Returns the targets that let several requests wait for seconds and never responded again, while other targets did respond. */
 export function unresponsiveTargets(observations: Responses): ReadonlySet<string> {
-  const all = [...observations.all()].filter((observation) => targetOf(observation) !== undefined);
-  const responses = all.filter(({ outcome }) => outcome.kind === 'answered');
+  const all = [...observations.all()];
   const ignored = all.filter(({ outcome, durationMs }) => outcome.kind === 'unanswered' && durationMs >= MIN_IGNORED_WAIT_MS);
+  if (ignored.length < MIN_IGNORED_REQUESTS) return new Set();
+  const responses = all.filter((one) => one.outcome.kind === 'answered' && targetOf(one) !== undefined);
   const hasStopped = (target: string | undefined): boolean => {
     const sinceMs = responses.reduce((last, one) => (targetOf(one) === target ? Math.max(last, one.atMs) : last), -1);
     const ignoredSince = ignored.filter((one) => targetOf(one) === target && one.atMs > sinceMs);
