@@ -17,6 +17,7 @@ import {
   reproduceCommand,
   waivedText,
 } from './finding-text.js';
+import { causesFirst } from './folded-findings.js';
 import { gridOf } from './grid-data.js';
 import { headlineOf } from './headline.js';
 import { markdownCode, markdownRow, markdownText } from './markdown-text.js';
@@ -150,8 +151,6 @@ function footer(view: RunView, { contract, exitCode, record }: Document): string
 }
 
 export function renderMarkdown(view: RunView, document: Document): string {
-  const unwaived = document.findings.filter(({ waived }) => waived === null);
-  const waived = document.findings.filter((finding) => finding.waived !== null);
   const notes = [...(document.remarks ?? []).map((remark) => `Remark: ${remark}`), ...(view.record.ended?.problems ?? [])];
   const blocks = [
     `## aisbf-check ${markdownText(document.cluster)}: ${VERDICT_LABELS[document.verdict]}`,
@@ -159,7 +158,7 @@ export function renderMarkdown(view: RunView, document: Document): string {
     headlineText(view, document),
     ...differencesMarkdown(differencesFor(document)),
     document.proxy === undefined ? '' : `Proxy: ${markdownText(proxyText(document.proxy))}`,
-    ...[...unwaived, ...waived].map((finding) => renderFinding(finding, document)),
+    ...causesFirst(document.findings).map((finding) => renderFinding(finding, document)),
     renderComparisonMarkdown(view, document),
     renderSpecsMarkdown(view, document),
     collapsible('Results by check and node', [renderGrid(view, document), renderConvergence(view)]),
