@@ -4,9 +4,9 @@ import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { range } from 'es-toolkit';
 import { execa } from 'execa';
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import { z } from 'zod';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import { startFakeAisbf } from '../../packages/fake-aisbf/src/standalone/start-fake-aisbf.js';
 
 const TOOL = 'packages/aisbf-check/bin/aisbf-check.js';
 const GATE = ['gate', '--check', 'specs,same-inventory', '--allow', 'spends', '--timeout', '30m', '--report', 'html=report.html'];
@@ -27,8 +27,8 @@ const RUNS = [
 const chatSpecs = (count: number, expect: object): readonly object[] =>
   range(count).map((order) => ({
     name: `the bot finds order ${order}`,
-    as: 'admin',
-    chat: { model: 'rotation/support-private-rotation', prompt: `Where is order ${order}?` },
+    as: 'ops',
+    chat: { model: 'rotation/chat', prompt: `Where is order ${order}?` },
     expect,
   }));
 
@@ -37,7 +37,7 @@ function readUsage(folder: string): string {
   return `${((userCPUTime + systemCPUTime) / 1e6).toFixed(1)} s of CPU time, ${Math.round(maxRSS / 1024)} MB`;
 }
 
-/** Measures CPU time and peak memory of a green and a red gate with many chat specs, on a lab of fake nodes. */
+/** Measures CPU time and peak memory of a green and a red gate with many chat specs. */
 export async function main(args: readonly string[], root: string): Promise<number> {
   const options = new Command('npm run bench -- many-specs')
     .option('--specs <n>', 'chat specs', Number, 400)
@@ -46,10 +46,13 @@ export async function main(args: readonly string[], root: string): Promise<numbe
     .option('--profile <folder>', 'write a CPU profile and the record of each run there')
     .parse(args, { from: 'user' })
     .opts<{ specs: number; nodes: number; checkout: string; profile?: string }>();
-  await using lab = await startLab({ engine: 'native', nodes: options.nodes });
+  // A lab with its stores and proxies would use five times the CPU time of the gate.
+  const fakes = await Promise.all(range(options.nodes).map(() => startFakeAisbf()));
   const cwd = mkdtempSync(join(tmpdir(), 'aisbf-check-bench-'));
   try {
-    const { nodes, identities } = parse(lab.clusterFile);
+    const nodes = fakes.map(({ url }, index) => ({ id: `aisbf-${index + 1}`, url }));
+    const identities = [{ id: 'ops', kind: 'global', token: { file: 'token' } }];
+    writeFileSync(join(cwd, 'token'), fakes[0]?.globalToken ?? '', { mode: 0o600 });
     writeFileSync(join(cwd, 'aisbf-check.yaml'), stringify({ nodes, identities, specs: ['specs.yaml'], require: ['specs'] }));
     writeFileSync(join(cwd, 'usage.cjs'), WRITE_USAGE);
     for (const { name, exitCode, expect } of RUNS) {
@@ -60,7 +63,6 @@ export async function main(args: readonly string[], root: string): Promise<numbe
       const command = [resolve(options.checkout, TOOL), ...GATE, '--record', join(output, `${name}.ndjson`)];
       const gate = await execa('sh', [...IN_CHILD_OF_SHELL, process.execPath, '--require=./usage.cjs', ...profiling, ...command], {
         cwd,
-        env: lab.env,
         reject: false,
         all: true,
       });
@@ -73,5 +75,6 @@ export async function main(args: readonly string[], root: string): Promise<numbe
     return 0;
   } finally {
     rmSync(cwd, { recursive: true, force: true });
+    await Promise.all(fakes.map((fake) => fake.stop()));
   }
 }
