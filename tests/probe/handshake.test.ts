@@ -7,8 +7,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { tls as check } from '../../packages/aisbf-check/src/checks/verify/tls/check.js';
 import type { Limits, Tls } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
-import { runChecks } from '../../packages/aisbf-check/src/run/run-checks.js';
 import { clusterOf, LIMITS } from '../../packages/aisbf-check/testing/probe/clusters.js';
+import { runUntilNotBusy } from '../diagnosis/clusters/diagnose-lab.js';
 import { certificateFor } from '../support/certificates.js';
 import { CLOSED_URL } from '../support/closed-url.js';
 import { rawServer } from './support/servers.js';
@@ -56,7 +56,7 @@ async function judge(places: readonly { url: string; tls?: Tls }[], limits: Part
   const nodes = places.map((place, index) => ({ id: `n${index + 1}`, ...place }));
   const cluster = clusterOf([], { nodes, limits: { ...LIMITS, ...limits } });
   const record = join(folder, 'run.ndjson');
-  const { view, document } = await runChecks({ cluster, checks: [check], record });
+  const { view, document } = await runUntilNotBusy({ cluster, checks: [check], record });
   const read = await readRecord(record);
   expect(read.observations).toEqual(view.record.observations);
   return { findings: document.findings, verdict: (id: string) => view.cells.find((testCase) => testCase.id === `tls/${id}`)?.verdict };

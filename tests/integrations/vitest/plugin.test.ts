@@ -84,11 +84,11 @@ test('spec files run beside the tests of the project, and every reporter shows w
 test('a failure of every node is told once, and the list names the spec of each test', async () => {
   const nodes = await startNodes(BAD, BAD, BAD);
   const project = await projectWith(nodes, { 'specs/a.yaml': SIZES + COLOURS });
-  const { all } = await project.vitest('run');
+  const { all, stderr } = await project.vitest('run');
   expect(all).toMatch(/^ +✓ the sizes are listed > on n1/m);
   expect(all.match(/^ FAIL /gm)).toHaveLength(4);
   expect(all.match(/^AssertionError|Repeat it with.*/gm)).toEqual(['AssertionError', 'Repeat it with: npx vitest run specs/a.yaml:2']);
-  const [, record = ''] = /Duration .*\n\s*ERROR .*colours.*\nReproduce it: .* reproduce (reports\S+)$/s.exec(all) ?? [];
+  const [, record = ''] = /AssertionError.*\n\s*ERROR .*colours.*\nReproduce it: .* reproduce (reports\S+)$/s.exec(stderr) ?? [];
   expect((await readRecord(join(project.folder, record))).ended).toBeDefined();
 });
 
