@@ -20,7 +20,7 @@ export interface IncidentOptions extends Pick<LabOptions, 'nodeKind'> {
 export interface Incident {
   /** The exit code of the gate after the fault. Unless it is 1, there is no incident to walk through. */
   readonly gate: number | undefined;
-  /** What should have been so and was not, each with the output that shows it. */
+  /** The unmet expectations, each with the output that shows it. */
   readonly unmet: readonly { readonly expected: string; readonly output: string }[];
 }
 

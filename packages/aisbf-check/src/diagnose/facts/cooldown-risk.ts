@@ -48,7 +48,7 @@ export function isSafeToSendByHand(view: RunView, request: HttpRequest): boolean
 /** A failed chat that a node still counts against a provider. Another run would start at 0, and repeat it. */
 export interface CountedFailure {
   readonly node: string;
-  /** It is undefined if the members of the chat's route are unknown. */
+  /** The provider is undefined if the members of the chat's route are unknown. */
   readonly provider: string | undefined;
   readonly chat: Exchange;
 }

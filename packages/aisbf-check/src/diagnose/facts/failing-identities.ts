@@ -6,7 +6,7 @@ import { decisiveExchange } from './exchanges.js';
 import { errorTextOf, quotedStatusIn } from './stated-error.js';
 
 /**
- * Finds the identities whose chats fail whichever provider they use, while another identity's
+ * Finds the identities whose chats fail with every provider, while another identity's
  * chats pass. The fault then lies with the identity, so its chats are no evidence against a provider.
  *
  * @example
