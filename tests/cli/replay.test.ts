@@ -1,4 +1,8 @@
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
+import { startLab } from '../../packages/lab/src/start-lab.js';
 import { aWorkspace } from './command-line.js';
 import { startTinyNode, type TinyNode, tinyClusterFile } from './tiny-node.js';
 
@@ -35,4 +39,18 @@ test('replay verifies a finding about the cluster file, which has no test', asyn
   expect(await outcomes()).toContainEqual(expect.objectContaining({ id: 'waiver-expired', outcome: 'still-fails' }));
   await workspace.write('aisbf-check.yaml', fileOf([node]));
   expect(await outcomes()).toContainEqual(expect.objectContaining({ id: 'waiver-expired', outcome: 'fixed' }));
+});
+
+test('replay watches for the whole observation period, although the recorded run was shorter', async () => {
+  await using workspace = await aWorkspace();
+  await using lab = await startLab({ nodes: 1, engine: 'native' });
+  const run = (...words: string[]) => workspace.runWith(lab.env, ...words, '--cluster', 'aisbf-check.yaml');
+  await workspace.write('aisbf-check.yaml', stringify({ ...parse(lab.clusterFile), limits: { observeMs: 5000 } }));
+  await lab.inject('redis-read-only');
+  expect(await run('diagnose', '--check', 'redis-health', '--record', 'red.ndjson')).toMatchObject({ exitCode: 1 });
+  await lab.revert();
+  expect(await run('replay', 'red.ndjson', '--record', 'replay.ndjson')).toMatchObject({ exitCode: 0 });
+  const { observations } = await readRecord(join(workspace.folder, 'replay.ndjson'));
+  const redisProbes = observations.filter(({ question }) => question.kind === 'redis');
+  expect(Math.max(...redisProbes.map(({ atMs }) => atMs))).toBeGreaterThan(4500);
 });

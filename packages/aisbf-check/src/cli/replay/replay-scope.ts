@@ -41,7 +41,10 @@ export function checksToReplay(
   const isControl = (testCase: JudgedCase): boolean => chosen.length > 0 && isBuiltIn(testCase) && stageOf(testCase.cell) === 'verify';
   const isOfFinding = ({ cell }: JudgedCase): boolean => wholeChecks.has(cell.check) || tests.has(testNameOf(view, cell));
   const needed = view.cells.filter((testCase) => needsWholeRun || isOfFinding(testCase) || isControl(testCase));
-  return { checks: onlyCases(checks, new Set(needed.flatMap((testCase) => successorsOf(testCase, started.cluster, cluster)))) };
+  const neededIds = new Set(needed.flatMap((testCase) => successorsOf(testCase, started.cluster, cluster)));
+  // A short run can catch a fault that comes and goes, but cannot show its absence. `node-health` holds the observation period.
+  const needsObservation = ofFindings.some(({ cell }) => stageOf(cell) === 'watch');
+  return { checks: checks.flatMap((check) => (needsObservation && check.id === 'node-health' ? check : onlyCases([check], neededIds))) };
 }
 
 /** The replay of a `gate --against` compares with the recorded reference, and avoids the addresses that led to it. */
