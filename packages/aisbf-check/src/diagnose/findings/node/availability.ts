@@ -233,7 +233,7 @@ export const nodeRefusesWhenBusy = {
       ...effectsOfLostRequests(match),
     ],
     next({ view, failures, nodes: [node = ''] }) {
-      const concurrencyLimit = highestValue(failures, 'limit') ?? 0;
+      const concurrencyLimit = highestValue(failures, 'limit') || view.ctx.cluster.limits.perNode;
       return concurrentRequestsCommand(view, node, OVERLOAD_FACTOR * (concurrencyLimit + 1));
     },
     comparedWith: 'same-checks',
