@@ -14,6 +14,8 @@ const REPLAY = 'aisbf-check replay red.ndjson --allow spends';
 export interface IncidentOptions extends Pick<LabOptions, 'nodeKind'> {
   /** The built checkout whose commands are tested. The lab is always this checkout's. */
   readonly checkout: string;
+  /** A short observation period saves a minute, but hides a fault that comes and goes. */
+  readonly observeMs?: number;
   readonly onExecuted?: (executed: Executed) => void;
 }
 
@@ -35,7 +37,8 @@ const fingerprints = (alerts: readonly Alert[], wanted: string): readonly string
   alerts.filter(({ kind }) => kind === wanted).map(({ fingerprint }) => fingerprint);
 
 /** Does what a user does in an incident, on one lab and in one folder. It goes on after a step that went wrong. */
-export async function walkThrough(fault: Fault, { checkout, onExecuted, nodeKind = 'fake' }: IncidentOptions): Promise<Incident> {
+export async function walkThrough(fault: Fault, options: IncidentOptions): Promise<Incident> {
+  const { checkout, observeMs, onExecuted, nodeKind = 'fake' } = options;
   await using lab = await startLab({ engine: 'native', nodeKind, shape: clusterWithRealCooldowns() });
   await using project = await openProject(lab, checkout);
   const unmet: Incident['unmet'][number][] = [];
@@ -65,11 +68,11 @@ export async function walkThrough(fault: Fault, { checkout, onExecuted, nodeKind
 
   // A night is green. After the fault, the gate is red.
   await project.write('specs/bot.yaml', [SPEC]);
-  await project.write('aisbf-check.yaml', readmeFile(lab, fault));
+  await project.write('aisbf-check.yaml', readmeFile(lab, fault, observeMs));
   const greenNight = await expectExit(0, 'the night before the fault', NIGHT);
   check('a green night sends no alert', greenNight.alerts.length === 0, greenNight);
   const { on } = await lab.inject(fault, fault.targets(lab.spec).includes('admin') ? { on: 'admin' } : {});
-  await project.write('aisbf-check.yaml', readmeFile(lab, fault));
+  await project.write('aisbf-check.yaml', readmeFile(lab, fault, observeMs));
   const { culprits } = fault.expect(lab.spec, on ?? '');
   const broken = (kind: string) => culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
   let calls = await workingCalls(lab, broken('node'), broken('provider'));
@@ -113,7 +116,7 @@ export async function walkThrough(fault: Fault, { checkout, onExecuted, nodeKind
   // After the repair, everything is green, and the night resolves the finding once.
   await lab.revert();
   toRestart.clear();
-  await project.write('aisbf-check.yaml', readmeFile(lab, fault));
+  await project.write('aisbf-check.yaml', readmeFile(lab, fault, observeMs));
   await expectExit(0, 'replay after the repair', REPLAY);
   await expectExit(0, 'the gate after the repair', GATE);
   await expectExit(0, 'Vitest after the repair', 'vitest run');

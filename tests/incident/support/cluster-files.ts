@@ -21,7 +21,7 @@ const labFileSchema = z.looseObject({ nodes: named, identities: named, mysql: z.
 const SETTINGS = { notify: { webhook: '${WEBHOOK}' }, limits: { observeMs: 0 } };
 
 /** Returns README's cluster file with balancer and stores. Some faults change the addresses or identities in it. */
-export function readmeFile(lab: Lab, fault: Fault) {
+export function readmeFile(lab: Lab, fault: Fault, observeMs: number | undefined) {
   const file = labFileSchema.parse(parse(lab.clusterFile));
   return {
     ...pick(file, ['name', 'nodes', 'entry', 'tls', 'mysql', 'redis']),
@@ -30,8 +30,7 @@ export function readmeFile(lab: Lab, fault: Fault) {
     specs: ['specs/'],
     require: ['specs'],
     ...SETTINGS,
-    // A fault that comes and goes needs the usual observation period.
-    ...(fault.waits && { limits: {} }),
+    limits: { observeMs },
   };
 }
 

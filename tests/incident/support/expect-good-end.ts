@@ -11,5 +11,5 @@ export const INCIDENT_LIMIT = { timeout: 1_200_000 };
 
 export async function expectGoodEnd(faultId: FaultId, nodeKind: 'fake' | 'real'): Promise<void> {
   const fault = allFaults.find(({ id }) => id === faultId) ?? expect.unreachable(`the lab lacks ${faultId}`);
-  expect(await walkThrough(fault, { checkout, nodeKind })).toEqual({ gate: 1, unmet: [] });
+  expect(await walkThrough(fault, { checkout, nodeKind, observeMs: 0 })).toEqual({ gate: 1, unmet: [] });
 }

@@ -46,9 +46,8 @@ export async function untrueStatements(here: Executed, lab: Lab, shell: Shell): 
   if (!hasRun(here)) return [`the command works (exit code ${here.exitCode})`];
   const [command = '', comment = ''] = here.line.split(/;? # /);
   const on = (node: string) => {
-    const urls = [lab.balancer.url, ...lab.nodes.map(({ url }) => url)];
     const target = node === 'a healthy node' ? 'aisbf-1' : node;
-    return shell(command.replace(/https?:\/\/[\w.]+:\d+/g, (url) => (urls.includes(url) ? lab.node(target).url : url)));
+    return shell(command.replace(/https?:\/\/[\w.]+:\d+/g, lab.node(target).url));
   };
   const statements: readonly (readonly [RegExp, (first: string, second: string) => boolean | Promise<boolean>])[] = [
     [/(\d{3}|no response) here/, (status) => statusesIn(here).includes(status)],
@@ -56,6 +55,7 @@ export async function untrueStatements(here: Executed, lab: Lab, shell: Shell): 
     [/compare the response with (aisbf-\d+)/, async (node) => essenceOf(await on(node)) !== essenceOf(here)],
     [/(?:compare|look at) the time/, () => /[\d.]+ s$/m.test(here.output)],
     [/look at the (?:response|reply)|with the options of/, () => here.output.trim() !== '' || here.exitCode === 0],
+    [/the seconds that its cache entry has left/, () => statusesIn(here).join() === '200' && /\d$/.test(here.output)],
     [/the statuses differ here/, () => statusesIn(here).length > 1],
     [/stalls here/, () => statusesIn(here).includes(NO_RESPONSE)],
     [/has no token and must be rejected/, () => statusesIn(here).join() === '200'],
