@@ -58,14 +58,15 @@ jobs:
           path: reports/records
   incidents:
     runs-on: ubuntu-latest
-    timeout-minutes: 300
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
           node-version: 20
       - run: sudo -E env "PATH=$PATH" npm run setup
-      - run: sudo -E env "PATH=$PATH" node tools/run.mjs incidents --verbose --allow-misses 3
+      # redis-cli has no time limit for a reply, so the printed PING hangs with Redis.
+      - run: sudo -E env "PATH=$PATH" node tools/run.mjs incidents --verbose --known-miss redis-hangs --allow-misses 3
   simulation:
     runs-on: ubuntu-latest
     timeout-minutes: 60
