@@ -1,9 +1,11 @@
 import type { ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
 import { once } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import { observe, together } from '../../packages/aisbf-check/src/engine/judging.js';
 import { confirmationRequest } from '../../packages/aisbf-check/src/engine/probes/confirmation-request.js';
+import { SLOW_CHAT_MS } from '../../packages/aisbf-check/src/patterns/standstills.js';
 import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { chat, completion, get, lookedAtTwice, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { httpServer } from './support/servers.js';
@@ -36,6 +38,7 @@ test.each([
 ])('a chat that a gateway gave up behind another chat %s', async (_, provider, statusAlone, promptCount, expected) => {
   const prompts = new Set<string>();
   let sideProbes = 0;
+  let work = Promise.resolve();
   const crowd = new Map<boolean, ServerResponse>();
   const respond = (response: ServerResponse | undefined, status: number) =>
     status === 200
@@ -45,13 +48,15 @@ test.each([
     if (request.method === 'GET') {
       // The side probes show that both chats have become slow. A blocked node serves neither.
       if (++sideProbes > 2) return void response.end('{}');
-      if (sideProbes === 2) respond(crowd.get(true), 200);
+      if (sideProbes === 2) await work.then(() => respond(crowd.get(true), 200));
       return;
     }
     const body = await text(request);
     prompts.add(body);
     if (prompts.size === 1 || crowd.size === 2) return void respond(response, prompts.size === 1 ? 200 : statusAlone);
     crowd.set(body.includes('ahead'), response);
+    // A side probe's timer starts before its chat is sent, so the probe can arrive before that chat counts as slow.
+    work = delay(1.1 * SLOW_CHAT_MS);
   });
   const queued = chat(node('n1'), 'direct', [provider], 'queued');
   // Responses on two connections may be read in either order, so the gateway gives up only when the chat ahead has ended.
