@@ -71,7 +71,7 @@ async function run(command: string, lab: Lab, cwd: string): Promise<Seen> {
 async function runWithFault(finding: Finding, lab: Lab, folder: string): Promise<Seen> {
   const { next } = finding;
   const seen = await run(next, lab, folder);
-  const [, here, there, node] = /; # (\d+|no response) here[^,]*(?:, (\d+) on (\S+))?$/.exec(next) ?? [];
+  const [, here, there, node] = /; # (\d+|no response) here[^,;]*(?:, (\d+) on ([^\s;]+))?(?:;|$)/.exec(next) ?? [];
   if (here !== undefined) expect(seen.statuses, next).toContain(here);
   const healthy = lab.nodes.find(({ spec }) => spec.id === node);
   if (healthy !== undefined) {
@@ -92,7 +92,7 @@ async function expectUsable(next: string, lab: Lab, folder: string): Promise<voi
   if (/^(mysql|aisbf-check) /.test(next) && seen.mysqlErrors.length === 0) expect(seen.exitCode, next).toBe(0);
   // A request may go to an address from a faulty cluster file, but it must be well-formed: curl exits with 2 or 3 if it is not.
   expect([2, 3, 127], next).not.toContain(seen.exitCode);
-  const controlId = /; # compare the \w+ with (\S+)$/.exec(next)?.[1];
+  const controlId = /; # compare the \w+ with ([^\s;]+)/.exec(next)?.[1];
   const control = lab.nodes.find(({ spec }) => spec.id === controlId);
   if (control === undefined) return;
   const onControl = await run(next.replace(/https?:\/\/[^/]+/, control.url), lab, folder);
@@ -135,7 +135,7 @@ describe('the next command prints something else with the fault than without it'
           await expectUsable(finding.next, lab, folder);
           continue;
         }
-        if (isOfFile && finding.next.includes('; # ')) continue;
+        if (isOfFile && /; # (?!the part )/.test(finding.next)) continue;
         expect(await run(finding.next, lab, folder), `${finding.id}: ${finding.next}`).not.toEqual(seen);
       }
     });

@@ -2,6 +2,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import { redisCommandOf, sqlTextOf } from '../diagnose/describe/store-commands.js';
 import { isSafeToSendByHand } from '../diagnose/facts/cooldown-risk.js';
 import { safeCurlCommand, safeRerunCommand } from '../diagnose/phrases/safe-commands.js';
+import { withCacheComment } from '../diagnose/phrases/uncached-body.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-request.js';
 import { holdsRedacted } from '../model/redacted.js';
@@ -69,7 +70,7 @@ export function repeatCommand(judged: JudgedCase, view: RunView): string | undef
     // The remaining requests only prepared this chat, and would not show its failure.
     if (request.kind === 'http' && !isSafeToSendByHand(view, request)) break;
     const command = commandOf(request, judged, view);
-    if (command !== undefined && !holdsRedacted(command)) return command;
+    if (command !== undefined && !holdsRedacted(command)) return withCacheComment(command);
   }
   return isSpecCase(judged) && requests.length > 0 ? safeRerunCommand(view, { spec: judged.cell.part ?? '' }) : undefined;
 }

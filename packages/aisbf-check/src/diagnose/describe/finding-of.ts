@@ -8,6 +8,7 @@ import { evidenceOf } from '../claims/evidence.js';
 import { patternOfClaim } from '../facts/claim-pattern.js';
 import { failedRequestCommand } from '../phrases/failed-request.js';
 import { suspectNames } from '../phrases/suspect-names.js';
+import { withCacheComment } from '../phrases/uncached-body.js';
 import type { Claim } from '../rule.js';
 import { failureFact } from '../specs/failure-facts.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
@@ -51,7 +52,7 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
   const facts = [quote, ...ownFacts, patternFact, ...timeoutFacts(view, claim), ...sparedTargetFacts(view, claim)];
   const denied = denialAdvice(ownView, claim);
   const usualAdvice = () => advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck };
-  const next = once(() => claim.finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim));
+  const next = once(() => withCacheComment(claim.finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim)));
   return {
     ...omit(claim.finding, ['facts', 'likely']),
     title: specificTitle(view, claim) ?? title,

@@ -1,7 +1,9 @@
 import { MARKER_IN_JSON, MARKER_LENGTH } from '../../model/cache-marker.js';
 import { shellQuote } from '../../model/shell-quote.js';
 
-const randomHex = (digits: number): string => `od -An -N${digits / 2} -tx1 /dev/urandom | tr -dc 0-9a-f`;
+const RANDOM_SOURCE = '/dev/urandom | tr -dc 0-9a-f';
+
+const randomHex = (digits: number): string => `od -An -N${digits / 2} -tx1 ${RANDOM_SOURCE}`;
 
 /** The unique part of a user's prompt and of a built-in one, each with a command that prints a new one. */
 const UNIQUE_PARTS = [
@@ -21,4 +23,13 @@ export function quoteUncachedBody(json: string): string {
     return `${shellQuote(before)}"$(${command})"${MARKER_IN_JSON.test(after) ? quoteUncachedBody(after) : shellQuote(after)}`;
   }
   return shellQuote(json);
+}
+
+/** A `#` in a prompt is followed by the quote that closes the body. */
+const TRAILING_COMMENT = /; # [^']*$/;
+
+/** Explains the part that {@link quoteUncachedBody} added. It takes a whole command line, because nothing can follow a comment. */
+export function withCacheComment(command: string): string {
+  if (!command.includes(RANDOM_SOURCE)) return command;
+  return `${command}; ${TRAILING_COMMENT.test(command) ? '' : '# '}the part with /dev/urandom bypasses the cache`;
 }
