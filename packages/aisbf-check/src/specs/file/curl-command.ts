@@ -1,8 +1,9 @@
 import { partition } from 'es-toolkit';
+import { CREDENTIAL_NAME } from '../../model/header-names.js';
 import type { SpecWarning } from '../../model/spec.js';
 import { readHeaders } from './curl-headers.js';
 import { type Argument, argumentsOf } from './curl-options.js';
-import { CREDENTIAL_NAME, type Credential, warnOfCredentials } from './curl-token.js';
+import { type Credential, warnOfCredentials } from './curl-token.js';
 import { readShellCommand, type ShellCommand, withoutValues } from './shell-command.js';
 import { CommandError, failIfUnresolved, LINK, unresolvedIn, type WarnAt, type Word } from './shell-word.js';
 

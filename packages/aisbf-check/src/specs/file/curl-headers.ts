@@ -1,5 +1,6 @@
+import { CREDENTIAL_NAME } from '../../model/header-names.js';
 import type { Argument } from './curl-options.js';
-import { CREDENTIAL_NAME, type Credential } from './curl-token.js';
+import type { Credential } from './curl-token.js';
 import { CommandError, failIfUnresolved, unresolvedIn, type WarnAt, type Word } from './shell-word.js';
 
 type Header = Word & { readonly name: string };

@@ -3,8 +3,6 @@ import { unresolvedIn, type WarnAt, type Word } from './shell-word.js';
 /** A header, query parameter or login that a spec does not send, because it may hold a secret. */
 export type Credential = Word & { readonly place: 'header' | 'query parameter' | 'login'; readonly name: string };
 
-export const CREDENTIAL_NAME = /key|token|secret|auth|cookie|pass|credential|signature|session|[cx]srf|jwt|^(sig|code)$/i;
-
 const TOKEN_NAME = /(api|access|subscription)[-_]?key|^key$|token$|auth|jwt/i;
 /** Browsers and Postman add these by themselves, and nodes do not read them in a chat. */
 const ADDED_BY_CLIENT = /^(authority|cookie|postman-token|proxy-authorization)$|[cx]srf/;

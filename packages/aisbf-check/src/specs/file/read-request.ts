@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import type { z } from 'zod';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { headerName } from '../../cluster-file/value-schemas.js';
+import { TRANSPORT_HEADERS } from '../../model/header-names.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { CREDENTIAL_HEADERS, type HttpMethod, type MultipartField, type RequestAction, type RequestBody } from '../../model/spec.js';
 import type { Field } from './field.js';
@@ -14,8 +15,6 @@ export type WrittenStep = Omit<z.output<typeof stepSchema>, 'as' | 'on'>;
 const METHODS: readonly HttpMethod[] = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 export const BODY_KEYS = ['json', 'form', 'multipart', 'body'] as const;
 
-/** The HTTP client sets these headers itself, and rejects a request that sets them. */
-const TRANSPORT_HEADERS = ['content-length', 'transfer-encoding', 'connection', 'keep-alive', 'upgrade', 'expect'];
 /** A credential with one of these words, such as `wrong-token`, is a deliberately wrong test value and not a secret. */
 const MADE_UP_WORD =
   /(^|[-_ .])(wrong|invalid|bad|bogus|fake|dummy|expired|revoked|unknown|nonsense|garbage|nope|not|no|made.?up)(token)?($|[-_ .])/i;
