@@ -118,7 +118,7 @@ const URL_FILE = '{ file: §url.txt }';
 
 /** Every address leads to one plain HTTP server, so nothing works. */
 const connectionKeys = (address: string): string => `
-entry: { url: "https://${address}/§", host: §.example, tls: ${TLS} }
+entry: { url: "https://${address}/§", host: §.example, tls: ${TLS}, headers: { x-§: §, name: "§ \${§variable}" } }
 nodes:
   - { id: n1, url: "https://${address}/§", host: §.example, tls: ${TLS}, mysqlHost: §.example, upstream: "§.example:80" }
   - { id: n2, url: "http://${address}/§", drain: { reason: §, link: "https://§.example/§", expires: 2999-01-01 } }

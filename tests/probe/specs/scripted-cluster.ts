@@ -51,6 +51,8 @@ async function startNode(node: string, respond: Respond, received: Received[]) {
 interface ClusterOptions {
   /** More lines of the cluster file. */
   readonly clusterKeys?: string;
+  /** More keys of `entry`, each after a comma. */
+  readonly entryKeys?: string;
   readonly environment?: string;
   readonly balancer?: Respond;
   readonly nodeIds?: readonly string[];
@@ -62,7 +64,14 @@ interface ClusterOptions {
 export async function startCluster(
   specFile: string,
   respond: Respond,
-  { clusterKeys = '', environment = 'staging', nodeIds: ids = ['n1', 'n2', 'n3'], balancer, files = {} }: ClusterOptions = {},
+  {
+    clusterKeys = '',
+    entryKeys = '',
+    environment = 'staging',
+    nodeIds: ids = ['n1', 'n2', 'n3'],
+    balancer,
+    files = {},
+  }: ClusterOptions = {},
 ) {
   const received: Received[] = [];
   const servers = await Promise.all(ids.map((id) => startNode(id, respond, received)));
@@ -84,7 +93,7 @@ identities:
   - { username: probe, harness: true, token: "\${PROBE}" }
 specs: [app.yaml]
 ${clusterKeys}
-${entry === undefined ? '' : `entry: { url: "${entry.url}" }`}`,
+${entry === undefined ? '' : `entry: { url: "${entry.url}"${entryKeys} }`}`,
   );
   const env = { OPS: 'token-of-ops', ALICE: 'token-of-alice', PROBE: 'token-of-probe' };
   return { cluster, folder, env, received };

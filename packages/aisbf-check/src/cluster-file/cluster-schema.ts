@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { judgedSchemaNames } from '../contracts/schemas.js';
 import { acceptedDifferencesSchema } from './accepted-differences-schema.js';
 import { DEFAULT_PER_NODE } from './cluster.js';
+import { entryHeadersSchema, withHeaderSecrets } from './entry-headers-schema.js';
 import { notifySchema } from './notify-schema.js';
 import { survivesSchema } from './survives-schema.js';
 import { DEFAULT_TIMEOUTS_MS } from './timeouts.js';
@@ -198,18 +199,23 @@ export function clusterSchema(sources: ValueSources) {
       'Set by a lab in its copy of your cluster file: the path of that file. Its specs are read from there, so that failures name its lines.',
     ),
     entry: optional(
-      z.strictObject({
-        url: httpUrl.describe('The address of the balancer.'),
-        stickySessions: optional(z.boolean()).describe(
-          "true: the balancer keeps a dashboard session on the node that created it, so nodes need not accept each other's sessions.",
-        ),
-        upstreamHeader: optional(headerName).describe('The response header in which the balancer names the node.'),
-        maxBodyBytes: optional(z.int().min(1024).max(MAX_REQUEST_BODY_BYTES)).describe(
-          'The largest request body that clients may send. One request of that size is sent, which no provider gets.',
-        ),
-        host: optional(nonEmptyString).describe('The Host header to send in place of the host of the address.'),
-        tls: optional(tls).describe('TLS settings for this address.'),
-      }),
+      z
+        .strictObject({
+          url: httpUrl.describe('The address of the balancer.'),
+          stickySessions: optional(z.boolean()).describe(
+            "true: the balancer keeps a dashboard session on the node that created it, so nodes need not accept each other's sessions.",
+          ),
+          upstreamHeader: optional(headerName).describe('The response header in which the balancer names the node.'),
+          maxBodyBytes: optional(z.int().min(1024).max(MAX_REQUEST_BODY_BYTES)).describe(
+            'The largest request body that clients may send. One request of that size is sent, which no provider gets.',
+          ),
+          host: optional(nonEmptyString).describe('The Host header to send in place of the host of the address.'),
+          tls: optional(tls).describe('TLS settings for this address.'),
+          headers: optional(entryHeadersSchema(sources)).describe(
+            `Headers for every request to the balancer, such as those that an access proxy requires. Write a credential as \${NAME}.`,
+          ),
+        })
+        .transform((entry) => withHeaderSecrets(entry, sources)),
     ).describe('The load balancer in front of the nodes.'),
     nodes: z
       .array(

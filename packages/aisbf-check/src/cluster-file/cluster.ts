@@ -76,6 +76,10 @@ export interface Entry {
   readonly maxBodyBytes?: number;
   readonly host?: string;
   readonly tls?: Tls;
+  /** Sent with every request to the balancer, by name in lower case. A value is as the file has it, with each `${NAME}`. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The variables that `headers` name. */
+  readonly headerSecrets?: readonly Secret[];
 }
 
 export interface MysqlTarget {

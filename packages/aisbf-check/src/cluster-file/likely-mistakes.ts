@@ -1,5 +1,6 @@
 import { unescape as percentDecode } from 'node:querystring';
 import type { z } from 'zod';
+import { MIN_LENGTH_TO_REPLACE_ANYWHERE } from '../model/secret.js';
 import type { ClusterSchema } from './cluster-schema.js';
 import { urlOfEntry } from './node-entries.js';
 import { unquoted } from './typing-mistakes.js';
@@ -87,6 +88,13 @@ function findQuotedPasswords(file: ClusterFile): readonly ValidationError[] {
     .map(({ path }) => problemAt(path, 'the password is in quotes, which are sent as part of it (docker run --env-file keeps them)'));
 }
 
+function findShortHeaderSecrets({ entry }: ClusterFile): readonly ValidationError[] {
+  const risk = `has fewer than ${MIN_LENGTH_TO_REPLACE_ANYWHERE} characters, so it stays in a response that repeats it`;
+  return (entry?.headerSecrets ?? [])
+    .filter((secret) => secret.reveal().length < MIN_LENGTH_TO_REPLACE_ANYWHERE)
+    .map(({ name }) => problemAt(['entry', 'headers'], `${name} ${risk}; use a longer credential, or write a public value in place`));
+}
+
 /** Finds valid values in a cluster file that are probably mistakes. They are only warnings, because they may be intended. */
 export const likelyMistakes = (file: ClusterFile): readonly ValidationError[] => [
   ...findEndpointPaths(file),
@@ -94,4 +102,5 @@ export const likelyMistakes = (file: ClusterFile): readonly ValidationError[] =>
   ...findWaiversOfPositions(file),
   ...findTlsParameters(file, TLS_PARAMETER),
   ...findQuotedPasswords(file),
+  ...findShortHeaderSecrets(file),
 ];

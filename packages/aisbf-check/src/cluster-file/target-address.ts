@@ -1,10 +1,11 @@
 import type { Destination } from '../model/probe-request.js';
-import type { Cluster, Tls } from './cluster.js';
+import type { Cluster, Entry, Tls } from './cluster.js';
 
 export interface TargetAddress {
   readonly url: string;
   readonly host?: string | undefined;
   readonly tls?: Tls | undefined;
+  readonly headers?: Entry['headers'];
 }
 
 export function targetAddressOf(to: Destination, cluster: Cluster): TargetAddress | undefined {

@@ -14,7 +14,7 @@ export interface ValueSources {
 
 export type Resolved<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly problems: readonly string[] };
 
-const REFERENCE = /\$\{([A-Za-z_][A-Za-z0-9_]*)\}/g;
+export const REFERENCE = /\$\{([A-Za-z_][A-Za-z0-9_]*)\}/g;
 const SINGLE_REFERENCE = /^\$\{([A-Za-z_][A-Za-z0-9_]*)\}$/;
 
 /** Matches `//USER:PASSWORD@` in a URL, unless the password uses a `${NAME}` variable. */

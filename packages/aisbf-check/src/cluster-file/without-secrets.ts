@@ -24,6 +24,7 @@ const USUAL_NODE_COUNT = 3;
  * @param after the text of the value after the variable
  */
 function placeholderAt(keys: readonly string[], before: string, after: string): string {
+  if (keys.at(-1)?.toLowerCase() === 'cookie') return `${PLACEHOLDER}=${PLACEHOLDER}`;
   const isAddress = ADDRESS_KEYS.has(keys.at(-1) ?? '');
   if (!isAddress) return PLACEHOLDER;
   const [topLevelKey = ''] = keys;

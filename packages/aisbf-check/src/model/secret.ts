@@ -1,5 +1,8 @@
 import { inspect } from 'node:util';
 
+/** A secret of at least this length is replaced everywhere. Replacing a shorter one everywhere would damage ordinary words. */
+export const MIN_LENGTH_TO_REPLACE_ANYWHERE = 8;
+
 /**
  * A value that must not appear in any output. JSON, template strings and `util.inspect` show its name instead.
  * Only {@link Secret.reveal} returns the value.

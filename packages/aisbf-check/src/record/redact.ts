@@ -1,12 +1,10 @@
-import type { Secret } from '../model/secret.js';
+import { MIN_LENGTH_TO_REPLACE_ANYWHERE, type Secret } from '../model/secret.js';
 import { encodedFormsOf } from './secret-forms.js';
 import { ForeignSecrets, type RedactedRun } from './secrets/foreign-secrets.js';
 import type { Secrecy } from './secrets/secret-names.js';
 import { matchFrom } from './secrets/span.js';
 import { type Occurrence, TextSet } from './secrets/text-set.js';
 
-/** A secret of at least this length is replaced everywhere. Replacing a shorter one everywhere would damage ordinary words. */
-const MIN_LENGTH_TO_REPLACE_ANYWHERE = 8;
 /** A captured code of letters and digits is no ordinary word, so it may be shorter. */
 const MIN_LENGTH_OF_CODE = 6;
 

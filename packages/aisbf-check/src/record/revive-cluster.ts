@@ -12,6 +12,9 @@ const storedClusterSchema = z.looseObject({
   name: z.string(),
   environment: z.string(),
   contract: z.string(),
+  entry: z
+    .looseObject({ headers: z.record(z.string(), z.string()).exactOptional(), headerSecrets: z.array(secret).exactOptional() })
+    .exactOptional(),
   nodes: z.array(z.looseObject({ id: z.string(), url: z.string() })),
   dns: z.array(z.looseObject({ id: z.string(), url: z.url(), addresses: z.array(z.string()).exactOptional() })).exactOptional(),
   identities: z.array(identity),

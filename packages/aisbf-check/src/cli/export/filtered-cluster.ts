@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import { omit } from 'es-toolkit';
 import type { Cluster, Route, Waiver } from '../../cluster-file/cluster.js';
 import { hostOf, urlAt } from '../../cluster-file/dns-names.js';
 import { CLUSTER_FIELDS, ROUTE_EXPECT_FIELDS } from '../../privacy/fields/cluster.js';
@@ -28,6 +29,7 @@ function exportedFields(cluster: Cluster): unknown {
   // `withoutSpecTexts` has already removed the texts of specs from these.
   const { specs, shortForms, unscripted, consistency, waivers } = cluster;
   const exported = forExport(cluster, CLUSTER_FIELDS, {
+    entry: cluster.entry && omit(cluster.entry, ['headers', 'headerSecrets']),
     specs,
     shortForms,
     unscripted,

@@ -1,7 +1,10 @@
+import { omit } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { headersBeside } from '../../cluster-file/entry-headers.js';
 import { curlProxy } from '../../cluster-file/proxy-arguments.js';
 import { type TargetAddress, targetAddressOf } from '../../cluster-file/target-address.js';
 import { chatTimeouts, nonChatTimeouts } from '../../cluster-file/timeouts.js';
+import { REFERENCE } from '../../cluster-file/value-sources.js';
 import { routesOf } from '../../engine/declared-routes.js';
 import { MARKER_IN_JSON } from '../../model/cache-marker.js';
 import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.js';
@@ -52,6 +55,28 @@ function tlsOptionsAndUrl(address: TargetAddress, path: string): { readonly url:
   words.push('--connect-to', shellQuote(`${tls.serverName}:${port}:${real.hostname}:${port}`));
   const basePath = real.pathname.replace(/\/$/, '');
   return { url: `${real.protocol}//${tls.serverName}:${port}${basePath}${path}`, words };
+}
+
+/** Quotes a text of the cluster file, so that the shell expands each `${NAME}` and nothing else. */
+function quoteWithVariables(text: string): string {
+  // The names of the variables are at the odd positions.
+  const parts = text.split(REFERENCE);
+  const isPlain = parts.every((part) => /^[\w .:;=/-]*$/.test(part));
+  if (isPlain) return `"${text.replace(/\$\{(\w+)\}(?!\w)/g, (_, name: string) => shellSecret(name))}"`;
+  return parts.map((part, index) => (index % 2 === 1 ? `"${shellSecret(part)}"` : part && shellQuote(part))).join('');
+}
+
+export function headerOptions({ headers }: TargetAddress, own: HttpRequest['headers'] = {}): readonly string[] {
+  const { cookie, ...declared } = headersBeside(own, headers);
+  const words = [
+    ...Object.entries(declared).map(([name, value]) => quoteWithVariables(`${name}: ${value}`)),
+    ...Object.entries(cookie === undefined ? own : omit(own, ['cookie'])).map(([name, value]) =>
+      shellQuote(value === '' ? `${name};` : `${name}: ${value}`),
+    ),
+  ].flatMap((header) => ['-H', header]);
+  if (cookie === undefined) return words;
+  // Unlike `-H`, `-b` joins these cookies with those of a dashboard session.
+  return [...words, '-b', quoteWithVariables(cookie) + (own['cookie'] ? shellQuote(`; ${own['cookie']}`) : '')];
 }
 
 /** Returns the URL of a path, and the curl options (`words`) that the run's own connection needed: TLS, proxy and Host header. */
@@ -115,8 +140,7 @@ export function curlCommandFor(
   // A request with a cookie jar belongs to a dashboard session. The command for the login saves its cookies in the same file.
   if (request.jar !== undefined) words.push('-b', 'cookies.txt', '-c', 'cookies.txt');
   for (const [name, value] of Object.entries(request.form ?? {})) words.push('--data-urlencode', formField(name, value, cluster));
-  for (const [name, value] of Object.entries(request.headers ?? {}))
-    words.push('-H', shellQuote(value === '' ? `${name};` : `${name}: ${value}`));
+  words.push(...headerOptions(address, request.headers));
   const [text] = request.rawBody ?? [];
   if (request.chat !== undefined && !keepsPrompt && request.rawBody?.length === 1 && typeof text === 'string' && MARKER_IN_JSON.test(text))
     return [...words, '--data-raw', quoteUncachedBody(text), shellQuote(target.url)].join(' ');

@@ -1,24 +1,28 @@
 import { opensslProxy, proxyOption } from '../../cluster-file/proxy-arguments.js';
+import { targetAddressOf } from '../../cluster-file/target-address.js';
 import { globalIdentities, userIdentities } from '../../engine/nodes.js';
+import { toNode } from '../../engine/probes/http.js';
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
-import type { HttpRequest } from '../../model/probe-request.js';
+import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
 import { shellQuote, shellRedisUrl, shellSecret } from '../../model/shell-quote.js';
 import type { TestCase } from '../../model/test-case.js';
 import { toolCommand } from '../../model/tool-command.js';
 import { commentOnFirstFailure } from '../facts/expected-status.js';
-import { curlTarget } from './curl.js';
+import { curlTarget, headerOptions } from './curl.js';
 
 // The commands refer to secrets by variable or file, so they run as printed.
 
-export const urlOf = (view: RunView, node: string): string => view.ctx.cluster.nodes.find(({ id }) => id === node)?.url ?? '';
+const urlOf = (view: RunView, node: string): string => view.ctx.cluster.nodes.find(({ id }) => id === node)?.url ?? '';
 
-function curl({ ctx: { cluster } }: RunView, base: string, path: string, token: Secret | undefined): string {
+const BALANCER: Destination = { kind: 'balancer' };
+
+function curl({ ctx: { cluster } }: RunView, to: Destination, path: string, token: Secret | undefined): string {
   const authorization = token === undefined ? '' : `-H "Authorization: Bearer ${shellSecret(token.name)}" `;
-  const target = [...cluster.nodes, cluster.entry].find((declared) => declared?.url === base) ?? { url: base };
+  const target = targetAddressOf(to, cluster) ?? { url: '' };
   const { url, words } = curlTarget(target, path, cluster);
-  const options = words.map((word) => `${word} `).join('');
+  const options = [...words, ...headerOptions(target)].map((word) => `${word} `).join('');
   return `curl -sS -i -m 10 ${options}${authorization}${shellQuote(url)}`;
 }
 
@@ -33,7 +37,7 @@ function resultComment(view: RunView, address: string, path: string, token: Secr
 }
 
 const nodeGetCommand = (view: RunView, node: string, path: string, token: Secret | undefined): string =>
-  `${curl(view, urlOf(view, node), path, token)}${resultComment(view, node, path, token)}`;
+  `${curl(view, toNode(node), path, token)}${resultComment(view, node, path, token)}`;
 
 /** If the health endpoint needs a global token and none is declared, the public root is used. */
 function healthPathAndToken(view: RunView): readonly [path: string, token: Secret | undefined] {
@@ -47,44 +51,43 @@ export const healthCommand = (view: RunView, node: string): string => nodeGetCom
 
 export function balancerLoopCommand(view: RunView, times: number, pauseSeconds = 0): string {
   const { path } = view.ctx.contract.endpoints.root;
-  const request = curl(view, view.ctx.cluster.entry?.url ?? '', path, undefined);
+  const request = curl(view, BALANCER, path, undefined);
   const pause = pauseSeconds === 0 ? '' : `sleep ${pauseSeconds}; `;
   return `for i in $(seq ${times}); do ${request}; ${pause}done${resultComment(view, 'balancer', path, undefined)}`;
 }
 
 /** The loop sends this tool's User-Agent, because a firewall may filter on it. */
 export function balancerReadLoopCommand(view: RunView, { path, bearer }: HttpRequest, times: number): string {
-  const { entry, identities } = view.ctx.cluster;
+  const { identities } = view.ctx.cluster;
   const token = identities.find(({ id }) => bearer.kind === 'identity' && id === bearer.id)?.token;
-  const request = curl(view, entry?.url ?? '', path, token).replace('curl -sS', 'curl -sS -A aisbf-check');
+  const request = curl(view, BALANCER, path, token).replace('curl -sS', 'curl -sS -A aisbf-check');
   return `for i in $(seq ${times}); do ${request}; done${resultComment(view, 'balancer', path, token)}`;
 }
 
 export function responseLengthCommand(view: RunView, { to, path, bearer }: HttpRequest): string {
-  const { entry, identities } = view.ctx.cluster;
-  const base = (to.kind === 'node' ? urlOf(view, to.id) : entry?.url) ?? '';
+  const { identities } = view.ctx.cluster;
   const token = identities.find(({ id }) => bearer.kind === 'identity' && id === bearer.id)?.token;
-  return printingSize(curl(view, base, path, token));
+  return printingSize(curl(view, to, path, token));
 }
 
 export function misdeliveryCommand(view: RunView, owner: string | undefined, path: string): string {
-  const { entry, identities } = view.ctx.cluster;
+  const { identities } = view.ctx.cluster;
   const token = identities.find(({ id }) => id === owner)?.token;
   const address = `${path}?aisbf-check=again`;
-  const withToken = curl(view, entry?.url ?? '', address, token);
-  return `for i in 1 2 3 4; do ${withToken}; done; ${curl(view, entry?.url ?? '', address, undefined)}; # the last one has no token and must be rejected`;
+  const withToken = curl(view, BALANCER, address, token);
+  return `for i in 1 2 3 4; do ${withToken}; done; ${curl(view, BALANCER, address, undefined)}; # the last one has no token and must be rejected`;
 }
 
 const printingStatus = (command: string): string => command.replace('curl -sS -i', "curl -sS -o /dev/null -w '%{http_code}\\n'");
 
-const curlRoot = (view: RunView, node: string): string => curl(view, urlOf(view, node), view.ctx.contract.endpoints.root.path, undefined);
+const curlRoot = (view: RunView, node: string): string => curl(view, toNode(node), view.ctx.contract.endpoints.root.path, undefined);
 
 const printingSize = (command: string): string =>
   command.replace('curl -sS -i', "curl -sS -o /dev/null -w '%{http_code} %{size_download} bytes\\n'");
 
 /** Returns a loop that prints status and size of 20 health responses, so that malformed ones stand out. */
 export const healthLoopCommand = (view: RunView, node: string): string =>
-  `for i in $(seq 20); do ${printingSize(curl(view, urlOf(view, node), ...healthPathAndToken(view)))}; done`;
+  `for i in $(seq 20); do ${printingSize(curl(view, toNode(node), ...healthPathAndToken(view)))}; done`;
 
 export const nodeLoopCommand = (view: RunView, node: string): string =>
   `for i in $(seq 60); do ${printingStatus(curlRoot(view, node))}; sleep 1; done; # only 200 on a healthy node`;
@@ -96,14 +99,14 @@ export const concurrentRequestsCommand = (view: RunView, node: string, times: nu
 export function tokenLoopCommand(view: RunView, node: string): string {
   const user = userIdentities(view.ctx.cluster)[0];
   const path = view.ctx.contract.userProbe(user?.username ?? '').path;
-  return `for i in $(seq 20); do ${printingStatus(curl(view, urlOf(view, node), path, user?.token))}; done; # the statuses differ here, and are all the same on a healthy node`;
+  return `for i in $(seq 20); do ${printingStatus(curl(view, toNode(node), path, user?.token))}; done; # the statuses differ here, and are all the same on a healthy node`;
 }
 
 /** Returns a command that provokes a long response: a chat without a model, whose validation error echoes the whole padded body. */
 export function longResponseCommand(view: RunView, node: string): string {
   const { cluster, contract } = view.ctx;
   const identity = [...globalIdentities(cluster), ...userIdentities(cluster)][0];
-  const chat = curl(view, urlOf(view, node), contract.chatPath(identity?.username), identity?.token);
+  const chat = curl(view, toNode(node), contract.chatPath(identity?.username), identity?.token);
   return `printf '{"padding":"%03000d"}' 0 | ${chat} -H 'content-type: application/json' -d @-; # stalls here, a healthy node responds at once`;
 }
 

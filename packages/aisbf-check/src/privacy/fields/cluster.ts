@@ -16,7 +16,7 @@ export const CLUSTER_FIELDS = {
   authentication: KEEP,
   madeUpRoutes: KEEP,
   unscripted: { service: 'keep', export: 'rewrite' },
-  entry: KEEP,
+  entry: { service: 'keep', export: 'rewrite' },
   nodes: KEEP,
   dns: KEEP,
   identities: KEEP,

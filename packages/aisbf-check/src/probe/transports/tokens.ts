@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { entrySecretsOf } from '../../cluster-file/entry-headers.js';
 import { loginSecrets } from '../../cluster-file/proxy-login.js';
 import type { Bearer, FormValue, SqlValue } from '../../model/probe-request.js';
 import { Secret } from '../../model/secret.js';
@@ -29,6 +30,7 @@ export function secretsOf(cluster: Cluster): readonly Secret[] {
     ...(cluster.notify === undefined ? [] : notifySecrets(cluster.notify)),
     cluster.rateLimit?.identity.token,
     ...loginSecrets(cluster.proxy),
+    ...entrySecretsOf(cluster),
   ];
   return all.filter((secret) => secret !== undefined);
 }

@@ -132,9 +132,10 @@ function checkForSecondCommand(text: string, start: number, { input, end }: Shel
 
 /**
  * Reads the curl command in a pasted text. Prompts, sentences and output around it are ignored.
+ * @param entryHeaders the headers that the cluster file supplies where the command has a credential or a variable
  * @throws {CommandError}
  */
-export function readCurlCommand(text: string): CurlRequest {
+export function readCurlCommand(text: string, entryHeaders: readonly string[] = []): CurlRequest {
   const commands = withoutValues(text);
   const start = Math.max(commands.search(CURL), text.search(CURL));
   const warnings = new Map<string, CommandWarning>();
@@ -147,7 +148,7 @@ export function readCurlCommand(text: string): CurlRequest {
   const args = argumentsOf(command.words.slice(1), warn);
   const { host, path, credentials: inAddress } = readAddress(addressOf(args, start, warn), args, warn);
   const body = bodyOf(args, command.input, start, warn);
-  const { headers, credentials } = readHeaders(args, host, body, warn);
+  const { headers, credentials } = readHeaders(args, host, body, entryHeaders, warn);
   // The dashboard's chats need a cookie, and no token.
   if (!path.text.includes('/dashboard/')) warnOfCredentials([...credentials, ...inAddress], warn);
   return { path, headers, body, warnings: [...warnings.values()].toSorted((a, b) => a.offset - b.offset) };

@@ -52,14 +52,17 @@ function addHeader(headers: Map<string, Header>, header: Header, warn: WarnAt): 
 }
 
 /** Returns the headers that a spec sends, and those that it drops as credentials. */
-export function readHeaders(args: readonly Argument[], host: string, body: Word, warn: WarnAt) {
+export function readHeaders(args: readonly Argument[], host: string, body: Word, entryHeaders: readonly string[], warn: WarnAt) {
   const setByCurl: Readonly<Record<string, string>> = { host, 'content-length': String(Buffer.byteLength(body.text)) };
   const headers = new Map<string, Header>();
   const credentials: Credential[] = [];
   for (const header of writtenHeaders(args, warn)) {
     const { name, text, offset } = header;
     if (CONNECTION_HEADER.test(name) || setByCurl[name] === text) continue;
-    if (CREDENTIAL_NAME.test(name)) credentials.push({ ...header, place: 'header' });
+    const isCredential = CREDENTIAL_NAME.test(name);
+    const cannotBeSent = isCredential || unresolvedIn(text) !== undefined;
+    if (cannotBeSent && entryHeaders.includes(name)) continue;
+    if (isCredential) credentials.push({ ...header, place: 'header' });
     else if (ROUTING_HEADER.test(name)) warn(offset, 'the spec does not send this header, which may change the response; remove it');
     else addHeader(headers, header, warn);
   }

@@ -91,7 +91,7 @@ function readCurlFile(
     return `${file}:${line}:${column}`;
   };
   try {
-    const curl = readCurlCommand(text);
+    const curl = readCurlCommand(text, Object.keys(cluster.entry?.headers ?? {}));
     failIfSentFieldIsUnresolved(curl, overridden);
     for (const { offset, message, cause } of curl.warnings) field.warnOfFile(`${placeOf(offset)} ${message}`, cause);
     const path = withoutBasePath(curl.path.text, cluster).split('{{username}}').map(escapeVariables).join('{{username}}');

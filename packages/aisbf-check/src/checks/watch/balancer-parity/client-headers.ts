@@ -1,3 +1,4 @@
+import { omit } from 'es-toolkit';
 import { type Exchange, exchangeOf } from '../../../contracts/exchange.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe } from '../../../engine/judging.js';
@@ -52,7 +53,13 @@ export function clientChats(ctx: CheckContext): readonly ClientChat[] {
   const [caller] = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)];
   if (caller === undefined) return [];
   const emptyChat = emptyChatRequest({ kind: 'balancer' }, asIdentity(caller.id), ctx.contract.chatPath(caller.username));
-  return Object.entries(OPENAI_HEADERS).map(([client, headers]) => ({ emptyChat, client, headers }));
+  // If the balancer requires a User-Agent, applications send it in place of their library's.
+  const declared = Object.keys(ctx.cluster.entry?.headers ?? {});
+  return Object.entries<ClientChat['headers']>(OPENAI_HEADERS).map(([client, headers]) => ({
+    emptyChat,
+    client,
+    headers: omit(headers, declared),
+  }));
 }
 
 /** Tests that the balancer lets the usual client libraries through. */

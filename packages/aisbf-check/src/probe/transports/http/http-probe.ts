@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { attempt, once } from 'es-toolkit';
 import type { Dispatcher } from 'undici';
 import type { Cluster, ClusterNode } from '../../../cluster-file/cluster.js';
+import { mergeHeaders } from '../../../cluster-file/entry-headers.js';
 import { nonChatTimeouts, type Timeouts } from '../../../cluster-file/timeouts.js';
 import { LISTED_FIELDS } from '../../../contracts/listed-fields.js';
 import { isEventStream } from '../../../contracts/stream-events.js';
@@ -139,7 +140,7 @@ export class HttpProbe {
     const headersWithinMs = Math.min(headersTimeoutMs ?? Number.POSITIVE_INFINITY, timeouts.headersTimeoutMs.ms);
     const target = this.#targetOf(request.to);
     const headers = this.#headers(request, target, traceparent);
-    if (userAgent !== undefined && request.headers?.['user-agent'] === undefined)
+    if (userAgent !== undefined && headers['user-agent'] === this.userAgent)
       Object.assign(headers, { 'user-agent': userAgent, 'x-aisbf-check': this.userAgent });
     const transfer = new Transfer(
       this.cluster.limits.maxBodyBytes,
@@ -248,8 +249,7 @@ export class HttpProbe {
     if (request.body !== undefined) headers['content-type'] = 'application/json';
     if (request.form !== undefined) headers['content-type'] = 'application/x-www-form-urlencoded';
     if (target.host !== undefined) headers.host = target.host;
-    if (cookie !== undefined) headers.cookie = cookie;
-    Object.assign(headers, request.headers);
+    Object.assign(headers, mergeHeaders({ ...omitUndefined({ cookie }), ...request.headers }, target.headers));
     if (token !== undefined) headers.authorization = `Bearer ${token.reveal()}`;
     if (target.route?.kind === 'forward') Object.assign(headers, forwardHeaders(target.url, target.route.proxy));
     return headers;

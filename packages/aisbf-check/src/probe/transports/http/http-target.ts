@@ -1,4 +1,5 @@
 import type { Cluster, Tls } from '../../../cluster-file/cluster.js';
+import { revealHeaders } from '../../../cluster-file/entry-headers.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Destination } from '../../../model/probe-request.js';
 import { NeedMissing } from '../tokens.js';
@@ -11,6 +12,8 @@ export interface HttpTarget {
   readonly host?: string;
   readonly tls?: Tls;
   readonly route?: ProxyRoute;
+  /** The declared headers, with their secrets. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
 }
 
 interface Declared {
@@ -32,7 +35,7 @@ function toHttpTarget({ url, host, tls }: Declared, { proxy }: Cluster): HttpTar
 export function httpTargetOf(to: Destination, cluster: Cluster): HttpTarget {
   if (to.kind === 'balancer') {
     if (!cluster.entry) throw new NeedMissing('no entry (balancer) is declared');
-    return toHttpTarget(cluster.entry, cluster);
+    return { ...toHttpTarget(cluster.entry, cluster), headers: revealHeaders(cluster.entry) };
   }
   if (to.kind === 'neighbour') {
     const probe = cluster.neighbours.find((neighbour) => neighbour.name === to.name)?.probe;

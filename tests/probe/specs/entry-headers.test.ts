@@ -1,0 +1,44 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the variable syntax of cluster files
+import { pick } from 'es-toolkit';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { balancerLoopCommand } from '../../../packages/aisbf-check/src/diagnose/phrases/follow-up.js';
+import { repeatCommand } from '../../../packages/aisbf-check/src/report/repeat.js';
+import { completion, type Received, type Respond, runSpecs } from './scripted-cluster.js';
+
+const env = { GATE: 'open-sesame', VISA: 'stamped-sesame' };
+const entryKeys = ', headers: { X-Gate-Key: "${GATE}", X-Note: "it\'s `${GATE}`!", Cookie: "visa=${VISA}" }';
+const DECLARED = { 'x-gate-key': 'open-sesame', 'x-note': "it's `open-sesame`!", cookie: 'visa=stamped-sesame' };
+
+const declaredIn = ({ headers }: Received) => pick(headers, Object.keys(DECLARED));
+const echo: Respond = (request) => ({
+  status: 302,
+  headers: { location: `/login?from=${request.headers['x-gate-key']}` },
+  text: `saw ${Object.values(declaredIn(request)).join(' ')}`,
+});
+
+test.each([
+  ['{}', DECLARED],
+  ['{ X-GATE-KEY: mine, Cookie: b=wrong }', { ...DECLARED, 'x-gate-key': 'mine', cookie: 'visa=stamped-sesame; b=wrong' }],
+])('with the headers %s in a spec, the run and its printed command send the same to the balancer', async (own, sent) => {
+  const spec = `- { name: a, request: GET /version, headers: ${own} }`;
+  const { received, view, document } = await runSpecs(spec, () => ({}), { balancer: echo, entryKeys, env });
+  expect(JSON.stringify([view.record, document, received.filter(({ node }) => node !== 'balancer')])).not.toContain('sesame');
+  expect(received.filter(({ url }) => url.startsWith('/login'))).toEqual([]);
+  const requestOfRun = received.splice(0).filter(({ node, url }) => node === 'balancer' && url === '/version');
+  expect(requestOfRun.map(declaredIn)[0]).toEqual(sent);
+
+  const failed = view.cells.find(({ cell }) => cell.entry === 'balancer') ?? expect.fail('no test of the balancer');
+  await execa('sh', ['-c', `${repeatCommand(failed, view)}\n${balancerLoopCommand(view, 1)}`], { env });
+  expect(received.map(declaredIn)).toEqual([sent, DECLARED]);
+});
+
+test("the file supplies a ticket's credential and its variable, without a warning", async () => {
+  const body = JSON.stringify({ model: 'beta/m', messages: [{ role: 'user', content: 'Hi' }] });
+  const files = { 't.curl': `curl http://a/api/v1/chat/completions -H 'X-Gate-Key: theirs' -H "X-Note: $NOTE" --json '${body}'` };
+  const answer: Respond = () => completion({ content: 'yes' });
+  const spec = '- { name: a, as: ops, on: balancer, chat: { file: t.curl } }';
+  const { document, received } = await runSpecs(spec, answer, { balancer: answer, entryKeys, env, files, allow: ['spends'] });
+  expect(document.verdict).toBe('pass');
+  expect(received.filter(({ node, method }) => node === 'balancer' && method === 'POST').map(declaredIn)).toEqual([DECLARED]);
+});
