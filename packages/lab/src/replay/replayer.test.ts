@@ -67,3 +67,40 @@ test.each([
   const providers = [{ provider: 'beta', response, changes: requestChanges(sent, PATH, received(before)) }];
   expect((await call({ providers, assumptions: { cutAnswers: [] } }, after)).rule !== undefined).toBe(holds);
 });
+
+const CONTEXT = "'max_tokens' is too large: 8000. This model's maximum context length is 8192 tokens";
+
+// Each row has a message, the value that it rejected, new values that keep the error, those that remove it, and whether a limit is stated.
+test.each([
+  [`${CONTEXT} and your request has 500 input tokens`, 8000, [16_000, 7693], [7692, 4096], true],
+  [`${CONTEXT} and your request has 500 input tokens (8000 > 8192 - 500).`, 8000, [16_000, 7693], [7692], true],
+  ['input and max_tokens exceed context limit: 500 + 8000 > 8192', 8000, [9000, 7693], [7692], true],
+  ['max_tokens: 8000 > 4096, the most for model-3-20240307', 8000, [9000, 4097], [4096, 1], true],
+  ['max_tokens must be less than or equal to `4096`', 8000, [4097], [4096], true],
+  ['max_tokens must not be greater than 4096', 8000, [4097], [4096], true],
+  ['max_tokens must be at least 1 and no more than 4096', 8000, [9000, 4097], [4096], true],
+  ['<400> The range of max_tokens is [1,4096]', 8000, [4097], [4096], true],
+  ['max_tokens is outside 1-4096', 8000, [4097], [4096, 100], true],
+  ['max_tokens (now 8000) must be between 0 and 4000', 8000, [4001], [4000], true],
+  ['max_tokens must be 4096 or less. Request 7000', 8000, [7000], [4096, 100], true],
+  ['max_tokens is below the minimum. Expected >= 16, but got 5', 5, [1, 15], [16, 999], true],
+  [CONTEXT, 8000, [8192, 16_000], [4096], false],
+  ['max_tokens is too large', 8000, [9000], [1024, 100], false],
+  ['max_tokens exceeds the limit (code 1210)', 8000, [9000], [4096], false],
+  ['max_tokens is too small', 5, [1], [50], false],
+  ['max_tokens is out of range', 8000, [], [4096], false],
+  ['max_tokens does not support 8000. Only the default (256) is supported', 8000, [100, 300], [256], false],
+  ['max_tokens is unsupported since version 2', 8000, [1, 400, 9000], [], false],
+])('the error "%s" for %d stays with %j, and is gone with %j', async (message, rejected, staying, gone, hasLimit) => {
+  const response = error(JSON.stringify({ error: { message, code: 400 } }));
+  const providers = [{ provider: 'beta', response, changes: requestChanges(sent, PATH, received({ max_tokens: rejected })) }];
+  for (const [values, rule] of [
+    [staying, providers[0]],
+    [gone, undefined],
+  ] as const) {
+    for (const value of values) {
+      const answered = await call({ providers, assumptions: { cutAnswers: [] } }, { max_tokens: value });
+      expect(answered, `with ${value}`).toMatchObject({ rule, withoutLimit: hasLimit ? [] : ['max_tokens'] });
+    }
+  }
+});

@@ -13,7 +13,7 @@ import type { ProviderRule, Replay, ReplayedResponse, RequestKind } from './repl
 import type { ProxiedRequest } from './replay-proxy.js';
 import { isChat, requestChanges, tokenLimitOf } from './request-changes.js';
 import { requestKindOf } from './request-kind.js';
-import { responseHolds } from './response-holds.js';
+import { fieldsWithoutLimit, responseHolds } from './response-holds.js';
 
 /** A chat that is on its way through a node, and whose provider must return a recorded response. */
 interface OpenChat {
@@ -28,6 +28,8 @@ export interface AnsweredCall extends ProviderCall {
   readonly assumed: AssumedAnswer | undefined;
   /** The rotation that a selection model is assumed to take for the client's chat. */
   readonly choice?: string | undefined;
+  /** The changed fields for which a recorded error gives no limit. */
+  readonly withoutLimit?: readonly string[];
 }
 
 /** A record has completions in OpenAI's format. For any other protocol, a fake provider formats the recorded text. */
@@ -117,7 +119,8 @@ export class Replayer {
     const isCut = cutAnswerFor(assumptions, sent) !== undefined;
     const rule = rules.find(({ response, changes }) => changes === undefined || responseHolds(response, changes, call.changes, isCut));
     const assumed = rule === undefined ? assumedAnswer(call, assumptions, this.#script()) : undefined;
-    this.calls.push({ ...call, provider: rule?.provider ?? provider, rule, assumed, choice });
+    const withoutLimit = rules.flatMap(({ response, changes }) => (changes ? fieldsWithoutLimit(response, changes, call.changes) : []));
+    this.calls.push({ ...call, provider: rule?.provider ?? provider, rule, assumed, choice, withoutLimit });
     const response = (rule ?? assumed)?.response;
     return response && inProtocolOf(request, response);
   }

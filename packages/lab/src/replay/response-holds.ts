@@ -1,6 +1,8 @@
-import { isEqual, omit, union } from 'es-toolkit';
+import { attempt, isEqual, omit, union } from 'es-toolkit';
+import { z } from 'zod';
 import type { ReplayedResponse } from './replay.js';
 import { LIMIT_FIELDS, type RequestChanges } from './request-changes.js';
+import { namesNumber, statedLimit } from './stated-limit.js';
 
 /** With other errors, such as 401 or 503, a provider fails whatever the request says. */
 const STATUSES_ABOUT_REQUEST = [200, 400, 413, 422];
@@ -8,16 +10,38 @@ const STATUSES_ABOUT_REQUEST = [200, 400, 413, 422];
 export const dependsOnRequest = ({ status = 0, ending }: ReplayedResponse): boolean =>
   ending === undefined && STATUSES_ABOUT_REQUEST.includes(status);
 
-const numbersIn = (text: string): readonly number[] =>
-  (text.replace(/(?<=\d),(?=\d{3})/g, '').match(/(?<![\w.-])\d+(\.\d+)?\b/g) ?? []).map(Number);
+/** A field of the request that a provider received, in the record and now. */
+interface Field {
+  readonly name: string;
+  readonly before: unknown;
+  readonly after: unknown;
+}
 
-/** An error such as "8000 is too large, at most 4096" holds until the value has reached the other number. */
-function meetsError(error: string, before: unknown, after: unknown): boolean {
+function fieldsOf(recorded: RequestChanges, now: RequestChanges): readonly Field[] {
+  return union(Object.keys(recorded.fields), Object.keys(now.fields)).map((name) => {
+    const [old, current] = [recorded.fields[name], now.fields[name]];
+    return { name, before: old ? old.to : current?.from, after: current ? current.to : old?.from };
+  });
+}
+
+const hasChanged = ({ before, after }: Field): boolean => before !== after;
+
+const namedIn = (error: string, fields: readonly Field[]): readonly Field[] =>
+  fields.filter(({ name }) => error.split(/\W+/).includes(name.replace('messages.', '')));
+
+const errorSchema = z.object({ error: z.object({ message: z.string() }) });
+
+/** The other fields of an error hold numbers that are no limits, such as its status. */
+const messageOf = (error: string): string => attempt(() => errorSchema.parse(JSON.parse(error)).error.message)[1] ?? error;
+
+function removesError(error: string, { before, after }: Field): boolean {
   if (before === undefined || after === undefined) return true;
   if (typeof before !== 'number' || typeof after !== 'number') return error.includes(String(before));
-  const bounds = numbersIn(error).filter((number) => number !== before);
-  if (bounds.length === 0) return /\b(large|high|small|low|exceeds?|range)\b/i.test(error);
-  return bounds.some((bound) => (bound < before ? after <= bound : after >= bound));
+  const { direction, limit = before } = statedLimit(messageOf(error), before);
+  if (direction === 'down') return after <= limit;
+  if (direction === 'up') return after >= limit;
+  // An error such as "only 1 is supported" names the value that it accepts.
+  return direction === 'either' || namesNumber(messageOf(error), after);
 }
 
 /**
@@ -26,17 +50,29 @@ function meetsError(error: string, before: unknown, after: unknown): boolean {
  */
 export function responseHolds(response: ReplayedResponse, recorded: RequestChanges, now: RequestChanges, isCut = false): boolean {
   if (!isEqual(omit(recorded, ['fields']), omit(now, ['fields']))) return false;
-  const fields = union(Object.keys(recorded.fields), Object.keys(now.fields)).map((name) => {
-    const [old, current] = [recorded.fields[name], now.fields[name]];
-    return { name, before: old ? old.to : current?.from, after: current ? current.to : old?.from };
-  });
-  const changed = fields.filter(({ before, after }) => before !== after);
-  if (response.status === 200) {
-    // A limit changes only an answer that reaches it.
-    return !changed.some(({ name }) => (LIMIT_FIELDS.includes(name) ? isCut : name in recorded.fields));
-  }
+  const fields = fieldsOf(recorded, now);
   const error = response.body ?? '';
-  const named = fields.filter(({ name }) => error.split(/\W+/).includes(name.replace('messages.', '')));
-  if (named.length === 0) return !changed.some(({ name }) => name in recorded.fields);
-  return !named.some((field) => changed.includes(field) && meetsError(error, field.before, field.after));
+  const named = namedIn(error, fields);
+  function changesResponse(field: Field): boolean {
+    // A limit changes only an answer that reaches it.
+    if (response.status === 200) return LIMIT_FIELDS.includes(field.name) ? isCut : field.name in recorded.fields;
+    if (named.length === 0) return field.name in recorded.fields;
+    return named.includes(field) && removesError(error, field);
+  }
+  return !fields.filter(hasChanged).some(changesResponse);
+}
+
+/** Returns the changed numbers that a recorded error names without a limit. Whether the provider accepts them is an assumption. */
+export function fieldsWithoutLimit(
+  { status, body = '' }: ReplayedResponse,
+  recorded: RequestChanges,
+  now: RequestChanges,
+): readonly string[] {
+  if (status === 200) return [];
+  const lacksLimit = ({ before, after }: Field): boolean =>
+    typeof before === 'number' && typeof after === 'number' && statedLimit(messageOf(body), before).limit === undefined;
+  return namedIn(body, fieldsOf(recorded, now))
+    .filter(hasChanged)
+    .filter(lacksLimit)
+    .map(({ name }) => name);
 }

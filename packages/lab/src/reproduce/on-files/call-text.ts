@@ -65,6 +65,12 @@ function describeAssumption({ rule, assumed, limit, changes }: AnsweredCall): st
   return assumed && texts[assumed.kind];
 }
 
+function describeUnknownLimit({ rule, withoutLimit = [] }: AnsweredCall): string | undefined {
+  if (withoutLimit.length === 0) return undefined;
+  const outcome = rule === undefined ? 'accepts' : 'also rejects';
+  return `${outcome} the new ${uniq(withoutLimit).join(' and ')}. The lab found no limit in the recorded error, so verify this on the cluster`;
+}
+
 const describeReplay = ({ rule }: AnsweredCall) => (rule === undefined || !isQuoted(rule) ? undefined : describeResponse(rule.response));
 
 /** Returns the rows that say what the providers received, and where their responses came from. */
@@ -77,6 +83,6 @@ export function callRows(calls: readonly AnsweredCall[]): readonly string[] {
   return [
     ...rows('received', receivedLines(calls)),
     ...rows('replays', linesOf(describeReplay)),
-    ...rows('assumes', [...choices, ...linesOf(describeAssumption)]),
+    ...rows('assumes', [...choices, ...linesOf(describeUnknownLimit), ...linesOf(describeAssumption)]),
   ];
 }

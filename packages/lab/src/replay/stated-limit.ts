@@ -1,0 +1,62 @@
+import { minBy, uniq } from 'es-toolkit';
+
+/** What a provider's error says about a number that it rejected. */
+export interface StatedLimit {
+  /** The way in which the value must move. `either` stands for "out of range". */
+  readonly direction: 'down' | 'up' | 'either' | undefined;
+  readonly limit: number | undefined;
+}
+
+const TOO_HIGH = /\b(too (large|high|big|long|many)|exceed(s|ed)|maximum|at most|reduce|(must|should) be (less|lower|smaller))\b/i;
+const TOO_LOW = /\b(too (small|low|short|few)|minimum|at least|increase|(must|should) be (greater|higher|larger|positive))\b/i;
+
+/** A number that is part of a name, as in `gpt-4`, does not count. */
+const NUMBER = /(?<![\w.-])(\d+(?:\.\d+)?)\b(?!-)/;
+const BEFORE_LIMIT =
+  /[<>≤≥[]|\b(max(imum)?|min(imum)?|limit(ed)?|capped|at most|at least|up to|than|exceeds?|above|below|under|between|range|allows)\b/i;
+const AFTER_LIMIT = /^( tokens)? (or (less|fewer|lower|more|greater|higher)|is the (maximum|minimum|limit)|at most)\b/i;
+const BEFORE_END_OF_RANGE = /^\s*(\(\w+\) )?(,|and|to)\s*$/i;
+const BEFORE_OTHER_NUMBER = /\b(code|status|error|http|id|by|after|has|got)\W*$/i;
+const PROMPT_TOKENS = /\b(\d+) (?:(?:input|prompt) tokens|in the messages|in your prompt|of text input|\+ \d)/i;
+
+const withPlainNumbers = (message: string): string =>
+  message.replace(/(?<=\d),(?=\d{3}\b)/g, '').replace(/(?<![\w.-])(\d[\d.]*)-(?=\d+\b(?!-))/g, '$1 to ');
+
+/** Returns each number of a message, with the words between it and its neighbours. */
+function numbersIn(message: string) {
+  const parts = withPlainNumbers(message).split(NUMBER);
+  return parts.flatMap((part, index) =>
+    index % 2 === 0 ? [] : [{ value: Number(part), before: parts[index - 1]?.split(/[.;] /).at(-1) ?? '', after: parts[index + 1] ?? '' }],
+  );
+}
+
+export const namesNumber = (message: string, number: number): boolean => numbersIn(message).some(({ value }) => value === number);
+
+function limitsIn(message: string, rejected: number): readonly number[] {
+  const limits = numbersIn(message).filter(
+    ({ before, after }) =>
+      (BEFORE_LIMIT.test(before) && !BEFORE_OTHER_NUMBER.test(before)) || BEFORE_END_OF_RANGE.test(before) || AFTER_LIMIT.test(after),
+  );
+  // The prompt and the reply share a context window.
+  const promptTokens = /\bcontext\b/i.test(message) ? Number(PROMPT_TOKENS.exec(withPlainNumbers(message))?.[1] ?? 0) : 0;
+  const values = limits.map(({ value }) => value);
+  return promptTokens === 0
+    ? values.filter((value) => value !== rejected)
+    : values.filter((value) => value !== promptTokens).map((value) => value - promptTokens);
+}
+
+function directionOf(message: string, rejected: number, limits: readonly number[]): StatedLimit['direction'] {
+  const [isTooHigh, isTooLow] = [TOO_HIGH.test(message), TOO_LOW.test(message)];
+  const [hasLower, hasHigher] = [limits.some((limit) => limit < rejected), limits.some((limit) => limit > rejected)];
+  // Both ends of a range lie on one side of the value, and the words may name only the far end.
+  if (hasLower !== hasHigher && (isTooHigh === isTooLow || limits.length > 1)) return hasLower ? 'down' : 'up';
+  if (isTooHigh !== isTooLow) return isTooHigh ? 'down' : 'up';
+  return /\brange\b/i.test(message) ? 'either' : undefined;
+}
+
+export function statedLimit(message: string, rejected: number): StatedLimit {
+  const limits = uniq(limitsIn(message, rejected));
+  const direction = directionOf(message, rejected, limits);
+  const violated = limits.filter((limit) => direction === (limit < rejected ? 'down' : 'up'));
+  return { direction, limit: minBy(violated, (limit) => Math.abs(limit - rejected)) };
+}
