@@ -58,7 +58,6 @@ test('a typo is an error that suggests the nearest valid name', async ({ lab }) 
   await expect(lab.inject('node-down', { on: 'aisbf2' })).rejects.toThrow('Did you mean aisbf-2?');
   await expect(lab.inject('node-paused')).rejects.toThrow('only the docker engine can inject it');
   await expect(lab.diagnose({ checks: ['node-helth'] })).rejects.toThrow('Did you mean node-health?');
-  await expect(lab.upstreams.script([{ when: { model: 'coding-quick' }, text: 'Hi' }])).rejects.toThrow('can never match');
   expect(() => lab.token('admn')).toThrow('Did you mean admin?');
   expect(() => lab.clientOptions('ops', { on: 'aisbf_1' })).toThrow('Did you mean aisbf-1?');
 });

@@ -1,5 +1,5 @@
 import { startLab } from 'aisbf-check-lab';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { chatText } from '../support/openai-client.js';
 import { resetIsolatesTests } from '../support/reset-isolates.js';
 
@@ -21,6 +21,14 @@ test('a reset renews a rule with times', async () => {
   expect(await chat()).toContain('hello from gamma');
   await lab.reset();
   await expect(chat()).rejects.toMatchObject({ status: 500 });
+});
+
+test('script() warns of a rule that can never match, and applies the others', async () => {
+  using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  await lab.upstreams.script([{ when: { model: 'coding-quick' }, text: 'Never.' }, { text: 'Scripted.' }]);
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('the rule for the model coding-quick can never match'));
+  expect(await chatText(lab.clientOptions(), 'rotation/coding-quick')).toBe('Scripted.');
+  await lab.reset();
 });
 
 resetIsolatesTests(() => lab);

@@ -16,7 +16,7 @@ import { omitUndefined } from './omit-undefined.js';
 import type { LabWatchdog } from './process/warden.js';
 import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
-import { rejectingRouteRules } from './upstreams/route-rules.js';
+import { withRouteRuleWarnings } from './upstreams/route-rules.js';
 import type { StartedUpstreams } from './upstreams/start-upstreams.js';
 import { withSharedEndpoints } from './upstreams/upstream-hosts.js';
 
@@ -113,7 +113,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     balancer: parts.balancer,
     mysql: parts.mysql,
     redis: parts.redis,
-    upstreams: rejectingRouteRules(upstreams, plan.spec),
+    upstreams: withRouteRuleWarnings(upstreams, plan.spec),
     get clusterFile() {
       return clusterText(cluster.current(), plan.undeclared);
     },

@@ -24,7 +24,7 @@ export interface LabInternals {
   readonly cluster: EditableValue<ClusterDocument>;
   /** Saves and restores the settings of the fake providers. */
   readonly providerSettings: Pick<ProviderSettings, 'save' | 'restore' | 'script'>;
-  /** Sets a script that may come from a file. Unlike `upstreams.script`, it accepts a rule that can never match. */
+  /** Sets a script like `upstreams.script`, but leaves warnings to the caller. */
   loadScript(rules: readonly ScriptRule[]): Promise<void>;
   /** The faults that the lab was started with, in the given order. */
   readonly startFaults: readonly TargetedFault[];

@@ -1,7 +1,7 @@
 import { mockAisbf } from 'fake-aisbf/msw';
 import { HttpResponse, http } from 'msw';
 import { setupServer } from 'msw/node';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { chatText, expectOpenAiWorks, ORDER_SCRIPT } from '../../support/openai-client.js';
 import { chatStatusWith, STATUS_BY_CONTENT_TYPE } from '../support/content-types.js';
 
@@ -66,17 +66,25 @@ test('an unknown behaviour is an error', () => {
   expect(() => node.behave({ kind: 'hangs' })).toThrow('Did you mean hang?');
 });
 
-test.each(['rotation/chat', 'autoselect/auto', 'user-provider/personal', 'chat'])('a rule on the route %s is rejected', (model) => {
-  expect(() => node.script([{ when: { model }, text: 'Scripted.' }])).toThrow(`the rule for the model ${model} can never match`);
-});
+test.each(['rotation/chat', 'autoselect/auto', 'user-provider/personal', 'chat'])(
+  'a rule on the route %s gets a warning',
+  async (model) => {
+    using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+    node.script([{ when: { model }, text: 'Never.' }, { text: 'Scripted.' }]);
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(`the rule for the model ${model} can never match`));
+    expect(await chatText(node.clientOptions(), 'rotation/chat')).toBe('Scripted.');
+  },
+);
 
 test('a rule may name a model as the client does, or one that is named like a rotation', async () => {
   await using other = await mockAisbf({ models: ['beta/chat'] });
+  using warn = vi.spyOn(process, 'emitWarning');
   server.use(...other.handlers);
   other.script([
     { when: { model: 'alpha/chat-model' }, text: 'First.' },
     { when: { model: 'chat' }, text: 'Second.' },
   ]);
+  expect(warn).not.toHaveBeenCalled();
   expect(await chatText(other.clientOptions(), 'alpha/chat-model')).toBe('First.');
   expect(await chatText(other.clientOptions(), 'beta/chat')).toBe('Second.');
   expect(await chatText(other.clientOptions(), 'beta/chat-model')).toContain('hello from beta');

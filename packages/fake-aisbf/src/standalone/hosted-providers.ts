@@ -4,7 +4,7 @@ import { UpstreamError } from '../node/upstream-error.js';
 import { type Behaviour, parseBehaviour } from '../upstreams/behaviour.js';
 import { createProviderFetchHandler } from '../upstreams/handlers.js';
 import { ProviderState } from '../upstreams/provider-state.js';
-import { assertNoRouteRule, type ConfiguredNames } from '../upstreams/route-rules.js';
+import { type ConfiguredNames, routeRuleProblems } from '../upstreams/route-rules.js';
 import { parseScript, type ScriptRule } from '../upstreams/script.js';
 
 /** A completion or embedding request that a provider received. */
@@ -105,7 +105,7 @@ export function hostProviders({ ids, names, pause, log }: HostOptions): HostedPr
     },
     script(rules) {
       const script = parseScript(rules, ids);
-      assertNoRouteRule(script, names);
+      for (const problem of routeRuleProblems(script, names)) process.emitWarning(`In the script, ${problem}`);
       for (const { state } of providers.values()) state.script = script;
     },
     client: {

@@ -21,6 +21,7 @@ export function routeRuleProblems(script: readonly ScriptRule[], { routes, model
     );
 }
 
+/** @deprecated Use {@link routeRuleProblems}. */
 export function assertNoRouteRule(script: readonly ScriptRule[], names: ConfiguredNames): void {
   const [problem] = routeRuleProblems(script, names);
   if (problem !== undefined) throw new Error(`Failed to script the providers: ${problem}`);

@@ -1,4 +1,4 @@
-import { assertNoRouteRule, type ConfiguredNames, parseScript, routeRuleProblems, type ScriptRule } from 'fake-aisbf/upstreams';
+import { type ConfiguredNames, parseScript, routeRuleProblems, type ScriptRule } from 'fake-aisbf/upstreams';
 import type { LabSpec } from '../spec/spec.js';
 import type { Upstreams } from './start-upstreams.js';
 import { upstreamNames } from './upstream-hosts.js';
@@ -9,18 +9,17 @@ function namesIn({ providers, rotations, autoselects }: LabSpec): ConfiguredName
   return { routes: [...rotations, ...autoselects].map(({ id }) => id), models: [...listed, ...ofRotations] };
 }
 
-/** Makes `script` reject a rule on the name of a route. */
-export function rejectingRouteRules(upstreams: Upstreams, spec: LabSpec): Upstreams {
+/** Makes `script` warn of a rule on the name of a route. */
+export function withRouteRuleWarnings(upstreams: Upstreams, spec: LabSpec): Upstreams {
   return {
     ...upstreams,
     async script(rules) {
-      assertNoRouteRule(parseScript(rules, upstreamNames(spec)), namesIn(spec));
+      warnOfRouteRules(parseScript(rules, upstreamNames(spec)), spec);
       await upstreams.script(rules);
     },
   };
 }
 
-/** A script that may come from a file only gets a warning, because earlier versions loaded that file. */
 export function warnOfRouteRules(script: readonly ScriptRule[], spec: LabSpec, log: (line: string) => void = process.emitWarning): void {
   for (const problem of routeRuleProblems(script, namesIn(spec))) log(`In the script, ${problem}`);
 }
