@@ -1,6 +1,9 @@
 import { spawn } from 'node:child_process';
+import { statSync } from 'node:fs';
 import { constants } from 'node:os';
+import { basename, delimiter, join } from 'node:path';
 import process from 'node:process';
+import { attempt } from 'es-toolkit';
 
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -28,7 +31,7 @@ export async function runCommand(words: readonly string[], env: Readonly<Record<
   for (const signal of FORWARDED_SIGNALS) process.on(signal, forward);
   try {
     return await new Promise<CommandExit>((resolve, reject) => {
-      child.once('error', (cause) => reject(toCommandNotRun(command, cause)));
+      child.once('error', (cause) => reject(toCommandNotRun(command, env['PATH'] ?? process.env['PATH'] ?? '', cause)));
       child.once('close', (code, signal) => resolve({ exitCode: signal === null ? (code ?? 0) : 128 + constants.signals[signal] }));
     });
   } finally {
@@ -68,8 +71,21 @@ export async function runToolOrCommand(
   }
 }
 
-function toCommandNotRun(command: string, cause: Error): Error {
-  const missing = 'code' in cause && cause.code === 'ENOENT';
-  const why = missing ? 'there is no such program' : cause.message;
-  return new CommandNotRun(`Failed to run ${command}: ${why}. Please check its name.`, missing ? NOT_FOUND : NOT_RUNNABLE, cause);
+const isFile = (path: string): boolean => attempt(() => statSync(path).isFile())[1] === true;
+
+function toCommandNotRun(command: string, path: string, cause: Error): Error {
+  const code = 'code' in cause ? cause.code : undefined;
+  // A search also ends with EACCES if PATH has a folder that the user cannot read, so only a file shows that the program exists.
+  const file =
+    basename(command) === command
+      ? path
+          .split(delimiter)
+          .map((folder) => join(folder, command))
+          .find(isFile)
+      : command;
+  if (code === 'ENOENT' || (code === 'EACCES' && file === undefined))
+    return new CommandNotRun(`Failed to run ${command}: there is no such program. Please check its name.`, NOT_FOUND, cause);
+  const why =
+    code === 'EACCES' ? `${file} is not executable (EACCES). Please check its permissions` : `${cause.message}. Please check its name`;
+  return new CommandNotRun(`Failed to run ${command}: ${why}.`, NOT_RUNNABLE, cause);
 }
