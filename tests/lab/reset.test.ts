@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { startLab } from 'aisbf-check-lab';
 import { afterAll, expect, test, vi } from 'vitest';
 import { chatText } from '../support/openai-client.js';
@@ -29,6 +30,25 @@ test('script() warns of a rule that can never match, and applies the others', as
   expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('the rule for the model coding-quick can never match'));
   expect(await chatText(lab.clientOptions(), 'rotation/coding-quick')).toBe('Scripted.');
   await lab.reset();
+});
+
+test("the manual's rule with times fails one chat, and the retry succeeds", async () => {
+  const manual = await readFile(new URL('../../packages/fake-aisbf/README.md', import.meta.url), 'utf8');
+  const [, times, model = ''] = /times: (\d+) }`, one chat with `([^`]+)`/.exec(manual) ?? [];
+  await lab.upstreams.script([{ status: 500, times: Number(times) }]);
+  await expect(chatText(lab.clientOptions(), model)).rejects.toMatchObject({ status: 500 });
+  expect(await chatText(lab.clientOptions(), model)).toContain('hello from');
+});
+
+test('a reset that restarts the nodes leaves no requests, and providers go on counting', async () => {
+  await chatText(lab.clientOptions(), 'beta/chat-model');
+  const count = await lab.upstreams.count('beta');
+  await lab.node('aisbf-1').stop();
+  await lab.reset();
+  for (const { id } of lab.spec.providers) expect(await lab.upstreams.requests(id)).toEqual([]);
+  expect(await lab.upstreams.count('beta')).toBe(count);
+  expect(await chatText(lab.clientOptions(), 'beta/chat-model')).toContain(`n=${count + 1}`);
+  expect(await lab.upstreams.requests('beta')).toHaveLength(1);
 });
 
 resetIsolatesTests(() => lab);

@@ -48,7 +48,7 @@ export interface Lab extends DeprecatedNames, AsyncDisposable {
   revert(): Promise<void>;
   /**
    * Returns the lab to how it started: the initial faults and provider responses, all nodes running, and no cached responses,
-   * cooldowns or counts of failures. The nodes restart only if a provider failed or was given a behaviour. Whatever you wrote to MySQL stays.
+   * cooldowns, counts of failures or `upstreams.requests()`. The nodes restart only if a provider failed or was given a behaviour. Whatever you wrote to MySQL stays.
    */
   reset(): Promise<void>;
   /**

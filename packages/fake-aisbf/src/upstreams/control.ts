@@ -51,6 +51,10 @@ export function controlApp(providers: ReadonlyMap<string, HostedProvider>): Hono
     }
     return context.body(null, 204);
   });
+  app.post('/clear-requests', (context) => {
+    for (const { state } of providers.values()) state.clearRequests();
+    return context.body(null, 204);
+  });
   app.onError((error, context) => context.text(error.message, 400));
   return app;
 }

@@ -58,6 +58,10 @@ export class ProviderState {
     if (older !== undefined) this.#requests[index] = { ...older, body: undefined };
   }
 
+  clearRequests(): void {
+    this.#requests.length = 0;
+  }
+
   /** Waits for `ms`, or until the behaviour changes or the client disconnects. */
   async wait(ms: number, client: AbortSignal): Promise<void> {
     await sleep(Math.min(ms, MAX_TIMER_MS), undefined, { signal: AbortSignal.any([this.#changed.signal, client]) }).catch(() => undefined);

@@ -47,4 +47,6 @@ export async function resetLab(lab: Lab, injector: FaultInjector): Promise<void>
   await Promise.all(nodes.map((node) => restoreNode(lab, node)));
   await clearResponseCaches(lab);
   for (const fault of lab.internals.startFaults) await injector.injectTargeted(fault);
+  // This comes last, because restarting a node or injecting a fault may call a provider.
+  await lab.internals.providerSettings.clearRequests();
 }

@@ -36,6 +36,10 @@ export class ProviderSettings {
     for (const path of this.#current.keys()) if (!DEFAULTS.has(path)) this.#current.delete(path);
   }
 
+  async clearRequests(): Promise<void> {
+    await this.#control('POST', '/clear-requests');
+  }
+
   save(): void {
     this.#saved = new Map(this.#current);
     this.#behaviourChanged = false;

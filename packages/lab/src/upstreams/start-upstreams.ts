@@ -38,7 +38,7 @@ export interface Upstreams {
   select(name: string, modelId: string | null): Promise<void>;
   /** Returns the number of completion and embedding requests that the provider has received. */
   count(name: string): Promise<number>;
-  /** Returns the provider's last 1000 requests, including model listings. The last 100 have their `body`. */
+  /** Returns the provider's last 1000 requests since `lab.reset()`, including model listings. The last 100 have their `body`. */
   requests(name: string): Promise<readonly UpstreamRequest[]>;
   /** Makes all providers respond normally again, on the same ports. */
   revert(): Promise<void>;
