@@ -9,7 +9,8 @@ import { defaultFiles } from '../../../packages/fake-aisbf/src/standalone/defaul
 import type { FakeAisbf } from '../../../packages/fake-aisbf/src/standalone/fake-aisbf.js';
 import { startFakeAisbf } from '../../../packages/fake-aisbf/src/standalone/start-fake-aisbf.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
-import { MAX_RUNS, wasTooBusy } from './diagnose-lab.js';
+import { repeatIfBusy } from '../../support/repeat-if-busy.js';
+import { wasTooBusy } from './diagnose-lab.js';
 
 /** The nodes share this process, which that check would rightly report. */
 const CHECKS = allChecks.filter(({ id }) => id !== 'separate-processes');
@@ -45,10 +46,8 @@ async function diagnose(nodes: readonly FakeAisbf[], file: object) {
   const env = { OPS: nodes[0]?.globalToken, ALICE: nodes[0]?.user.token };
   const cluster = parseCluster(text, { file: 'aisbf-check.yaml', env, readFile: () => '' });
   const run = () => runAndReplay({ cluster, checks: CHECKS, allow: ['spends'] });
-  let result = await run();
   // A run on an overloaded machine discounts its time-outs, so it proves nothing about them and is repeated.
-  for (let runs = 1; runs < MAX_RUNS && result.document.exitCode === 2 && wasTooBusy(result); runs += 1) result = await run();
-  const { document, view } = result;
+  const { document, view } = await repeatIfBusy(run, (result) => result.document.exitCode === 2 && wasTooBusy(result));
   const resultsOf = (check: string) => view.cells.filter(({ cell }) => cell.check === check).map(({ verdict }) => verdict.status);
   return {
     ...document,

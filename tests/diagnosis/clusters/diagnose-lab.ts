@@ -6,20 +6,15 @@ import type { RunChecksOptions, RunChecksResult } from '../../../packages/aisbf-
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
+import { repeatIfBusy } from '../../support/repeat-if-busy.js';
 
 /** Returns true if the run was starved of CPU. Such a run reports that and names no suspect, so a test cannot use it. */
 export const wasTooBusy = ({ view }: RunChecksResult): boolean =>
   view.cells.some(({ verdict }) => verdict.code === 'observer-failed' && verdict.data['because'] === 'busy');
 
-/** After this many runs the last result is used, even if the machine was busy. */
-export const MAX_RUNS = 3;
-
 /** Runs checks, and repeats the run if this machine was too busy. It asserts that the record gives the same results as the run. */
-export async function runUntilNotBusy(options: RunChecksOptions): Promise<RunChecksResult> {
-  let result = await runAndReplay(options);
-  for (let runs = 1; runs < MAX_RUNS && wasTooBusy(result); runs += 1) result = await runAndReplay(options);
-  return result;
-}
+export const runUntilNotBusy = (options: RunChecksOptions): Promise<RunChecksResult> =>
+  repeatIfBusy(() => runAndReplay(options), wasTooBusy);
 
 /**
  * Runs every check against a lab as a user would, with only its cluster file and environment.

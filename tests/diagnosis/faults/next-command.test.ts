@@ -12,6 +12,7 @@ import type { Lab } from '../../../packages/lab/src/lab.js';
 import { ReusableLab } from '../../../packages/lab/src/score/reusable-lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
+import { repeatIfBusy } from '../../support/repeat-if-busy.js';
 import { SEED } from '../../support/seed.js';
 import { faultNamed } from '../../support/with-fault.js';
 
@@ -103,9 +104,10 @@ async function findingsIn(lab: Lab, folder: string, checkIds: readonly string[])
   const cluster = join(folder, 'cluster.yaml');
   await writeFile(cluster, lab.clusterFile);
   const options = { cluster, env: lab.env, checks: allChecks.filter(({ id }) => checkIds.includes(id)) };
-  let { document } = await runAndReplay(options);
-  // A machine that is too busy cannot tell.
-  for (let runs = 1; runs < 3 && document.verdict === 'unknown'; runs += 1) ({ document } = await runAndReplay(options));
+  const { document } = await repeatIfBusy(
+    () => runAndReplay(options),
+    (result) => result.document.verdict === 'unknown',
+  );
   expect(document.findings).not.toEqual([]);
   return document.findings;
 }
