@@ -32,6 +32,12 @@ describe('a healthy cluster', () => {
     expect(healthy().started.probes, 'Please run `npm run update -- healthy-record`').toBe(PROBE_REVISION);
   });
 
+  test('has a response to every request that the checks send today', () => {
+    const stored = new Set(healthy().observations.map(({ question }) => question.key));
+    const missing = [...rerun().seen.all()].map(({ question }) => question.key).filter((key) => !stored.has(key));
+    expect(missing, 'Please follow "Change a probe" in docs/internals/extending.md').toEqual([]);
+  });
+
   test('passes every test case as it was recorded', () => {
     expect(oddities(rerun({ checks: recorded }))).toEqual([]);
   });
