@@ -3,8 +3,22 @@ on:
   push:
     branches: [main]
   pull_request:
+# A push to a pull request cancels its earlier run. Each commit on main keeps its own.
+concurrency:
+  group: ci-${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
 jobs:
-  # Together these parts are `.ci/run`.
+  static:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - run: npm run setup
+      - run: npm run check
+  # Together with the static checks, these parts are `.ci/run`.
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 45
