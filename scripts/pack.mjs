@@ -2,7 +2,7 @@
 // them. What stands beside the packages in the repository (pages, releases, Docker files) goes into those that need it.
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, posix, resolve, sep } from 'node:path';
+import { basename, join, posix, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { buildOnce } from './build-once.mjs';
@@ -104,6 +104,17 @@ export function pack(name, destination) {
   }
 }
 
+/** Otherwise `npm install ./vendor/*.tgz` installs a mix of versions without an error. */
+function removeOtherVersions(folder, tarballs) {
+  const written = tarballs.map((tarball) => basename(tarball));
+  const packageOf = (file) => /^(.+)-\d+\.\d+\.\d+\.tgz$/.exec(file)?.[1];
+  const ours = written.flatMap((file) => packageOf(file) ?? []);
+  for (const file of readdirSync(folder).filter((name) => ours.includes(packageOf(name)) && !written.includes(name))) {
+    rmSync(join(folder, file));
+    process.stderr.write(`pack: removed ${file}\n`);
+  }
+}
+
 /** A path as a shell reads it. */
 function quoted(path) {
   if (process.platform === 'win32') return `"${path}"`;
@@ -120,6 +131,11 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     mkdirSync(destination, { recursive: true });
     const packed = Object.keys(BESIDE).map((name) => pack(name, destination));
     for (const { tarball, files } of packed) process.stdout.write(`${tarball} (${files.length} files)\n`);
+    removeOtherVersions(
+      destination,
+      packed.map(({ tarball }) => tarball),
+    );
+    process.stderr.write('pack: run this in your project. Only this command updates it; a plain npm install or npm ci does not.\n');
     process.stdout.write(`npm install --save-dev ${packed.map(({ tarball }) => quoted(tarball)).join(' ')}\n`);
   } catch (error) {
     process.stderr.write(`${error.message}\n`);

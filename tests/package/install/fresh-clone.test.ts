@@ -42,8 +42,15 @@ describe('in a fresh clone, a user without root, Docker, MariaDB and Redis', { t
     expect(await user.succeed(reproduce, clone)).toContain('REPRODUCED with the fault node-on-sqlite:node-3');
   });
 
-  test('packs tarballs that have types', async () => {
-    await user.succeed('npm run pack -- ../cluster-tests/vendor', clone);
+  test('packs tarballs that have types, and removes only its own of other versions', async () => {
+    const ours = ['aisbf-check', 'aisbf-check-lab', 'aisbf-check-nightly', 'fake-aisbf'];
+    const others = ['aisbf-check-plugin-0.1.0.tgz', 'fake-aisbf-0.1.0.tgz.bak', 'my-aisbf-check-0.1.0.tgz'];
+    const before = [...ours.map((name) => `${name}-0.1.0.tgz`), ...others];
+    await user.succeed(`mkdir -p ../cluster-tests/vendor && cd ../cluster-tests/vendor && touch ${before.join(' ')}`, clone);
+    expect(await user.succeed('npm run pack -- ../cluster-tests/vendor', clone)).toContain('Only this command updates it');
+    const version = await user.succeed('node bin/aisbf-check.js --version', clone);
+    const after = await user.succeed('ls ../cluster-tests/vendor', clone);
+    expect(after.split('\n').toSorted()).toEqual([...ours.map((name) => `${name}-${version}.tgz`), ...others].toSorted());
     expect(await user.succeed('tar tzf ../cluster-tests/vendor/aisbf-check-0*.tgz', clone)).toContain('dist/public/index.d.ts');
   });
 
