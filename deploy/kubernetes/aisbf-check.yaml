@@ -12,7 +12,7 @@ metadata:
   labels:
     app.kubernetes.io/name: aisbf-check
     app.kubernetes.io/instance: aisbf-check
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.1.1"
 data:
   aisbf-check.yaml: |
     name: shop
@@ -27,7 +27,7 @@ metadata:
   labels:
     app.kubernetes.io/name: aisbf-check
     app.kubernetes.io/instance: aisbf-check
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.1.1"
 spec:
   accessModes:
     - ReadWriteOnce
@@ -42,7 +42,7 @@ metadata:
   labels:
     app.kubernetes.io/name: aisbf-check
     app.kubernetes.io/instance: aisbf-check
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.1.1"
 spec:
   schedule: "0 3 * * *"
   suspend: false
@@ -77,7 +77,7 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           containers:
             - name: aisbf-check
-              image: "registry.example/aisbf-check:0.1.0"
+              image: "registry.example/aisbf-check:0.1.1"
               imagePullPolicy: IfNotPresent
               args:
                 - nightly

@@ -34,6 +34,10 @@ const UPDATES: Tasks = {
     description: "the JSON Schemas of AISBF's files in releases/, from the models of the installed releases",
     steps: [toolStep('config-schemas')],
   },
+  version: {
+    description: 'the version that you name, in the packages, the chart, the manifests and the manual',
+    steps: [toolStep('version')],
+  },
   surface: {
     description: 'the newest public surface in fixtures/released, if this commit contains it',
     steps: [BUILD_STEP, [...VITEST, 'tests/package/compatibility/compatibility.test.ts'], toolStep('surface')],

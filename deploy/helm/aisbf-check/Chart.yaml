@@ -2,9 +2,9 @@ apiVersion: v2
 name: aisbf-check
 description: Nightly synthetic tests and failure diagnosis for a cluster of AISBF nodes, and a gate for each upgrade
 type: application
-# Of the chart itself. A change of values or templates raises it.
-version: 0.1.0
+# The chart is released with the packages, and has their version.
+version: 0.1.1
 # The release of aisbf-check, and the default tag of the image.
-appVersion: "0.1.0"
+appVersion: "0.1.1"
 kubeVersion: ">=1.27.0-0"
 keywords: [aisbf, monitoring, synthetic-tests]
