@@ -1,5 +1,5 @@
 # Sweeps over catalogues, seeds and releases. Each night has its own seeds, so no fix was made on them.
-# docs/internals/figures.md has the measurements behind the time limits and the allowed misses.
+# docs/internals/figures.md explains the time limits and the allowed misses.
 name: nightly
 on:
   schedule:
