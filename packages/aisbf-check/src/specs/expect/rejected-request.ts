@@ -11,15 +11,18 @@ const chatBody = z.object({ model: z.string(), messages: z.array(z.object({ role
 function invalidFieldOf({ path, body, rawBody }: ExchangeWithResponse['request']): string | undefined {
   if (!routedPath(path).endsWith('/chat/completions') || rawBody !== undefined) return undefined;
   const [issue] = chatBody.safeParse(body).error?.issues ?? [];
-  return issue && (issue.path.join('.') || 'body');
+  if (issue === undefined) return undefined;
+  return issue.path.length === 0 ? 'body' : issue.path.join('.');
 }
 
 /** Tests that `4xx` was met because of the caller. A wrong method, an invalid body, a missing item and a rate limit give everybody a 4xx. */
 export function evaluateRejectedRequest(expected: Assertion, { request, http: { status }, reading }: ExchangeWithResponse): Evaluation {
-  if (expected.kind !== 'status' || !expected.accepted.includes('4xx') || expected.accepted.includes(status)) return MET;
+  const isMetOnlyByClass = expected.kind === 'status' && expected.accepted.includes('4xx') && !expected.accepted.includes(status);
+  if (!isMetOnlyByClass) return MET;
   if (status === 401 || status === 403) {
     const field = invalidFieldOf(request);
-    return metWithWarning(field && `the request has no valid ${field}, so everybody gets a 4xx; correct it, or write status: ${status}`);
+    if (field === undefined) return MET;
+    return metWithWarning(`the request has no valid ${field}, so everybody gets a 4xx; correct it, or write status: ${status}`);
   }
   const { code } = reading.meaning;
   // A node hides another user's route behind "not found". Whether that route exists is tested separately.
