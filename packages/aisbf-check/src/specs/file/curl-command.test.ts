@@ -116,6 +116,11 @@ test.each([
     ...['hush', 'bearer hush', 'Bearer: hush', 'Basic hush', '$TOKEN'].map((value) => [`-H "Authorization: ${value}"`, 'return 401']),
     ["-H 'Authorization: Bearer  hush'", 'return 403'],
     ["-H 'X-Session-Id: hush'", 'does not send the header x-session-id'],
+    ...['Autorization: Bearer hush', 'Athorisation: hush', 'Autorization: Bearer $TOKEN', 'X-Login: bearer hush', 'Bearer: hush'].map(
+      (header) => [`-H "${header}"`, 'this header, and return 401'],
+    ),
+    ["-H 'Authorization: Bearer 1' -H 'X-Login: Bearer hush'", 'does not send this header'],
+    ["-H 'Host: hush.example'", 'does not send this header'],
     ['-sG', 'ignores -G'],
     ['--hush', 'ignores this option'],
     ['\\ -H X-A:hush', 'ignores this word'],
@@ -127,10 +132,10 @@ test.each([
   [`${GOOD}\n -H 'X-A: hush'`, 'ends before this option'],
   [`me:~$ ${GOOD}\nme:~$ ${GOOD}`, 'second curl command'],
 ])('warns of line 2 in %j, and quotes no value', (text = '', message = '') => {
-  const { warnings } = readCurlCommand(text);
+  const { warnings, headers } = readCurlCommand(text);
   expect(warnings).toMatchObject([{ message: expect.stringContaining(message) }]);
   expect(text.slice(0, warnings[0]?.offset).split('\n')).toHaveLength(2);
-  expect(JSON.stringify(warnings)).not.toContain('hush');
+  expect(JSON.stringify([warnings, headers])).not.toContain('hush');
 });
 
 test.each([
@@ -150,4 +155,12 @@ test('a JSON body that quotes a command is no command', () => {
 test('reads a body of 4 MB', () => {
   const content = 'a "b" '.repeat(400_000);
   expect(read(`curl http://a${PATH} -d "${JSON.stringify({ content }).replace(/["\\]/g, '\\$&')}"`).body.content).toBe(content);
+});
+
+test.each([
+  ['x-note', 'Bearer of bad news'],
+  ['x-scheme', 'Bearer'],
+  ['organization', 'shop'],
+])('sends the header %s: %s as it is written', (name, value) => {
+  expect(readCurlCommand(`${GOOD} -H '${name}: ${value}'`)).toMatchObject({ headers: { [name]: value }, warnings: [] });
 });

@@ -1,6 +1,6 @@
 import { CREDENTIAL_NAME } from '../../model/header-names.js';
 import type { Argument } from './curl-options.js';
-import type { Credential } from './curl-token.js';
+import { type Credential, isMisplacedToken } from './curl-token.js';
 import { CommandError, failIfUnresolved, unresolvedIn, type WarnAt, type Word } from './shell-word.js';
 
 type Header = Word & { readonly name: string };
@@ -59,7 +59,7 @@ export function readHeaders(args: readonly Argument[], host: string, body: Word,
   for (const header of writtenHeaders(args, warn)) {
     const { name, text, offset } = header;
     if (CONNECTION_HEADER.test(name) || setByCurl[name] === text) continue;
-    const isCredential = CREDENTIAL_NAME.test(name);
+    const isCredential = CREDENTIAL_NAME.test(name) || isMisplacedToken(header);
     const cannotBeSent = isCredential || unresolvedIn(text) !== undefined;
     if (cannotBeSent && entryHeaders.includes(name)) continue;
     if (isCredential) credentials.push({ ...header, place: 'header' });

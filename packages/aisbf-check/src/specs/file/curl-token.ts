@@ -1,8 +1,11 @@
+import { isTypoOf } from '../../cluster-file/did-you-mean.js';
+import { CREDENTIAL_NAME } from '../../model/header-names.js';
 import { unresolvedIn, type WarnAt, type Word } from './shell-word.js';
 
 /** A header, query parameter or login that a spec does not send, because it may hold a secret. */
 export type Credential = Word & { readonly place: 'header' | 'query parameter' | 'login'; readonly name: string };
 
+const BEARER_TOKEN = /^["']?bearer:?\s+\S+$/i;
 const TOKEN_NAME = /(api|access|subscription)[-_]?key|^key$|token$|auth|jwt/i;
 /** Browsers and Postman add these by themselves, and nodes do not read them in a chat. */
 const ADDED_BY_CLIENT = /^(authority|cookie|postman-token|proxy-authorization)$|[cx]srf/;
@@ -12,6 +15,10 @@ const PRINTABLE_NAME =
 const MASK = /^(?:[\Wx_]*|[<[{(].*|&lt;.*|[\W_]*(?:redacted|removed|hidden|masked|filtered|omitted|censored|snip)[\W_]*)$/is;
 
 const isAuthorization = ({ place, name }: Credential): boolean => place === 'header' && name === 'authorization';
+
+/** True for a token under a name that does not suggest one, such as `Autorization`. */
+export const isMisplacedToken = ({ name, text }: Pick<Credential, 'name' | 'text'>): boolean =>
+  !CREDENTIAL_NAME.test(name) && (BEARER_TOKEN.test(text) || name === 'bearer' || isTypoOf(name.replace(/^x-/, ''), ['authorization']));
 
 function holdsToken({ place, name, text }: Credential): boolean {
   if (name === 'cookie') return /(?:^|[;\s])(?:session|(?:api|access|auth)?[-_]?(?:key|token))=/i.test(text);
@@ -45,7 +52,7 @@ export function warnOfCredentials(credentials: readonly Credential[], warn: Warn
   if (second !== undefined && second.text !== authorization?.text)
     warn(second.offset, 'nodes read only the first Authorization header; keep one');
   for (const credential of credentials) {
-    if (holdsToken(credential)) {
+    if (holdsToken(credential) || (authorization === undefined && isMisplacedToken(credential))) {
       if (authorization === undefined) warnOfForm(credential, `nodes do not read ${describe(credential)}, and return 401`);
     } else if (!ADDED_BY_CLIENT.test(credential.name))
       warn(credential.offset, `the spec does not send ${describe(credential)}, which may hold a secret; remove it`);
