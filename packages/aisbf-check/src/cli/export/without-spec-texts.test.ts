@@ -109,3 +109,12 @@ test('the free texts of a cluster file are removed even if they consist of allow
   const checks = allChecks.filter(({ id }) => id === 'route-matrix' || id === 'consistency');
   expect(exportOf(partRecord(healthy(), { cluster, checks, edits })).match(/.{0,40}(replica|10\.0\.0\.3)/g)).toBeNull();
 });
+
+test("a store's error loses its text, which may quote the statement of a spec", () => {
+  const record = runFrom();
+  const outcome = { kind: 'unanswered', class: 'store-error', message: `syntax error near ${PRIVATE}` } as const;
+  const observations = record.observations.map((seen) => (seen.question.kind === 'sql' ? { ...seen, outcome } : seen));
+  const text = exportOf({ ...record, observations });
+  expect(text).toContain('store-error');
+  expect(text).not.toContain('replica');
+});
