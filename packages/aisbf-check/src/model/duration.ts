@@ -5,3 +5,8 @@ export function durationMs(text: string): number {
   const [, count = '', unit = ''] = /^(\d+)([smh])$/.exec(text.trim()) ?? [];
   return Number(count) * (MS_PER_UNIT[unit] ?? 0);
 }
+
+const MAX_TIMER_MS = 24 * durationMs('24h');
+
+/** Limits a delay to 24 days. Beyond 2 ** 31 ms, Node fires a timer at once, and curl rejects its time limit. */
+export const timerMs = (ms: number): number => Math.min(ms, MAX_TIMER_MS);

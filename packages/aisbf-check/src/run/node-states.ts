@@ -7,6 +7,7 @@ import { observeAll } from '../engine/judging.js';
 import { globalIdentities } from '../engine/nodes.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../engine/probes/http.js';
 import { pass } from '../engine/results.js';
+import { timerMs } from '../model/duration.js';
 import { failureText } from '../model/failure-text.js';
 import type { Observation } from '../model/observation.js';
 import type { HttpRequest } from '../model/probe-request.js';
@@ -72,7 +73,7 @@ export async function readNodeStates(
   const observations: Observation[] = [];
   // Both contracts have the same version endpoint, so none has to be detected.
   const contract = contractFor('aisbf-0.99', undefined);
-  const timeout = AbortSignal.timeout(timeoutMs);
+  const timeout = AbortSignal.timeout(timerMs(timeoutMs));
   const options = { contract, signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]) };
   for await (const event of run({ ...cluster, allow: [], budget: {} }, [versionCheck(nodes)], options)) {
     if (event.type === 'observed') observations.push(event.observation);

@@ -20,6 +20,8 @@ export interface LabFixtures {
 }
 
 const DEFAULT_TIMEOUT_MS = 300_000;
+/** Node fires a timer at once if it is set for longer than this. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /**
  * Returns Vitest's `test` with the fixture `lab`. The lab starts with the first test that uses it and stops after the file's last test.
@@ -38,7 +40,8 @@ const DEFAULT_TIMEOUT_MS = 300_000;
  */
 export function testWithLab({ timeoutMs = DEFAULT_TIMEOUT_MS, ...options }: LabTestOptions = {}): TestAPI<LabFixtures> {
   // Vitest counts the setup of a fixture against the test, and its default of 5 s is too short for a lab.
-  vi.setConfig({ testTimeout: timeoutMs, hookTimeout: timeoutMs });
+  const limitMs = Math.min(timeoutMs, MAX_TIMER_MS);
+  vi.setConfig({ testTimeout: limitMs, hookTimeout: limitMs });
   // Released versions of `reproduce` wrote tests that list the specs of a finding, each version in another order.
   expect.addEqualityTesters([equalsInAnyOrder]);
   return test.extend<LabFixtures & { sharedLab: SharedLab }>({

@@ -28,9 +28,12 @@ function renderStatus({ view, document }: RunChecksResult, { stderr, env }: Io):
   return `\n${renderGrid(view, style, stderr.columns ?? DEFAULT_COLUMNS)}\n\n${headline}`;
 }
 
+/** Node fires a timer at once if it is set for longer than this. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
+
 async function sleepUntil(time: number, signal: AbortSignal): Promise<void> {
-  const ms = time - Date.now();
-  if (ms > 0) await sleep(ms, undefined, { signal }).catch(() => undefined);
+  for (let leftMs = time - Date.now(); leftMs > 0 && !signal.aborted; leftMs -= MAX_TIMER_MS)
+    await sleep(Math.min(leftMs, MAX_TIMER_MS), undefined, { signal }).catch(() => undefined);
 }
 
 interface FinishedRun {

@@ -7,6 +7,7 @@ import { chatTimeouts, nonChatTimeouts } from '../../cluster-file/timeouts.js';
 import { REFERENCE } from '../../cluster-file/value-sources.js';
 import { routesOf } from '../../engine/declared-routes.js';
 import { MARKER_IN_JSON } from '../../model/cache-marker.js';
+import { timerMs } from '../../model/duration.js';
 import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.js';
 import { holdsRedacted } from '../../model/redacted.js';
 import type { Secret } from '../../model/secret.js';
@@ -129,7 +130,7 @@ export function curlCommandFor(
   const { requestTimeoutMs } =
     request.chat === undefined ? nonChatTimeouts(cluster.limits) : chatTimeouts(cluster.limits, routesOf({ cluster }));
   const timeoutMs = request.step?.timeoutMs ?? requestTimeoutMs.ms;
-  const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(timeoutMs / 1000)), ...target.words];
+  const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(timerMs(timeoutMs) / 1000)), ...target.words];
   if (timed) words.push('-N', '-w', "'\\n%{http_code} after %{time_total} s\\n'");
   if (compressed) words.push('--compressed');
   if (asThisTool) words.push('-A', 'aisbf-check');

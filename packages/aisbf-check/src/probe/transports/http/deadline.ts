@@ -1,3 +1,5 @@
+import { timerMs } from '../../../model/duration.js';
+
 export class RequestAborted extends Error {
   override readonly name = 'Ended';
   constructor(readonly why: 'deadline' | 'interrupted') {
@@ -15,7 +17,7 @@ export class Deadline implements Disposable {
     ms: number,
     readonly outer: AbortSignal,
   ) {
-    this.#timer = setTimeout(() => this.#controller.abort(new RequestAborted('deadline')), ms);
+    this.#timer = setTimeout(() => this.#controller.abort(new RequestAborted('deadline')), timerMs(ms));
     if (outer.aborted) this.#interrupt();
     else outer.addEventListener('abort', this.#interrupt, { once: true });
   }

@@ -1,3 +1,5 @@
+import { timerMs } from '../../../model/duration.js';
+
 export type WasStarvedFor = (lastMs: number) => boolean;
 
 /** Called when a time limit of `limitMs` has passed. Returns how many more milliseconds to wait, or 0 to wait no longer. */
@@ -7,12 +9,12 @@ export type Extension = (limitMs: number) => number;
 export function startExtendableTimer(ms: number, wasStarvedFor: WasStarvedFor, work: () => void, extension?: Extension): () => void {
   const expire = (): void => {
     const moreMs = extension?.(ms) ?? 0;
-    if (moreMs > 0) timer = setTimeout(expire, moreMs);
+    if (moreMs > 0) timer = setTimeout(expire, timerMs(moreMs));
     else work();
   };
   let timer = setTimeout(() => {
-    if (wasStarvedFor(ms)) timer = setTimeout(expire, ms);
+    if (wasStarvedFor(ms)) timer = setTimeout(expire, timerMs(ms));
     else expire();
-  }, ms);
+  }, timerMs(ms));
   return () => clearTimeout(timer);
 }

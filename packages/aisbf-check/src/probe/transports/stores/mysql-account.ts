@@ -1,6 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import type { Connection, ConnectionOptions, FieldPacket, QueryResult } from 'mysql2/promise';
 import type { Tls } from '../../../cluster-file/cluster.js';
+import { timerMs } from '../../../model/duration.js';
 import type { Secret } from '../../../model/secret.js';
 import { type Release, Semaphore } from '../../scheduler/locks.js';
 import type { LockedTables } from './locked-tables.js';
@@ -103,7 +104,7 @@ export class MysqlAccount {
       const connection = reused?.connection ?? (await this.#open());
       try {
         if (this.#setsLockTimeout) await setServerLimit(connection, limit?.ms, this.timeoutMs);
-        const timeout = limit === undefined ? this.timeoutMs : limit.ms + SERVER_GRACE_MS;
+        const timeout = timerMs(limit === undefined ? this.timeoutMs : limit.ms + SERVER_GRACE_MS);
         const fromMs = performance.now();
         // The driver's timer would keep an interrupted process alive, so a spec's statement has only ours.
         const pendingQuery =
@@ -209,7 +210,7 @@ export class MysqlAccount {
     const { createConnection } = await import('mysql2/promise');
     const opening = createConnection({
       uri: this.url.reveal(),
-      connectTimeout: this.timeoutMs,
+      connectTimeout: timerMs(this.timeoutMs),
       dateStrings: true,
       supportBigNumbers: true,
       multipleStatements: false,

@@ -2,6 +2,7 @@ import { addAbortListener } from 'node:events';
 import { difference } from 'es-toolkit';
 import type { Redis } from 'ioredis';
 import type { Cluster, Tls } from '../../../cluster-file/cluster.js';
+import { timerMs } from '../../../model/duration.js';
 import type { Outcome, RedisResponse } from '../../../model/observation.js';
 import type { RedisRequest } from '../../../model/probe-request.js';
 import type { Secret } from '../../../model/secret.js';
@@ -165,8 +166,8 @@ export class RedisProbe {
     const client = new Redis(url.reveal(), {
       ...(tls === undefined ? {} : { tls: await redisTls(tls, addressOf(url.reveal(), REDIS_PORT)) }),
       lazyConnect: true,
-      connectTimeout: storeTimeoutMs,
-      commandTimeout: storeTimeoutMs,
+      connectTimeout: timerMs(storeTimeoutMs),
+      commandTimeout: timerMs(storeTimeoutMs),
       // A Redis that hangs does not close its side, and ioredis would wait two seconds for that.
       disconnectTimeout: 100,
       enableReadyCheck: false,

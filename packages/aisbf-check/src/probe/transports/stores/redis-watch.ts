@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { partition } from 'es-toolkit';
 import type { Redis } from 'ioredis';
+import { timerMs } from '../../../model/duration.js';
 import type { StoreWatch } from '../../../model/observation.js';
 import { describeThrown } from '../error-codes.js';
 import { EventLoopStalls } from './event-loop-stalls.js';
@@ -109,7 +110,7 @@ export class RedisWatch {
   /** Returns the measurements so far. It first waits until `afterMs` have passed since the previous call. */
   async report(afterMs: number, signal: AbortSignal): Promise<StoreWatch> {
     const waitMs = this.#lastReportMs + afterMs - this.#elapsedMs();
-    if (waitMs > 0) await sleep(waitMs, undefined, { signal }).catch(() => undefined);
+    if (waitMs > 0) await sleep(timerMs(waitMs), undefined, { signal }).catch(() => undefined);
     this.#lastReportMs = this.#elapsedMs();
     this.#periods += 1;
     const currentInfo = this.#firstInfo === undefined ? undefined : await this.#readInfo();

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect as connectPlain, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { timerMs } from '../../../model/duration.js';
 import type { Address } from './store-tls.js';
 
 /** Returns true if the socket emits the event in time, with a value that `isExpected` accepts. It always closes the socket. */
@@ -12,7 +13,7 @@ async function emitsInTime(
 ): Promise<boolean> {
   socket.on('error', () => undefined);
   try {
-    const [value]: readonly unknown[] = await once(socket, event, { signal: AbortSignal.timeout(withinMs) });
+    const [value]: readonly unknown[] = await once(socket, event, { signal: AbortSignal.timeout(timerMs(withinMs)) });
     return isExpected(value);
   } catch {
     return false;

@@ -1,3 +1,4 @@
+import { timerMs } from '../../../model/duration.js';
 import { StoreTimeout } from './store-outcome.js';
 
 export async function withStoreTimeout<T>(ms: number, work: Promise<T>, description: string, giveUp: () => void = () => {}): Promise<T> {
@@ -6,7 +7,7 @@ export async function withStoreTimeout<T>(ms: number, work: Promise<T>, descript
     timer = setTimeout(() => {
       giveUp();
       reject(new StoreTimeout(`${description} took longer than ${ms} ms`));
-    }, ms);
+    }, timerMs(ms));
   });
   try {
     return await Promise.race([work, timeout]);
