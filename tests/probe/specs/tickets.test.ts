@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { renderTerminal } from '../../../packages/aisbf-check/src/report/terminal.js';
 import { completion, type Respond, runSpecs } from './scripted-cluster.js';
 
 const NOT_FOUND = { status: 404, json: { detail: 'Not found' } };
@@ -88,4 +89,17 @@ test.each<[string, string, Ticket]>([
   ["the balancer's reply is wrong", '/v1', { balancer: () => completion({ content: 'no' }) }],
 ])('the run stays red if %s', async (_, base, ticket) => {
   expect(await run(base, { balancer: servesAll, ...ticket })).toMatchObject({ exitCode: 1 });
+});
+
+test.each([
+  ['names no upstream', '', '', 'fail'],
+  ['names an undeclared node', 'old-1', '', 'fail'],
+  ['names a declared node', 'n2', '', 'warn'],
+  ['is its only target', '', 'on: balancer', 'pass'],
+])('a written path that only the balancer serves, which %s', async (_, upstream, keys, verdict) => {
+  const balancer: Respond = () => ({ headers: { 'x-upstream': upstream } });
+  const spec = `- { name: a, as: ops, request: GET /api/v1/stock, ${keys} }`;
+  const { document, view } = await runSpecs(spec, node, { balancer, entryKeys: ', upstreamHeader: x-upstream' });
+  expect(document.verdict).toBe(verdict);
+  expect(renderTerminal(view, document, { color: false, width: 300 }).includes('add on: balancer')).toBe(verdict !== 'pass');
 });

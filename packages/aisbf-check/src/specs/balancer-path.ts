@@ -31,17 +31,18 @@ function* responseToStep(test: SpecTest, index: number): Judging<ExchangeWithRes
   return yield* exchangeIn(calls.find(({ to }) => destinationName(to) === destinationName(test.origin)));
 }
 
-const isServedOnlyByBalancer = sharedAcrossCases(
+/** Returns the balancer's response to a step, if no node served the step directly. */
+const responseOnlyOfBalancer = sharedAcrossCases(
   ({ spec, identity, index }: SpecTest & { readonly index: number }) => JSON.stringify([spec.name, identity, index]),
-  function* (ctx, { spec, identity, index }): Judging<boolean> {
+  function* (ctx, { spec, identity, index }): Judging<ExchangeWithResponse | undefined> {
     const origins = testCasesOf(ctx, spec)
       .filter((testCase) => (testCase.identity ?? NOBODY) === identity)
       .map(destinationOf);
-    if (origins.every(({ kind }) => kind === 'node')) return false;
+    if (origins.every(({ kind }) => kind === 'node')) return undefined;
     const exchanges = yield* together(origins.map((origin) => responseToStep({ ctx, spec, identity, origin }, index)));
     const served = exchanges.filter((exchange) => exchange !== undefined).filter(wasServed);
     // If one node serves the path, the others are at fault.
-    return served.length > 0 && served.every(({ request }) => request.to.kind === 'balancer');
+    return served.every(({ request }) => request.to.kind === 'balancer') ? served[0] : undefined;
   },
 );
 
@@ -53,14 +54,31 @@ function wasServed(exchange: ExchangeWithResponse): boolean {
   return request.to.kind === 'balancer' && isErrorOfChat && !isUnservedPath(exchange);
 }
 
-/** A balancer may offer a path of its own, such as `/v1/` for `/api/v1/`. Returns the result of a node's test that failed only for that. */
-export function* skipIfPathOfBalancer(test: SpecTest, index: number, call: CallResult | undefined): Judging<SpecResult | undefined> {
+function withRemark(failure: SpecResult, remark: string): SpecResult {
+  const { reason, data } = failure;
+  return { ...failure, reason: `${reason} (${remark})`, data: { ...data, received: `${data.received} (${remark})` } };
+}
+
+/**
+ * Revises the result of a node's test whose path only the balancer serves. The balancer may rewrite the path, such as `/v1/` to `/api/v1/`,
+ * but it may also lead to an older deployment. So the test is skipped only if the path is from a ticket, or a declared node responded.
+ */
+export function* reviseForBalancerPath(
+  test: SpecTest,
+  index: number,
+  call: CallResult | undefined,
+  result: SpecResult,
+): Judging<SpecResult> {
   const { ctx, spec, identity, origin } = test;
   const step = spec.steps[index];
-  if (origin.kind !== 'node' || step?.on !== 'same' || call?.result.status !== 'fail' || changesCluster(spec)) return undefined;
+  if (origin.kind !== 'node' || step?.on !== 'same' || call?.result.status !== 'fail' || changesCluster(spec)) return result;
   const exchange = yield* exchangeIn(call);
-  if (exchange === undefined || !isUnservedPath(exchange)) return undefined;
-  if (!(yield* isServedOnlyByBalancer(ctx, { ...test, index }))) return undefined;
+  if (exchange === undefined || !isUnservedPath(exchange)) return result;
+  const served = yield* responseOnlyOfBalancer(ctx, { ...test, index });
+  if (served === undefined) return result;
+  const isFromTicket = step.action.kind === 'chat' && step.action.path !== undefined;
+  if (!isFromTicket && served.http.servedBy?.node === undefined)
+    return withRemark(result, 'only the balancer serves this path; if that is meant, add on: balancer');
   const example = step.action.kind === 'chat' ? `, such as ${ctx.contract.chatPath(usernameOf(ctx, step.as ?? identity))}` : '';
   const message = `only the balancer serves this path, so the nodes were not tested; write the path that it passes on${example}, or add on: balancer`;
   const { line, column } = step.at;

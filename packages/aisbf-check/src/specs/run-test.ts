@@ -3,7 +3,7 @@ import type { Judging } from '../engine/judging.js';
 import { notApplicable, worst } from '../engine/results.js';
 import { destinationName } from '../model/key.js';
 import type { SpecStep } from '../model/spec.js';
-import { skipIfPathOfBalancer } from './balancer-path.js';
+import { reviseForBalancerPath } from './balancer-path.js';
 import { type CallResult, type SpecResult, withWarnings } from './call-result.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SpecTest } from './step-call.js';
@@ -96,7 +96,7 @@ export function* runAttempt(test: SpecTest, attempt: number): Judging<Attempt> {
     steps.push({ step, calls });
     if (!calls.every(hasPassed)) break;
   }
-  const skipped = yield* skipIfPathOfBalancer(test, steps.length - 1, steps.at(-1)?.calls[0]);
+  const lastIndex = steps.length - 1;
   const cleanupSteps = testRun.hasSent ? spec.cleanup : [];
   for (const step of cleanupSteps) {
     if (!testRun.canRun(step)) continue;
@@ -107,7 +107,8 @@ export function* runAttempt(test: SpecTest, attempt: number): Judging<Attempt> {
   yield* testRun.reloadTestUser();
   const calls = steps.flatMap((step) => step.calls);
   const warnings = calls.flatMap(({ result }) => result.data.warnings ?? []);
-  return { result: withWarnings(skipped ?? summarize(test, steps), warnings), calls };
+  const result = yield* reviseForBalancerPath(test, lastIndex, steps[lastIndex]?.calls[0], summarize(test, steps));
+  return { result: withWarnings(result, warnings), calls };
 }
 
 /** A spec with `passes: 2 of 3` is attempted up to 3 times, until it is certain whether 2 attempts pass. */
