@@ -55,6 +55,7 @@ interface ClusterOptions {
   readonly entryKeys?: string;
   readonly environment?: string;
   readonly balancer?: Respond;
+  readonly specFiles?: readonly string[];
   readonly nodeIds?: readonly string[];
   /** More files beside the spec file, by name. */
   readonly files?: Readonly<Record<string, string>>;
@@ -71,6 +72,7 @@ export async function startCluster(
     nodeIds: ids = ['n1', 'n2', 'n3'],
     balancer,
     files = {},
+    specFiles = ['app.yaml'],
   }: ClusterOptions = {},
 ) {
   const received: Received[] = [];
@@ -91,7 +93,7 @@ identities:
   - { id: ops, kind: global, token: "\${OPS}" }
   - { username: alice, role: admin, token: "\${ALICE}" }
   - { username: probe, harness: true, token: "\${PROBE}" }
-specs: [app.yaml]
+specs: [${specFiles.join(', ')}]
 ${clusterKeys}
 ${entry === undefined ? '' : `entry: { url: "${entry.url}"${entryKeys} }`}`,
   );

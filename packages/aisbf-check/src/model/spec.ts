@@ -216,6 +216,7 @@ export interface Spec {
   readonly identities: readonly string[];
   /** A spec that has only SQL and Redis steps gets one test, without a target. */
   readonly on: SpecTargets;
+  /** Empty only in the skipped spec that stands for a file with only comments. */
   readonly steps: readonly SpecStep[];
   /** These steps run after the others, whatever happened. */
   readonly cleanup: readonly SpecStep[];

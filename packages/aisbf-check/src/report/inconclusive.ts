@@ -33,6 +33,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'endpoint-may-harm': 'Use the path below /api/u/USER, or send it anyway with --allow harm.',
   'in-production': 'Set convergence.inProduction: true in the cluster file, or exclude the spec with --tag.',
   'would-freeze-config': 'Change that item in the cluster file.',
+  'only-comments': 'Under require: [specs], each file needs a spec. Restore one, with skip: REASON if it must not run, or remove the file.',
   unscripted: 'Add a rule to the file of lab --script, or run that spec on the cluster.',
   'fake-node': 'The lab then starts real AISBF nodes, which implement it.',
   'slow-pattern': 'Simplify that regular expression.',

@@ -32,6 +32,8 @@ function freezeOfItem(ctx: CheckContext, spec: Spec, identity: string): string |
 
 /** Returns undefined if the test may run. */
 export function whyNotRun(ctx: CheckContext, spec: Spec, identity: string): SpecResult | undefined {
+  if (spec.steps.length === 0 && spec.skip !== undefined)
+    return notEvaluated('withheld', `skipped: ${spec.skip}`, [], { because: 'only-comments' });
   if (spec.skip !== undefined) return notEvaluated('skipped-by-spec', `skipped: ${spec.skip}`);
   // Reverse alphabetical order lists `spends` before `mutates`.
   const missing = uniq(allStepsOf(spec).map(({ effect }) => effect))

@@ -103,6 +103,7 @@ export function isExcused(testCase: JudgedCase, view: RunView): boolean {
   // This identity is not meant to call the route.
   if (skipReason === 'not-a-caller') return true;
   const isRequired = isListedAsRequired(view, testCase.cell.check);
+  if (skipReason === 'only-comments') return !isRequired;
   const spec = specOfCase(view, testCase);
   if (spec !== undefined) {
     const isOptional = spec.skip !== undefined || spec.severity === 'warning';

@@ -141,7 +141,7 @@ it('a step needs its store in the cluster file', () => {
   expect(() => specsOf(text, cluster)).toThrow(/needs mysql in the cluster file.*needs redis in the cluster file/s);
 });
 
-it.each(['', '# Nothing yet.', '[]', 'specs: []'])('the file %j is refused as empty', (text) => {
+it.each(['', ' \n', '# Nothing yet.\n[]', '[]', 'specs: []'])('the file %j is refused as empty', (text) => {
   expect(() => load(text)).toThrow('the file holds no spec');
 });
 

@@ -3,6 +3,7 @@ import { readYaml } from '../../cluster-file/yaml-source.js';
 import type { Spec } from '../../model/spec.js';
 import { checksByShortForm } from '../short-forms.js';
 import { warnOfCutTexts } from './as-typed.js';
+import { hasOnlyComments, specOfCommentedFile } from './commented-file.js';
 import { combinationsOf } from './expand-each.js';
 import { Field } from './field.js';
 import { type Defaults, readDefaults, warnOfUnusedDefaults } from './read-defaults.js';
@@ -37,6 +38,10 @@ export class SpecCollector {
     this.sources.push(source);
     if (source.yaml.broken) return;
     const root = new Field(source, [], source.yaml.value).without(isAnchorKey);
+    if (hasOnlyComments(text)) {
+      this.register(specOfCommentedFile(source), root, []);
+      return;
+    }
     const list = specListOf(root);
     if (list === undefined) return;
     const defaults = readDefaults(root.get('defaults'));
