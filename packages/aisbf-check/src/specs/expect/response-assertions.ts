@@ -12,6 +12,7 @@ import type { Json } from '../../model/test-result.js';
 import { DROPPED_HEADERS } from '../../record/redact.js';
 import { fillExpression, fillMatcher, type Variables } from '../variables.js';
 import { conditionsOf, isNumeric, levelsOf, testMatcher } from './matchers.js';
+import { withAdviceOnExpression, withAdviceOnSchema } from './meant-for-reply.js';
 import { type Evaluation, evaluateMatcher, MET, metWithWarning, mismatch, undecided, withConditions } from './mismatch.js';
 import { evaluateSchema } from './schema-assertion.js';
 import { describeExpected, evaluateSelected, statesExistence } from './selected-value.js';
@@ -51,7 +52,8 @@ function evaluateExpression({ response, variables }: ResponseToEvaluate, templat
   const expression = fillExpression(template, variables);
   const json = jsonIn(response);
   if (json === undefined) return mismatch(describeExpected(selectionName(expression), matcher), describeNonJson(response));
-  return evaluateSelected(selectionName(expression), expression, toJson(json), matcher);
+  const body = toJson(json);
+  return withAdviceOnExpression(evaluateSelected(selectionName(expression), expression, body, matcher), expression, body);
 }
 
 const TTL = { eternal: -1, missing: -2 } as const;
@@ -107,10 +109,11 @@ function evaluateReceivedPart(input: ResponseToEvaluate, expected: ExpectedOfBod
     }
     case 'ttl':
       return evaluateTtl(toJson(json), fillMatcher(expected.matcher, variables));
-    case 'schema':
-      return json === undefined
-        ? withConditions(mismatch('a JSON body', describeNonJson(response)), ['is JSON'])
-        : evaluateSchema('a body', toJson(json), expected.schema);
+    case 'schema': {
+      if (json === undefined) return withConditions(mismatch('a JSON body', describeNonJson(response)), ['is JSON']);
+      const body = toJson(json);
+      return withAdviceOnSchema(evaluateSchema('a body', body, expected.schema), expected.schema, body);
+    }
     case 'shippedSchema':
       return json === undefined
         ? withConditions(mismatch('a JSON body', describeNonJson(response)), ['is JSON'])

@@ -10,7 +10,7 @@ const VALUE_KEYWORDS = ['const', 'enum', 'default', 'example', 'examples'];
 /** Below these keywords are names, which may equal a keyword. */
 const NAME_KEYWORDS = ['properties', 'patternProperties', 'dependentSchemas', 'definitions', '$defs'];
 
-const keysOf = (pointer: string): readonly string[] =>
+export const keysOfPointer = (pointer: string): readonly string[] =>
   pointer
     .split('/')
     .slice(1)
@@ -48,7 +48,8 @@ export function withReferencedSchemas(root: JsonSchema, rootPath: string, readFi
       const name = `referenced-${names.size + 1}`;
       names.set(place, name);
       const document = readFile(path);
-      const target: Json | undefined = pointer === '' || document === undefined ? (document ?? true) : get(document, keysOf(pointer));
+      const target: Json | undefined =
+        pointer === '' || document === undefined ? (document ?? true) : get(document, keysOfPointer(pointer));
       if (target === undefined) throw new Error(`${path} has nothing at #${pointer}${inFile && `, which a $ref${inFile} names`}`);
       copies[name] = rewrite(isJsonObject(target) ? omit(target, ['$id', '$schema']) : target, path);
     }
