@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import type { Path, PlainScalar } from '../../cluster-file/yaml-source.js';
 import { missingValueError, toValidationErrors } from '../../cluster-file/zod-problems.js';
 import type { SourceLocation, SpecWarning } from '../../model/spec.js';
+import { withAdvice } from './key-advice.js';
 import type { SpecSource } from './spec-source.js';
 import { type Bindings, fillText, fillValue, isMap } from './variables.js';
 
@@ -156,9 +157,11 @@ export class Field {
 
   private report(issues: readonly z.core.$ZodIssue[], schema: z.ZodType): void {
     const isRoot = this.path.length === 0;
-    for (const { path, ...error } of toValidationErrors(issues, schema, this.value, isRoot)) {
-      const field = path.reduce<Field>((parent, key) => parent.get(key), this);
-      this.source.errors.push({ path: field.path, ...error });
+    for (const issue of issues) {
+      for (const error of toValidationErrors([issue], schema, this.value, isRoot)) {
+        const { path } = error.path.reduce<Field>((parent, key) => parent.get(key), this);
+        this.source.errors.push({ ...error, path, message: withAdvice(error.message, issue, schema, String(path.at(-1))) });
+      }
     }
   }
 }

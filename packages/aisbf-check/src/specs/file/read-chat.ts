@@ -9,6 +9,7 @@ import type { ChatAction } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import { checkVariables, type VariableScope } from './check-variables.js';
 import type { Field } from './field.js';
+import { adviceForChatField } from './key-advice.js';
 import { type LoggedRequest, readLoggedList, readLoggedRequest } from './logged-request.js';
 import { readTextFile } from './referenced-files.js';
 import { chatSchema, stepSchema, textFileSchema } from './spec-schema.js';
@@ -26,9 +27,10 @@ type WrittenChat = z.output<typeof chatSchema>;
 function reportUnknownField(field: Field, key: string): void {
   // Some clients send a list of `files`.
   const suggestion = didYouMean(key, typeof field.value === 'string' ? KNOWN_FIELDS : [...PASSED_ON, 'prompt']);
+  const advice = adviceForChatField(key) ?? `they pass on ${PASSED_ON.join(', ')}`;
   if (suggestion !== '') field.failKey(`unknown key${suggestion}`);
   else if (Object.hasOwn(stepSchema.shape, key)) field.failKey('belongs beside chat, not inside it');
-  else field.warnAsUnclear(`released nodes drop this field, so no provider sees it; they pass on ${PASSED_ON.join(', ')}`);
+  else field.warnAsUnclear(`released nodes drop this field, so no provider sees it; ${advice}`);
 }
 
 /** Some providers answer to any model name, so no response shows a typo. Names that differ in a version, such as 4 and 4o, are no typos. */

@@ -8,6 +8,7 @@ import type { JsonType, Matcher } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import { warnOfChangedNumbers, warnOfCutTexts, warnOfLineBreak } from './as-typed.js';
 import type { Field } from './field.js';
+import { adviceForGuessedCondition } from './key-advice.js';
 import { conditionsSchema } from './spec-schema.js';
 import { isMap, withVariablePlaceholders } from './variables.js';
 
@@ -42,12 +43,23 @@ function deniedCondition(key: string): string | undefined {
   return denied === undefined ? undefined : CONDITIONS.find((name) => name.length > 4 && didYouMean(denied, [name]) !== '');
 }
 
-function adviceForCondition(key: string): string {
+const KEY_FOR_FIELDS = new Map([
+  ['body', 'json'],
+  ['content', 'contentJson'],
+]);
+
+function adviceForCondition(key: string, parentKey: string): string {
   const denied = deniedCondition(key);
   if (denied !== undefined) return `; write not: { ${denied}: ... }`;
   const limit = /^(min|max)_?(length|items)$/i.exec(key)?.[1];
   if (limit !== undefined) return `; write length: { ${limit}: ... }`;
-  return didYouMean(key, CONDITIONS) || `; use one of ${CONDITIONS.join(', ')}`;
+  const advice = adviceForGuessedCondition(key);
+  if (advice !== undefined) return `; ${advice}`;
+  const forFields =
+    KEY_FOR_FIELDS.has(parentKey) && !isForeignCondition(key)
+      ? `. For the fields of JSON, write ${KEY_FOR_FIELDS.get(parentKey)} under expect`
+      : '';
+  return didYouMean(key, CONDITIONS) || `; use one of ${CONDITIONS.join(', ')}${forFields}`;
 }
 
 const looksLikeCondition = (key: string): boolean =>
@@ -103,7 +115,8 @@ export function readMatcher(field: Field, valueType?: JsonType): Matcher {
     field.fail(`needs one of the conditions ${CONDITIONS.filter((name) => name !== 'ignoreCase').join(', ')}`);
   const unknownKeys = field.keys.filter((key) => !CONDITIONS.includes(key));
   const escapeHint = valueType === undefined ? '. To compare with a map, write { equals: MAP }' : '';
-  for (const key of unknownKeys) field.get(key).failKey(`unknown condition${adviceForCondition(key)}${escapeHint}`);
+  for (const key of unknownKeys)
+    field.get(key).failKey(`unknown condition${adviceForCondition(key, String(field.path.at(-1)))}${escapeHint}`);
   if (unknownKeys.length > 0) return {};
 
   // `length` and `not` hold nested matchers, which are read from their own fields below.

@@ -53,7 +53,9 @@ function readActionKind(step: Field): Action['kind'] | undefined {
   }
   for (const key of extraActions) step.get(key).failKey(`a step does one thing, and this one has ${kind} already; list both under steps`);
   for (const key of ACTION_OPTIONS) {
-    if (step.get(key).exists && !KEYS_BY_ACTION[kind].includes(key)) step.get(key).failKey(`does not apply to a ${kind} step`);
+    const advice =
+      kind === 'chat' && key === 'headers' ? '; send a curl command with chat: { file }, or set entry.headers in the cluster file' : '';
+    if (step.get(key).exists && !KEYS_BY_ACTION[kind].includes(key)) step.get(key).failKey(`does not apply to a ${kind} step${advice}`);
   }
   return kind;
 }

@@ -156,7 +156,7 @@ it.each([
   ['as: shop, request: HEAD /api/u/shop/models', 'ok'],
   ['as: probe, request: GET /api/u/probe/models', 'ok'],
   ['request: POST /mcp, as: ops, body: "{}", effect: read', 'ok'],
-  ['as: ops, chat: 5', 'must be a map (key: value), not a number'],
+  ['as: ops, chat: 5', 'must be a map (key: value), not a number; write chat: { model: ROUTE, prompt: TEXT }'],
   [
     'as: ops, chat: { model: a/b, prompt: Hi }, expect: { staus: 200, body: [a] }',
     'unknown key (did you mean status?)\na text never equals a list; write { oneOf: [...] }',
