@@ -23,7 +23,7 @@ export interface LabInternals {
   /** The content of the cluster file. Some faults edit its addresses or credentials. */
   readonly cluster: EditableValue<ClusterDocument>;
   /** Saves and restores the settings of the fake providers. */
-  readonly providerSettings: Pick<ProviderSettings, 'save' | 'restore' | 'script'>;
+  readonly providerSettings: Pick<ProviderSettings, 'clearRequests' | 'save' | 'restore' | 'script'>;
   /** Sets a script like `upstreams.script`, but leaves warnings to the caller. */
   loadScript(rules: readonly ScriptRule[]): Promise<void>;
   /** The faults that the lab was started with, in the given order. */
