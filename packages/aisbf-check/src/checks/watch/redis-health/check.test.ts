@@ -5,6 +5,7 @@ import { healthy } from '../../../../testing/stored/records.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { rerun } from '../../../../testing/stored/rerun.js';
 import { rewritten } from '../../../../testing/stored/store-responses.js';
+import { redisRequest } from '../../../engine/probes/redis.js';
 import type { StoreWatch } from '../../../model/observation.js';
 import { redisHealth } from './check.js';
 
@@ -124,4 +125,24 @@ test.each([
 ])('watches Redis a second time only if it rejects some writes but not all: %s', (_, times, isWatchedAgain) => {
   const edits = watching({ writes: { tried: 9, refused: times, words: ['READONLY'] }, looks: [[0, 1, 'writes', true]] });
   expect(rerun({ checks: [redisHealth], edits }).sent.some(({ kind }) => kind === 'http')).toBe(isWatchedAgain);
+});
+
+/** Only the report after the observation period has seen this. */
+const afterWindow = (seen: Partial<StoreWatch>): readonly Edit[] => {
+  const { key } = redisRequest({ name: 'watched', afterMs: 0 }, 'after the window');
+  return watching({ ...seen, forMs: 600_000 }).map((edit) => (stored) => (stored.question.key === key ? edit(stored) : undefined));
+};
+const slowTwice = { late: [600_000, 601_000].map((sentMs) => ({ sentMs, tookMs: 300, blockedMs: 0 })) };
+
+test.for([
+  ['keys vanish', afterWindow(gone), 'keys', 'fail'],
+  ['keys vanish after a confirmation', [...watching(slowTwice), ...afterWindow(gone)], 'keys', 'fail'],
+  ['Redis fills up', afterWindow({ ...nothingTried, ...said({}, FULL) }), 'writes', 'fail'],
+  ['other keys expire or are evicted', afterWindow(said({ evicted_keys: '0' }, { evicted_keys: '9', expired_keys: '9' })), 'keys', 'pass'],
+] as const)('the end of the observation period is judged: %s', ([, edits, part, status]) => {
+  expect(rerun({ checks: [redisHealth], edits }).results.get(`redis-health/-/-/-/-/${part}`)).toMatchObject({ status });
+});
+
+test('slow replies at the end of the observation period start a confirmation', () => {
+  expect(rerun({ checks: [redisHealth], edits: afterWindow(slowTwice) }).sent.some(({ kind }) => kind === 'http')).toBe(true);
 });

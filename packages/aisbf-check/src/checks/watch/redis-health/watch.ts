@@ -1,3 +1,4 @@
+import { pick } from 'es-toolkit';
 import type { CheckContext } from '../../../engine/check.js';
 import { afterAll, end, type Judging, observe, observeAll, type Responses } from '../../../engine/judging.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
@@ -79,11 +80,14 @@ function needsConfirmation(ctx: CheckContext, { looks = [], writes }: StoreWatch
   return hasLongPause || hasIntermittentFailure;
 }
 
-function* wasSuspectInWindow(ctx: CheckContext, startMs: number): Judging<boolean> {
-  if (!mayRepeatReads(ctx)) return false;
-  const { outcome } = yield* observe({ ...redisRequest({ name: 'watched', afterMs: 0 }, 'after the window'), isOptional: true });
+type Report = Pick<WatchSummary, 'watch' | 'evidence'>;
+
+/** Returns undefined if the run has no observation period. Call it after `afterAll`, which waits for the end of that period. */
+function* reportAfterWindow(ctx: CheckContext): Judging<Report | undefined> {
+  if (!mayRepeatReads(ctx)) return undefined;
+  const { question, outcome } = yield* observe({ ...redisRequest({ name: 'watched', afterMs: 0 }, 'after the window'), isOptional: true });
   const watch = outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
-  return watch !== undefined && needsConfirmation(ctx, watch, lateReplies(watch, startMs));
+  return watch && { watch, evidence: [question.key] };
 }
 
 /** Runs a second confirmation period if the first had a long pause but no proof. Pauses that are seconds apart are too few in one period. */
@@ -112,7 +116,7 @@ function* beginWatch(ctx: CheckContext): Judging<Observation> {
 }
 
 /** Returns what the watch has seen before the run's chats. Returns undefined unless the run may write canary keys and repeat reads. */
-export function* watchedSoFar(ctx: CheckContext): Judging<Pick<WatchSummary, 'watch' | 'evidence'> | undefined> {
+export function* watchedSoFar(ctx: CheckContext): Judging<Report | undefined> {
   if (!mayRepeatReads(ctx) || !isEffectAllowed(ctx, 'mutates')) return undefined;
   yield* beginWatch(ctx);
   const request: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: 0 }, 'so far'), isOptional: true };
@@ -130,39 +134,57 @@ export function* watchUntilRunEnds(
   return { start, reportRequest, responses, firstReport: reportIn(yield* observe(reportRequest)) };
 }
 
-/** Watches Redis until the run ends, and for up to 2 confirmation periods if it seemed slow. All test cases share the result. */
+function hasLastPollFailed({ looks }: StoreWatch): boolean {
+  const [_sentMs, _tookMs, _kind, failed = false] = looks?.at(-1) ?? [];
+  return failed;
+}
+
+/**
+ * Watches for up to 2 confirmation periods.
+ * @param isOptional true if the records of earlier versions lack this confirmation
+ */
+function* confirm(ctx: CheckContext, startMs: number, unconfirmed: WatchSummary, isOptional: boolean): Judging<WatchSummary> {
+  const request = redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'again', ORIGINAL_CONFIRMATION);
+  const [observation] = yield* observeAll([isOptional ? { ...request, isOptional } : request, ...controlRequests(ctx)]);
+  if (observation === undefined || (isOptional && observation.outcome.kind === 'withheld')) return unconfirmed;
+  const watch = reportIn(observation);
+  // After a failed poll, a command without a key shows whether Redis has stopped or only fails reads or writes.
+  if (hasLastPollFailed(watch)) yield* observe({ ...redisRequest({ name: 'time' }, 'at the end'), isOptional: true });
+  const summarize = (report: StoreWatch) => {
+    const slowReplies = lateReplies(report, startMs);
+    return { watch: report, slowReplies, slowDuringConfirmation: slowReplies.filter(({ fromMs }) => fromMs >= observation.atMs) };
+  };
+  const summary = summarize(watch);
+  const second = yield* confirmAgain(ctx, summary.slowReplies, summary.slowDuringConfirmation);
+  const evidence = [request.key, ...unconfirmed.evidence];
+  if (second === undefined) return { ...summary, responses: yield* afterAll(), evidence };
+  return { ...summarize(reportIn(second)), responses: yield* afterAll(), evidence: [second.question.key, ...evidence] };
+}
+
+/** A confirmation can end before the observation period. It has decided on the latency, but keys and writes may fail after it. */
+function* withRestOfWindow(ctx: CheckContext, confirmed: WatchSummary): Judging<WatchSummary> {
+  const last = hasLastPollFailed(confirmed.watch) ? undefined : yield* reportAfterWindow(ctx);
+  if (last === undefined || last.watch.forMs <= confirmed.watch.forMs) return confirmed;
+  const watch = { ...confirmed.watch, ...pick(last.watch, ['canaries', 'writes', 'lost', 'denied', 'said']) };
+  return { ...confirmed, watch, evidence: [...confirmed.evidence, ...last.evidence] };
+}
+
+/** Watches Redis until the observation period ends, and for longer if it seemed slow. All test cases share the result. */
 export const watchRedis = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined): Judging<WatchSummary> {
-    const { start, reportRequest, firstReport } = yield* watchUntilRunEnds(ctx);
-    const firstSlowReplies = lateReplies(firstReport, start.atMs);
-    if (firstSlowReplies.length < MIN_SLOW_REPLIES_TO_CONFIRM && !needsConfirmation(ctx, firstReport, firstSlowReplies)) {
-      const responses = yield* afterAll();
-      if (!(yield* wasSuspectInWindow(ctx, start.atMs)))
-        return {
-          watch: firstReport,
-          slowReplies: firstSlowReplies,
-          slowDuringConfirmation: undefined,
-          responses,
-          evidence: [reportRequest.key],
-        };
-    }
-    const confirmation = redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'again', ORIGINAL_CONFIRMATION);
-    const [observation] = yield* observeAll([confirmation, ...controlRequests(ctx)]);
-    const watch = observation === undefined ? firstReport : reportIn(observation);
-    // After a failed poll, a command without a key shows whether Redis has stopped or only fails reads or writes.
-    const [_sentMs, _tookMs, _kind, lastPollFailed] = watch.looks?.at(-1) ?? [];
-    if (lastPollFailed) yield* observe({ ...redisRequest({ name: 'time' }, 'at the end'), isOptional: true });
-    const confirmationStartMs = observation?.atMs ?? 0;
-    const summarize = (report: StoreWatch) => {
-      const slowReplies = lateReplies(report, start.atMs);
-      return { watch: report, slowReplies, slowDuringConfirmation: slowReplies.filter(({ fromMs }) => fromMs >= confirmationStartMs) };
+    const { start, reportRequest, firstReport, responses: ofLoad } = yield* watchUntilRunEnds(ctx);
+    const summarize = ({ watch, evidence }: Report, responses: Responses): WatchSummary => {
+      return { watch, slowReplies: lateReplies(watch, start.atMs), slowDuringConfirmation: undefined, responses, evidence };
     };
-    const summary = summarize(watch);
-    const secondConfirmation = yield* confirmAgain(ctx, summary.slowReplies, summary.slowDuringConfirmation);
-    const evidence = [confirmation.key, reportRequest.key];
-    if (secondConfirmation === undefined) return { ...summary, responses: yield* afterAll(), evidence };
-    const finalSummary = summarize(reportIn(secondConfirmation));
-    return { ...finalSummary, responses: yield* afterAll(), evidence: [secondConfirmation.question.key, ...evidence] };
+    const hasPausedOrFailed = ({ watch, slowReplies }: WatchSummary): boolean => needsConfirmation(ctx, watch, slowReplies);
+    const isSuspect = (summary: WatchSummary): boolean =>
+      summary.slowReplies.length >= MIN_SLOW_REPLIES_TO_CONFIRM || hasPausedOrFailed(summary);
+
+    const first = summarize({ watch: firstReport, evidence: [reportRequest.key] }, ofLoad);
+    if (isSuspect(first)) return yield* withRestOfWindow(ctx, yield* confirm(ctx, start.atMs, first, false));
+    const responses = yield* afterAll();
+    const whole = summarize((yield* reportAfterWindow(ctx)) ?? first, responses);
+    return isSuspect(whole) ? yield* confirm(ctx, start.atMs, whole, !hasPausedOrFailed(whole)) : whole;
   },
 );
