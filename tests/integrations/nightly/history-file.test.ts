@@ -28,6 +28,24 @@ test('a write keeps the inode of the history, and so its owner, mode, ACL and ha
   expect(linked.uploads('bucket')).toEqual(['a']);
 });
 
+test.for([0o644, 0o444])('a history that its user cannot write is continued in a folder that they can (mode %i)', async (mode) => {
+  await using workspace = await aWorkspace();
+  const file = join(workspace.folder, 'history.sqlite');
+  using store = new HistoryStore(file);
+  store.addUploads('bucket', ['a']);
+  chmodSync(file, mode);
+  chmodSync(workspace.folder, 0o777);
+  // Root may write any file.
+  const isRoot = process.getuid?.() === 0;
+  if (isRoot) process.seteuid?.(NOBODY);
+  try {
+    store.addUploads('bucket', ['b']);
+  } finally {
+    if (isRoot) process.seteuid?.(0);
+  }
+  expect(store.uploads('bucket')).toEqual(['a', 'b']);
+});
+
 test('the first write keeps a symbolic link whose target does not exist yet', async () => {
   await using workspace = await aWorkspace();
   const link = join(workspace.folder, 'history.sqlite');

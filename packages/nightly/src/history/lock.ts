@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { copyFileSync, existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { chmodSync, constants, copyFileSync, existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clamp } from 'es-toolkit';
@@ -72,7 +72,10 @@ export class WriteLock implements Disposable {
   /** Returns the path of the private copy. */
   copyFile(): string {
     const copy = join(this.#folder, basename(this.file));
-    if (existsSync(this.file)) copyFileSync(this.file, copy);
+    if (!existsSync(this.file)) return copy;
+    copyFileSync(this.file, copy);
+    // The copy has the mode of the file, which may have been restored as read-only.
+    chmodSync(copy, statSync(copy).mode | constants.S_IWUSR);
     return copy;
   }
 

@@ -1,8 +1,6 @@
 import {
-  accessSync,
   chownSync,
   closeSync,
-  constants,
   existsSync,
   fstatSync,
   fsyncSync,
@@ -56,13 +54,13 @@ export function replaceContent(file: string, copy: string): void {
   const original = `${copy}.original`;
   const content = readFileSync(copy);
   changeAndFlush(copy);
-  if (existsSync(file)) {
-    accessSync(file, constants.W_OK);
-    tryToCopyOwner(file, copy);
-  }
-  const [linkError] = attempt(() => linkSync(file, original));
+  if (existsSync(file)) tryToCopyOwner(file, copy);
+  const [linkError] = attempt(() => {
+    closeSync(openSync(file, 'r+'));
+    linkSync(file, original);
+  });
   renameSync(copy, file);
-  // The copy stays if the file is new, or if its file system has no hard links.
+  // The copy stays if the file is new, if this user may write only its folder, or if its file system has no hard links.
   if (linkError !== null) return;
   try {
     changeAndFlush(original, (descriptor) => reserveSpace(content, descriptor));
