@@ -8,5 +8,5 @@ export async function notifyOfProblems(target: NotifyTarget & { readonly problem
   const at = io.now().toISOString();
   // Each run with a problem sends this alert, so nothing needs to be remembered.
   using store = new HistoryStore(':memory:');
-  await sendAlertsToAllChannels(target, (_sent, channel) => target.problems.alertsFor(channel, target.name, at), store, io);
+  await sendAlertsToAllChannels(target, (_sent, channel) => target.problems.alertForUnattached(channel, target.name, at), store, io);
 }

@@ -1,5 +1,6 @@
 import { type Io, Leftovers, messageOf, terminalText } from 'aisbf-check/commands';
 import type { Redactor } from 'aisbf-check/runs';
+import { isSubset } from 'es-toolkit';
 import type { Alert, AlertKind } from './alert-schema.js';
 import { shorten } from './channels/shorten.js';
 import type { Outbox } from './outbox.js';
@@ -8,11 +9,16 @@ const MAX_PROBLEM_LENGTH = 600;
 /** PagerDuty pages only for these kinds, so a problem in any other alert could go unseen. */
 const URGENT_KINDS: readonly AlertKind[] = ['new', 'worse'];
 
-/** Collects the files that a run could not write and the test data that it could not remove, for its alerts. */
+const isUrgent = ({ kind }: Alert): boolean => URGENT_KINDS.includes(kind);
+
+/**
+ * Collects the files that a run could not write and the test data that it could not remove. Each channel learns of them in two steps:
+ * `attachTo` puts them into the urgent alerts about findings, and at the end of the run `alertForUnattached` covers the rest.
+ */
 export class RunProblems {
   readonly leftovers = new Leftovers();
   readonly #storageFailures = new Set<string>();
-  readonly #toldCountByChannel = new Map<string, number>();
+  readonly #attachedByChannel = new Map<string, readonly string[]>();
   /** The value of `shareChatTexts`. */
   mayQuoteSpecs = false;
 
@@ -29,9 +35,9 @@ export class RunProblems {
     return [...(this.mayQuoteSpecs ? this.leftovers.messages : this.leftovers.listedMessages), ...this.#storageFailures];
   }
 
-  /** Returns an alert of their own, if the channel has not been told of all problems. No later run resolves it. */
-  alertsFor(channel: string, cluster: string, at: string): readonly Alert[] {
-    if (this.#messages.length === (this.#toldCountByChannel.get(channel) ?? 0)) return [];
+  /** Returns an alert if some problem is in no other alert of the channel. No later run resolves it. */
+  alertForUnattached(channel: string, cluster: string, at: string): readonly Alert[] {
+    if (isSubset(this.#attachedByChannel.get(channel) ?? [], this.#messages)) return [];
     const [fingerprint, title] =
       this.leftovers.messages.length > 0
         ? ['test-data-left', 'The run could not remove its test data']
@@ -39,10 +45,16 @@ export class RunProblems {
     return [{ kind: 'new', cluster, fingerprint, title, severity: 'warning', since: at, runs: 1 }];
   }
 
-  /** Adds the problems to the alerts of an outbox. A failure of the history becomes one more problem, and stops no delivery. */
-  addTo(outbox: Outbox, channel: string, redactor: Redactor): Outbox {
+  /** Puts the problems into the urgent alerts of an outbox, and notes that its channel has them. */
+  attachTo(outbox: Outbox, channel: string, redactor: Redactor): Outbox {
+    if (this.#messages.length === 0 || !outbox.due.some(isUrgent)) return outbox;
+    this.#attachedByChannel.set(channel, this.#messages);
     const problems = this.#messages.map((message) => shorten(redactor.text(message), MAX_PROBLEM_LENGTH));
-    if (outbox.due.some(({ kind }) => URGENT_KINDS.includes(kind))) this.#toldCountByChannel.set(channel, problems.length);
+    return { ...outbox, due: outbox.due.map((alert) => (isUrgent(alert) ? { ...alert, problems } : alert)) };
+  }
+
+  /** Returns an outbox in which a failure of the history becomes one more problem, and stops no delivery. */
+  collectFailuresOf(outbox: Outbox): Outbox {
     const tolerant = (note: Outbox['accepted']) => (alerts: readonly Alert[]) => {
       try {
         note(alerts);
@@ -52,11 +64,6 @@ export class RunProblems {
         );
       }
     };
-    return {
-      due: outbox.due.map((alert) => (problems.length > 0 && URGENT_KINDS.includes(alert.kind) ? { ...alert, problems } : alert)),
-      previous: outbox.previous,
-      accepted: tolerant(outbox.accepted),
-      failed: tolerant(outbox.failed),
-    };
+    return { ...outbox, accepted: tolerant(outbox.accepted), failed: tolerant(outbox.failed) };
   }
 }

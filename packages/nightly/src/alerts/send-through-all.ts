@@ -27,11 +27,8 @@ export async function sendAlertsToAllChannels(
   const at = io.now().toISOString();
   const deliveries = configuredChannels(notify).map(async (channel) => {
     const outbox = openOutbox(store, { series: name, channel: channel.name, at }, findDueAlerts);
-    const { sent, failures } = await deliver(problems?.addTo(outbox, channel.name, redactor) ?? outbox, channel, {
-      env: io.env,
-      limit,
-      redactor,
-    });
+    const withProblems = problems?.attachTo(problems.collectFailuresOf(outbox), channel.name, redactor) ?? outbox;
+    const { sent, failures } = await deliver(withProblems, channel, { env: io.env, limit, redactor });
     for (const failure of failures) io.stderr.write(terminalText(`${failure}\n`));
     if (sent > 0) io.stderr.write(`${plural(sent, 'message')} sent to ${channel.name}\n`);
   });
