@@ -1,5 +1,6 @@
 import { plural } from 'aisbf-check/commands';
 import { causeAndAdvice, type Redactor, type SendContext, ServiceError, type TimeLimit, withRetries } from 'aisbf-check/runs';
+import { partition } from 'es-toolkit';
 import type { Alert } from './alert-schema.js';
 import type { Channel, ChannelContext } from './channels/channel.js';
 import type { Outbox } from './outbox.js';
@@ -46,7 +47,9 @@ export async function deliver(
   let outage: ServiceError | undefined;
   let sent = 0;
   const undelivered: Alert[] = [];
-  for (const { alerts, title, send } of dueMessages(outbox, channel)) {
+  const [silent, due] = partition(outbox.due, ({ kind }) => kind === channel.silentKind);
+  if (silent.length > 0) outbox.accepted(silent);
+  for (const { alerts, title, send } of dueMessages({ ...outbox, due }, channel)) {
     try {
       if (outage !== undefined) throw outage;
       await withRetries(() => send(context), limit);

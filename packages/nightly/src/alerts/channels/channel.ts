@@ -12,6 +12,8 @@ export interface ChannelContext extends SendContext {
 export interface Channel {
   /** The channel's key under `notify:` in the cluster file. */
   readonly name: string;
+  /** The service gets no message for an alert of this kind. The history still notes it, so that a failure that returns is new. */
+  readonly silentKind?: Alert['kind'];
   /**
    * Makes one attempt to send the alert. The context's signal aborts the attempt.
    * @param previous the last alert about the same finding

@@ -45,6 +45,8 @@ const payloadOf = (alert: Alert) => ({
  */
 export const pagerduty = ({ routingKey, url }: NonNullable<NonNullable<Cluster['notify']>['pagerduty']>): Channel => ({
   name: 'pagerduty',
+  // A trigger would open a new incident if somebody has closed the first.
+  silentKind: 'untested',
   async send(alert, context, previous) {
     const enqueue = (key: string, event: object) =>
       postJson(`${url}/v2/enqueue`, JSON.stringify({ routing_key: routingKey.reveal(), dedup_key: key, ...event }), context);
