@@ -49,8 +49,13 @@ test('replay watches for the whole observation period, although the recorded run
   await lab.inject('redis-read-only');
   expect(await run('diagnose', '--check', 'redis-health', '--record', 'red.ndjson')).toMatchObject({ exitCode: 1 });
   await lab.revert();
-  expect(await run('replay', 'red.ndjson', '--record', 'replay.ndjson')).toMatchObject({ exitCode: 0 });
-  const { observations } = await readRecord(join(workspace.folder, 'replay.ndjson'));
-  const redisProbes = observations.filter(({ question }) => question.kind === 'redis');
-  expect(Math.max(...redisProbes.map(({ atMs }) => atMs))).toBeGreaterThan(4500);
+  for (const filter of [[], ['--test-case', 'redis-health/-/-/-/-/writes']]) {
+    expect(await run('replay', 'red.ndjson', ...filter, '--record', 'replay.ndjson')).toMatchObject({ exitCode: 0 });
+    const { observations } = await readRecord(join(workspace.folder, 'replay.ndjson'));
+    const redisProbes = observations.filter(({ question }) => question.kind === 'redis');
+    expect(Math.max(...redisProbes.map(({ atMs }) => atMs))).toBeGreaterThan(4500);
+  }
+  await lab.inject('redis-emptied');
+  expect(await run('diagnose', '--check', 'redis-health,node-health', '--record', 'red.ndjson')).toMatchObject({ exitCode: 1 });
+  expect((await run('replay', 'red.ndjson', '--test-case', 'redis-health/-/-/-/-/keys')).stdout).toMatch(/^STILL FAILS +finding/m);
 });

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { aWorkspace } from '../../cli/command-line.js';
-import { startTinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
+import { startTinyNode, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { startReceivers } from './receivers.js';
 
 const PASSING = '- { name: root, request: GET / }\n';
@@ -32,6 +32,25 @@ test('a failing spec that is skipped or deleted is no longer tested, and is reso
   expect(await night(capital('expect: { body: Paris }'))).toEqual([1, expect.stringMatching(/^New /)]);
   expect(await night(PASSING)).toEqual([0, untested]);
   expect(await night(capital('expect: { status: 200 }'))).toEqual([0, expect.stringMatching(/^Resolved .*"capital"/)]);
+});
+
+test('PagerDuty gets no event for an untested finding, a page when it returns, and a resolution when its node is removed', async () => {
+  await using workspace = await aWorkspace();
+  await using receivers = await startReceivers();
+  await using healthy = await startTinyNode({ pages: { '/stock': {} } });
+  await using broken = await startTinyNode();
+  async function night(nodes: readonly TinyNode[], keys = '') {
+    const specs = `specs: [{ name: root, request: GET / }, { name: stock, request: GET /stock, ${keys} }]`;
+    const notify = `notify: { pagerduty: { routingKey: "\${KEY}", url: "${receivers.url}" } }`;
+    await workspace.write('aisbf-check.yaml', `${tinyClusterFile(nodes)}${specs}\n${notify}`);
+    const { stderr } = await workspace.runWith({ KEY: 'a'.repeat(32) }, 'nightly', '--check', 'specs');
+    return { stderr, events: receivers.received.splice(0).map(({ body }): unknown => JSON.parse(body).event_action) };
+  }
+  expect(await night([healthy, broken])).toMatchObject({ events: ['trigger'] });
+  expect(await night([healthy, broken], 'skip: later')).toEqual({ events: [], stderr: expect.not.stringContaining('sent to') });
+  expect(await night([healthy, broken])).toMatchObject({ events: ['trigger'] });
+  expect(await night([healthy])).toEqual({ events: ['resolve'], stderr: expect.stringMatching(/^RESOLVED .*removed: node n2/m) });
+  expect(await night([healthy])).toEqual({ events: [], stderr: expect.not.stringContaining('RESOLVED') });
 });
 
 const couldNotTest = (why: string, title = 'Could not run the specs and checks'): unknown =>

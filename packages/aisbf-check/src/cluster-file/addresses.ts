@@ -26,7 +26,7 @@ export interface ClusterPlaces {
 }
 
 /** Appends the Host header to the address, because several nodes may share one address and differ only in that header. */
-const addressWithHost = ({ url, host }: DeclaredAddress): string =>
+export const addressWithHost = ({ url, host }: DeclaredAddress): string =>
   host === undefined ? normalizedAddress(url) : `${normalizedAddress(url)} (${host})`;
 
 /** False for a placeholder. `aisbf-check export` anonymises a run record by replacing every host with a name that ends in `.invalid`. */

@@ -6,6 +6,7 @@ import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { caseId } from '../model/case-id.js';
 import type { Finding, Suspect } from '../model/finding.js';
 import { fingerprintOf, suspectsName } from '../model/fingerprint.js';
+import { memoizePerObject } from '../model/once.js';
 import type { TestCase } from '../model/test-case.js';
 import type { Assessment } from '../report/assessment.js';
 import { declaredSpecNameOf } from '../specs/short-forms.js';
@@ -32,7 +33,9 @@ export const showsRepair = (testCase: JudgedCase): boolean =>
   isPassedCase(testCase) ||
   (testCase.verdict.status === 'not-applicable' && HARMLESS_RESULTS.includes(dataString(testCase, 'because') ?? ''));
 
-const prerequisite = (name: string, nodes: readonly string[] = ['']) => ({ spec: `(${name})`, nodes });
+const prerequisite = (name: string) => ({ spec: `(${name})`, nodes: [''] });
+
+export const controlName = (provider: string): string => `(provider ${provider})`;
 
 export const testNameOf = ({ ctx }: RunView, testCase: TestCase): string =>
   declaredSpecNameOf(ctx.cluster, testCase) ?? caseId(omit(testCase, ['node']));
@@ -40,7 +43,7 @@ export const testNameOf = ({ ctx }: RunView, testCase: TestCase): string =>
 /** The ids of the nodes of a DNS name change with each rollout, so the name stands for them. */
 const lastingName = ({ ctx }: RunView, node = ''): string => ctx.cluster.nodes.find(({ id }) => id === node)?.dns ?? node;
 
-function testsOnNodes(view: RunView, testCases: readonly JudgedCase[]): TestsOnNodes {
+export function testsOnNodes(view: RunView, testCases: readonly JudgedCase[]): TestsOnNodes {
   const byTest = groupedBy(testCases, ({ cell }) => testNameOf(view, cell));
   return [...byTest].map(([spec, cases]) => ({ spec, nodes: uniq(cases.map(({ cell }) => lastingName(view, cell.node))) }));
 }
@@ -64,12 +67,12 @@ function metPrerequisites(view: RunView): TestsOnNodes {
   return [
     ...stores.map(({ name }) => prerequisite(name)),
     ...cluster.allow.map((effect) => prerequisite(`--allow ${effect}`)),
-    ...byProvider.map(([provider, ofProvider]) => prerequisite(`provider ${provider}`, goodNodes(view, ofProvider))),
+    ...byProvider.map(([provider, ofProvider]) => ({ spec: controlName(provider), nodes: goodNodes(view, ofProvider) })),
   ];
 }
 
 /** A test that fails for another reason shows no repair, so only passes count. */
-export function passedTests({ view }: Assessment): TestsOnNodes {
+export const passedTests = memoizePerObject(({ view }: Assessment): TestsOnNodes => {
   const applicable = view.cells.filter((testCase) => testCase.verdict.status !== 'not-applicable' || showsRepair(testCase));
   const tests = [...groupedBy(applicable, ({ cell }) => testNameOf(view, cell))].map(([spec, cases]) => {
     // The short form of a route has several tests on a node, and some of them may never run.
@@ -79,7 +82,7 @@ export function passedTests({ view }: Assessment): TestsOnNodes {
     return { spec, nodes: goodNodes(view, results) };
   });
   return [...tests, ...metPrerequisites(view)].filter(({ nodes }) => nodes.length > 0);
-}
+});
 
 export function casesOfFinding(finding: Finding, { view, causes }: Assessment): readonly JudgedCase[] {
   const fingerprint = fingerprintOf(finding);
@@ -110,7 +113,7 @@ export function controlsThatShow({ culprits }: Finding, view: RunView): TestsOnN
   const providers = culprits.filter(({ factor }) => factor === 'provider');
   return providers.flatMap(({ level }) => {
     const failed = providerControlsOf(view).filter(({ provider, outcome }) => provider === level && outcome !== 'ok');
-    return failed.length === 0 ? [] : [prerequisite(`provider ${level}`, uniq(failed.map(({ node }) => lastingName(view, node))))];
+    return failed.length === 0 ? [] : [{ spec: controlName(level), nodes: uniq(failed.map(({ node }) => lastingName(view, node))) }];
   });
 }
 
@@ -135,11 +138,19 @@ export function testsThatShow(finding: Finding, run: Assessment): TestsOnNodes {
   ];
 }
 
-/** Whether each needed test or group was tested again on one of its nodes. If those nodes are unknown, any node counts. */
-export function areTestedAgain(needed: TestsOnNodes, tested: TestsOnNodes): boolean {
-  const found = needed.filter(({ spec, nodes }) =>
-    tested.some((later) => later.spec === spec && later.nodes.some((node) => nodes.length === 0 || nodes.includes(node))),
-  );
+/**
+ * Whether each needed test or group was tested again on one of its nodes. If those nodes are unknown, any node counts.
+ * @param laterIdsOf returns the ids that stand for a node in `tested`
+ */
+export function areTestedAgain(
+  needed: TestsOnNodes,
+  tested: TestsOnNodes,
+  laterIdsOf = (node: string): readonly (string | undefined)[] => [node],
+): boolean {
+  const found = needed.filter(({ spec, nodes }) => {
+    const ids = nodes.flatMap((node) => (node === '' ? node : laterIdsOf(node)));
+    return tested.some((later) => later.spec === spec && later.nodes.some((node) => nodes.length === 0 || ids.includes(node)));
+  });
   const groups = new Set(found.flatMap(({ group }) => group ?? []));
   return needed.every((test) => (test.group === undefined ? found.includes(test) : groups.has(test.group)));
 }

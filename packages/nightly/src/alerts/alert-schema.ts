@@ -7,6 +7,7 @@ export const alertSchema = z.object({
     .enum(['new', 'worse', 'spreading', 'reminder', 'resolved', 'untested'])
     .describe('Why the message is sent. spreading: at least twice as many clusters of a fleet have it. untested: its tests could not run.'),
   reopened: z.literal(true).exactOptional().describe('Set with the kind new, if the finding was resolved before and has returned.'),
+  removed: z.array(z.string()).exactOptional().describe('Set with the kind resolved, if these suspects were removed instead of repaired.'),
   cluster: z.string().describe('Name of the cluster, or of the fleet.'),
   clusters: z.array(z.string()).exactOptional().describe('The clusters of a fleet that have it.'),
   fingerprint: z.string().describe('Equal for the same finding in every run.'),

@@ -15,7 +15,10 @@ const toMinute = (isoTime: string): string => isoTime.slice(0, 16).replace('T', 
 
 export const titlePrefixOf = ({ kind, reopened }: Alert): string => (reopened ? 'Reopened' : TITLE_PREFIXES[kind]);
 
-export const alertTitle = (alert: Alert): string => `${titlePrefixOf(alert)} in ${alert.cluster}: ${alert.title}`;
+export const subjectOf = ({ title, removed }: Alert): string =>
+  removed === undefined ? title : `${title} (removed: ${removed.join(', ')})`;
+
+export const alertTitle = (alert: Alert): string => `${titlePrefixOf(alert)} in ${alert.cluster}: ${subjectOf(alert)}`;
 
 const MAX_SPECS = 3;
 const MAX_SPEC_LINE_LENGTH = 500;

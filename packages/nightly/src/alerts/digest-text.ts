@@ -1,7 +1,7 @@
 import { plural } from 'aisbf-check/commands';
 import { groupBy, omit } from 'es-toolkit';
 import type { Alert } from './alert-schema.js';
-import { alertDetailLines, alertTitle, type Message, nextLines, titlePrefixOf } from './alert-text.js';
+import { alertDetailLines, alertTitle, type Message, nextLines, subjectOf, titlePrefixOf } from './alert-text.js';
 import { shorten } from './channels/shorten.js';
 
 /** With these lengths, a digest that lists 15 findings fits the 28 KB of Teams. */
@@ -31,7 +31,7 @@ export function digestOf(alerts: readonly [Alert, ...Alert[]], maxListed: number
     lines: [
       ...details.map((line) => shorten(line, MAX_DETAIL_LENGTH)),
       ...nextLines(lead),
-      ...others.slice(0, maxListed).map((alert) => shorten(`${titlePrefixOf(alert)}: ${alert.title}`, MAX_TITLE_LENGTH)),
+      ...others.slice(0, maxListed).map((alert) => shorten(`${titlePrefixOf(alert)}: ${subjectOf(alert)}`, MAX_TITLE_LENGTH)),
       ...(unlistedCount > 0 ? [`The report and the history have ${plural(unlistedCount, 'more finding')}.`] : []),
     ],
   };

@@ -75,6 +75,9 @@ export function dueAlerts(
     const changed = finding?.changes === undefined ? {} : { changed: [...changeLines(finding.changes, finding.changesCommand)] };
     const specs = finding?.specs?.length ? { specs: finding.specs } : {};
     const reopened = kind === 'new' && episode.before > 0 ? ({ reopened: true } as const) : {};
-    return [{ kind, ...reopened, cluster, fingerprint, title, severity, since: episode.from, runs, ...changed, ...specs, ...advice }];
+    const removed = episode.removed === undefined ? {} : { removed: [...episode.removed] };
+    return [
+      { kind, ...reopened, ...removed, cluster, fingerprint, title, severity, since: episode.from, runs, ...changed, ...specs, ...advice },
+    ];
   });
 }

@@ -13,7 +13,7 @@ import {
   takesColor,
   UsageError,
 } from 'aisbf-check/commands';
-import { causeAndAdvice, NO_PROXY_AT_ALL, notifySecrets, Redactor, saidProxy } from 'aisbf-check/runs';
+import { allChecks, causeAndAdvice, NO_PROXY_AT_ALL, notifySecrets, Redactor, saidProxy } from 'aisbf-check/runs';
 import { notifyOfProblems } from '../alerts/notify-of-problems.js';
 import { requireNotifyValues } from '../alerts/require-notify-values.js';
 import { RunProblems } from '../alerts/run-problems.js';
@@ -26,6 +26,7 @@ import { type Fleet, loadFleet } from '../fleet/load-fleet.js';
 import { type FleetRun, notifyOfCauses } from '../fleet/notify-of-causes.js';
 import { runFleet } from '../fleet/run-fleet.js';
 import { backfillAddresses } from '../history/backfill-addresses.js';
+import { backfillFacts } from '../history/backfill-facts.js';
 import { BestEffortHistory } from '../history/best-effort-history.js';
 import { HISTORY_FILE } from '../history/open-history.js';
 import { nameWithoutRecord } from '../history/run-summary.js';
@@ -50,6 +51,7 @@ async function saveAndNotify(fleetRun: FleetRun, { failOn, upload }: FleetOption
     store.add(
       runs.map(({ document: { record }, summary }) => ({ file: record === null ? nameWithoutRecord(summary) : basename(record), summary })),
     );
+    for (const { summary } of runs) await backfillFacts(store, store.seriesOf(summary.subject).id, allChecks);
     await notifyOfCauses(fleetRun, failOn, store, io);
   });
   const { name, notify } = fleet;

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type Check, type RunChecksResult, subjectOf } from 'aisbf-check';
-import { EXIT, type Io, RECORDS_FOLDER, type RunCommandOptions, recordFileName, shortPath } from 'aisbf-check/commands';
+import { EXIT, type Io, RECORDS_FOLDER, type RunCommandOptions, recordFileName, shortPath, terminalText } from 'aisbf-check/commands';
 import {
   addressesOf,
   assessmentFor,
@@ -22,14 +22,17 @@ import { notifyOfProblems } from '../alerts/notify-of-problems.js';
 import { requireNotifyValues } from '../alerts/require-notify-values.js';
 import { RunProblems } from '../alerts/run-problems.js';
 import { addRecords, addRunIfMissing } from '../history/add-records.js';
+import { backfillFacts } from '../history/backfill-facts.js';
 import { BestEffortHistory } from '../history/best-effort-history.js';
 import { daysBefore } from '../history/days.js';
+import { trackFindingEpisodes } from '../history/episodes.js';
 import { isFlaky } from '../history/flakiness.js';
 import { historySection } from '../history/history-section.js';
+import { episodeLine } from '../history/history-text.js';
 import { HISTORY_FILE } from '../history/open-history.js';
 import { htmlReportPathFor } from '../history/page-of-run.js';
 import { clusterAndFilterOf } from '../history/series.js';
-import type { HistoryStore } from '../history/store.js';
+import { ALL_TIME, type HistoryStore } from '../history/store.js';
 import { pruneRecords } from '../storage/prune-records.js';
 import { openBucket } from '../storage/s3-bucket.js';
 import { uploadRecords } from '../storage/upload-records.js';
@@ -75,9 +78,17 @@ async function addToHistory(
   addRunIfMissing(store, record, checks);
   const since = daysBefore(io.now(), HISTORY_DAYS);
   const { id } = store.seriesOf(clusterAndFilterOf(record, checks));
+  await backfillFacts(store, id, checks);
   const flaky = store.failedCases(id, since).filter(isFlaky);
   const changesOfFindings = document.findings.flatMap(({ changes = [] }) => changes);
   return [await historySection(store.runs(id, since), flaky, HISTORY_DAYS, changesOfFindings)];
+}
+
+function printResolved({ view: { record } }: RunChecksResult, checks: readonly Check[], store: HistoryStore, { stderr }: Io): void {
+  const { at } = record.started;
+  const { id } = store.seriesOf(clusterAndFilterOf(record, checks));
+  const resolved = trackFindingEpisodes(store.runs(id, ALL_TIME)).filter(({ until }) => until === at);
+  for (const episode of resolved) stderr.write(terminalText(`${episodeLine(episode, at)}\n`));
 }
 
 /** The state of one invocation. It outlives a mistake in the cluster file, which is notified too. */
@@ -131,6 +142,7 @@ async function runAndNotify({ upload, keepRecords, ...options }: NightlyOptions,
   const withPage = await withHtmlReport(options, () => htmlReportPathFor(subject, history.file, io.cwd));
   const result = await run({ ...withPage, record }, checks, night, io);
   if (result === undefined) return;
+  await history.use(async (store) => printResolved(result, checks, store, io));
 
   const { document } = assessmentFor('service', result);
   const notify = async () => {

@@ -32,6 +32,8 @@ function mergeEpisodes(key: string, clusterEpisodes: readonly ClusterEpisode[]):
   const relevant = [unwaived, open].find((episodes) => episodes.length > 0) ?? clusterEpisodes;
   const endTimes = clusterEpisodes.map(({ until }) => until).filter((until) => until !== null);
   const clusters = relevant.map(({ cluster }) => cluster);
+  const lastEnded = relevant.filter(({ until }) => until === latest(endTimes));
+  const removed = lastEnded.flatMap((episode) => (episode.removed ?? []).map((suspect) => `${suspect} in ${episode.cluster}`));
   const title = sharedTitle(relevant.map((episode) => ({ title: episode.title, nodes: nodesInFingerprint(episode.fingerprint) })));
   return {
     fingerprint: key,
@@ -41,6 +43,7 @@ function mergeEpisodes(key: string, clusterEpisodes: readonly ClusterEpisode[]):
     seen: latest(relevant.map(({ seen }) => seen)) ?? '',
     until: open.length > 0 ? null : (latest(endTimes) ?? null),
     untestedSince: tested.length > 0 ? undefined : latest(open.flatMap(({ untestedSince }) => untestedSince ?? [])),
+    ...(removed.length > 0 && { removed }),
     runs: Math.max(...relevant.map(({ runs }) => runs)),
     before: Math.max(...relevant.map(({ before }) => before)),
     isWaived: open.length > 0 && unwaived.length === 0,

@@ -1,5 +1,5 @@
 import { severityRank } from 'aisbf-check';
-import { areTestedAgain, knownFormsOf, standsFor, type TestsOnNodes } from 'aisbf-check/runs';
+import { type EarlierFinding, findingStateIn, knownFormsOf, standsFor, type TestsOnNodes } from 'aisbf-check/runs';
 import { orderBy, pick } from 'es-toolkit';
 import type { RunFinding } from './run-summary.js';
 import type { PastRun } from './store.js';
@@ -17,6 +17,8 @@ export interface FindingEpisode extends Pick<RunFinding, 'failedChecks'> {
   readonly until: string | null;
   /** The start of the first run that neither had the finding nor passed its tests. The episode stays open, as nothing shows a repair. */
   readonly untestedSince?: string | undefined;
+  /** The suspects whose removal resolved the finding, such as `node web-2`. */
+  readonly removed?: readonly string[] | undefined;
   /** The number of runs with the finding. */
   readonly runs: number;
   /** The number of earlier episodes of the same finding. */
@@ -24,7 +26,7 @@ export interface FindingEpisode extends Pick<RunFinding, 'failedChecks'> {
   readonly isWaived: boolean;
 }
 
-export type DatedRun = Pick<PastRun, 'at' | 'isWhole' | 'allowed' | 'findings' | 'changes' | 'testedSpecs'>;
+export type DatedRun = Pick<PastRun, 'at' | 'isWhole' | 'allowed' | 'findings' | 'changes' | 'testedSpecs' | 'facts'>;
 
 /** Undefined if an older version of this tool stored the run. */
 type Permissions = DatedRun['allowed'];
@@ -39,6 +41,8 @@ function failedSpecsOf({ failedSpecs, fingerprint }: RunFinding): TestsOnNodes {
   const spec = /^spec-fails: spec (.+)/s.exec(fingerprint)?.[1];
   return failedSpecs ?? (spec === undefined ? [] : [{ spec, nodes: [] }]);
 }
+
+const withTests = (finding: RunFinding) => ({ ...finding, tests: failedSpecsOf(finding) });
 
 const startEpisode = (finding: RunFinding, at: string, before: number): FindingEpisode => ({
   ...pick(finding, ['fingerprint', 'title', 'severity', 'isWaived', 'failedChecks']),
@@ -74,7 +78,7 @@ function asOpenEpisodes(
 
 /**
  * Tracks each finding through a cluster's runs. A finding is resolved by the first complete run that no longer reports it.
- * That run must have all the permissions of the last run that reported the finding, and pass its tests.
+ * That run must have all the permissions of the last run that reported the finding, and show a repair or a removal.
  * An interrupted or inconclusive run is not complete.
  *
  * @param runs in chronological order
@@ -84,9 +88,8 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
   const open = new Map<string, FindingEpisode>();
   const closed: FindingEpisode[] = [];
   const resolvedCounts = new Map<string, number>();
-  const permissionsAtLastSeen = new Map<string, Permissions>();
-  const specsAtLastSeen = new Map<string, TestsOnNodes>();
-  for (const { at, isWhole, allowed, findings, testedSpecs } of runs) {
+  const lastSightings = new Map<string, EarlierFinding & { readonly allowed: Permissions }>();
+  for (const { at, isWhole, allowed, findings, testedSpecs, facts } of runs) {
     const reportedFingerprints = new Set(findings.map(({ fingerprint }) => fingerprint));
     for (const finding of findings.flatMap((one) => asOpenEpisodes(one, open, reportedFingerprints))) {
       const { fingerprint } = finding;
@@ -94,24 +97,23 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
       const before = resolvedCounts.get(fingerprint) ?? 0;
       const episode = startEpisode(finding, at, before);
       open.set(fingerprint, ongoing === undefined ? episode : { ...episode, from: ongoing.from, runs: ongoing.runs + 1 });
-      permissionsAtLastSeen.set(fingerprint, allowed);
-      specsAtLastSeen.set(fingerprint, failedSpecsOf(finding));
+      lastSightings.set(fingerprint, { ...withTests(finding), runFacts: facts, allowed });
     }
     if (!isWhole) continue;
+    const run = { findings: findings.map(withTests), passed: testedSpecs, facts, isComplete: true };
     for (const [fingerprint, episode] of open) {
-      if (reportedFingerprints.has(fingerprint) || !coversPermissions(allowed, permissionsAtLastSeen.get(fingerprint))) continue;
-      // A finding that has become a part of another is not repaired.
-      if (findings.some((finding) => standsFor(finding, fingerprint))) continue;
+      const sighting = lastSightings.get(fingerprint);
+      if (sighting === undefined || !coversPermissions(allowed, sighting.allowed)) continue;
+      const found = findingStateIn(run, sighting);
+      if (found.state === 'ongoing') continue;
       const { untestedSince = at, ...lastSeen } = episode;
-      // After a partial repair, the same finding with fewer suspects takes over the tests that still fail.
-      const takenOver = findings.filter((finding) => standsFor(episode, finding.fingerprint)).flatMap(failedSpecsOf);
-      if (testedSpecs !== undefined && !areTestedAgain(specsAtLastSeen.get(fingerprint) ?? [], [...testedSpecs, ...takenOver])) {
+      if (found.state === 'untested') {
         open.set(fingerprint, { ...lastSeen, untestedSince });
         continue;
       }
       open.delete(fingerprint);
       resolvedCounts.set(fingerprint, episode.before + 1);
-      closed.push({ ...lastSeen, until: at });
+      closed.push({ ...lastSeen, until: at, ...(found.state === 'removed' && { removed: found.removed }) });
     }
   }
   return orderBy([...open.values(), ...closed], ['seen', ({ severity }) => severityRank(severity), 'title'], ['desc', 'desc', 'asc']);

@@ -25,12 +25,13 @@ export function findingStateWord({ until, from, before, isWaived, untestedSince 
   return from === latestRunAt ? 'NEW' : 'ONGOING';
 }
 
-function episodeLine(episode: FindingEpisode, latestRunAt: string): string {
-  const { title, severity, from, until, runs, before, untestedSince } = episode;
+export function episodeLine(episode: FindingEpisode, latestRunAt: string): string {
+  const { title, severity, from, until, runs, before, untestedSince, removed } = episode;
+  const removalNote = removed === undefined ? '' : `; removed: ${removed.join(', ')}`;
   const untestedNote = untestedSince === undefined ? '' : `, no longer tested since ${day(untestedSince)}`;
   const when = until === null ? `since ${day(from)}` : `from ${day(from)} to ${day(until)}`;
   const recurrenceNote = before === 0 ? '' : `; it had been resolved ${before === 1 ? 'once' : `${before} times`} and came back`;
-  return `${findingStateWord(episode, latestRunAt).padEnd(STATE_WIDTH)} ${severity.padEnd(SEVERITY_WIDTH)} ${title}  (seen in ${plural(runs, 'run')} ${when}${untestedNote}${recurrenceNote})`;
+  return `${findingStateWord(episode, latestRunAt).padEnd(STATE_WIDTH)} ${severity.padEnd(SEVERITY_WIDTH)} ${title}  (seen in ${plural(runs, 'run')} ${when}${untestedNote}${removalNote}${recurrenceNote})`;
 }
 
 function caseLine({ testCase, runs, failures, lastPassed }: CaseFailureCounts): string {

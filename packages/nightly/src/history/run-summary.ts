@@ -1,5 +1,14 @@
 import { type Assessment, type CaseId, type Check, type ClusterChange, type Finding, fingerprintOf } from 'aisbf-check';
-import { assessmentFor, passedTests, type TestsOnNodes, testsThatShow } from 'aisbf-check/runs';
+import {
+  assessmentFor,
+  type FindingFacts,
+  findingFactsOf,
+  passedTests,
+  type RunFacts,
+  runFactsOf,
+  type TestsOnNodes,
+  testsThatShow,
+} from 'aisbf-check/runs';
 import { pick } from 'es-toolkit';
 import { type ClusterAndFilter, clusterAndFilterOf } from './series.js';
 
@@ -9,6 +18,7 @@ export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity' | 
   readonly isWaived: boolean;
   /** The tests that a later run must pass to resolve the finding. */
   readonly failedSpecs?: TestsOnNodes | undefined;
+  readonly facts?: FindingFacts | undefined;
 }
 
 /** A change in the cluster, stored with the first run that detected it. It happened between the times `since` and `seen`. */
@@ -27,6 +37,7 @@ export interface RunSummary {
   readonly allowed: readonly string[];
   /** The tests that passed. It is undefined for runs that an earlier version stored. */
   readonly testedSpecs?: TestsOnNodes | undefined;
+  readonly facts?: RunFacts | undefined;
   readonly findings: readonly RunFinding[];
   /** The test cases that passed, and those that failed without a known cause. Failures with a known cause appear in `findings` instead. */
   readonly results: readonly { readonly testCase: string; readonly hasPassed: boolean }[];
@@ -63,6 +74,7 @@ export function summariseRun(run: Assessment, checks: readonly Check[]): RunSumm
     isWhole: !isIncomplete && document.verdict !== 'unknown',
     allowed: started.cluster.allow,
     testedSpecs: passedTests(run),
+    facts: runFactsOf(run),
     findings: document.findings.map((finding, index) => {
       // Alerts take their titles and fingerprints from the history.
       const listed = assessmentFor('service', run).document.findings[index] ?? finding;
@@ -71,6 +83,7 @@ export function summariseRun(run: Assessment, checks: readonly Check[]): RunSumm
         fingerprint: fingerprintOf(listed),
         isWaived: finding.waived !== null,
         failedSpecs: testsThatShow(finding, run),
+        facts: findingFactsOf(finding, run),
       };
     }),
     results,

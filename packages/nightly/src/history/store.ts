@@ -4,6 +4,7 @@ import type { Database } from 'node-sqlite3-wasm';
 import type { SentAlert } from '../alerts/sent-alert.js';
 import { clusterIdOf, type KnownAddress } from './cluster-id.js';
 import { DatabaseFile, IN_MEMORY } from './database-file.js';
+import { addFacts, FACT_TABLES, forgetFacts, readFactSets } from './fact-tables.js';
 import type { CaseFailureCounts } from './flakiness.js';
 import { GAP_TABLE, GapTable } from './gap-table.js';
 import type { RunChange, RunFinding, RunSummary } from './run-summary.js';
@@ -16,7 +17,7 @@ export const ALL_TIME = '';
 const monthOf = (isoTime: string): string => isoTime.slice(0, 7);
 
 /** The schema version, stored in the file. New versions only add tables, so an older program can still use a newer file. */
-const TABLES_VERSION = 7;
+const TABLES_VERSION = 8;
 
 /** Despite its name, the column `cluster` holds the id of a series. Only in the tables `series` and `addresses` does it identify a cluster. */
 const TABLES = `
@@ -44,6 +45,7 @@ CREATE TABLE IF NOT EXISTS uploads (target TEXT NOT NULL, file TEXT NOT NULL, PR
 CREATE TABLE IF NOT EXISTS states (cluster TEXT PRIMARY KEY, state TEXT NOT NULL);
 CREATE TABLE IF NOT EXISTS changes (cluster TEXT NOT NULL, since TEXT NOT NULL, seen TEXT NOT NULL, text TEXT NOT NULL, findings TEXT NOT NULL);
 ${SPEC_TABLES}
+${FACT_TABLES}
 ${GAP_TABLE}
 PRAGMA user_version = ${TABLES_VERSION};
 `;
@@ -198,6 +200,18 @@ export class HistoryStore implements Disposable {
     });
   }
 
+  fileWithoutFacts(series: string, at: string): string | undefined {
+    const row = this.#database.get('SELECT file FROM runs WHERE cluster = ? AND at = ? AND id NOT IN (SELECT run FROM run_facts)', [
+      series,
+      at,
+    ]);
+    return row === null ? undefined : text(row, 'file');
+  }
+
+  addFacts(file: string, summary: RunSummary): void {
+    this.inTransaction(() => addFacts(this.#database, file, summary));
+  }
+
   #addOne(file: string, summary: RunSummary): void {
     const { subject, at, exitCode, isWhole, allowed, findings, results } = summary;
     const database = this.#database;
@@ -218,6 +232,7 @@ export class HistoryStore implements Disposable {
         database.run('INSERT OR REPLACE INTO replaced_findings VALUES (?, ?, ?)', [run, fingerprint, JSON.stringify(replaces)]);
     }
     addSpecs(database, run, summary);
+    addFacts(database, file, summary);
     this.#addResults(series, at, results);
   }
 
@@ -277,7 +292,8 @@ export class HistoryStore implements Disposable {
   runs(seriesId: string, since: string): readonly PastRun[] {
     const database = this.#database;
     const rows = database.all(
-      `SELECT id, at, exit_code, is_whole, allowed, list FROM runs LEFT JOIN permissions p ON p.run = id LEFT JOIN tested_specs t ON t.run = id
+      `SELECT id, at, exit_code, is_whole, allowed, list, fact_set FROM runs
+       LEFT JOIN permissions p ON p.run = id LEFT JOIN tested_specs t ON t.run = id LEFT JOIN run_facts f ON f.run = id
        WHERE cluster = ? AND at >= ? AND is_forgotten = 0 ORDER BY at`,
       [seriesId, since],
     );
@@ -291,6 +307,7 @@ export class HistoryStore implements Disposable {
     const changes = database.all('SELECT * FROM changes WHERE cluster = ? AND seen >= ? ORDER BY rowid', [seriesId, since]).map(changeOf);
     const changesAt = groupBy(changes, ({ seen }) => seen);
     const specLists = readSpecLists(database);
+    const factSets = readFactSets(database, seriesId);
     const byRun = groupBy(findingRows, (row) => number(row, 'run'));
     return rows.map((row) => ({
       at: text(row, 'at'),
@@ -299,7 +316,12 @@ export class HistoryStore implements Disposable {
       ...allowedIn(row),
       ...withChanges(changesAt[text(row, 'at')]),
       testedSpecs: specLists.get(row['list']),
-      findings: (byRun[number(row, 'id')] ?? []).map((found) => ({ ...findingOf(found), failedSpecs: specLists.get(found['list']) })),
+      facts: factSets.get(row['fact_set'])?.run,
+      findings: (byRun[number(row, 'id')] ?? []).map((found) => ({
+        ...findingOf(found),
+        failedSpecs: specLists.get(found['list']),
+        facts: factSets.get(row['fact_set'])?.findings[text(found, 'fingerprint')],
+      })),
     }));
   }
 
@@ -360,6 +382,7 @@ export class HistoryStore implements Disposable {
       database.run('DELETE FROM failed_checks WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
       database.run('DELETE FROM permissions WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
       forgetSpecs(database, before);
+      forgetFacts(database, before);
       database.run('DELETE FROM changes WHERE seen < ?', [before]);
       database.run('DELETE FROM results WHERE month < ?', [monthOf(before)]);
       // The rows of `runs` are only marked, not deleted. The record files may still exist, and must not be added again.

@@ -4,7 +4,7 @@ import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { ResultStatus } from '../../model/test-result.js';
 import type { Assessment } from '../../run/assess.js';
-import { areTestedAgain, passedTests, testsThatShow } from '../../run/tested-again.js';
+import { chosenRun, earlierFinding, findingStateIn } from '../../run/repair/finding-state.js';
 
 export interface ChangedCase {
   readonly id: CaseId;
@@ -36,9 +36,10 @@ export function compareRuns(before: Assessment, after: Assessment): Comparison {
   const common = laterCases.filter(({ id }) => earlierStatuses.has(id));
   const onlyEarlierCount = earlierCases.length - common.length;
   const onlyLaterCount = laterCases.length - common.length;
-  const tested = passedTests(after);
+  // A finding with other suspects is listed as added, so it stands for no earlier one.
+  const later = chosenRun(after, []);
   const gone = findingsNotIn(earlierFindings, laterFindings);
-  const [resolved, untested] = partition(gone, (finding) => areTestedAgain(testsThatShow(finding, before), tested));
+  const [resolved, untested] = partition(gone, (finding) => findingStateIn(later, earlierFinding(finding, before)).state !== 'untested');
   return {
     added,
     ongoing: laterFindings.filter((finding) => !added.includes(finding)),

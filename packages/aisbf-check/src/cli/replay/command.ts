@@ -10,7 +10,7 @@ export function replayCommand(io: Io): Command {
     .option('--cluster <file>', 'cluster file (default: that of the recorded run, if it is here)')
     .option('--allow <effects>', 'permitted side effects: spends, mutates, harm', allowances)
     .option('--test-case <ids>', 'only the tests with these ids, which judge --all and --json show', list)
-    .option('--node <ids>', 'only test cases of these nodes', list)
+    .option('--node <ids>', 'verify only the failures on these nodes; the others get the same requests, as controls', list)
     .option('--vantage <name>', 'for a record of several vantage points: only what failed from this one; run the command there')
     .addOption(new Option('--via <way>', 'only direct requests, or only those through the balancer').choices(['direct', 'balancer']))
     .option('--record <file>', 'run record to write (default: reports/<cluster>-<time>.ndjson)')

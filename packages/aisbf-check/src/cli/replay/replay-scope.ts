@@ -2,6 +2,7 @@ import { omit } from 'es-toolkit';
 import { stageOf } from '../../checks/stages.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { JudgedCase } from '../../judge/run-view.js';
+import { caseId } from '../../model/case-id.js';
 import type { RunStarted } from '../../record/events.js';
 import { isFilteredOrShard } from '../../record/gaps.js';
 import type { Assessment } from '../../report/assessment.js';
@@ -12,7 +13,7 @@ import { specNameOfCachedAnswer } from '../../specs/cached-answer-case.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { readClusters } from '../cluster-run/against/read-clusters.js';
 import type { ChosenFinding } from './chosen-findings.js';
-import { successorsOf } from './successors.js';
+import { nodeChangesBetween, successorsOf } from './successors.js';
 
 /**
  * Selects the tests of the findings on all their targets. The other nodes are the controls: the diagnosis compares with them, and the guard
@@ -41,9 +42,12 @@ export function checksToReplay(
   const isControl = (testCase: JudgedCase): boolean => chosen.length > 0 && isBuiltIn(testCase) && stageOf(testCase.cell) === 'verify';
   const isOfFinding = ({ cell }: JudgedCase): boolean => wholeChecks.has(cell.check) || tests.has(testNameOf(view, cell));
   const needed = view.cells.filter((testCase) => needsWholeRun || isOfFinding(testCase) || isControl(testCase));
-  const neededIds = new Set(needed.flatMap((testCase) => successorsOf(testCase, started.cluster, cluster)));
+  const nodes = nodeChangesBetween(started.cluster, cluster);
+  // A removal is proven on all nodes, including the new ones.
+  const onNewNodes = needed.flatMap(({ cell }) => (cell.node === undefined ? [] : nodes.added.map(({ id }) => ({ ...cell, node: id }))));
+  const neededIds = new Set([...needed.flatMap(({ cell }) => successorsOf(cell, nodes)), ...onNewNodes].map(caseId));
   // A short run can catch a fault that comes and goes, but cannot show its absence. `node-health` holds the observation period.
-  const needsObservation = ofFindings.some(({ cell }) => stageOf(cell) === 'watch');
+  const needsObservation = [...cases, ...ofFindings].some(({ cell }) => stageOf(cell) === 'watch');
   return { checks: checks.flatMap((check) => (needsObservation && check.id === 'node-health' ? check : onlyCases([check], neededIds))) };
 }
 

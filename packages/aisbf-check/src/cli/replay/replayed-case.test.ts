@@ -23,7 +23,7 @@ test('classifies every outcome of a replayed test case', () => {
     undefined,
   ].map((now) => replayedCase(before, now));
   expect(cases.map(({ outcome }) => outcome)).toEqual(['fixed', 'still-fails', 'different', 'cannot-replay', 'cannot-replay']);
-  expect(replayText(cases).split('\n')).toEqual([
+  expect(replayText({ cases, findings: [], newErrors: [] }).split('\n')).toEqual([
     'FIXED          shared-cache > on n3 (write)',
     'STILL FAILS    shared-cache > on n3 (write)  refused again',
     'DIFFERENT      shared-cache > on n3 (write)  no response (before: it was refused)',

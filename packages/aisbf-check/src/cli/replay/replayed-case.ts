@@ -5,7 +5,7 @@ import { showsRepair } from '../../run/tested-again.js';
 export interface ReplayedCase {
   readonly id: CaseId;
   readonly outcome: 'fixed' | 'still-fails' | 'different' | 'cannot-replay';
-  /** The current failure, or the reason why the test case could not run. Empty if it is fixed. */
+  /** The current failure, or the reason why the test case could not run. If it is fixed, this is empty or names what was removed. */
   readonly why: string;
 }
 

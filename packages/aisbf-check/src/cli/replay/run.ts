@@ -19,10 +19,11 @@ import { shortPath } from '../output/short-path.js';
 import { onInterrupt } from '../process/interrupt.js';
 import type { Io } from '../process/io.js';
 import { type CaseFilters, chooseFindings, hasFilters, isWanted } from './chosen-findings.js';
+import { confirmRestart } from './confirm-restart.js';
 import { recordedClusterFile } from './recorded-cluster-file.js';
 import { checksToReplay, clusterToReplay } from './replay-scope.js';
 import type { ReplayedCase } from './replayed-case.js';
-import { type ReplayedFinding, verify } from './verify.js';
+import { exitCodeOf, isFixed, type Verification, verify } from './verify.js';
 
 const OUTCOME_LABELS: Readonly<Record<ReplayedCase['outcome'], string>> = {
   fixed: 'FIXED',
@@ -36,17 +37,17 @@ const LABEL_WIDTH = Math.max(...Object.values(OUTCOME_LABELS).map((label) => lab
 const outcomeLine = (name: string, { outcome, why }: Omit<ReplayedCase, 'id'>): string =>
   `${OUTCOME_LABELS[outcome].padEnd(LABEL_WIDTH)}${name}${why === '' ? '' : `  ${why}`}`;
 
-const isFixed = ({ outcome }: Pick<ReplayedCase, 'outcome'>): boolean => outcome === 'fixed';
-
-export function replayText(cases: readonly ReplayedCase[], findings: readonly ReplayedFinding[] = []): string {
+export function replayText({ cases, findings, newErrors }: Verification): string {
   const lines = [
     ...cases.map((one) => outcomeLine(readableCaseId(one.id), one)),
     ...findings.map((one) => outcomeLine(`finding: ${one.title}`, one)),
+    ...newErrors.map(({ title }) => `${'NEW ERROR'.padEnd(LABEL_WIDTH)}finding: ${title}`),
   ];
   const shareOf = (all: readonly Pick<ReplayedCase, 'outcome'>[], noun: string): readonly string[] =>
     all.length === 0 ? [] : [`${all.filter(isFixed).length} of ${plural(all.length, noun)}`];
   const shares = [...shareOf(findings, 'finding'), ...shareOf(cases, 'failed test case')];
-  return `${[...lines, '', `${shares.join(' and ')} fixed`].join('\n')}\n`;
+  const news = newErrors.length === 0 ? '' : `; ${plural(newErrors.length, 'new error')}`;
+  return `${[...lines, '', `${shares.join(' and ')} fixed${news}`].join('\n')}\n`;
 }
 
 export interface ReplayOptions extends CaseFilters {
@@ -89,7 +90,7 @@ function assertSameCluster({ started }: RunRecord, cluster: Cluster, { otherClus
   );
 }
 
-/** Exits 0 only if all chosen findings and their test cases are fixed. */
+/** Exits 0 only if all chosen findings and their test cases are fixed, and no error is new. */
 export async function runReplay(path: string, options: ReplayOptions, io: Io): Promise<void> {
   const record = selectRun(await readNamedRecord(path, io.cwd), options.vantage);
   const { cluster, checks } = await subjectOf({
@@ -108,6 +109,10 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
   if (chosen.length + otherCases.length === 0) {
     const why = hasFilters(options) ? 'the filters select none of its failed test cases' : 'none failed in it, and it has no finding';
     throw new UsageError(`Failed to find a test case to replay in ${path}: ${why}. Please name another record, or select more.`);
+  }
+  if (!(await confirmRestart(recorded.view, cluster, io))) {
+    io.stderr.write('Nothing was sent, so nothing is verified.\n');
+    return io.end(1);
   }
   const casesToReplay = uniq([...chosen.flatMap(({ cases }) => cases), ...otherCases]);
   const extent = casesToReplay.length === 0 ? 'the run' : plural(casesToReplay.length, 'test case');
@@ -131,13 +136,11 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
       if (event.type !== 'run-ended') newRecord.write(event);
     },
   });
-  const { cases, findings } = verify(chosen, otherCases, { recorded, replay });
-  const exitCode = [...cases, ...findings].every(isFixed) ? 0 : 1;
+  const verification = verify(chosen, otherCases, { recorded, replay });
+  const exitCode = exitCodeOf(verification);
   const { ended } = replay.view.record;
   if (ended !== undefined) newRecord.write({ ...ended, replayExitCode: exitCode });
-  io.stdout.write(
-    options.json ? `${JSON.stringify({ version: 1, cases, findings }, null, 2)}\n` : terminalText(replayText(cases, findings)),
-  );
+  io.stdout.write(options.json ? `${JSON.stringify({ version: 1, ...verification }, null, 2)}\n` : terminalText(replayText(verification)));
   for (const remark of remarksOnCooldowns(replay.view, [])) io.stderr.write(terminalText(`${remark}\n`));
   io.end(exitCode);
 }

@@ -1,17 +1,28 @@
-import { minBy, uniqBy } from 'es-toolkit';
-import { providerControlsOf } from '../../diagnose/facts/controls.js';
+import { intersectionWith, isEqual, minBy, pick, uniqBy } from 'es-toolkit';
+import { joinAllNames } from '../../diagnose/phrases/suspect-names.js';
 import { failsRun } from '../../diagnose/policy/exit-code.js';
 import { isSkippedForMissingSetting } from '../../engine/results.js';
 import { casesWithIds, dataString, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
+import { caseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf, identify, standsFor } from '../../model/fingerprint.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { Assessment } from '../../report/assessment.js';
-import { accessThatShows, areTestedAgain, controlsThatShow, passedTests, showsRepair, testsThatShow } from '../../run/tested-again.js';
+import { chosenRun, earlierFinding, type FindingState, findingStateIn } from '../../run/repair/finding-state.js';
+import type { NodeChanges } from '../../run/repair/node-changes.js';
+import {
+  accessThatShows,
+  areTestedAgain,
+  casesOfFinding,
+  controlsThatShow,
+  passedTests,
+  showsRepair,
+  testsOnNodes,
+} from '../../run/tested-again.js';
 import type { ChosenFinding } from './chosen-findings.js';
 import { type ReplayedCase, replayedCase } from './replayed-case.js';
-import { successorsOf } from './successors.js';
+import { nodeChangesBetween, successorsOf } from './successors.js';
 
 export interface ReplayedFinding extends Pick<Finding, 'id' | 'title'>, Pick<ReplayedCase, 'outcome' | 'why'> {}
 
@@ -19,11 +30,14 @@ export interface Verification {
   readonly cases: readonly ReplayedCase[];
   /** A finding is left out if the filters selected only a part of it. */
   readonly findings: readonly ReplayedFinding[];
+  /** The errors in tests that the recorded run did not fail. */
+  readonly newErrors: readonly Pick<Finding, 'id' | 'title'>[];
 }
 
 interface Runs {
   readonly recorded: Assessment;
   readonly replay: Assessment;
+  readonly nodes: NodeChanges;
 }
 
 type Outcome = Pick<ReplayedCase, 'outcome' | 'why'>;
@@ -33,17 +47,18 @@ const RANK_BY_STATUS = { fail: 0, unknown: 1, 'not-evaluated': 1, 'not-applicabl
 const TARGET_FIELDS = ['node', 'identity', 'route', 'entry'] as const;
 const WORST_FIRST = ['still-fails', 'different', 'cannot-replay'] as const;
 
-function repeatOf(testCase: JudgedCase, { recorded, replay }: Runs): JudgedCase | undefined {
-  const ids = successorsOf(testCase, recorded.view.ctx.cluster, replay.view.ctx.cluster);
-  const repeats = ids.map((id) => casesWithIds(replay.view, [id])[0]);
+function repeatOf({ cell }: JudgedCase, { replay, nodes }: Runs): JudgedCase | undefined {
+  const repeats = successorsOf(cell, nodes).map((successor) => casesWithIds(replay.view, [caseId(successor)])[0]);
   return minBy(repeats, (repeat) => RANK_BY_STATUS[repeat?.verdict.status ?? 'unknown']);
 }
 
 /** A fault can fail a built-in test before that test finds out that it cannot run on this cluster. */
-function isSkippedWhenHealthy({ cell }: JudgedCase, repeat: JudgedCase | undefined, { recorded, replay }: Runs): boolean {
+function isSkippedWhenHealthy({ cell }: JudgedCase, repeat: JudgedCase | undefined, { recorded, replay, nodes }: Runs): boolean {
   if (cell.check === SPECS_CHECK) return false;
   // A corrected identity, for example, has other tests on the same node.
-  const isOfSameTarget = (other: JudgedCase): boolean => TARGET_FIELDS.every((field) => other.cell[field] === cell[field]);
+  const targets = successorsOf(cell, nodes);
+  const isOfSameTarget = (other: JudgedCase): boolean =>
+    targets.some((target) => TARGET_FIELDS.every((field) => other.cell[field] === target[field]));
   if (repeat === undefined) return replay.view.cells.filter(isOfSameTarget).some(showsRepair);
   if (showsRepair(repeat)) return false;
   const { allow } = replay.view.ctx.cluster;
@@ -52,53 +67,100 @@ function isSkippedWhenHealthy({ cell }: JudgedCase, repeat: JudgedCase | undefin
   return repeat.verdict.status === 'not-applicable' || because === 'not-a-caller' || isSkippedForMissingSetting(repeat.verdict);
 }
 
+/** With two faults, a test that was counted for the repaired one may go on failing because of the other. */
+function hasOtherCause(repeat: JudgedCase | undefined, { culprits }: Finding, { replay }: Runs): boolean {
+  const blamesOthers = (cause: Finding): boolean =>
+    cause.culprits.some(({ factor }) => factor !== 'spec' && factor !== 'everything') &&
+    intersectionWith(cause.culprits, culprits, isEqual).length === 0;
+  return repeat !== undefined && replay.causes.get(repeat.id)?.every(blamesOthers) === true;
+}
+
+function stateOf({ finding, cases }: ChosenFinding, runs: Runs): FindingState {
+  const { recorded, replay } = runs;
+  const asSevere = replay.document.findings.filter(({ severity }) => severity !== 'warning' || finding.severity === 'warning');
+  const later = chosenRun(replay, asSevere);
+  // Another fault can fail the same test on the same node, as another identity.
+  const passedRepeats = cases.flatMap((testCase) => repeatOf(testCase, runs) ?? []).filter(showsRepair);
+  const passed = [...later.passed, ...testsOnNodes(replay.view, passedRepeats)];
+  return findingStateIn({ ...later, passed }, earlierFinding(finding, recorded));
+}
+
 /** The finding may be back although its tests pass, or may have moved to another suspect. */
-function recurrenceOf(finding: Finding, { recorded, replay }: Runs): Outcome | undefined {
-  const { findings } = replay.document;
-  const same = findings.find((later) => standsFor(identify(later), fingerprintOf(finding)));
-  const isOnlyWarning = same?.severity === 'warning' && finding.severity !== 'warning';
-  if (same !== undefined && !isOnlyWarning) return { outcome: 'still-fails', why: '' };
+function recurrenceOf(finding: Finding, { state }: FindingState, { recorded, replay }: Runs): Outcome | undefined {
+  if (state === 'ongoing') return { outcome: 'still-fails', why: '' };
   const known = new Set(recorded.document.findings.map(fingerprintOf));
-  const moved = findings.find((later) => later.id === finding.id && failsRun(later) && !known.has(fingerprintOf(later)));
+  const moved = replay.document.findings.find((later) => later.id === finding.id && failsRun(later) && !known.has(fingerprintOf(later)));
   return moved && { outcome: 'different', why: moved.title };
 }
 
 /** Returns why passing tests do not show the repair of a finding, or undefined if they do. */
-function missingProof({ finding, cases, isPartial }: ChosenFinding, { recorded, replay }: Runs): string | undefined {
-  // A provider that was taken out of its routes gets no control.
-  const called = new Set(providerControlsOf(replay.view).map(({ provider }) => provider));
-  const culprits = finding.culprits.filter(({ level }) => called.size === 0 || called.has(level));
-  const controls = isPartial ? [] : controlsThatShow({ ...finding, culprits }, recorded.view);
-  const passed = passedTests(replay);
-  const missing = [...accessThatShows(finding, recorded.view, cases), ...controls].find((test) => !areTestedAgain([test], passed));
+function missingProof({ finding, cases }: ChosenFinding, found: FindingState | undefined, runs: Runs): string | undefined {
+  const { recorded, replay } = runs;
+  const isUntested = found?.state === 'untested';
+  if (isUntested && found.unready !== undefined)
+    return `${joinAllNames(found.unready)} left DNS, as a pod does that is not ready. If you scaled down, set count in the cluster file`;
+  const needed = [...accessThatShows(finding, recorded.view, cases), ...(isUntested ? controlsThatShow(finding, recorded.view) : [])];
+  const missing = needed.find((test) => !areTestedAgain([test], passedTests(replay)));
   if (missing !== undefined) return `this run could not use all that the recorded one did ${missing.spec}`;
   const { exitCode, findings } = replay.document;
   if (cases.length > 0 || exitCode === 0) return undefined;
   return `only a green run shows this repair: ${findings.find((later) => failsRun(later))?.title ?? 'this one is inconclusive'}`;
 }
 
-function verifyFinding(chosen: ChosenFinding, runs: Runs): Verification {
-  const { finding, isPartial } = chosen;
-  const recurrence = isPartial ? undefined : recurrenceOf(finding, runs);
-  const why = missingProof(chosen, runs);
+function outcomeOf(found: FindingState): Outcome {
+  if (found.state === 'removed') return { outcome: 'fixed', why: `removed or replaced: ${joinAllNames(found.removed)}` };
+  if (found.state === 'fixed') return { outcome: 'fixed', why: '' };
+  return { outcome: 'cannot-replay', why: 'a replacement counts only if the tests pass on all that remains in the same cluster file' };
+}
+
+function verifyFinding(chosen: ChosenFinding, runs: Runs): Omit<Verification, 'newErrors'> {
+  const { finding } = chosen;
+  const found = chosen.isPartial ? undefined : stateOf(chosen, runs);
+  const recurrence = found && recurrenceOf(finding, found, runs);
+  const why = missingProof(chosen, found, runs);
   const unproven: Outcome | undefined = why === undefined ? undefined : { outcome: 'cannot-replay', why };
-  const isShownByOthers = !isPartial && areTestedAgain(testsThatShow(finding, runs.recorded), passedTests(runs.replay));
-  const cases = chosen.cases.flatMap((testCase): readonly ReplayedCase[] => {
-    const repeat = repeatOf(testCase, runs);
-    if (isShownByOthers && isSkippedWhenHealthy(testCase, repeat, runs)) return [];
-    const result = replayedCase(testCase, repeat);
-    if (recurrence !== undefined && !isFailedCase(testCase)) return [{ ...result, outcome: recurrence.outcome }];
-    return [result.outcome === 'fixed' ? { ...result, ...unproven } : result];
-  });
-  const worst = WORST_FIRST.find((wanted) => cases.some(({ outcome }) => outcome === wanted));
-  const ofCases: Outcome | undefined = worst && { outcome: worst, why: '' };
-  const outcome: Outcome = recurrence ?? ofCases ?? unproven ?? { outcome: 'fixed', why: '' };
-  return { cases, findings: isPartial ? [] : [{ id: finding.id, title: finding.title, ...outcome }] };
+  const isResolved = found?.state === 'fixed' || found?.state === 'removed';
+  const resultOf = (testCase: JudgedCase): ReplayedCase => {
+    const result = replayedCase(testCase, repeatOf(testCase, runs));
+    if (recurrence !== undefined && !isFailedCase(testCase)) return { ...result, outcome: recurrence.outcome };
+    return result.outcome === 'fixed' ? { ...result, ...unproven } : result;
+  };
+  const shown = chosen.cases.filter((testCase) => !(isResolved && isSkippedWhenHealthy(testCase, repeatOf(testCase, runs), runs)));
+  const cases = shown.map(resultOf);
+  if (found === undefined) return { cases, findings: [] };
+  const deciding = shown.filter((testCase) => !(isResolved && hasOtherCause(repeatOf(testCase, runs), finding, runs))).map(resultOf);
+  const worst = WORST_FIRST.find((wanted) => deciding.some(({ outcome }) => outcome === wanted));
+  const outcome = recurrence ?? (worst && { outcome: worst, why: '' }) ?? unproven ?? outcomeOf(found);
+  return { cases, findings: [{ id: finding.id, title: finding.title, ...outcome }] };
+}
+
+/** A replay has fewer tests than the record, and may name a known failure differently. So an error is new only with a new failure. */
+function newErrorsOf({ recorded, replay, nodes }: Runs): readonly Finding[] {
+  const troubled = recorded.view.cells.filter((testCase) => isFailedCase(testCase) || recorded.causes.has(testCase.id));
+  const knownIds = new Set(troubled.flatMap(({ cell }) => successorsOf(cell, nodes)).map(caseId));
+  const knownErrors = recorded.document.findings.filter((finding) => failsRun(finding)).map(identify);
+  return replay.document.findings
+    .filter((finding) => failsRun(finding) && !knownErrors.some((known) => standsFor(known, fingerprintOf(finding))))
+    .filter((finding) => casesOfFinding(finding, replay).some((testCase) => isFailedCase(testCase) && !knownIds.has(testCase.id)));
 }
 
 /** @param otherCases failed test cases that belong to no finding */
-export function verify(chosen: readonly ChosenFinding[], otherCases: readonly JudgedCase[], runs: Runs): Verification {
+export function verify(
+  chosen: readonly ChosenFinding[],
+  otherCases: readonly JudgedCase[],
+  { recorded, replay }: Omit<Runs, 'nodes'>,
+): Verification {
+  const runs = { recorded, replay, nodes: nodeChangesBetween(recorded.view.ctx.cluster, replay.view.ctx.cluster) };
   const parts = chosen.map((one) => verifyFinding(one, runs));
   const cases = [...parts.flatMap((part) => part.cases), ...otherCases.map((testCase) => replayedCase(testCase, repeatOf(testCase, runs)))];
-  return { cases: uniqBy(cases, ({ id }) => id), findings: parts.flatMap(({ findings }) => findings) };
+  return {
+    cases: uniqBy(cases, ({ id }) => id),
+    findings: parts.flatMap(({ findings }) => findings),
+    newErrors: newErrorsOf(runs).map((finding) => pick(finding, ['id', 'title'])),
+  };
 }
+
+export const isFixed = ({ outcome }: Pick<ReplayedCase, 'outcome'>): boolean => outcome === 'fixed';
+
+export const exitCodeOf = ({ cases, findings, newErrors }: Verification): 0 | 1 =>
+  [...cases, ...findings].every(isFixed) && newErrors.length === 0 ? 0 : 1;

@@ -1,0 +1,19 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { cooldownWarningOf } from '../../diagnose/phrases/safe-commands.js';
+import type { RunView } from '../../judge/run-view.js';
+import { terminalText } from '../../report/terminal-text.js';
+import type { Io } from '../process/io.js';
+
+/** Some CI systems give a job a terminal at which nobody sits. */
+const isAttended = ({ stdout, stderr, env }: Io): boolean =>
+  stdout.isTTY === true && stderr.isTTY === true && process.stdin.isTTY && !env['CI'];
+
+/** Repeats the record's warning of a cooldown, because no request shows whether a node was restarted. Returns false if the user says it was not. */
+export async function confirmRestart(recorded: RunView, { allow }: Cluster, io: Io): Promise<boolean> {
+  const warning = cooldownWarningOf(recorded);
+  if (warning === undefined || !allow.includes('spends')) return true;
+  io.stderr.write(terminalText(`The record warns: ${warning}\n`));
+  if (!isAttended(io)) return true;
+  const { confirm } = await import('@clack/prompts');
+  return (await confirm({ message: 'Have you done that?', initialValue: false, output: process.stderr })) === true;
+}

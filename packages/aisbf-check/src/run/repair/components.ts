@@ -1,0 +1,43 @@
+import { normalize } from 'node:path';
+import { addressesOf, addressWithHost } from '../../cluster-file/addresses.js';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { DEFAULT_CLUSTER_FILE } from '../../cluster-file/find-cluster-file.js';
+
+export interface DeclaredNode {
+  readonly id: string;
+  readonly address: string;
+  /** The id of the DNS name that has this node's address. */
+  readonly dns?: string | undefined;
+  /** The least number of addresses, if this is a DNS name. */
+  readonly count?: number | undefined;
+}
+
+/** What a cluster file declares, in a form that recognises a component after its id has changed. */
+export interface Components {
+  readonly file: string;
+  readonly addresses: readonly string[];
+  /** It includes drained nodes, and each DNS name beside its nodes. */
+  readonly nodes: readonly DeclaredNode[];
+  /** The account is the username, or the variable of a global token. */
+  readonly identities: readonly { readonly id: string; readonly account: string }[];
+  readonly shared: readonly (typeof SHARED)[number][];
+}
+
+const SHARED = ['entry', 'mysql', 'redis'] as const;
+
+export function componentsOf(cluster: Cluster): Components {
+  const { file = DEFAULT_CLUSTER_FILE, nodes, dns = [], identities, dashboards = [] } = cluster;
+  return {
+    file: normalize(file),
+    addresses: addressesOf(cluster),
+    nodes: [
+      ...nodes.map((node) => ({ id: node.id, address: addressWithHost(node), dns: node.dns })),
+      ...dns.map((name) => ({ id: name.id, address: addressWithHost(name), count: name.count })),
+    ],
+    identities: [
+      ...identities.map(({ id, username, token }) => ({ id, account: username ?? String(token) })),
+      ...dashboards.map(({ id, username }) => ({ id, account: username })),
+    ],
+    shared: SHARED.filter((key) => cluster[key] !== undefined),
+  };
+}

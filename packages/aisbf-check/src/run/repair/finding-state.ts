@@ -1,0 +1,93 @@
+import type { Finding } from '../../model/finding.js';
+import { identify, includesFinding, standsFor } from '../../model/fingerprint.js';
+import type { Assessment } from '../../report/assessment.js';
+import { areTestedAgain, passedTests, type TestsOnNodes, testsThatShow } from '../tested-again.js';
+import { NodeChanges } from './node-changes.js';
+import { coversWhatRemains, isGone, nameOfRemoved, remainingTests, suspectsThat, type TwoRuns } from './removal.js';
+import { type FindingFacts, findingFactsOf, type RunFacts, runFactsOf } from './run-facts.js';
+
+interface ShownFinding extends Pick<Finding, 'replaces'> {
+  readonly fingerprint: string;
+  /** The tests that a later run must pass to resolve the finding. */
+  readonly tests: TestsOnNodes;
+}
+
+/** The facts are missing if an earlier version stored the run. Nodes are then matched by their ids, and nothing counts as removed. */
+export interface EarlierFinding extends ShownFinding {
+  readonly facts?: FindingFacts | undefined;
+  readonly runFacts?: RunFacts | undefined;
+}
+
+export interface LaterRun {
+  readonly findings: readonly ShownFinding[];
+  /** It is undefined if an earlier version stored the run, which took a missing finding for a repair. */
+  readonly passed: TestsOnNodes | undefined;
+  readonly facts?: RunFacts | undefined;
+  readonly isComplete: boolean;
+  /** True if the user named the two runs. An id then means the same node even in another cluster file. */
+  readonly isChosen?: boolean;
+}
+
+export type FindingState =
+  | { readonly state: 'ongoing' | 'fixed' }
+  /** `unready` are the nodes that left DNS. */
+  | { readonly state: 'untested'; readonly unready?: readonly string[] }
+  | { readonly state: 'removed'; readonly removed: readonly string[] };
+
+function removedSuspects(tests: TestsOnNodes, facts: FindingFacts, passed: TestsOnNodes, runs: TwoRuns): readonly string[] {
+  const gone = suspectsThat((suspect) => isGone(suspect, runs), facts);
+  const isProven =
+    coversWhatRemains(runs) &&
+    !tests.some(({ spec }) => runs.later.openTests.includes(spec)) &&
+    areTestedAgain(remainingTests(tests, facts, gone, runs), passed, (id) => [runs.nodes.atSameAddress(id)?.id]);
+  return isProven ? gone.map((suspect) => nameOfRemoved(suspect, runs)) : [];
+}
+
+/** Decides what a later run shows about a finding. `replay`, `compare` and the history all ask here, so that they agree. */
+export function findingStateIn(run: LaterRun, finding: EarlierFinding): FindingState {
+  // A finding that has become a part of another is not repaired.
+  if (run.findings.some((other) => standsFor(other, finding.fingerprint))) return { state: 'ongoing' };
+  if (run.passed === undefined) return { state: 'fixed' };
+  // After a partial repair, the same finding with fewer suspects takes over the tests that still fail.
+  const narrower = run.findings.filter(({ fingerprint }) => includesFinding(finding.fingerprint, fingerprint));
+  const tested = [...run.passed, ...narrower.flatMap(({ tests }) => tests)];
+  const { tests, facts, runFacts: earlier } = finding;
+  const later = run.facts;
+  if (!(facts && earlier && later)) return { state: areTestedAgain(tests, tested) ? 'fixed' : 'untested' };
+
+  const nodes = new NodeChanges(earlier.nodes, later.nodes);
+  const unready = suspectsThat(({ factor, level }) => factor === 'node' && nodes.mayBeUnready(level), facts);
+  if (unready.length > 0) return { state: 'untested', unready: unready.map(({ level }) => level) };
+  const removed = removedSuspects(tests, facts, run.passed, { earlier, later, nodes });
+  if (run.isComplete && removed.length > 0) return { state: 'removed', removed };
+
+  const blamesNode = facts.suspects.some(({ factor }) => factor === 'node');
+  const laterIdsOf = (id: string) => {
+    // Two cluster files can share a history, and give their different nodes the same ids.
+    if (!run.isChosen && earlier.file !== later.file) return [nodes.atSameAddress(id)?.id];
+    const same = nodes.counterpart(id);
+    // Any new node can show the repair of another component.
+    return same !== undefined || blamesNode ? [same?.id] : nodes.added.map((node) => node.id);
+  };
+  return { state: areTestedAgain(tests, tested, laterIdsOf) ? 'fixed' : 'untested' };
+}
+
+const shownFinding = (finding: Finding, run: Assessment): ShownFinding => ({ ...identify(finding), tests: testsThatShow(finding, run) });
+
+export const earlierFinding = (finding: Finding, run: Assessment): EarlierFinding => ({
+  ...shownFinding(finding, run),
+  facts: findingFactsOf(finding, run),
+  runFacts: runFactsOf(run),
+});
+
+/** Describes a run that the user compares with an earlier one. */
+export function chosenRun(run: Assessment, findings: readonly Finding[]): LaterRun & { readonly passed: TestsOnNodes } {
+  const { ended } = run.view.record;
+  return {
+    findings: findings.map((finding) => shownFinding(finding, run)),
+    passed: passedTests(run),
+    facts: runFactsOf(run),
+    isComplete: ended !== undefined && (ended.interrupted ?? ended.cutShort) === undefined,
+    isChosen: true,
+  };
+}

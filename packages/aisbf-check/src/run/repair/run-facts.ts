@@ -1,0 +1,57 @@
+import { compact, uniq } from 'es-toolkit';
+import { failsRun } from '../../diagnose/policy/exit-code.js';
+import { isFailedCase, isPassedCase } from '../../judge/result-queries.js';
+import type { JudgedCase } from '../../judge/run-view.js';
+import type { Finding, Suspect } from '../../model/finding.js';
+import { memoizePerObject } from '../../model/once.js';
+import { SPECS_CHECK } from '../../model/spec.js';
+import type { Assessment } from '../../report/assessment.js';
+import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { casesThatShow, testNameOf } from '../tested-again.js';
+import { type Components, componentsOf } from './components.js';
+import { type RouteMembers, routeMembersOf } from './route-members.js';
+
+// The history stores these facts as JSON, because it outlives the records.
+
+/** What shows whether a component was removed between two runs. */
+export interface RunFacts extends Components {
+  readonly routes: RouteMembers;
+  /** The nodes on which no test passed or failed, such as drained ones. */
+  readonly untestedNodes: readonly string[];
+  /** The tests that failed or lack a result on some target. A warning or a waived finding may last, so its tests are left out. */
+  readonly openTests: readonly string[];
+}
+
+/** Where a finding showed. */
+export interface FindingFacts {
+  readonly suspects: readonly Suspect[];
+  readonly nodes: readonly string[];
+  readonly identities: readonly string[];
+  readonly specs: readonly string[];
+}
+
+/** A healthy cluster skips some built-in tests, but no spec. */
+const isOpen = ({ cell, verdict: { status } }: JudgedCase): boolean =>
+  status === 'fail' || status === 'unknown' || (status === 'not-evaluated' && cell.check === SPECS_CHECK);
+
+export const runFactsOf = memoizePerObject(({ view, causes }: Assessment): RunFacts => {
+  const { cluster } = view.ctx;
+  const tested = new Set(view.cells.filter((one) => isPassedCase(one) || isFailedCase(one)).map(({ cell }) => cell.node));
+  const isTolerated = ({ id }: JudgedCase): boolean => causes.get(id)?.every((cause) => !failsRun(cause)) === true;
+  return {
+    ...componentsOf(cluster),
+    routes: routeMembersOf(view),
+    untestedNodes: cluster.nodes.map(({ id }) => id).filter((id) => !tested.has(id)),
+    openTests: uniq(view.cells.filter((one) => isOpen(one) && !isTolerated(one)).map(({ cell }) => testNameOf(view, cell))),
+  };
+});
+
+export function findingFactsOf(finding: Finding, run: Assessment): FindingFacts {
+  const cases = casesThatShow(finding, run).map(({ cell }) => cell);
+  return {
+    suspects: finding.culprits,
+    nodes: uniq(compact(cases.map(({ node }) => node))),
+    identities: uniq(compact(cases.map(({ identity }) => identity))),
+    specs: uniq(compact(cases.map((testCase) => declaredSpecNameOf(run.view.ctx.cluster, testCase)))),
+  };
+}
