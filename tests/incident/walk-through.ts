@@ -7,9 +7,9 @@ import { blindFile, readmeFile, SPEC } from './support/cluster-files.js';
 import { commandsIn, nodesToRestart, untrueStatements } from './support/printed-commands.js';
 import { type Alert, type Executed, openProject } from './support/project.js';
 
-const GATE = 'aisbf-check gate --quick --allow spends';
-const NIGHT = 'aisbf-check nightly --allow spends';
-const REPLAY = 'aisbf-check replay red.ndjson --allow spends';
+export const GATE = 'aisbf-check gate --quick --allow spends';
+export const NIGHT = 'aisbf-check nightly --allow spends';
+export const REPLAY = 'aisbf-check replay red.ndjson --allow spends';
 
 export interface IncidentOptions extends Pick<LabOptions, 'nodeKind'> {
   /** The built checkout whose commands are tested. The lab is always this checkout's. */
@@ -27,7 +27,7 @@ export interface Incident {
 }
 
 /** The lab's own cooldowns last 2 seconds, which would hide harm. */
-function clusterWithRealCooldowns() {
+export function clusterWithRealCooldowns() {
   const spec = labSpec({ nodes: 3 });
   const providers = spec.providers.map((provider) => ({ ...provider, cooldownSeconds: RELEASE_COOLDOWN_SECONDS }));
   return { spec: { ...spec, providers, retryDelays: false, specs: [SPEC] } };
@@ -106,6 +106,8 @@ export async function walkThrough(fault: Fault, options: IncidentOptions): Promi
   // Before the repair, nothing calls the finding fixed.
   const earlyReplay = await expectExit(1, 'replay before the repair', REPLAY);
   check('replay sees the fault again', /^(STILL FAILS|DIFFERENT)/m.test(earlyReplay.output), earlyReplay);
+  const beforeSending = earlyReplay.output.split(/^replaying /m, 1).join();
+  check("replay first repeats the gate's warning", isEqual(nodesToRestart(beforeSending), nodesToRestart(gate.output)), earlyReplay);
   await expectNoHarm('replay', earlyReplay);
   await project.write('aisbf-check.yaml', blindFile(lab, broken('node')));
   const blindNight = await run(NIGHT);

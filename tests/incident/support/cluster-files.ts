@@ -21,7 +21,7 @@ const labFileSchema = z.looseObject({ nodes: named, identities: named, mysql: z.
 const SETTINGS = { notify: { webhook: '${WEBHOOK}' }, limits: { observeMs: 0 } };
 
 /** Returns README's cluster file with balancer and stores. Some faults change the addresses or identities in it. */
-export function readmeFile(lab: Lab, fault: Fault, observeMs: number | undefined) {
+export function readmeFile(lab: Lab, fault: Pick<Fault, 'at'>, observeMs: number | undefined) {
   const file = labFileSchema.parse(parse(lab.clusterFile));
   return {
     ...pick(file, ['name', 'nodes', 'entry', 'tls', 'mysql', 'redis']),

@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import { allFaults } from '../../../packages/lab/src/faults/registry.js';
 import { walkThrough } from '../walk-through.js';
 
-const checkout = resolve(process.env['AISBF_CHECK_CHECKOUT'] ?? join(import.meta.dirname, '../../..'));
+export const checkout = resolve(process.env['AISBF_CHECK_CHECKOUT'] ?? join(import.meta.dirname, '../../..'));
 
 /** An incident has a dozen runs, which a busy machine may not finish within the usual limit. */
 export const INCIDENT_LIMIT = { timeout: 1_200_000 };
