@@ -1,10 +1,13 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the variable syntax of cluster files
+
 import { pick } from 'es-toolkit';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { examineCluster } from '../../../packages/aisbf-check/src/cli/doctor/examine-cluster.js';
+import { loadCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
 import { balancerLoopCommand } from '../../../packages/aisbf-check/src/diagnose/phrases/follow-up.js';
 import { repeatCommand } from '../../../packages/aisbf-check/src/report/repeat.js';
-import { completion, type Received, type Respond, runSpecs } from './scripted-cluster.js';
+import { completion, type Received, type Respond, runSpecs, startCluster } from './scripted-cluster.js';
 
 const env = { GATE: 'open-sesame', VISA: 'stamped-sesame' };
 const entryKeys = ', headers: { X-Gate-Key: "${GATE}", X-Note: "it\'s `${GATE}`!", Cookie: "visa=${VISA}" }';
@@ -41,4 +44,15 @@ test("the file supplies a ticket's credential and its variable, without a warnin
   const { document, received } = await runSpecs(spec, answer, { balancer: answer, entryKeys, env, files, allow: ['spends'] });
   expect(document.verdict).toBe('pass');
   expect(received.filter(({ node, method }) => node === 'balancer' && method === 'POST').map(declaredIn)).toEqual([DECLARED]);
+});
+
+test('doctor names entry.headers only while the proxy rejects the run', async ({ signal }) => {
+  const node: Respond = () => ({ json: { message: 'running', providers: [], rotations: [], autoselect: [] } });
+  const denied = { status: 403, headers: { 'content-type': 'text/html' }, text: '<html>Forbidden</html>' };
+  const balancer: Respond = (request) => (request.headers['x-gate-key'] === env.GATE ? node(request) : denied);
+  const started = await startCluster('- { name: a, request: GET / }', node, { balancer, entryKeys });
+  const linesWith = async (key: string) =>
+    JSON.stringify(await examineCluster(await loadCluster(started.cluster, { ...started.env, ...env, GATE: key }), signal));
+  expect(await linesWith('expired-key')).toContain('entry.headers');
+  expect(await linesWith(env.GATE)).not.toContain('entry.headers');
 });

@@ -1,7 +1,8 @@
 import { allChecks } from '../../checks/registry.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { areInterceptedByGateway, httpExchanges } from '../../contracts/exchange.js';
 import { findingsOfExpiredDrains } from '../../diagnose/policy/reprieve-findings.js';
-import type { JudgedCase } from '../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { TestResult } from '../../model/test-result.js';
 import { runChecks } from '../../run/run-checks.js';
 import type { Complaint } from './complaint.js';
@@ -63,6 +64,14 @@ function reachComplaints({ nodes, entry }: Cluster, reachCases: readonly JudgedC
   return [{ title, state: 'problem', detail }];
 }
 
+/** Without this note, a rejection by an access proxy would look like a missing upstream header. */
+function accessComplaints({ seen }: RunView): readonly Complaint[] {
+  const exchanges = httpExchanges(seen.all()).filter(({ request }) => request.to.kind === 'balancer');
+  if (!areInterceptedByGateway(exchanges)) return [];
+  const detail = `it returns ${exchanges[0]?.reading.status} itself to every request; if an access proxy guards it, check entry.headers`;
+  return [{ title: 'balancer', state: 'note', detail }];
+}
+
 /**
  * Names a test case of the `tls` check. On a node, `part` is set if the test case compares TLS versions instead of checking the
  * certificate. Without a node, `part` is the name of a neighbour.
@@ -101,6 +110,7 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
     ...findingsOfExpiredDrains(cluster).map(({ title }): Complaint => ({ title: 'drain', state: 'note', detail: title })),
     ...caseComplaints(casesOfCheck(cases, 'tls'), tlsTitle),
     ...caseComplaints(casesOfCheck(cases, 'clock-skew'), ({ node, part }) => `clock of ${node ?? part}`),
+    ...accessComplaints(view),
     ...caseComplaints(reachCases, ({ node }) => `balancer to ${node}`),
     ...reachComplaints(cluster, reachCases),
     ...cluster.identities.map(({ id }) => tokenComplaint(id, cases)),
