@@ -1,7 +1,7 @@
 import { range } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import { screenRowsOf } from '../../tools/corpus/report-length.js';
-import { completion, type Respond, startCluster } from '../probe/specs/scripted-cluster.js';
+import { completion, type Received, type Respond, startCluster } from '../probe/specs/scripted-cluster.js';
 import { aWorkspace } from './command-line.js';
 
 const chatSpec = (index: number) =>
@@ -39,7 +39,8 @@ async function gateWith(fault: Respond, brokenNodes: RegExp, specs = SPECS) {
     '--record',
     'run.ndjson',
   );
-  return { ...gate, everything: (await workspace.run('judge', 'run.ndjson', '--all')).stdout };
+  const judge = async (...options: readonly string[]) => (await workspace.run('judge', 'run.ndjson', ...options)).stdout;
+  return { ...gate, everything: await judge('--all'), short: await judge('-o', 'short') };
 }
 
 test.for<[string, Respond, RegExp]>([
@@ -67,4 +68,43 @@ test('specs that get the same error are one block, and the error is said once', 
   expect(stdout.match(/^✗ /gm)).toHaveLength(1);
   expect(stdout).toMatch(/likewise +"read 1", "read 2", "read 3" and 10 more/);
   expect(stdout.match(/no\s+entry/g)).toHaveLength(1);
+});
+
+const pageOf = ({ url }: Received): number => Number(url.split('/').at(-1));
+
+/** Page 0 fails on n2 and page 1 on n3, each in its own way. All other pages are wrong on every node. */
+const threeFaults: Respond = (request) => {
+  if (pageOf(request) > 1) return { json: { page: 'gone' } };
+  if (pageOf(request) === 0 && request.node === 'n2') return { status: 500, json: { detail: 'disk full' } };
+  return pageOf(request) === 1 && request.node === 'n3' ? { json: { page: 'outdated' } } : healthy(request);
+};
+
+test('three errors show their response and first check, and further ones get titles and then a count', async () => {
+  const { stdout, short } = await gateWith(threeFaults, /n/, range(20).map(readSpec));
+  for (const text of [stdout, short]) {
+    expect(text.match(/first check/g), text).toHaveLength(3);
+    expect(text).toMatch(/fails on n2\n.*disk full.*fails on n3\n.*outdated/s);
+    expect(text).toContain('gone');
+    expect(text).not.toContain('like it');
+  }
+  expect(stdout).toMatch(/^ERROR {2}Spec "read \d+" fails\nand \d+ more findings; --all shows each$/m);
+  expect(short).toContain('and 17 more findings');
+  expect(short.trimEnd().split('\n')).toHaveLength(12);
+});
+
+test('many specs with one cause do not crowd out the last, which has another', async () => {
+  const fault: Respond = (request) => (pageOf(request) === 9 ? refuses(request) : { json: { page: 'gone' } });
+  const { stdout, short } = await gateWith(fault, /n/, range(10).map(readSpec));
+  for (const text of [stdout, short]) expect(text).toMatch(/Spec "read 9" fails\n.*no entry.*first check/s);
+});
+
+test.for([
+  { nodes: ['n2', 'n2'], responses: ['a', 'b'], areAlike: true },
+  { nodes: ['n2', 'n3'], responses: ['a', 'a'], areAlike: true },
+  { nodes: ['n2', 'n3'], responses: ['a', 'b'], areAlike: false },
+])('specs that miss one expectation on $nodes with $responses fail alike: $areAlike', async ({ nodes, responses, areAlike }) => {
+  const specs = range(2).map((index) => `- { name: read ${index}, as: ops, request: GET /page/${index}, expect: { json: { state: ok } } }`);
+  const fault: Respond = (request) => ({ json: { state: request.node === nodes[pageOf(request)] ? responses[pageOf(request)] : 'ok' } });
+  const { stdout } = await gateWith(fault, /n/, specs);
+  expect(/likewise|like it|also n/.test(stdout), stdout).toBe(areAlike);
 });

@@ -8,7 +8,7 @@ import { brokenInvariants } from './invariants.js';
 import { eventsIn } from './pack.js';
 import { plantBlame } from './planted-blame.js';
 import { quotedErrors } from './quoted-errors.js';
-import { overlongReport } from './report-length.js';
+import { screenProblems } from './report-length.js';
 import { snapshotOf } from './snapshot.js';
 import type { InForce, Said } from './stored.js';
 import { comparedRecord } from './unrelated-differences.js';
@@ -56,7 +56,7 @@ export function judgeText(text: string, faults: readonly InForce[], wanted?: Wan
       ...brokenAdviceRules(assessment),
       ...brokenInvariants(assessment),
       ...waived.wrong,
-      ...(faults.length === 1 ? overlongReport(assessment) : []),
+      ...screenProblems(assessment, faults.length),
       ...planted
         .filter(({ kind, isSameKind, isRejected }) => kind === 'node' && isSameKind && !isRejected)
         .map(({ finding }) => `${finding} passes the verifier with a healthy node as its suspect`),

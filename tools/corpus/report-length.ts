@@ -9,8 +9,19 @@ const MAX_ROWS = 45;
 export const screenRowsOf = (text: string): number =>
   sumBy(text.trimEnd().split('\n'), (line) => Math.max(1, Math.ceil(line.length / COLUMNS)));
 
-/** Returns a complaint if the report does not fit on one screen. */
-export function overlongReport({ view, document }: Assessment): readonly string[] {
-  const rows = screenRowsOf(renderTerminal(view, { ...document, record: 'run.ndjson' }, { color: false, width: COLUMNS }));
-  return rows > MAX_ROWS ? [`the report takes ${rows} rows`] : [];
+const MAX_ERRORS_WITH_ADVICE = 3;
+
+const withoutSpaces = (text: string): string => text.replaceAll(/\s/g, '');
+
+/** Returns a complaint if the report of one fault does not fit on one screen, or if shortening it hid the advice for an error. */
+export function screenProblems({ view, document }: Assessment, faultCount: number): readonly string[] {
+  if (faultCount === 0) return [];
+  const screen = renderTerminal(view, { ...document, record: 'run.ndjson' }, { color: false, width: COLUMNS });
+  const rows = screenRowsOf(screen);
+  const errors = document.findings.filter(({ severity, waived }) => severity !== 'warning' && waived === null);
+  const withAdvice = errors.filter(({ firstCheck }) => withoutSpaces(screen).includes(withoutSpaces(firstCheck)));
+  return [
+    ...(faultCount === 1 && rows > MAX_ROWS ? [`the report takes ${rows} rows`] : []),
+    ...(withAdvice.length < Math.min(errors.length, MAX_ERRORS_WITH_ADVICE) ? ['the report lacks the first check of an error'] : []),
+  ];
 }

@@ -37,6 +37,10 @@ export function evidenceLines(finding: Finding): readonly string[] {
   return quote === undefined ? lines : [quote, ...lines.filter((line) => line !== quote)];
 }
 
+/** Without a quote, the first line only counts the failures. */
+export const decidingEvidence = (finding: Finding): readonly string[] =>
+  evidenceLines(finding).slice(0, finding.evidence.quote === undefined ? MAX_BRIEF_LINES : 1);
+
 /** Leaves out the quoted error if the comparison shows it already. */
 function evidenceBeside(differences: readonly Difference[], finding: Finding): readonly string[] {
   const errors = differences.flatMap(({ responses }) => responses.flatMap(({ error }) => error ?? []));
@@ -89,6 +93,17 @@ export interface FindingTextOptions {
   /** Shows only 2 lines of evidence, and omits the symptom, the layer and the likely causes. */
   readonly brief?: boolean;
   readonly differences?: readonly Difference[];
+}
+
+/** Shows only the title, the deciding response and the first check. */
+export function renderEssentials(finding: Finding, { style, width, differences = [] }: FindingTextOptions): string {
+  const evidence = differences.length > 0 ? [] : decidingEvidence(finding);
+  return [
+    findingHeadline(finding, style, width),
+    ...differenceLines(differences, style, width),
+    ...evidence.map((line, index) => renderField(index === 0 ? 'evidence' : '', line, style, width)),
+    renderField('first check', finding.firstCheck, style, width),
+  ].join('\n');
 }
 
 export function renderFinding(finding: Finding, { style, width, record, brief = false, differences = [] }: FindingTextOptions): string {

@@ -22,26 +22,15 @@ export const adviceOf = ({ firstCheck }: Finding, view: RunView): string => firs
 export const causesFirst = (findings: readonly Finding[]): readonly Finding[] =>
   sortBy(findings, [({ waived }) => waived !== null, ({ severity }) => severity === 'warning', restatesFailure]);
 
-/**
- * Makes one finding of those whose specs fail alike and get the same advice.
- * @param maxPerId further findings with the same id are folded into the last one that stays
- */
-export function foldFindings(findings: readonly Finding[], view: RunView, maxPerId = Number.POSITIVE_INFINITY): readonly FoldedFinding[] {
+/** Makes one finding of those whose specs fail alike and get the same advice. */
+export function foldFindings(findings: readonly Finding[], view: RunView): readonly FoldedFinding[] {
   const kinds = alikeFailures(view).flatMap(({ failures }, kind) => failures.map(({ spec }) => ({ name: spec.name, kind })));
   const kindsBySpec = groupedBy(kinds, ({ name }) => name);
   const foldKeyOf = (finding: Finding): string => {
-    if (!restatesFailure(finding)) return finding.title;
-    const specKinds = finding.specs?.flatMap((name) => kindsBySpec.get(name)?.map(({ kind }) => kind));
-    return JSON.stringify([specKinds, finding.waived, adviceOf(finding, view)]);
+    const { id, severity, waived, title, culprits, specs } = finding;
+    const specKinds = specs?.flatMap((name) => kindsBySpec.get(name)?.map(({ kind }) => kind));
+    return JSON.stringify([id, severity, waived, adviceOf(finding, view), restatesFailure(finding) ? specKinds : [title, culprits]]);
   };
-  const foldedCounts = new Map<Finding, number>();
-  for (const sameId of groupedBy(findings, ({ id, severity, waived }) => `${id} ${severity} ${waived === null}`).values()) {
-    const alike = [...groupedBy(sameId, foldKeyOf).values()];
-    for (const [first, ...others] of [...alike.slice(0, maxPerId - 1), alike.slice(maxPerId - 1).flat()])
-      if (first !== undefined) foldedCounts.set(first, others.length);
-  }
-  return causesFirst(findings).flatMap((finding) => {
-    const foldedCount = foldedCounts.get(finding);
-    return foldedCount === undefined ? [] : { ...finding, foldedCount };
-  });
+  const groups = [...groupedBy(causesFirst(findings), foldKeyOf).values()];
+  return groups.flatMap(([first, ...others]) => (first === undefined ? [] : { ...first, foldedCount: others.length }));
 }

@@ -1,12 +1,16 @@
+import { sortBy } from 'es-toolkit';
 import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import type { RunView } from '../judge/run-view.js';
 import { changeLines } from '../model/change-lines.js';
+import type { Finding } from '../model/finding.js';
+import { fingerprintOf } from '../model/fingerprint.js';
 import { differenceLine } from './differences/difference-text.js';
 import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
-import { evidenceLines, explainedSpecLines, reproduceCommand, standaloneTitle, waivedText } from './finding-text.js';
-import { causesFirst } from './folded-findings.js';
+import { decidingEvidence, evidenceLines, explainedSpecLines, reproduceCommand, standaloneTitle, waivedText } from './finding-text.js';
+import { causesFirst, foldFindings } from './folded-findings.js';
 import { headlineOf } from './headline.js';
+import { leadingErrors, withResponseQuoted } from './leading-errors.js';
 import { oneLine } from './one-line.js';
 import { proxyText } from './proxy-text.js';
 import type { Reporter } from './reporter.js';
@@ -20,25 +24,70 @@ const MAX_EVIDENCE_LINES = 3;
 /** The limit is high so that commands, which users copy, are not truncated. */
 const MAX_LINE_LENGTH = 2_000;
 
-function findingLines(finding: Document['findings'][number], compared: readonly string[]): readonly string[] {
-  const evidence = evidenceLines(finding).slice(0, MAX_EVIDENCE_LINES - compared.length);
+/** If not all lines fit, those with the highest rank go first. */
+const RANKS = { required: 0, furtherResponse: 1, command: 2, detail: 3 } as const;
+
+interface Line {
+  readonly text: string;
+  readonly rank: number;
+}
+
+const ranked = (rank: keyof typeof RANKS, ...texts: readonly string[]): readonly Line[] =>
+  texts.map((text) => ({ text, rank: RANKS[rank] }));
+
+function mostImportant(lines: readonly Line[], count: number): readonly string[] {
+  const kept = sortBy(lines, ['rank']).slice(0, count);
+  return lines.filter((line) => kept.includes(line)).map(({ text }) => text);
+}
+
+const evidenceInOneLine = (finding: Finding): readonly string[] => {
+  const evidence = decidingEvidence(finding).join('; ');
+  return evidence === '' ? [] : [`evidence: ${evidence}`];
+};
+
+function firstFindingLines(finding: Finding, compared: readonly string[], isOnlyError: boolean): readonly Line[] {
+  const { severity, title, specs, changes, changesCommand, likely, firstCheck, next } = finding;
+  const evidence = isOnlyError
+    ? evidenceLines(finding).map((line, index) => (index === 0 ? `evidence: ${line}` : line))
+    : evidenceInOneLine(finding);
+  const observed = [...compared, ...evidence];
+  const details = [
+    ...observed.slice(1, MAX_EVIDENCE_LINES),
+    ...(specs === undefined ? [] : [`specs: ${explainedSpecLines(finding).join('; ')}`]),
+    ...(changes === undefined ? [] : [`changed: ${changeLines(changes, changesCommand).join('; ')}`]),
+    ...(likely === undefined ? [] : [`likely: ${likely.map(({ cause }) => cause).join('; ')}`]),
+  ];
   return [
-    `${finding.severity.toUpperCase()}  ${finding.title}`,
-    ...compared,
-    ...evidence.map((line, index) => (index === 0 ? `evidence: ${line}` : line)),
-    ...(finding.specs === undefined ? [] : [`specs: ${explainedSpecLines(finding).join('; ')}`]),
-    ...(finding.changes === undefined ? [] : [`changed: ${changeLines(finding.changes, finding.changesCommand).join('; ')}`]),
-    ...(finding.likely === undefined ? [] : [`likely: ${finding.likely.map(({ cause }) => cause).join('; ')}`]),
-    `first check: ${finding.firstCheck}`,
-    ...(finding.next === '' ? [] : [`next: ${finding.next}`]),
+    ...ranked('required', `${severity.toUpperCase()}  ${title}`, ...observed.slice(0, 1)),
+    ...ranked('detail', ...details),
+    ...ranked('required', `first check: ${firstCheck}`),
+    ...(next === '' ? [] : ranked('command', `next: ${next}`)),
   ];
 }
 
-/** The finding that holds the warning may be waived. */
-function withCooldownWarning(lines: readonly string[], view: RunView): readonly string[] {
+const titleLine = (finding: Finding): string => `also ${finding.severity}: ${standaloneTitle(finding)}`;
+
+function furtherErrorLines(error: Finding, document: Document): readonly Line[] {
+  const observed = [...differencesFor(document, error).map(differenceLine), ...evidenceInOneLine(error)];
+  return [
+    ...ranked('required', titleLine(error)),
+    ...ranked('furtherResponse', ...observed.slice(0, 1)),
+    ...ranked('required', `first check: ${error.firstCheck}`),
+  ];
+}
+
+function detailLines(findings: readonly Finding[], view: RunView, document: Document): readonly Line[] {
+  const [first, ...further] = findings.map((finding) => withResponseQuoted(finding, view, document));
+  const differences = [...differencesFor(document), ...(first === undefined ? [] : differencesFor(document, first))];
+  const compared = differences.slice(0, 1).map(differenceLine);
+  const lines = [
+    ...(first === undefined ? ranked('required', ...compared) : firstFindingLines(first, compared, further.length === 0)),
+    ...further.flatMap((error) => furtherErrorLines(error, document)),
+  ];
+  // The finding that holds the warning may be waived.
   const warning = cooldownWarningOf(view);
-  if (warning === undefined || lines.some((line) => line.includes(warning))) return lines;
-  return [...lines, warning];
+  if (warning === undefined || lines.some(({ text }) => text.includes(warning))) return lines;
+  return [...lines, ...ranked('required', warning)];
 }
 
 function versionsLine({ record: { started, decided } }: RunView, document: Document): string {
@@ -54,26 +103,29 @@ function versionsLine({ record: { started, decided } }: RunView, document: Docum
 }
 
 /**
- * Renders a report of at most 12 lines for pasting into a ticket: the first finding in detail, the titles of the other and the waived findings, and the
- * versions.
+ * Renders a report of at most 12 lines for pasting into a ticket: the leading errors with their advice, the titles of the other and the
+ * waived findings, and the versions.
  */
 export function renderShort(view: RunView, document: Document): string {
-  const [firstFinding, ...otherFindings] = causesFirst(document.findings).filter(({ waived }) => waived === null);
+  const unwaived = causesFirst(document.findings).filter(({ waived }) => waived === null);
+  const [firstFinding] = unwaived;
+  const leading = leadingErrors(foldFindings(unwaived, view), view);
+  const detailed = leading.length > 0 ? leading : unwaived.slice(0, 1);
+  const isDetailed = (finding: Finding): boolean =>
+    detailed.some((shown) => shown.title === finding.title && fingerprintOf(shown) === fingerprintOf(finding));
   const truncation = truncationWarningOf(view);
   const headline = truncation === undefined ? headlineOf(document) : { word: 'TRUNCATED', text: truncation };
   const header = headline === undefined ? [] : [`${headline.word}  ${oneLine(headline.text)}`];
-  const differences = [...differencesFor(document), ...(firstFinding === undefined ? [] : differencesFor(document, firstFinding))];
-  const compared = differences.slice(0, 1).map(differenceLine);
-  const observed = firstFinding === undefined ? compared : findingLines(firstFinding, compared);
-  const details = withCooldownWarning(observed, view);
   const reproduce = firstFinding && reproduceCommand(firstFinding, document.record);
   const recordLine = reproduce === undefined ? `record: ${document.record}` : `reproduce: ${reproduce}`;
   const footer = document.record === null ? [versionsLine(view, document)] : [recordLine, versionsLine(view, document)];
-  const freeLines = MAX_LINES - header.length - details.length - footer.length;
   const others = [
-    ...otherFindings.map((finding) => `also ${finding.severity}: ${standaloneTitle(finding)}`),
+    ...unwaived.filter((finding) => !isDetailed(finding)).map(titleLine),
     ...document.findings.flatMap(({ title, waived }) => (waived === null ? [] : `waived: ${title} (${waivedText(waived)})`)),
   ];
+  const bodyLines = MAX_LINES - header.length - footer.length;
+  const details = mostImportant(detailLines(detailed, view, document), bodyLines - Math.min(1, others.length));
+  const freeLines = bodyLines - details.length;
   // If the other findings do not all fit, one line is kept free to count the rest.
   const listed = others.length <= freeLines ? others : others.slice(0, freeLines - 1);
   const hiddenCount = others.length - listed.length;

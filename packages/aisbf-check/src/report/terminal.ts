@@ -1,9 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
-import { memoize } from 'es-toolkit';
+import { memoize, sumBy, uniq } from 'es-toolkit';
 import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
+import { suspectsName } from '../model/fingerprint.js';
 import { runnable } from '../model/runnable.js';
 import { type Addition, suggestedAdditionsOf } from './additions.js';
 import { additionLines, stepAfterPass } from './additions-text.js';
@@ -12,10 +13,11 @@ import { differenceLines } from './differences/difference-terminal.js';
 import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { renderFailingCases, renderFailureSummary } from './failing-cases.js';
-import { findingHeadline, renderFinding, reproduceCommand, standaloneTitle } from './finding-text.js';
-import { causesFirst, foldFindings, restatesFailure } from './folded-findings.js';
+import { findingHeadline, renderEssentials, renderFinding, reproduceCommand, standaloneTitle } from './finding-text.js';
+import { causesFirst, type FoldedFinding, foldFindings, restatesFailure } from './folded-findings.js';
 import { renderFoldedGrid, renderGrid } from './grid.js';
 import { headlineOf } from './headline.js';
+import { leadingErrors, withResponseQuoted } from './leading-errors.js';
 import type { Reporter } from './reporter.js';
 import { singleNodeWarningOf } from './single-node.js';
 import type { AlikeFailures } from './specs/alike-failures.js';
@@ -43,7 +45,7 @@ import {
 } from './terminal-notes.js';
 import { terminalText } from './terminal-text.js';
 import { truncationWarningOf } from './truncation.js';
-import { LEGEND } from './words.js';
+import { LEGEND, plural } from './words.js';
 import { wrap } from './wrap.js';
 
 const MIN_WIDTH = 60;
@@ -61,6 +63,9 @@ export interface TerminalOptions {
 interface Report {
   readonly view: RunView;
   readonly document: Document;
+  /** The findings in the order of the report, which begins with the `leading` errors. */
+  readonly findings: readonly FoldedFinding[];
+  readonly leading: readonly Finding[];
   readonly blocks: readonly AlikeFailures[];
   /** Each attempt to fit the screen needs the grid, which is slow to build for a large run. */
   readonly gridWith: (maxRows: number) => string;
@@ -72,14 +77,17 @@ interface Report {
 interface Detail {
   /** The first findings, up to this number, are shown in full. */
   readonly fullFindings: number;
-  /** The first findings, up to this number, are shown at least in brief. Later findings show only their title and differences. */
+  /** The first findings, up to this number, are shown at least in brief. So are the leading errors. */
   readonly briefFindings: number;
+  /** From this position on, a leading error shows only its response and first check. */
+  readonly essentialsFrom: number;
+  /** The most titles of further findings. The rest are counted. */
+  readonly titles: number;
   readonly gridRows: number;
   readonly examples: number;
   readonly specRows: number;
   readonly specBlocks: number;
   readonly valueLength: number;
-  readonly findingsPerId: number;
   /** The most differences under one finding. */
   readonly differences: number;
 }
@@ -88,12 +96,13 @@ const UNLIMITED = Number.POSITIVE_INFINITY;
 const MAX_DETAIL: Detail = {
   fullFindings: UNLIMITED,
   briefFindings: UNLIMITED,
+  essentialsFrom: UNLIMITED,
+  titles: UNLIMITED,
   gridRows: 12,
   examples: 2,
   specRows: 5,
   specBlocks: 3,
   valueLength: UNLIMITED,
-  findingsPerId: UNLIMITED,
   differences: UNLIMITED,
 };
 const MAX_PASSED_SPEC_ROWS = 50;
@@ -111,7 +120,14 @@ const REDUCTIONS: readonly Partial<Detail>[] = [
 ];
 
 /** These hide titles and responses, so only a red report that is still too long gets them. */
-const LAST_REDUCTIONS: readonly Partial<Detail>[] = [{ findingsPerId: 3 }, { differences: 1 }, { findingsPerId: 1 }, { specBlocks: 0 }];
+const LAST_REDUCTIONS: readonly Partial<Detail>[] = [
+  { titles: 10 },
+  { differences: 1 },
+  { titles: 3 },
+  { specBlocks: 0 },
+  { titles: 1 },
+  { essentialsFrom: 0 },
+];
 
 /** The first findings, up to this number, keep their differences even if the report then exceeds a screen. */
 const FINDINGS_WITH_DIFFERENCES = 3;
@@ -120,6 +136,7 @@ const FINDINGS_WITH_DIFFERENCES = 3;
 const SCREEN_ROWS = 38;
 /** With its progress lines, a longer report still stays within 50 rows. */
 const MAX_ROWS = 43;
+const ROWS_PER_FURTHER_CAUSE = 18;
 const MAX_CLOSING_TITLES = 3;
 
 const HEADLINE_COLORS = {
@@ -142,8 +159,24 @@ function renderHeadline(word: keyof typeof HEADLINE_COLORS, text: string, { styl
 const shownDifferences = (document: Document, finding: Finding, { differences }: Detail) =>
   differencesFor(document, finding).slice(0, differences);
 
+const countWithAdvice = ({ leading }: Report, { briefFindings }: Detail): number => Math.max(leading.length, briefFindings);
+
+/** Lists the findings that get no advice: the first by their titles, and the rest as a count. */
+function renderTitles(report: Report, findings: readonly FoldedFinding[], detail: Detail): string {
+  const { document, style, width } = report;
+  const start = countWithAdvice(report, detail);
+  // A count of one finding would take the row of its title.
+  const end = findings.length === start + detail.titles + 1 ? findings.length : start + detail.titles;
+  const titles = findings.slice(start, end).flatMap((finding, index) => {
+    const differences = start + index < FINDINGS_WITH_DIFFERENCES ? shownDifferences(document, finding, detail) : [];
+    return [findingHeadline({ ...finding, title: standaloneTitle(finding) }, style, width), ...differenceLines(differences, style, width)];
+  });
+  const hiddenCount = sumBy(findings.slice(end), ({ foldedCount = 0 }) => 1 + foldedCount);
+  return joinLines(...titles, hiddenCount === 0 ? '' : `and ${plural(hiddenCount, 'more finding')}; --all shows each`);
+}
+
 function renderResult(report: Report, shownFindings: readonly Finding[], detail: Detail): string {
-  const { fullFindings, briefFindings } = detail;
+  const { fullFindings, essentialsFrom } = detail;
   const { view, document, style, width } = report;
   const truncation = truncationWarningOf(view);
   const omitsAdvice = true;
@@ -163,7 +196,7 @@ function renderResult(report: Report, shownFindings: readonly Finding[], detail:
       ...differenceLines(differencesFor(document), style, width),
     ),
     renderProxy(document, style, width),
-    ...findings.slice(0, briefFindings).map((finding, index) => {
+    ...findings.slice(0, countWithAdvice(report, detail)).map((finding, index) => {
       const recordPath = finding === reproducible ? document.record : null;
       const options = {
         style,
@@ -172,17 +205,10 @@ function renderResult(report: Report, shownFindings: readonly Finding[], detail:
         brief: index >= fullFindings,
         differences: shownDifferences(document, finding, detail),
       };
-      return renderFinding(finding, options);
+      const shown = options.brief ? withResponseQuoted(finding, view, document) : finding;
+      return index < essentialsFrom ? renderFinding(shown, options) : renderEssentials(shown, options);
     }),
-    joinLines(
-      ...findings.slice(briefFindings).flatMap((finding, index) => {
-        const differences = briefFindings + index < FINDINGS_WITH_DIFFERENCES ? shownDifferences(document, finding, detail) : [];
-        return [
-          findingHeadline({ ...finding, title: standaloneTitle(finding) }, style, width),
-          ...differenceLines(differences, style, width),
-        ];
-      }),
-    ),
+    renderTitles(report, findings, detail),
   );
 }
 
@@ -225,10 +251,8 @@ const listsEverySpec = ({ document, blocks }: Report): boolean => document.exitC
 function renderScreen(report: Report, detail: Detail, lists = ''): string {
   const { view, document, style, width } = report;
   const blocks = report.blocks.slice(0, detail.specBlocks);
-  const findings = foldFindings(document.findings, view, detail.findingsPerId).map((finding) =>
-    withoutShownFailures(finding, blocks, document),
-  );
-  const detailed = findings.slice(0, detail.briefFindings);
+  const findings = report.findings.map((finding) => withoutShownFailures(finding, blocks, document));
+  const detailed = findings.slice(0, countWithAdvice(report, detail));
   const differences = findings.slice(0, FINDINGS_WITH_DIFFERENCES).flatMap((finding) => shownDifferences(document, finding, detail));
   const sections = joinBlocks(
     lists,
@@ -242,7 +266,7 @@ function renderScreen(report: Report, detail: Detail, lists = ''): string {
   const body = joinSections(renderResult(report, findings, detail), sections, results);
   const notes = joinLines(renderCooldownWarning(detailed, report), renderSkipped(view, document, style, width), renderNotes(report));
   const text = joinBlocks(body, joinLines(notes, renderEnd(report)));
-  if (sections === '' || countScreenRows(text, width) <= SCREEN_ROWS) return text;
+  if (countScreenRows(text, width) <= (sections === '' ? MAX_ROWS : SCREEN_ROWS)) return text;
   return joinBlocks(body, joinLines(notes, renderClosingHeadline(findings, report), renderEnd(report)));
 }
 
@@ -257,10 +281,23 @@ function reducedDetail(report: Report, maxRows: number, detail: Detail, [reducti
   return reducedDetail(report, maxRows, { ...detail, ...reduction }, later);
 }
 
+function placeOf({ culprits }: Finding): string {
+  const nodes = culprits.filter(({ factor }) => factor === 'node');
+  return suspectsName(nodes.length > 0 ? nodes : culprits);
+}
+
+/** Errors on the same nodes may have one cause, and a spec without a known cause may be an effect of any. Those add no rows. */
+function rowsForFurtherCauses({ leading }: Report): number {
+  const causes = uniq(leading.filter((error) => !restatesFailure(error)).map(placeOf));
+  return causes.slice(1).length * ROWS_PER_FURTHER_CAUSE;
+}
+
 function renderFitting(report: Report): string {
+  const extraRows = rowsForFurtherCauses(report);
   const preferredRows = report.blocks.length === 0 ? SCREEN_ROWS : MAX_ROWS;
-  const preferred = reducedDetail(report, preferredRows, MAX_DETAIL, REDUCTIONS);
-  const detail = report.document.exitCode === 0 ? preferred : reducedDetail(report, MAX_ROWS, preferred, LAST_REDUCTIONS);
+  const brief = reducedDetail(report, preferredRows, MAX_DETAIL, REDUCTIONS);
+  const preferred = reducedDetail(report, preferredRows + extraRows, brief, [{ essentialsFrom: 1 }]);
+  const detail = report.document.exitCode === 0 ? preferred : reducedDetail(report, MAX_ROWS + extraRows, preferred, LAST_REDUCTIONS);
   // These lists are what the user ran the command for, so they may exceed the screen.
   const lists = joinBlocks(renderComparison(report), listsEverySpec(report) ? renderSpecList(report, MAX_PASSED_SPEC_ROWS) : '');
   return renderScreen(report, detail, lists);
@@ -294,7 +331,10 @@ export function renderTerminal(view: RunView, document: Document, options: Termi
   const blocks = options.all === true ? blockPerTest(view) : failureBlocks(view, document);
   const style = styleOf(options.color);
   const gridWith = memoize((maxRows: number) => renderFoldedGrid(view, document, style, width, maxRows));
-  const report = { view, document, blocks, gridWith, additions: suggestedAdditionsOf(view), style, width };
+  const folded = foldFindings(document.findings, view);
+  const leading = leadingErrors(folded, view);
+  const findings = uniq([...leading, ...folded]);
+  const report = { view, document, findings, leading, blocks, gridWith, additions: suggestedAdditionsOf(view), style, width };
   return terminalText(`${options.all === true ? renderAll(report) : renderFitting(report)}\n`);
 }
 

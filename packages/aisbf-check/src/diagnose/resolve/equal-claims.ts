@@ -8,6 +8,7 @@ import { errorResponsesOf } from '../facts/error-responses.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { isStatistical } from '../locate/cases/attributed-claim.js';
 import type { ChosenWording, Claim } from '../rule.js';
+import { isSpecClaim } from '../specs/spec-claims.js';
 import {
   evidenceIdsOf,
   explainedBy,
@@ -70,6 +71,8 @@ function comparisonKeyOf(view: RunView, claim: Claim, kind: FactorName): string 
     results: isStatistical(claim) ? resultCodesOf(failures) : undefined,
     // The rule `inventory` reports nodes that differ from the others. Two such nodes are merged only if they have the same value.
     settings: claim.rule === 'inventory' ? settingValuesOf(failures) : undefined,
+    // A title such as `2 specs fail` does not say which, and other specs on another node may have another cause.
+    specs: kind === 'node' && isSpecClaim(claim) ? unique(failures.map(({ cell }) => cell.part)).toSorted() : undefined,
     serverErrors: kind === 'spec' ? serverErrorsOf(view, claim) : undefined,
   });
 }

@@ -1,5 +1,5 @@
 import { httpResponseOf } from '../../contracts/http-response.js';
-import { groupedBy } from '../../judge/result-queries.js';
+import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { type SpecFailure, specFailures, valuesOf } from './spec-failures.js';
@@ -22,7 +22,27 @@ export function failureKindOf(testCase: JudgedCase, view: RunView): string {
   return `${status} ${(isError ? received : expected) ?? reason}`;
 }
 
+const sortedKey = (values: readonly unknown[]): string => JSON.stringify(unique(values).toSorted());
+
+/** Failures of one kind may still have two causes, if they share neither their nodes nor their responses. */
+function splitByCause(ofKind: readonly SpecFailure[], view: RunView): readonly AlikeFailures[] {
+  const exampleByNodes = new Map<string, SpecFailure>();
+  const exampleByResponses = new Map<string, SpecFailure>();
+  const failuresByExample = new Map<SpecFailure, SpecFailure[]>();
+  for (const failure of ofKind) {
+    const nodes = sortedKey(failure.cases.flatMap(({ cell }) => cell.node ?? []));
+    const responses = sortedKey(failure.cases.map((testCase) => valuesOf(testCase, view).received));
+    const example = exampleByNodes.get(nodes) ?? exampleByResponses.get(responses);
+    if (example === undefined) {
+      exampleByNodes.set(nodes, failure);
+      exampleByResponses.set(responses, failure);
+      failuresByExample.set(failure, [failure]);
+    } else failuresByExample.get(example)?.push(failure);
+  }
+  return [...failuresByExample].map(([example, failures]) => ({ example, failures }));
+}
+
 export const alikeFailures = memoizePerObject((view: RunView): readonly AlikeFailures[] => {
   const byKind = groupedBy(specFailures(view), ({ first }) => failureKindOf(first, view));
-  return [...byKind.values()].flatMap((failures) => (failures[0] === undefined ? [] : { example: failures[0], failures }));
+  return [...byKind.values()].flatMap((ofKind) => splitByCause(ofKind, view));
 });
