@@ -82,7 +82,7 @@ export function gainsFor<F extends string>(models: Models, strata: Strata<F>, sh
     const usedRows = new Int32Array(failuresByRow.length);
     const estimateGains: Gains['of'] = (members, gains = new Float64Array(FAILURE_RATES.length)) => {
       let usedRowCount = 0;
-      for (let index = 0; index < members.failing; index += 1) {
+      for (let index = 0; index < members.failingStrata; index += 1) {
         const stratum = members.strata[index] ?? 0;
         const pattern = partition.patternByStratum[stratum] ?? 0;
         const rowIndex = pattern * shareCount + (members.shares[index] ?? 0);

@@ -14,7 +14,7 @@ export interface GroupLevel {
 export function groupLevels<F extends string>(
   factor: F | undefined,
   hypotheses: readonly Hypothesis[],
-  { levels, guesses, failing }: Strata<F>,
+  { levels, guesses, failingStrata }: Strata<F>,
 ): readonly GroupLevel[] {
   const isGuessedByStratum = guesses.map((stratumGuesses) => stratumGuesses.some(({ level }) => levels[level]?.factor === factor));
   return hypotheses.flatMap(({ levels: [level, secondLevel], members }) => {
@@ -22,15 +22,15 @@ export function groupLevels<F extends string>(
     if (!isSingleLevel || levels[level]?.factor !== factor) return [];
     const isKnown = (_: number, index: number): boolean => isGuessedByStratum[members.strata[index] ?? 0] === false;
     const knownStrata = members.strata.filter(isKnown);
-    const failingCount = knownStrata.filter((stratum) => stratum < failing).length;
-    return { level, members, known: { strata: knownStrata, shares: members.shares.filter(isKnown), failing: failingCount } };
+    const failingCount = knownStrata.filter((stratum) => stratum < failingStrata).length;
+    return { level, members, known: { strata: knownStrata, shares: members.shares.filter(isKnown), failingStrata: failingCount } };
   });
 }
 
 /** Returns the union of the levels' strata. A request is exposed to a group if it is exposed to any of its levels. */
 export function unionOfGroupLevels<F extends string>(
   levels: readonly GroupLevel[],
-  { failing, size }: Strata<F>,
+  { failingStrata, size }: Strata<F>,
   shares: ShareTable,
 ): ExposedStrata {
   const fullShareIndex = shares.indexOf(1);
@@ -52,7 +52,7 @@ export function unionOfGroupLevels<F extends string>(
     exposedStrata[count] = stratum;
     shareIndexes[count] = share === 1 ? fullShareIndex : shares.indexOf(Math.min(1, share));
     count += 1;
-    if (stratum < failing) failingCount = count;
+    if (stratum < failingStrata) failingCount = count;
   }
-  return { strata: exposedStrata.slice(0, count), shares: shareIndexes.slice(0, count), failing: failingCount };
+  return { strata: exposedStrata.slice(0, count), shares: shareIndexes.slice(0, count), failingStrata: failingCount };
 }

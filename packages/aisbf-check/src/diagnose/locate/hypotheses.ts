@@ -57,7 +57,7 @@ function createBuilder(capacity: number, shares: ShareTable): HypothesisBuilder 
         const members = {
           strata: coveredStrata,
           shares: sorted.shares.subarray(starts[index], starts[index + 1]),
-          failing: firstPassing < 0 ? coveredStrata.length : firstPassing,
+          failingStrata: firstPassing < 0 ? coveredStrata.length : firstPassing,
         };
         return { place: index, levels, members };
       });
@@ -67,10 +67,10 @@ function createBuilder(capacity: number, shares: ShareTable): HypothesisBuilder 
 
 /** Adds a hypothesis for each pair of levels of different factors in a failed request. Returns a function that looks up a pair's hypothesis. */
 function registerPairs<F extends string>(strata: Strata<F>, addHypothesis: (pair: readonly number[]) => number) {
-  const { levels, knownLevels, failing } = strata;
+  const { levels, knownLevels, failingStrata } = strata;
   const hypothesisByPair = new Map<number, number>();
   const keyOf = (a: number, b: number): number => (a < b ? a * levels.length + b : b * levels.length + a);
-  for (let stratum = 0; stratum < failing; stratum += 1) {
+  for (let stratum = 0; stratum < failingStrata; stratum += 1) {
     const [start = 0, end = 0] = [knownLevels.starts[stratum], knownLevels.ends[stratum]];
     for (let i = start; i < end; i += 1) {
       for (let j = i + 1; j < end; j += 1) {
@@ -119,5 +119,5 @@ export function hypothesesOf<F extends string>(strata: Strata<F>, shares: ShareT
     for (let index = start; index < end; index += 1) recordExposure(knownLevels.levels[index] ?? 0, knownLevels.shares[index] ?? 0, index);
     for (const { level, share } of guesses[stratum] ?? []) recordExposure(level, share, end);
   }
-  return builder.toHypotheses(strata.failing);
+  return builder.toHypotheses(strata.failingStrata);
 }

@@ -51,7 +51,7 @@ function kindOf(isSure: boolean, causeLevels: readonly number[], aliasCount: num
  */
 export function locate<F extends string>(observations: readonly Observation<F>[], options: LocateOptions<F>): readonly Located<F>[] {
   const strata = stratify(observations);
-  if (strata.failing === 0) return [];
+  if (strata.failingStrata === 0) return [];
   const { models, groups, gainsOf, best } = investigate(strata, options);
   const weightedModels = computePosterior(models.all());
   if (best.suspects.length === 0) return [attributeToNoise(observations, weightedModels[0]?.share ?? 1)];

@@ -5,7 +5,7 @@ export interface ExposedStrata {
   /** For each entry of `strata`, the probability of exposure (its "share"), as an index in {@link ShareTable.values}. */
   readonly shares: Uint16Array;
   /** The number of strata that have failures. They come first. */
-  readonly failing: number;
+  readonly failingStrata: number;
 }
 
 /** Stores each distinct share once. A run has few distinct shares, so callers can add up their counts by share and then compute less. */

@@ -88,7 +88,7 @@ export function informativeRequests<F extends string>(
   options: LocateOptions<F>,
 ): readonly number[] {
   const strata = stratify(observations);
-  if (strata.failing === 0) return [];
+  if (strata.failingStrata === 0) return [];
   const forecasts = computePosterior(investigate(strata, options).models.all())
     .slice(0, MAX_MODELS)
     .flatMap((weightedModel) => forecastsOf(weightedModel, strata.levels))

@@ -1,15 +1,15 @@
 import { type LevelIndex, levelIndex } from './level-index.js';
-import type { Level, Observation } from './observation.js';
+import type { Level, LevelExposure, Observation } from './observation.js';
 
 /**
  * Request counts by stratum. A stratum holds the requests that have the same factor levels (node, route, identity and so on). The first
- * `failing` strata are those with failures, so a loop over failures can stop early.
+ * `failingStrata` of them are those with failures, so a loop over failures can stop early.
  */
 export interface Strata<F extends string> {
   /** All levels. The other fields refer to a level by its index in this list. */
   readonly levels: readonly Level<F>[];
   readonly size: number;
-  readonly failing: number;
+  readonly failingStrata: number;
   /** The counts of each stratum, weighted by `requestWeight`. */
   readonly failed: Float64Array;
   readonly passed: Float64Array;
@@ -61,63 +61,72 @@ function createGuesser<F extends string>(index: LevelIndex<F>): (unknown: readon
 
 const NONE: readonly never[] = [];
 
-/** A stratum while it is being built. `start` and `end` delimit its levels in the flat arrays. */
-interface StratumCounts<F extends string> {
-  readonly start: number;
-  readonly end: number;
-  readonly unknown: readonly F[];
-  failed: number;
-  of: number;
+/** A stratum while its requests are being counted. */
+interface Stratum<F extends string> {
+  readonly exposures: readonly LevelExposure<F>[];
+  readonly unknownFactors: readonly F[];
+  failures: number;
+  requests: number;
+}
+
+/** Observations with the same key belong to one stratum. */
+function stratumKey<F extends string>({ met: exposures, unknown = NONE }: Observation<F>, index: LevelIndex<F>): string {
+  let key = unknown.join();
+  for (const exposure of exposures) {
+    const { share = 1 } = exposure;
+    key += share === 1 ? ` ${index.indexOf(exposure)}` : ` ${index.indexOf(exposure)}*${share}`;
+  }
+  return key;
+}
+
+/** Returns the stratum of each observation, with the counts of all its observations. */
+function assignStrata<F extends string>(observations: readonly Observation<F>[], index: LevelIndex<F>): readonly Stratum<F>[] {
+  const byKey = new Map<string, Stratum<F>>();
+  const assigned: Stratum<F>[] = [];
+  for (const observation of observations) {
+    const key = stratumKey(observation, index);
+    const stratum = byKey.get(key) ?? { exposures: observation.met, unknownFactors: observation.unknown ?? NONE, failures: 0, requests: 0 };
+    stratum.failures += observation.failed;
+    stratum.requests += observation.of;
+    byKey.set(key, stratum);
+    assigned.push(stratum);
+  }
+  return assigned;
+}
+
+function flattenExposures<F extends string>(strata: readonly Stratum<F>[], index: LevelIndex<F>): StratumExposures {
+  const exposureCount = strata.reduce((sum, { exposures }) => sum + exposures.length, 0);
+  const [starts, ends] = [new Int32Array(strata.length), new Int32Array(strata.length)];
+  const [levels, shares] = [new Int32Array(exposureCount), new Float64Array(exposureCount)];
+  let offset = 0;
+  for (const [position, { exposures }] of strata.entries()) {
+    starts[position] = offset;
+    for (const exposure of exposures) {
+      levels[offset] = index.indexOf(exposure);
+      shares[offset] = exposure.share ?? 1;
+      offset += 1;
+    }
+    ends[position] = offset;
+  }
+  return { starts, ends, levels, shares };
 }
 
 export function stratify<F extends string>(observations: readonly Observation<F>[]): Strata<F> {
   const index = levelIndex<F>();
-  const capacity = observations.reduce((sum, { met }) => sum + met.length, 0);
-  const levels = new Int32Array(capacity);
-  const shares = new Float64Array(capacity);
-  const strata = new Map<string, StratumCounts<F>>();
-  let end = 0;
-  const stratumByObservation = observations.map(({ met, unknown = NONE, failed, of }) => {
-    const start = end;
-    let key = unknown.join();
-    for (const exposure of met) {
-      const level = index.indexOf(exposure);
-      const share = exposure.share ?? 1;
-      levels[end] = level;
-      shares[end] = share;
-      end += 1;
-      key += share === 1 ? ` ${level}` : ` ${level}*${share}`;
-    }
-    const existing = strata.get(key);
-    if (existing === undefined) {
-      const created = { start, end, unknown, failed, of };
-      strata.set(key, created);
-      return created;
-    }
-    // The existing stratum already has these levels, so the next observation may overwrite the copy that was just written.
-    end = start;
-    existing.failed += failed;
-    existing.of += of;
-    return existing;
-  });
-  const all = [...strata.values()];
-  const failingStrata = all.filter(({ failed }) => failed > 0);
-  const ordered = [...failingStrata, ...all.filter(({ failed, of }) => failed === 0 && of > 0)];
-  const failingIndexes = new Map(failingStrata.map((stratum, position) => [stratum, position]));
+  const assigned = assignStrata(observations, index);
+  const strata = [...new Set(assigned)];
+  const withFailures = strata.filter(({ failures }) => failures > 0);
+  const ordered = [...withFailures, ...strata.filter(({ failures, requests }) => failures === 0 && requests > 0)];
+  const positions = new Map(withFailures.map((stratum, position) => [stratum, position]));
   const guess = createGuesser(index);
   return {
     levels: index.levels,
     size: ordered.length,
-    failing: failingStrata.length,
-    failed: Float64Array.from(ordered, ({ failed, of }) => failed * requestWeight(of)),
-    passed: Float64Array.from(ordered, ({ failed, of }) => (of - failed) * requestWeight(of)),
-    stratumByObservation: stratumByObservation.map((stratum) => failingIndexes.get(stratum)),
-    knownLevels: {
-      starts: Int32Array.from(ordered, ({ start }) => start),
-      ends: Int32Array.from(ordered, (stratum) => stratum.end),
-      levels,
-      shares,
-    },
-    guesses: ordered.map(({ unknown }) => (unknown.length === 0 ? NONE : guess(unknown))),
+    failingStrata: withFailures.length,
+    failed: Float64Array.from(ordered, ({ failures, requests }) => failures * requestWeight(requests)),
+    passed: Float64Array.from(ordered, ({ failures, requests }) => (requests - failures) * requestWeight(requests)),
+    stratumByObservation: assigned.map((stratum) => positions.get(stratum)),
+    knownLevels: flattenExposures(ordered, index),
+    guesses: ordered.map(({ unknownFactors }) => (unknownFactors.length === 0 ? NONE : guess(unknownFactors))),
   };
 }

@@ -23,9 +23,9 @@ export interface HypothesisGroup {
   readonly logPrior: number;
 }
 
-export function failuresOf({ strata, failing }: ExposedStrata, failed: Float64Array): number {
+export function failuresOf({ strata, failingStrata }: ExposedStrata, failed: Float64Array): number {
   let sum = 0;
-  for (let index = 0; index < failing; index += 1) sum += failed[strata[index] ?? 0] ?? 0;
+  for (let index = 0; index < failingStrata; index += 1) sum += failed[strata[index] ?? 0] ?? 0;
   return sum;
 }
 
@@ -60,7 +60,7 @@ export function suspectsOf<F extends string>(
     .toSorted(([a], [b]) => (a?.place ?? 0) - (b?.place ?? 0))
     .flatMap((simplest): readonly HypothesisGroup[] => {
       const [representative] = simplest;
-      if (representative === undefined || representative.members.failing === 0) return [];
+      if (representative === undefined || representative.members.failingStrata === 0) return [];
       return [
         {
           id: representative.levels.join('+') || ALL_REQUESTS_SUSPECT_ID,
