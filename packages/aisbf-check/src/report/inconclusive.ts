@@ -8,7 +8,7 @@ import { isSkippedForMissingSetting } from '../engine/results.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { decodePermissionSets, type PermissionSets } from '../model/permission-sets.js';
 import { toolCommand } from '../model/tool-command.js';
-import { allowOptions, isBuiltIn, permissionSetsOf } from './remedies.js';
+import { allowOptions, permissionSetsOf, reportsMissingSetting } from './remedies.js';
 
 /** A required check that neither passed nor failed. */
 export interface Inconclusive {
@@ -82,7 +82,7 @@ function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]):
 
 function asksForSetting(check: string, why: string, view: RunView, checks: readonly Check[]): boolean {
   const planEntry = view.record.planned?.notApplicable.find((entry) => entry.check === check);
-  if (planEntry === undefined && isBuiltIn(check, checks)) return false;
+  if (planEntry === undefined && reportsMissingSetting(check, checks)) return false;
   const missingSetting = planEntry?.missingSetting;
   return missingSetting === undefined ? readLegacyReason(why).asksForLine : missingSetting !== null;
 }

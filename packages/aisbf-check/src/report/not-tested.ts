@@ -1,7 +1,8 @@
 import { readLegacyReason } from '../compat/legacy-reasons.js';
+import { DECLARATIONS, isDeclarationName } from '../engine/declare.js';
 import type { NotCovered } from './coverage-summary.js';
 import type { Document } from './document.js';
-import { declarationLabel, keyOfLabel } from './remedies.js';
+import { declarationLabel, isNamedByKey } from './remedies.js';
 
 function remedyOf({ remedy, declare, example }: NotCovered): string | null {
   if (remedy !== undefined) return remedy;
@@ -11,7 +12,13 @@ function remedyOf({ remedy, declare, example }: NotCovered): string | null {
   return setting === undefined ? null : declarationLabel(setting);
 }
 
-const missingKeyOf = (gap: NotCovered): string | undefined => keyOfLabel(remedyOf(gap) ?? '');
+const SETTINGS_WITH_KEY = Object.keys(DECLARATIONS).filter(isDeclarationName).filter(isNamedByKey);
+
+/** Several settings share a key, so the document tells them apart by its field `remedy`. */
+function missingKeyOf(gap: NotCovered): string | undefined {
+  const setting = SETTINGS_WITH_KEY.find((name) => declarationLabel(name) === remedyOf(gap));
+  return setting && DECLARATIONS[setting].key;
+}
 
 /** Only the first missing key says where it belongs: `database (add "mysql" to the cluster file), cache (add "redis")`. */
 function areaText(gap: NotCovered, brief: boolean, isFirstKey: boolean): string {

@@ -6,36 +6,30 @@ import type { PermissionSets } from '../model/permission-sets.js';
 import type { InapplicableCheck } from '../record/events.js';
 import type { NotCovered } from './coverage-summary.js';
 
-/** Reports name a setting by its key in the cluster file. These settings get a label instead, because their key is long or not unique. */
-const LABELS: Readonly<Partial<Record<DeclarationName, string>>> = {
+/** Reports name a setting by its key in the cluster file. These settings are described instead, because no single key declares them. */
+const DESCRIPTIONS: Readonly<Partial<Record<DeclarationName, string>>> = {
   global: 'a global token',
   user: 'a user token',
   testUser: 'a test user',
   dashboard: 'a dashboard login',
   directRoute: "a user's own route",
   company: 'two direct routes',
-  latency: 'maxLatencyMs:',
-  tokens: 'maxTokens:',
-  streaming: 'streaming:',
-  prompt: 'prompt:',
 };
 
-export const declarationLabel = (name: DeclarationName): string => LABELS[name] ?? `${DECLARATIONS[name].key}:`;
+/** A label shows only the end of these long keys. */
+const SHORT_KEYS: Readonly<Partial<Record<DeclarationName, string>>> = {
+  latency: 'maxLatencyMs',
+  tokens: 'maxTokens',
+  streaming: 'streaming',
+  prompt: 'prompt',
+};
 
-/** Returns the whole key for a label that is a key: `routes[].expect.prompt` for `prompt:`. A label such as `a test user` has none. */
-export function keyOfLabel(label: string): string | undefined {
-  if (!label.endsWith(':')) return undefined;
-  const names = Object.keys(DECLARATIONS).filter(isDeclarationName);
-  const name = names.find((candidate) => declarationLabel(candidate) === label);
-  return name && DECLARATIONS[name].key;
-}
+export const declarationLabel = (name: DeclarationName): string => DESCRIPTIONS[name] ?? `${SHORT_KEYS[name] ?? DECLARATIONS[name].key}:`;
+
+export const isNamedByKey = (name: DeclarationName): boolean => DESCRIPTIONS[name] === undefined;
 
 /** Names a setting inside a sentence: `"mysql.writeUrl"` or `a test user`. */
-export function settingText(name: DeclarationName): string {
-  const label = declarationLabel(name);
-  const key = keyOfLabel(label);
-  return key === undefined ? label : `"${key}"`;
-}
+export const settingText = (name: DeclarationName): string => DESCRIPTIONS[name] ?? `"${DECLARATIONS[name].key}"`;
 
 export const needsSetting = (area: string, name: DeclarationName): NotCovered => ({
   area,
@@ -49,8 +43,8 @@ export const allowOptions = (sets: PermissionSets): string => sets.map((set) => 
 export const permissionSetsOf = (check: Check, ctx: CheckContext): PermissionSets =>
   check.needs(ctx).map((effects) => effects.filter((effect) => effect !== 'read'));
 
-/** The results of a user's custom check may name their remedy only in the reason. */
-export const isBuiltIn = (id: string, checks: readonly Check[] = []): boolean =>
+/** True if the check says in data which setting it lacks, as each built-in one does. A user's check may say so only in its reasons. */
+export const reportsMissingSetting = (id: string, checks: readonly Check[] = []): boolean =>
   checks.some((check) => check.id === id && check.missingSetting !== undefined);
 
 export function settingMissingForCheck({ missingSetting, why }: InapplicableCheck): DeclarationName | undefined {
@@ -61,12 +55,15 @@ export function settingMissingForCheck({ missingSetting, why }: InapplicableChec
 export function settingMissingForCase({ cell, verdict }: JudgedCase, checks: readonly Check[] | undefined): DeclarationName | undefined {
   const { missingSetting } = verdict.data;
   if (isDeclarationName(missingSetting)) return missingSetting;
-  return isBuiltIn(cell.check, checks) ? undefined : readLegacyReason(verdict.reason).setting;
+  return reportsMissingSetting(cell.check, checks) ? undefined : readLegacyReason(verdict.reason).setting;
 }
 
+/** True if the reason of a skipped test says which setting or option to add. */
 export function hasRemedy({ cell, verdict: { data, reason } }: JudgedCase, checks: readonly Check[] | undefined): boolean {
   if (data.missingSetting !== undefined) return true;
-  if (!isBuiltIn(cell.check, checks)) return readLegacyReason(reason).hasRemedy;
-  // The option is named for a skipped spec, and for a probe that was withheld. Other checks that skip a test case themselves set `allow`.
-  return data.because === 'effect-not-allowed' && (cell.check === 'specs' || data.allow === undefined);
+  if (!reportsMissingSetting(cell.check, checks)) return readLegacyReason(reason).hasRemedy;
+  if (data.because !== 'effect-not-allowed') return false;
+  // A check that skips a test itself sets `allow`. Of those checks, only `specs` names the option in its reason.
+  const wasWithheldByRunner = data.allow === undefined;
+  return wasWithheldByRunner || cell.check === 'specs';
 }
