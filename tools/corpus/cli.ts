@@ -63,9 +63,14 @@ function accept(
   differences: readonly Difference[],
 ): void {
   const accepted = new Set(differences.map(({ name }) => name));
+  function updated(name: string, was: Expectation): Expectation {
+    const now = accepted.has(name) ? judged.get(name) : undefined;
+    // `reproduce` ranks faults by `fails`, so a reworded finding must not add it to a record.
+    return now === undefined ? was : { ...now, fails: was.fails === undefined ? undefined : now.fails };
+  }
   for (const { name: pack, expected } of packs) {
     if (![...expected.keys()].some((name) => accepted.has(name))) continue;
-    writeExpected(corpus, pack, new Map([...expected].map(([name, was]) => [name, (accepted.has(name) && judged.get(name)) || was])));
+    writeExpected(corpus, pack, new Map([...expected].map(([name, was]) => [name, updated(name, was)])));
   }
 }
 

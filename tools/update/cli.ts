@@ -5,8 +5,8 @@ const VITEST = ['node_modules/vitest/vitest.mjs', 'run'];
 /** Each task rewrites committed files from what the code, or a released node, does today. */
 const UPDATES: Tasks = {
   snapshots: {
-    description: 'the expected findings of the corpus and of the edited scenarios',
-    steps: [toolStep('corpus', '--accept'), [...VITEST, 'tests/diagnosis/corpus/rules.test.ts', '-t', 'snapshot', '-u']],
+    description: 'the expected findings of the edited scenarios, and of the corpus or the records that you name',
+    steps: [[...VITEST, 'tests/diagnosis/corpus/rules.test.ts', '-t', 'snapshot', '-u'], toolStep('corpus', '--accept')],
   },
   outputs: {
     description: 'the command outputs that README.md, the guides and the pages of findings show',
