@@ -5,7 +5,7 @@ import { SYMPTOM_WORDS } from '../../report/words.js';
 import { firstSentence, NO_SYMPTOM, type Page } from './page.js';
 
 /** Returns the distinct values of a field across the variants of a finding, with the default value first. */
-function valuesOf<Field extends 'layer' | 'fix'>(entry: CatalogueEntry, field: Field): readonly Wording[Field][] {
+function valuesOf<Field extends 'layer' | 'fix' | 'symptom'>(entry: CatalogueEntry, field: Field): readonly Wording[Field][] {
   const variants = Object.values<Partial<Wording>>(entry.variants ?? {});
   const overrides = variants.flatMap((variant) => variant[field] ?? []);
   return [...new Set([entry[field], ...overrides])];
@@ -13,11 +13,16 @@ function valuesOf<Field extends 'layer' | 'fix'>(entry: CatalogueEntry, field: F
 
 const symptomWords = (symptom: Symptom | null): string => (symptom === null ? NO_SYMPTOM : SYMPTOM_WORDS[symptom]);
 
+function alternativesOf(entry: CatalogueEntry, field: 'layer' | 'fix'): string {
+  const values = valuesOf(entry, field);
+  return values.map((value) => value ?? (values.length === 1 ? 'none' : 'unknown')).join(' or ');
+}
+
 const renderFacts = (entry: CatalogueEntry): string =>
   [
-    `Symptom: ${symptomWords(entry.symptom)}`,
-    `layer: ${valuesOf(entry, 'layer').join(' or ') || 'none'}`,
-    `fix: ${valuesOf(entry, 'fix').join(' or ') || 'none'}`,
+    `Symptom: ${valuesOf(entry, 'symptom').map(symptomWords).join(', or ')}`,
+    `layer: ${alternativesOf(entry, 'layer')}`,
+    `fix: ${alternativesOf(entry, 'fix')}`,
     `severity: ${entry.severity}`,
   ].join(' · ');
 

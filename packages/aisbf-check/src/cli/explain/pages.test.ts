@@ -5,6 +5,7 @@ import { allFaults } from '../../../../lab/src/faults/registry.js';
 import { labSpec } from '../../../../lab/src/spec/lab-spec.js';
 import { checkPages } from '../../model/package-info.js';
 import { SYMPTOM_WORDS } from '../../report/words.js';
+import { findingPage } from './finding-page.js';
 import { allPages, joinPages, pagesWithId } from './pages.js';
 import { movedNotice } from './run.js';
 
@@ -90,3 +91,7 @@ test.each(['architecture', 'bad-targets', 'diagnosis-bench', 'full-results', 'pe
     expect(page(id)).toBe('');
   },
 );
+
+test('a finding without a layer of its own lists those of its variants', () => {
+  expect(findingPage('spec-fails', '# spec-fails\n\nText.').text).toContain('layer: unknown or route or node or auth');
+});
