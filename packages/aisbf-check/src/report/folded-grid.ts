@@ -2,7 +2,7 @@ import { groupedBy, isFailedCase, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { lacksSettingOrPermission } from './additions.js';
 import type { Document } from './document.js';
-import { columnOf, finishGrid, type Grid, markOf, SHARED_COLUMNS, suspectColumnsOf } from './grid-data.js';
+import { columnOf, finishGrid, type Grid, gridMarkOf, SHARED_COLUMNS, suspectColumnsOf } from './grid-data.js';
 import { plural } from './words.js';
 
 const isFailedOrInconclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || testCase.verdict.status === 'unknown';
@@ -53,7 +53,7 @@ export function foldedGrid(view: RunView, document: Document, maxRows: number, m
   const byRow = groupedBy(testCases, (testCase) => rowLabels.get(checkOf(testCase)));
   const rows = [...new Set(rowLabels.values())].map((rowLabel) => {
     const byColumn = groupedBy(byRow.get(rowLabel) ?? [], columnLabelOf);
-    return { check: rowLabel, marks: columns.map((column) => markOf(byColumn.get(column) ?? [])) };
+    return { check: rowLabel, marks: columns.map((column) => gridMarkOf(view, byColumn.get(column) ?? [], document)) };
   });
   const suspectLabels = suspects.map((column) => columnLabels.get(column) ?? column);
   return finishGrid({ columns, rows }, suspectLabels);

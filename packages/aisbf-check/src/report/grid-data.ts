@@ -1,9 +1,12 @@
+import { partition } from 'es-toolkit';
+import { isOutvoted } from '../diagnose/facts/votes.js';
 import { casesOfCheck, groupedBy, isFailedCase, isPassedCase } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
-import type { Suspect } from '../model/finding.js';
+import type { Finding, Suspect } from '../model/finding.js';
 import type { ResultStatus } from '../model/test-result.js';
 import { mergeStatuses } from './check-summary.js';
 import type { Document } from './document.js';
+import { isSpecCase } from './specs/spec-cases.js';
 import { MARKS } from './words.js';
 
 export interface GridMark {
@@ -43,6 +46,27 @@ export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
   return { status, text: `${MARKS[status]}${countText}` };
 }
 
+/** True for a comparison that a node lost to the majority, although the findings blame only other nodes for it. */
+function isOutvotedButRight(view: RunView, testCase: JudgedCase, { findings }: Document): boolean {
+  if (!isOutvoted(view, testCase)) return false;
+  const { check, node, part = '' } = testCase.cell;
+  const related = findings.filter(({ checks, specs }) => checks.includes(check) && (!isSpecCase(testCase) || specs?.includes(part)));
+  const blamesOtherNodes = ({ culprits }: Finding): boolean =>
+    culprits.length > 0 && culprits.every(({ factor, level }) => factor === 'node' && level !== node);
+  return node !== undefined && related.length > 0 && related.every(blamesOtherNodes);
+}
+
+/** Crosses point to the broken nodes, so the only node that is right gets none for differing from them. */
+export function gridMarkOf(view: RunView, cases: readonly JudgedCase[], document: Document | undefined): GridMark | undefined {
+  const [outvoted, others] = partition(cases, (testCase) => document !== undefined && isOutvotedButRight(view, testCase, document));
+  const mark = markOf(others);
+  if (outvoted.length === 0) return mark;
+  const note = `${outvoted.length} outvoted`;
+  if (mark === undefined) return { status: 'not-applicable', text: note };
+  const count = mark.status === 'pass' ? ` ${others.filter(isPassedCase).length}` : '';
+  return { status: mark.status, text: `${mark.text}${count}, ${note}` };
+}
+
 function columnOfSuspect({ factor, level }: Suspect): string | undefined {
   if (factor === 'node') return level;
   return factor === 'entry' && level === 'balancer' ? BALANCER_COLUMN : undefined;
@@ -74,7 +98,7 @@ export function gridOf(view: RunView, document?: Document): Grid {
   const columns = [...view.ctx.cluster.nodes.map(({ id }) => id), ...SHARED_COLUMNS].filter((column) => usedColumns.has(column));
   const rows = checks.map((check) => {
     const byColumn = groupedBy(casesOfCheck(view, check), columnOf);
-    return { check, marks: columns.map((column) => markOf(byColumn.get(column) ?? [])) };
+    return { check, marks: columns.map((column) => gridMarkOf(view, byColumn.get(column) ?? [], document)) };
   });
   return finishGrid({ columns, rows }, suspects);
 }

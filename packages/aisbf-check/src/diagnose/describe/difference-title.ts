@@ -34,6 +34,8 @@ function titlesOf({ item, path, member }: ValueDifference, own: Side, other: Sid
       (where) => `${gives(own)} ${member.provider} weight ${own.value}${where}; ${gives(other)} it ${other.value}`,
     );
   }
+  const model = item === 'models' && !isChanged ? (own.value ?? other.value) : undefined;
+  if (model !== undefined) return presenceTitles(model.replaceAll('"', ''), own, other);
   const noun = NOUNS.get(item);
   if (noun === undefined) return [];
   const [, id, field] = /^(.+)\.(\w+)$/.exec(path) ?? [];

@@ -38,7 +38,8 @@ const routeCallViewOf = memoizePerObject((view: RunView) => withSpecsAsRouteCall
 function viewToVerifySuspectsIn(view: RunView, claim: Claim): RunView {
   if (isSpecClaim(claim)) return view;
   const routeCallView = routeCallViewOf(view);
-  return failuresOf(routeCallView, claim).length > 0 ? routeCallView : view;
+  // A comparison of nodes fits either side, so it cannot stand in for the specs that are left out.
+  return failuresOf(routeCallView, claim).some((failure) => !isFailedComparison(failure)) ? routeCallView : view;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { intersection, isNotNil, uniqBy } from 'es-toolkit';
+import { intersection, isNotNil } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import { casesWithIds, failedWith, groupedBy, isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -8,6 +8,7 @@ import { chatsOf, isProviderError, modelOfChat, nodeOfChat } from '../facts/chat
 import { sameCaseOnEachNode } from '../facts/node-comparisons.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { nodeSuspect } from '../facts/suspects.js';
+import { isOutvoted } from '../facts/votes.js';
 import { uncachedChatCommand } from '../phrases/safe-commands.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
@@ -16,14 +17,14 @@ import {
   affectsChat,
   type DifferingSetting,
   differencesOf,
+  differingSettings,
   displayNameOf,
   isDifference,
-  isOfSetting,
+  isModelList,
   isProviderSetting,
   mayAffectAnyRequest,
   mayCauseFailure,
   settingNameOf,
-  settingOf,
 } from './differing-settings.js';
 
 /**
@@ -35,10 +36,9 @@ import {
 export const preferWhatWorks: ReviseClaims = (view, proposed) => {
   // This pass does not apply to a run that was made from several vantage points.
   if (view.vantages !== undefined) return proposed;
-  const differences = proposed.flatMap((claim) => differencesOf(view, claim)).filter(isOfSetting);
-  const settings = uniqBy(differences, settingNameOf).map((difference) => settingOf(view, difference));
+  const differences = proposed.flatMap((claim) => differencesOf(view, claim));
   let claims = proposed;
-  for (const setting of settings) claims = blameNodesWhereRequestsFail(view, claims, setting);
+  for (const setting of differingSettings(view, differences)) claims = blameNodesWhereRequestsFail(view, claims, setting);
   return claims;
 };
 
@@ -69,7 +69,7 @@ function claimAgainstFailingNodes(view: RunView, setting: DifferingSetting, side
   return makeClaim('inventory', {
     finding: {
       id: setting.name === 'version' ? 'node-other-version' : 'node-config-differs',
-      variants: ['fails-there'],
+      variants: isModelList(setting) ? ['fails-there', 'outdated-models'] : ['fails-there'],
       values: { working: joinNamesShort(sides.workingNodes), setting: displayNameOf(setting) },
     },
     suspects: sides.failingNodes.map(nodeSuspect),
@@ -83,8 +83,10 @@ function claimAgainstFailingNodes(view: RunView, setting: DifferingSetting, side
 function isDecidedByMajority(view: RunView, driftClaim: Claim): boolean {
   // Only a user's own rule makes claims without `wording`, and its reasons are unknown.
   if (driftClaim.wording === undefined) return false;
-  // A variant of the finding's text states why these nodes are blamed. A vote has no variant, or `no-majority` after a tie.
-  const statesReason = driftClaim.wording.variants.filter(isNotNil).some((variant) => variant !== 'no-majority');
+  // A variant of the finding's text states why these nodes are blamed. A vote says at most that it was a tie, or about models.
+  const statesReason = driftClaim.wording.variants
+    .filter(isNotNil)
+    .some((variant) => variant !== 'no-majority' && variant !== 'model-list');
   const contradictsClusterFile = failuresOf(view, driftClaim).some((failure) => failedWith(failure, 'not-as-declared'));
   return !statesReason && !contradictsClusterFile;
 }
@@ -123,10 +125,13 @@ interface Sides {
 /** Returns undefined unless the value of the setting decides the outcome: requests fail with some values, and pass with the others. */
 function splitNodesByOutcome(view: RunView, setting: DifferingSetting, failures: readonly JudgedCase[]): Sides | undefined {
   // A failure counts only if it was sent directly to a node, and the same test passed on another node.
-  const comparedCases = failures.filter(isDirect).flatMap((failure) => {
-    const passes = sameCaseOnEachNode(view, failure).filter(isPassedCase);
-    return passes.length > 0 ? [failure, ...passes] : [];
-  });
+  // A spec with `sameOnAllNodes` is just another vote.
+  const comparedCases = failures
+    .filter((failure) => isDirect(failure) && !isOutvoted(view, failure))
+    .flatMap((failure) => {
+      const passes = sameCaseOnEachNode(view, failure).filter(isPassedCase);
+      return passes.length > 0 ? [failure, ...passes] : [];
+    });
   const calls = providerCallsWithMixedResults(view, setting);
   const failedCalls = calls.filter(isProviderError);
 

@@ -97,7 +97,9 @@ function claimForDrift(view: RunView, { node, differences, alsoExplains }: Drift
   const items = comparedItemsOf(differences).join(', ');
   const missingRoutes = unique(chatsOverMissingRoutes(view, node).flatMap(({ cell }) => cell.route ?? []));
   return makeClaim('inventory', {
-    finding: { id: differences.some(isVersion) ? 'node-other-version' : 'node-config-differs', variant: undefined },
+    finding: differences.some(isVersion)
+      ? { id: 'node-other-version' }
+      : { id: 'node-config-differs', variant: items === 'models' ? 'model-list' : undefined },
     suspects: [nodeSuspect(node)],
     facts: [
       ...(items === 'provider-settings' ? [] : [`${node} differs in: ${items || 'the routes it knows'}`]),

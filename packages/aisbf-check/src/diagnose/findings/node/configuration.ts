@@ -80,6 +80,18 @@ export const nodeConfigDiffers = {
         several: 'Copy the differing values in {setting} from {working} to {suspects}, and restart them. Leave {working} unchanged.',
       },
     },
+    'model-list': {
+      firstCheck:
+        'A node keeps the list of models that it fetched from a provider for a day, so restart the nodes whose list is outdated. If the lists still differ, compare the models and keys in providers.json.',
+    },
+    'outdated-models': {
+      title: {
+        one: '{suspect} fails and lists other models than {working}',
+        several: '{suspects} fail and list other models than {working}',
+      },
+      firstCheck:
+        'A node keeps the list of models that it fetched from a provider for a day, so restart {suspects}. If the lists still differ, compare providers.json with that of {working}.',
+    },
     // An {item} is a provider, rotation or autoselect. The {owners} are the nodes that have the item.
     'lacks-item': {
       title: { one: '{suspect} lacks {item}, which a route needs', several: '{suspects} lack {item}, which a route needs' },
