@@ -33,6 +33,16 @@ it.each<[string, Partial<Finding>]>([
   expect(brokenWith(change)).toContainEqual(expect.stringContaining(mistake));
 });
 
+it.each([
+  ['hung-node-stays-in-balancer', 'requests through the balancer succeed'],
+  ['access-proxy-wants-a-header', 'every request under /api/v1 fails; other requests pass'],
+  ['token-lacks-mcp-scope', '3 tests fail as alice and pass as other identities'],
+])('the record %s does not allow "%s"', (name, fact) => {
+  const run = assessOnItsDay(stored(name), allChecks);
+  const findings = run.document.findings.map((finding) => ({ ...finding, evidence: { ...finding.evidence, facts: [fact] } }));
+  expect(brokenFindingRules({ ...run, document: { ...run.document, findings } })).toEqual([expect.stringMatching(/succeed|pass/)]);
+});
+
 it('rejects a finding that comes twice', () => {
   const findings = [...document.findings, ...document.findings];
   expect(brokenFindingRules({ ...actual, document: { ...document, findings } })).toEqual([expect.stringContaining('comes twice')]);

@@ -3,6 +3,7 @@ import type { Assessment, Finding, Observation } from 'aisbf-check';
 /** These rules hold for every finding: it states no more than the run has shown. They use the public interface only. */
 
 type Outcome = Observation['outcome'];
+type HttpRequest = Extract<Observation['question'], { kind: 'http' }>;
 
 /** A finding with its evidence from the run. */
 interface Subject {
@@ -14,6 +15,9 @@ interface Subject {
   readonly hasPassingTests: boolean;
   /** True if the finding's failures are on some nodes, and another node has no sign of them. */
   readonly sparesNode: boolean;
+  /** The requests that got no response or an error page from the balancer, whether or not a test judged them. */
+  readonly failedThroughBalancer: readonly HttpRequest[];
+  readonly hasPassedThroughBalancer: boolean;
 }
 
 const INTERNAL_CODE =
@@ -34,6 +38,19 @@ const isCorrelation = ({ id }: Finding): boolean => /^(failures-correlate-with-|
 /** Responses can prove a network fault if they differ between vantage points, or if a firewall sent them in place of the nodes. */
 const isAboutThePath = (finding: Finding): boolean => suspects(finding, 'vantage') || finding.id === 'node-proxy-returns-errors';
 
+function failedRequestsToBalancer(observations: readonly Observation[]): readonly HttpRequest[] {
+  return observations.flatMap(({ question, outcome }) => {
+    const { status = 0, body = '' } = responseOf(outcome) ?? {};
+    const hasFailed = outcome.kind === 'unanswered' || (status >= 400 && body.startsWith('<'));
+    return hasFailed && question.kind === 'http' && question.to.kind === 'balancer' ? question : [];
+  });
+}
+
+function isSaidToPass({ method, path, chat }: HttpRequest, fact: string): boolean {
+  const kinds = [`${method} request`, `request under ${path.split('/', 3).join('/')}`, `${chat?.stream ? '' : 'non-'}streaming request`];
+  return fact.endsWith('other requests pass') && !kinds.some((kind) => fact.startsWith(`every ${kind} `));
+}
+
 /** Each key says what is wrong with a finding for which its function returns true. */
 const MISTAKES: Readonly<Record<string, (subject: Subject) => boolean>> = {
   'derives a change of route policy or credentials from a correlation': ({ finding }) =>
@@ -47,6 +64,14 @@ const MISTAKES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     likely.length > 3 || likely.some(({ cause, check }) => cause === '' || check === ''),
   'says that the same requests succeed, although some of them fail': ({ finding: { evidence } }) =>
     evidence.outside.failed > 0 && evidence.facts.some((fact) => /^(all )?\d.* fails? .*and pass(es)? /.test(fact)),
+  'says that tests pass elsewhere, although none did': ({ finding: { evidence } }) =>
+    evidence.outside.failed === evidence.outside.of && evidence.facts.some((fact) => /^(all )?\d.* fails? .* pass(es)? /.test(fact)),
+  'says that requests through the balancer succeed, although the record does not show it': (subject) =>
+    subject.finding.evidence.facts.some((fact) => /balancer (succeed|pass)/.test(fact)) &&
+    (!subject.hasPassedThroughBalancer || subject.failedThroughBalancer.length > 0),
+  'says that other requests pass, although some of them failed': ({ finding, failedThroughBalancer }) =>
+    suspects(finding, 'entry') &&
+    finding.evidence.facts.some((fact) => failedThroughBalancer.some((request) => isSaidToPass(request, fact))),
   'says that every other request fails, although all or none do': ({ finding: { symptom, pattern }, hasPassingTests }) =>
     symptom === 'every-other-request-fails' && (!hasPassingTests || pattern === 'slow'),
   'has lines of evidence that differ only in their spec': ({ finding: { id, evidence } }) =>
@@ -71,6 +96,8 @@ function subjectOf({ view, causes }: Assessment, finding: Finding): Subject {
     sparesNode: failingNodes.size > 0 && view.ctx.cluster.nodes.some(({ id, drain }) => drain === undefined && !failingNodes.has(id)),
     outcomes: failures.flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '')?.outcome ?? []),
     hasRows: failures.some(({ verdict }) => verdict.evidence.some((key) => view.seen.get(key)?.question.kind === 'sql')),
+    failedThroughBalancer: failedRequestsToBalancer(view.record.observations),
+    hasPassedThroughBalancer: view.cells.some(({ cell, verdict }) => cell.entry === 'balancer' && verdict.status === 'pass'),
     hasPassingTests: view.cells.some(({ verdict }) => verdict.status === 'pass'),
   };
 }

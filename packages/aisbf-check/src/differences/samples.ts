@@ -93,7 +93,8 @@ function samplesFrom({ record, seen, cells, ctx: { cluster } }: RunView, vantage
       response: isTurnedDown && response.status === 422 ? omit(response, ['error']) : response,
       target: vantage === undefined ? name : `${name} from ${vantage}`,
       via: httpResponseOf(observation)?.servedBy?.node,
-      spec,
+      // A spec also cites the requests that prepare its steps.
+      spec: request.step === undefined && request.chat === undefined ? undefined : spec,
       failedTests,
       isFailure,
       isAccepted: hasPassed && !isFailure,

@@ -69,6 +69,8 @@ export function repeatCommand(judged: JudgedCase, view: RunView): string | undef
   for (const request of candidates) {
     // The remaining requests only prepared this chat, and would not show its failure.
     if (request.kind === 'http' && !isSafeToSendByHand(view, request)) break;
+    // The spec failed before it sent a step of its own.
+    if (isSpecCase(judged) && request.step === undefined) break;
     const command = commandOf(request, judged, view);
     if (command !== undefined && !holdsRedacted(command)) return withCacheComment(command);
   }

@@ -1,5 +1,5 @@
 import { xor } from 'es-toolkit';
-import { casesWithIds, groupedBy, isConclusive, isFailedCase, isUser } from '../../judge/result-queries.js';
+import { casesWithIds, groupedBy, isConclusive, isFailedCase, isUser, probedNodesOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Evidence, Suspect } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -59,6 +59,7 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
     ...describeCountedTests(view, withSuspects, finding),
     differsOtherwise,
     otherNodes,
+    omitsNodes: culprits.length + otherNodes.length < probedNodesOf(view).length,
   });
   return { inside, outside, facts: [counts, ...facts] };
 }

@@ -66,7 +66,8 @@ function bracketCommand(failure: Failure, { stimuli, after }: BracketRequest): s
   const lookUpCommand = lookUp && redisCommandOf(lookUp, cluster);
   if (chatCommand === undefined || lookUpCommand === undefined) return undefined;
   const hint = lookUp?.op.name === 'ttl' ? 'the seconds that its cache entry has left, or -2 if there is none' : 'look for its key';
-  return `${chatCommand}; ${lookUpCommand}; # ${hint}`;
+  // A response ends without a line break.
+  return `${chatCommand}; echo; ${lookUpCommand}; # ${hint}`;
 }
 
 const requestWithKey = (view: RunView, key: string): ProbeRequest | undefined => view.seen.get(key)?.question;

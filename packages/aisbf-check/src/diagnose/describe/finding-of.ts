@@ -16,7 +16,7 @@ import { acceptLinesOf } from './accept-lines.js';
 import { factsOf, textsOf } from './claim-texts.js';
 import { decisiveRequestCommand } from './decisive-request.js';
 import { differenceTitle } from './difference-title.js';
-import { denialAdvice, knownAdvice } from './known-advice.js';
+import { accessProxyAdvice, denialAdvice, knownAdvice } from './known-advice.js';
 import { withObservedExtent } from './observed-extent.js';
 import { observedSymptom } from './observed-symptom.js';
 import { quotedErrorOf } from './quoted-error.js';
@@ -52,11 +52,13 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
   const facts = [quote, ...ownFacts, patternFact, ...timeoutFacts(view, claim), ...sparedTargetFacts(view, claim)];
   const denied = denialAdvice(ownView, claim);
   const usualAdvice = () => advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck };
+  const chosenAdvice = denied === undefined ? usualAdvice() : { firstCheck: denied };
   const next = once(() => withCacheComment(claim.finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim)));
   return {
     ...omit(claim.finding, ['facts', 'likely']),
     title: specificTitle(view, claim) ?? title,
-    ...(denied === undefined ? usualAdvice() : { firstCheck: denied }),
+    ...chosenAdvice,
+    firstCheck: compact([chosenAdvice.firstCheck, accessProxyAdvice(view, claim)]).join(' '),
     ...omitUndefined({ pattern }),
     ...acceptLinesOf(view, claim),
     symptom: observedSymptom(view, claim),

@@ -1,5 +1,7 @@
 import { isEqual, median } from 'es-toolkit';
+import { denialOf } from '../../contracts/denials.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { responseView } from '../../contracts/http-response.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { withoutParameters } from '../../model/url-parameters.js';
 import { NO_UPSTREAM } from '../../patterns/failure-pattern.js';
@@ -112,4 +114,13 @@ export function redirectOf(view: RunView, errors: readonly ExchangeWithResponse[
   const { origin, pathname } = new URL(location, balancerUrl);
   const [requestedPath] = example.request.path.split('?');
   return pathname === requestedPath ? { isMoved: true, address: origin } : { isMoved: false, address: origin + pathname };
+}
+
+const ACCESS_STATUSES: readonly number[] = [401, 403, 407];
+
+/** True if the errors are those of an access proxy: a denial that no node wrote, or a redirect to a login. */
+export function mayComeFromAccessProxy(view: RunView, errors: readonly ExchangeWithResponse[]): boolean {
+  const isForeignDenial = ({ http }: ExchangeWithResponse): boolean =>
+    ACCESS_STATUSES.includes(http.status) && http.servedBy === undefined && denialOf(responseView(http)) === undefined;
+  return errors.some(isForeignDenial) || redirectOf(view, errors)?.isMoved === false;
 }

@@ -19,3 +19,17 @@ export function denialOfCase(view: RunView, testCase: JudgedCase): Denial | unde
   if (misspeltModelOf(view, testCase) !== undefined) return undefined;
   return denialOf(responseView(exchange.http));
 }
+
+const DENIALS_OF_KNOWN_TOKEN: readonly (Denial | undefined)[] = [
+  'scope-lacks-api',
+  'scope-lacks-mcp',
+  'unknown-mcp-token',
+  'user-token-on-global-path',
+  'global-token-on-user-path',
+  'another-users-path',
+  'role-lacks-admin',
+];
+
+/** True if the node knows the token, and denies it this endpoint. */
+export const isOutsideTokenScope = (view: RunView, testCase: JudgedCase): boolean =>
+  DENIALS_OF_KNOWN_TOKEN.includes(denialOfCase(view, testCase));

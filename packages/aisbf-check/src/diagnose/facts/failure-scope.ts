@@ -42,7 +42,9 @@ export function scopeOfErrors(
   const path = valueOnlyInErrors((request) => pathRoot(request.path));
   if (path !== undefined) return { by: 'path', path };
   const isStream = valueOnlyInErrors((request) => Boolean(request.chat?.stream));
-  return isStream === undefined ? undefined : { by: 'streaming', isStream };
+  // Reads are never streamed, so only a chat is a control for a stream.
+  const hasControl = successes.some(({ reading }) => reading.meaning.code === 'completed');
+  return isStream === undefined || !hasControl ? undefined : { by: 'streaming', isStream };
 }
 
 /**

@@ -1,7 +1,9 @@
+import { isSubset, without } from 'es-toolkit';
 import { httpResponseOf, responseView } from '../../contracts/http-response.js';
 import { dataFieldIs, dataStrings, directChats, failsWith, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
+import { chatsOf } from './chats.js';
 
 // These functions decide how much a failing provider matters. `broken` always holds the providers that are known to fail.
 // They judge by `directChats`: the chats of every route that were sent to a node's own address, and not through the balancer.
@@ -67,6 +69,17 @@ export function isCoveredByRotations(view: RunView, provider: string, broken: Re
   const mayLackWorkingProvider = failsWith('all-providers-failed', 'upstream-failed', 'internal-error', 'gateway-error');
   if (chats.some(mayLackWorkingProvider)) return false;
   return rotations.every((providers) => hasWorkingAlternative(providers, provider, broken));
+}
+
+/** True if each rotation of the provider has another member that completed a chat. A member that got none may be broken too. */
+export function hasProvenSubstitutes(view: RunView, provider: string): boolean {
+  const completed = chatsOf(view).filter(({ reading }) => reading.meaning.code === 'completed');
+  const possibleResponders = completed.map(({ request }) => without(request.chat?.providers ?? [], provider));
+  const isProven = (members: readonly string[]): boolean =>
+    possibleResponders.some((responders) => responders.length > 0 && isSubset(members, responders));
+  return providersOfEachRotation(view)
+    .filter((members) => members.includes(provider))
+    .every(isProven);
 }
 
 const chatsWithFailover = (view: RunView): readonly JudgedCase[] =>

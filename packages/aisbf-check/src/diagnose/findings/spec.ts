@@ -6,6 +6,8 @@ import type { FindingDefinition } from './definition.js';
 const failsWith = <const Seen extends string>(seen: Seen) =>
   ({ one: `Spec "{name}" fails ${seen}`, several: `Several specs fail ${seen}` }) as const;
 
+const TOKEN_SCOPE = { layer: 'auth', symptom: 'token-works-here-not-there' } as const;
+
 export const specFails = {
   id: 'spec-fails',
   title: { one: 'Spec "{name}" fails', several: 'Several specs fail with the same server error' },
@@ -34,6 +36,7 @@ export const specFails = {
       ...CLUE_ADVICE['dropped-field'],
       title: { one: 'Spec "{name}" fails', several: 'Several specs that send {fields} fail' },
     },
+    'token-scope': TOKEN_SCOPE,
     timestamp: {
       title: failsWith('on a timestamp'),
       firstCheck: 'Leave the timestamp out of the comparison. Healthy nodes respond at different times too.',
@@ -135,6 +138,7 @@ export const specFailsOnComponent = {
       fix: null,
       firstCheck: 'Compare the role, scope and own configuration of {suspects} with an identity for which the spec passes.',
     },
+    'token-scope': TOKEN_SCOPE,
     provider: {
       title: { one: '{specsFail} with provider {suspects}', several: '{specsFail} with providers {suspects}' },
       layer: 'provider',

@@ -1,7 +1,13 @@
 import { plural } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
 
 export const CLEAR_RESPONSE_CACHE =
-  'Clear the response cache at /dashboard/response-cache, logged in as the admin. Do this whenever a route or model changes, or lower response_cache.ttl in aisbf.json.';
+  'Clear the response cache at /dashboard/response-cache, logged in as the admin. Do this whenever a route or model changes, or lower response_cache.ttl in aisbf.json. If the wrong response returns, an undeclared environment may write under {prefix}: give each its own response_cache.redis_key_prefix.';
+
+export function responsePrefixText({ ctx }: RunView): string {
+  const prefix = ctx.cluster.redis?.responsePrefix;
+  return prefix ? `the prefix "${prefix}"` : 'the same prefix';
+}
 
 const UNITS = [
   ['day', 86_400],

@@ -13,6 +13,8 @@ export interface Counted {
   readonly differsOtherwise?: boolean;
   /** The nodes that the suspects are compared with. */
   readonly otherNodes?: readonly string[];
+  /** True if a node that is no suspect has no result for these tests. The sentence must then not say "the other nodes". */
+  readonly omitsNodes?: boolean;
 }
 
 /** For each kind of suspect: the words before its name, and the words for the group that it is compared with. */
@@ -60,7 +62,7 @@ const failVerb = (count: number): string => (count === 1 ? 'fails' : 'fail');
 
 /** Example: `all 5 requests that need the user database fail on n2 and pass on n1 and n3`. */
 export function countsSentence({ inside, outside }: Counts, suspects: readonly Suspect[], counted: Counted = { noun: 'test' }): string {
-  const { noun, which = '', isAll = false, differsOtherwise = false, otherNodes = [] } = counted;
+  const { noun, which = '', isAll = false, differsOtherwise = false, otherNodes = [], omitsNodes = false } = counted;
   const contrasts = contrastsOf(suspects);
   const allPrefix = isAll && inside.of > 2 ? 'all ' : '';
   const count = inside.failed < inside.of ? `${inside.failed} of ${inside.of}` : `${allPrefix}${inside.of}`;
@@ -68,7 +70,8 @@ export function countsSentence({ inside, outside }: Counts, suspects: readonly S
   const insideClause = words.filter((word) => word !== '').join(' ');
   if (outside.of === 0) return insideClause;
   const onlyContrast = contrasts.length === 1 ? contrasts[0] : undefined;
-  const namesNodes = suspects.every(({ factor }) => factor === 'node') && otherNodes.length > 0 && otherNodes.length <= MAX_NAMED_NODES;
+  const namesNodes =
+    suspects.every(({ factor }) => factor === 'node') && otherNodes.length > 0 && (omitsNodes || otherNodes.length <= MAX_NAMED_NODES);
   const elsewhere = namesNodes ? `on ${joinNamesShort(otherNodes)}` : (onlyContrast?.outside ?? 'elsewhere');
   if (outside.failed > 0) return `${insideClause}; ${outside.failed} of ${outside.of} ${failVerb(outside.failed)} ${elsewhere}`;
   // Requests to another route or provider are different requests.

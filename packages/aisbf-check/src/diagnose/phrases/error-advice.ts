@@ -99,7 +99,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
     name: 'a rejected API key',
     firstCheck: ({ caller, target, reporter, isGateway }) =>
       isGateway
-        ? `Find the rule that makes ${reporter} ask for its own login (\`auth_basic\` or \`auth_request\` in nginx), and exempt the API: applications send only their AISBF token.`
+        ? `Find the rule that makes ${reporter} ask for its own login (\`auth_basic\` or \`auth_request\` in nginx), and exempt the API if applications send only their AISBF token.`
         : `Compare the API key that ${caller} sends to ${target} with a valid key of that account.`,
   },
   'account-locked': {

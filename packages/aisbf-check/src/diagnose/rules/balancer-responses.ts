@@ -242,7 +242,7 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
         }
       : { id: 'balancer-fails', variant: isRejection ? 'rejects' : 'every-request', refinement: classifyBalancerErrors(errors, scope) },
     suspects: [balancerSuspect, ...(node === undefined ? [] : [nodeSuspect(node)])],
-    facts: [...constantDelayFacts(errors), ...scopeFacts(scope)],
+    facts: [...constantDelayFacts(errors), ...scopeFacts(view, BALANCER, scope)],
     // To reproduce errors after idling, the command waits twice as long between requests, in seconds.
     next: pauseMs
       ? balancerLoopCommand(view, PAUSED_REQUESTS_PER_NODE * probedNodesOf(view).length, Math.ceil((2 * pauseMs) / 1000))

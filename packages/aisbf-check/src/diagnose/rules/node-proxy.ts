@@ -125,7 +125,7 @@ export const nodeProxy: Rule = {
         },
         suspects: affectedNodes.map(nodeSuspect),
         facts: affectedNodes.flatMap((node) =>
-          scopeFacts(scopeOfErrors(exchangesWith(view, node).filter(isProxyError), exchangesWith(view, node))),
+          scopeFacts(view, node, scopeOfErrors(exchangesWith(view, node).filter(isProxyError), exchangesWith(view, node))),
         ),
         explains: [
           ...affectedNodes.flatMap((node) => [

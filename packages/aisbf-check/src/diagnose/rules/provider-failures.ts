@@ -8,7 +8,13 @@ import { ambiguousUnlessCalled } from '../claims/unproven-call.js';
 import { commonPermanentCause, commonStatusOf, failedCallsTo, isUsersProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import type { ProviderStatus } from '../facts/provider-status.js';
-import { isCoveredByRotations, routesNamingProvider, routesSurviveWithout, routesWithoutProvider } from '../facts/rotations.js';
+import {
+  hasProvenSubstitutes,
+  isCoveredByRotations,
+  routesNamingProvider,
+  routesSurviveWithout,
+  routesWithoutProvider,
+} from '../facts/rotations.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { ERROR_ADVICE } from '../phrases/error-advice.js';
@@ -72,15 +78,16 @@ function rejectionFinding({ error = 'an error', isUserOwned }: FailureKind, caus
   }
 }
 
-/** `hasSubstitute` means that other providers keep the routes working. */
-function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly: boolean): NamedFinding {
+/** `hasSubstitute` means that other providers keep the routes working, and `isProven` that the run saw them work in every rotation. */
+function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly: boolean, isProven: boolean): NamedFinding {
   const { id, cause, error, isEmpty } = kind;
   if (cause !== undefined) return rejectionFinding(kind, cause);
   if (isEmpty) return { id: 'provider-malformed-responses', variant: 'empty' };
   if (id !== 'provider-down') return { id, variant: undefined };
   if (!hasSubstitute) return error === undefined ? { id, variant: undefined } : { id, variant: 'with-error', values: { error } };
+  const coveredVariant = isProven ? undefined : 'unproven';
   return error === undefined
-    ? { id: 'provider-down-covered', variant: isCalledDirectly ? 'called-directly' : undefined }
+    ? { id: 'provider-down-covered', variant: isCalledDirectly ? 'called-directly' : coveredVariant }
     : { id: 'provider-down-covered', variant: isCalledDirectly ? 'called-directly-with-error' : 'with-error', values: { error } };
 }
 
@@ -90,6 +97,7 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
   const { calls, kind } = failureOf(view, group);
   const rotationsHaveSubstitute =
     kind.id === 'provider-down' && providers.every((provider) => isCoveredByRotations(view, provider, broken));
+  const isProven = providers.every((provider) => hasProvenSubstitutes(view, provider));
   const routesSurvive = !kind.isEmpty && providers.every((provider) => routesSurviveWithout(view, provider, broken));
   const directRoutes = providers.flatMap((provider) => routesNamingProvider(view, provider));
   const indirectRoutes = routesReachingProviders(view, providers).filter((route) => !directRoutes.includes(route));
@@ -101,13 +109,15 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
   const isSeenOnOneNode = node !== undefined && otherNodes.length === 0 && (nodesInCooldown.length > 0 || probedNodesOf(view).length === 1);
   const suspects = providers.map(providerSuspect);
   const claim = makeClaim('provider', {
-    finding: findingFor(kind, rotationsHaveSubstitute || routesSurvive, directRoutes.length > 0),
+    finding: findingFor(kind, rotationsHaveSubstitute || routesSurvive, directRoutes.length > 0, isProven),
     isHarmless: routesSurvive,
     suspects,
     facts: [
       ...listFact('declared routes that have no working provider left', deadRoutes),
       ...(nodesInCooldown.length > 0 ? [`in cooldown on ${joinAllNames(nodesInCooldown)}`] : []),
-      ...(rotationsHaveSubstitute ? ['every rotation that uses it has another member that works'] : []),
+      ...(rotationsHaveSubstitute
+        ? [`every rotation that uses it has another member${isProven ? ' that works' : ', but not each was tested'}`]
+        : []),
       ...listFact('declared routes that call it directly', directRoutes),
       ...listFact('declared routes that may reach it', difference(indirectRoutes, deadRoutes)),
     ],

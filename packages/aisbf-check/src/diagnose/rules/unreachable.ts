@@ -9,6 +9,7 @@ import {
   hasCode,
   isFailedCase,
   isPassedCase,
+  plural,
   probedNodesOf,
   servingNodeOf,
   unique,
@@ -24,6 +25,7 @@ import {
   failsLikeDirectChatOn,
   isBlockedByOtherFailure,
 } from '../facts/consequences.js';
+import { isLostAtGateway, sentTo } from '../facts/failed-exchanges.js';
 import { unreachableNodes } from '../facts/node-states.js';
 import { nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { dnsLookupCommand, healthCommand } from '../phrases/follow-up.js';
@@ -97,7 +99,18 @@ function variantOf(view: RunView, node: string): 'no-address' | 'no-tls' | 'only
 /** True if all requests through the balancer succeed. Only the direct probes from this machine then show that the node is down. */
 function isBalancerUnaffected(view: RunView): boolean {
   const traffic = [...balancerTrafficCases(view)];
-  return traffic.some(isPassedCase) && !traffic.some(isFailedCase);
+  const reads = balancerReadsCase(view);
+  // A chat may have missed the node by chance, so the many reads decide if the run has them.
+  const hasPassed = reads === undefined ? traffic.some(isPassedCase) : isPassedCase(reads);
+  return hasPassed && !traffic.some(isFailedCase) && !sentTo(view, 'balancer').some(isLostAtGateway);
+}
+
+/** Shows that applications are affected, if no failed test through the balancer does. */
+function unjudgedLossFacts(view: RunView): readonly string[] {
+  const sent = sentTo(view, 'balancer');
+  const lostCount = sent.filter(isLostAtGateway).length;
+  if (lostCount === 0 || [...balancerTrafficCases(view)].some(isFailedCase)) return [];
+  return [`${lostCount} of ${plural(sent.length, 'request')} through the balancer got a gateway error or no response`];
 }
 
 function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly string[]): Claim {
@@ -110,7 +123,7 @@ function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly 
     suspects: [nodeSuspect(node)],
     facts: [
       ...tlsFacts(view, node),
-      ...(isUnconfirmed ? ['requests through the balancer succeed'] : []),
+      ...(isUnconfirmed ? ['requests through the balancer succeed'] : unjudgedLossFacts(view)),
       ...(variant !== 'no-tls' && isServedThroughBalancer(view, node)
         ? [`the balancer can reach ${node}, so the cause may be the link from this machine to that node`]
         : []),
@@ -127,14 +140,12 @@ function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly 
 }
 
 function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
-  const readsCase = balancerReadsCase(view);
-  const balancerResponds = readsCase !== undefined && isPassedCase(readsCase);
   const [firstNode = ''] = nodes;
   const variant = nodes.every((node) => speaksNoTls(view, node)) ? 'no-tls' : undefined;
   return makeClaim('unreachable', {
     finding: { id: 'nothing-responds', variant, refinement: requiresClientCertificate(view, firstNode) ? 'client-certificate' : undefined },
     suspects: [wholeClusterSuspect],
-    facts: [...tlsFacts(view, firstNode), ...(balancerResponds ? ['requests through the balancer succeed'] : [])],
+    facts: [...tlsFacts(view, firstNode), ...(isBalancerUnaffected(view) ? ['requests through the balancer succeed'] : [])],
     next: healthCommand(view, firstNode),
     explains: view.cells.filter(
       (testCase) =>

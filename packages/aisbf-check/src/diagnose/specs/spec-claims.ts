@@ -1,8 +1,10 @@
 import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
+import { isOutsideTokenScope } from '../facts/denials.js';
 import { decisiveExchange } from '../facts/exchanges.js';
 import { differsOnlyInTime, specOfCase } from '../facts/spec-cases.js';
+import { responsePrefixText } from '../phrases/cache-text.js';
 import { suspectsLocationPhrase } from '../phrases/counts-sentence.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
@@ -42,6 +44,9 @@ const variantsOfClues = (clues: readonly Clue[]) => clues.map(({ variant }) => v
 
 const valuesOfClues = (clues: readonly Clue[]) => Object.fromEntries(clues.flatMap(({ values = {} }) => Object.entries(values)));
 
+const tokenVariantsOf = (view: RunView, failures: readonly JudgedCase[]): readonly string[] =>
+  failures.every((failure) => isOutsideTokenScope(view, failure)) ? ['token-scope'] : [];
+
 /** Returns the value of the placeholder `answerers`: the providers that may have served these tests. */
 function servingProvidersText(view: RunView, failures: readonly JudgedCase[]): string {
   const providers = failures.flatMap((failure) => possibleServingProviders(view, failure));
@@ -75,7 +80,7 @@ function claimAgainstSpec(view: RunView, failures: readonly JudgedCase[], wordin
     ...commonParts(view, failures, clues, providerFacts(view, failures)),
     finding: {
       id: 'spec-fails',
-      variants: [wording?.variant ?? defaultVariant, ...variantsOfClues(clues), ...timeVariants],
+      variants: [wording?.variant ?? defaultVariant, ...tokenVariantsOf(view, failures), ...variantsOfClues(clues), ...timeVariants],
       values: { name: shortened(name), answerers: servingProvidersText(view, failures), ...wording?.values, ...valuesOfClues(clues) },
     },
     suspects: [{ factor: 'spec', level: name }],
@@ -92,12 +97,13 @@ export function claimsWithoutScope(view: RunView, failures: readonly JudgedCase[
   return [...failuresBySpec.values()].map((ofSpec) => claimAgainstSpec(view, ofSpec, wording));
 }
 
-/** Each `kind` of scope has a variant of the same name. For three of them, this returns a more specific one if all failures fit it. */
+/** Each `kind` of scope has a variant of the same name. For some of them, this returns a more specific one if all failures fit it. */
 function specificVariantOf(view: RunView, failures: readonly JudgedCase[], { kind }: FailureScope) {
   const hasEmptyReply = (failure: JudgedCase): boolean => decisiveExchange(view, failure)?.reading.meaning.isEmpty === true;
   if (kind === 'provider-error' && failures.every(hasEmptyReply)) return 'empty-answer';
   // If a node gets wrong replies and no errors, the advice points to its route and providers, and not to its database.
   if (kind === 'node' && failures.every((failure) => hasWrongReply(view, failure))) return 'wrong-replies';
+  if (kind === 'identity') return tokenVariantsOf(view, failures)[0];
   if (kind !== 'cache') return undefined;
   const responses = failures.map((failure) => cachedResponseOf(view, failure));
   // AISBF leaves images and files out of its cache key, so it mixes up requests that differ only in those.
@@ -140,6 +146,7 @@ export function claimWithScope(view: RunView, failures: readonly JudgedCase[], s
         ...valuesOfClues(clues),
         ...titlePhrases(failures, scope),
         answerers: servingProvidersText(view, failures),
+        prefix: responsePrefixText(view),
         anySuspect: suspects.map(({ level: name }) => `"${name}"`).join(' or '),
       },
     },

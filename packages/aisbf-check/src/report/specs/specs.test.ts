@@ -25,7 +25,7 @@ function result(spec: Spec, node: string, status: TestResult['status'], data: Te
 
 /** Builds a run of these specs in which `finding` explains every failure. */
 function assessed(specs: readonly Spec[], cases: readonly JudgedCase[], finding: Finding = aFinding()): Assessment {
-  const observations = ['n1', 'n2'].map((node) => observed(httpRequest(node, { path: '/version' })));
+  const observations = ['n1', 'n2'].map((node) => observed(httpRequest(node, { path: '/version', step: {} })));
   const view = withCluster(viewOf(cases, observations), { specs });
   const failed = cases.filter(({ verdict }) => verdict.status === 'fail').map(({ id }) => id);
   const found = failed.length === 0 ? [] : [finding];

@@ -104,7 +104,7 @@ export const balancerFails = {
     },
     facts: (match) => [
       ...constantDelayFacts(errorResponsesOf(match.view, match.failures)),
-      ...scopeFacts(scopeOfFailingChats(match)),
+      ...scopeFacts(match.view, 'balancer', scopeOfFailingChats(match)),
       ...match.cases.filter(isBalancerReadsCase).flatMap(periodFacts),
     ],
   },

@@ -1,6 +1,6 @@
 import { dataNumber, dataString } from '../../../judge/result-queries.js';
 import { settingSuspect } from '../../facts/suspects.js';
-import { ageText, CLEAR_RESPONSE_CACHE } from '../../phrases/cache-text.js';
+import { ageText, CLEAR_RESPONSE_CACHE, responsePrefixText } from '../../phrases/cache-text.js';
 import { reasonsOf } from '../../phrases/fact-text.js';
 import { scanKeysCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition } from '../definition.js';
@@ -28,6 +28,7 @@ export const cachedResponseOutdated = {
         ]),
     next: ({ view }) => scanKeysCommand(view, `${view.ctx.cluster.redis?.responsePrefix ?? ''}*`),
   },
+  values: { prefix: ({ view }) => responsePrefixText(view) },
   variants: {
     'of-warning-spec': {
       when: ({ view, failures }) =>

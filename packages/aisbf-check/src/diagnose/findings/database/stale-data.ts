@@ -131,7 +131,7 @@ export const nodeStaleUserConfig = {
       const [chats, listings] = partition(failures, isChat);
       return [
         factIfDefined`listings that differ from the database: ${joinDistinct(listings, ({ cell }) => cell.part)}`,
-        factIfDefined`user routes missing only on this node: ${joinDistinct(chats, ({ cell }) => cell.route)}`,
+        factIfDefined`user routes missing on ${joinDistinct(chats, ({ cell }) => cell.node)}: ${joinDistinct(chats, ({ cell }) => cell.route)}`,
       ];
     },
   },

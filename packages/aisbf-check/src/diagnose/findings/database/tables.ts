@@ -28,7 +28,7 @@ function watchUsageRows({ view, failures }: Match): string | undefined {
   const newestRow = `mysql -e ${shellQuote(`SELECT * FROM ${table} ORDER BY id DESC LIMIT 1`)}`;
   const sendChat = repeatRequestCommand(view, chat.request);
   if (sendChat === undefined) return undefined;
-  return `${newestRow}; ${sendChat}; sleep 2; ${newestRow}; # with the options of mysql.url; a healthy node adds a row`;
+  return `${newestRow}; ${sendChat}; echo; sleep 2; ${newestRow}; # with the options of mysql.url; a healthy node adds a row`;
 }
 
 export const databaseTableUnusable = {

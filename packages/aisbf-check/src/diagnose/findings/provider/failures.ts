@@ -78,6 +78,7 @@ export const providerDownCovered = {
   firstCheck: ENDPOINT_CHECK,
   variants: {
     'with-error': NAMED_ERROR_VARIANT,
+    unproven: { title: providerCallsTitle('fail; routes have another member'), likely: CAUSES_OF_FAILED_CALLS },
     // A declared route calls the provider without a rotation, so no other provider can take over.
     'called-directly': {
       title: providerCallsTitle('fail, and so does a declared route'),
