@@ -5,7 +5,7 @@ import { messageOf } from '../../record/record-error.js';
 import { UsageError } from '../../run/exit-codes.js';
 import { shortPath } from '../output/short-path.js';
 import type { Io } from '../process/io.js';
-import { vitestIncludes } from './vitest-includes.js';
+import { inspectVitest, type VitestSetup } from './inspect-vitest.js';
 
 const VITEST_CONFIG_NAME = 'vitest.config.ts';
 const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>
@@ -40,6 +40,31 @@ ${SPENDS_COMMENT}
 await clusterTests({ ${clusterOption}allow: ['spends'], names: 'sentence' });
 `;
 
+/** From this version on, a project inherits the root's test files and setup files, unless it declines. */
+const INHERITING_MAJOR = 5;
+const PROJECTS_KEY = /^[^/\n]*\bprojects\s*:/m;
+
+function pluginSteps(config: { name: string; text: string }, setup: VitestSetup | undefined, clusterOption: string): string {
+  const plugins = pluginsKey(clusterOption);
+  const hasProjects = setup?.hasProjects ?? PROJECTS_KEY.test(config.text);
+  if (!hasProjects) return `add these two lines to ${config.name}:\n  ${IMPORT_LINE}\n  ${plugins},`;
+  const inherits = setup !== undefined && setup.major >= INHERITING_MAJOR;
+  return `add this import and this entry of test.projects to ${config.name}:
+  ${IMPORT_LINE}
+  { ${inherits ? 'extends: false, ' : ''}${plugins}, test: { name: 'specs', include: [] } },
+Then run the specs with: npx vitest run --project=specs
+To keep their chats out of npm test, let it run: vitest run --project='!specs'`;
+}
+
+function notIncludedWarning(name: string, setup: VitestSetup | undefined): string {
+  const problem =
+    setup === undefined
+      ? `may not include ${name} (Vitest did not load it)`
+      : `does not include ${name}, so vitest run passes without testing the cluster`;
+  const include = setup?.hasProjects ? 'the test.include of one project' : 'test.include';
+  return `Warning: your Vitest configuration ${problem}. Please add the file to ${include}, or move it to your other tests.`;
+}
+
 /** @throws {UsageError} if the file cannot be written */
 export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   const file = relative(io.cwd, clusterFile).replaceAll(sep, '/');
@@ -55,17 +80,9 @@ export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
     throw new UsageError(`Failed to write ${name}: ${messageOf(cause)}. Please make its folder writable.`, { cause });
   }
   const note = isConfig ? '' : ', and left your Vitest configuration as it is';
-  io.stderr.write(`Wrote ${name}${note}. It sends chats, which your providers may bill. Run it with: npx vitest run\n`);
+  const setup = isConfig ? undefined : await inspectVitest(path, io);
+  const nextStep = isConfig || setup?.includesFile ? ' Run it with: npx vitest run' : `\n${notIncludedWarning(name, setup)}`;
+  io.stderr.write(`Wrote ${name}${note}. It sends chats, which your providers may bill.${nextStep}\n`);
   if (isConfig) return;
-  io.stderr.write(`To run each spec file as a test file instead, delete ${name} and add these two lines to ${ownConfig.name}:
-  ${IMPORT_LINE}
-  ${pluginsKey(clusterOption)},
-`);
-  const isIncluded = await vitestIncludes(path, io);
-  if (isIncluded === true) return;
-  const problem =
-    isIncluded === false
-      ? `does not include ${name}, so vitest run passes without testing the cluster`
-      : `may not include ${name} (vitest list failed)`;
-  io.stderr.write(`Warning: your Vitest configuration ${problem}. Please add the file to test.include, or move it to your other tests.\n`);
+  io.stderr.write(`To run each spec file as a test file instead, delete ${name} and ${pluginSteps(ownConfig, setup, clusterOption)}\n`);
 }
