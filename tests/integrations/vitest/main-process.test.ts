@@ -14,7 +14,7 @@ const plugin = (options = {}) => aisbfCheck({ cluster: 'aisbf-check.yaml', ...op
 async function load(options: CliOptions, plugins = plugin(), projects?: (root: string) => NonNullable<CliOptions['projects']>) {
   const node = await startTinyNode();
   onTestFinished(async () => node[Symbol.asyncDispose]());
-  const { folder, read } = await aProject({
+  const { folder, read, write } = await aProject({
     'aisbf-check.yaml': `${tinyClusterFile([node], false)}specs: [a.yaml, b.yaml]`,
     'a.yaml': `- { name: good, tags: [smoke], request: GET / }
 - name: bad
@@ -41,7 +41,7 @@ async function load(options: CliOptions, plugins = plugin(), projects?: (root: s
     vi.unstubAllEnvs();
     process.exitCode = exitCode;
   });
-  return { vitest, project: vitest.getRootProject(), folder, read, node, printed: () => String(stderr.read() ?? '') };
+  return { vitest, project: vitest.getRootProject(), folder, read, write, node, printed: () => String(stderr.read() ?? '') };
 }
 
 test('a filtered run sends only the selected specs, and reports their finding and their lines', async () => {
@@ -96,4 +96,15 @@ test('a run fails if no project has the plugin, unless a filter selects projects
   expect(() => setup(project)).toThrow('aisbfCheck is beside test.projects');
   vitest.config.project = ['own'];
   expect(() => setup(project)).not.toThrow();
+});
+
+test('another project has a test that reproduce wrote only if its include names it', async () => {
+  const { vitest, write } = await load({}, [], (root) => [
+    { root, plugins: plugin(), test: { name: 'specs', include: [] } },
+    { root, test: { name: 'unit' } },
+    { root, test: { name: 'incidents', include: ['reports/**/*.test.ts'] } },
+  ]);
+  await write('reports/reproduce-shop/repro.test.ts', '');
+  const written = (await vitest.globTestSpecifications()).filter(({ moduleId }) => moduleId.endsWith('.ts'));
+  expect(written.map(({ project }) => project.name)).toEqual(['incidents']);
 });

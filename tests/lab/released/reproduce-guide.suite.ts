@@ -103,7 +103,8 @@ test("the guide's test is red and then green: a wrong weight, one node's file, a
 
   await writeFiles(project, false);
   await rename(path('tests/returns'), path('tests/returns-moved'));
-  const green = await run(command('vitest run'));
+  // Earlier versions printed a file filter in place of --config.
+  const green = await run([...command('vitest run').slice(0, -2), 'tests/returns']);
   expect(green.all).toMatch(/Tests +3 passed \(3\)/);
   expect(green.exitCode).toBe(0);
 });

@@ -9,6 +9,7 @@ import { describeNodeRoutes } from './node-routes.js';
 import type { RecordedResults } from './recorded-findings.js';
 import type { Search, SearchOptions } from './search.js';
 import { lostItsTools } from './spec-failures.js';
+import { testCommand } from './test-file.js';
 import { type Attempt, emptyTrial, type ReproductionTrial } from './trial.js';
 
 export const MAX_LISTED = 3;
@@ -121,7 +122,7 @@ export function searchLines(search: Search, recorded: RecordedResults, { test, v
   const labOptions = `--engine ${engine}${nodeKind === 'real' ? ' --node-kind real' : ''}`;
   const commands = [
     ...rows('start it', test === undefined ? [] : [`aisbf-check lab ${labOptions} --from ${shellQuote(dirname(test))}`]),
-    ...rows('test it', test === undefined ? [] : [`npx vitest run ${shellQuote(test)}`]),
+    ...rows('test it', test === undefined ? [] : [testCommand(test)]),
     ...rows('verify', [`${verify}   # on the cluster, after the repair`]),
   ];
   if (best === undefined || best.trial.outcome === 'not-reproduced') {

@@ -12,6 +12,7 @@ import type { RecordedShape } from './recorded-shape.js';
 import { describeMatch, trialName } from './result-text.js';
 import type { SearchOptions } from './search.js';
 import { SPECS_CHECK } from './spec-failures.js';
+import { testCommand, writeTest } from './test-file.js';
 import type { ReproductionTrial } from './trial.js';
 
 const literal = (value: unknown): string => JSON.stringify(value);
@@ -102,7 +103,7 @@ ${trial.replays ? 'Recorded responses show the symptom. The cause is not known.'
 
     npx --no-install aisbf-check lab --from . -- aisbf-check diagnose    # shows it
     npx --no-install aisbf-check lab --from .                            # starts it and keeps it up
-    npx vitest run repro.test.ts                                         # green as long as the failure is there
+    ${testCommand('repro.test.ts')}                             # green as long as the failure is there
     docker compose up -d                                                 # the same in a container: see compose.yaml
 
 It needs \`vitest\`, and aisbf-check with its lab (\`aisbf-check explain install\`). To see a healthy cluster of this shape, empty \`faults\` and remove any \`replay\` and \`nodeRoutes\` in \`${LAB_FILE}\`.
@@ -129,7 +130,7 @@ export async function writeReproduction(folder: string, reproduction: Reproducti
   };
   await mkdir(folder, { recursive: true });
   await writeFile(join(folder, LAB_FILE), `${JSON.stringify(lab, null, 2)}\n`);
-  await writeFile(join(folder, 'repro.test.ts'), renderTest(texts.title, reproduction));
+  await writeTest(join(folder, 'repro.test.ts'), renderTest(texts.title, reproduction));
   await writeFile(join(folder, 'compose.yaml'), renderCompose(folder, projectFolder(process.cwd())));
   await writeFile(join(folder, 'README.md'), renderReadme(texts, reproduction));
 }

@@ -1,7 +1,7 @@
-import { shellQuote } from 'aisbf-check/commands';
 import { describeNodeRoutes } from '../node-routes.js';
 import { describeMatch, findingRows, lostToolsLines, MAX_LISTED, rows } from '../result-text.js';
 import { isSpecCase } from '../spec-failures.js';
+import { testCommand } from '../test-file.js';
 import { callRows } from './call-text.js';
 import { ignoredSettingLines } from './node-kind.js';
 import type { SearchOnFiles } from './reproduce-on-files.js';
@@ -59,7 +59,7 @@ export function onFilesLines(search: SearchOnFiles, verify: string): readonly st
     ...(best === undefined ? [] : [...rows('matches', [describeMatch(best.trial)]), ...findingRows(best.trial)]),
     ...failureRows(search),
     ...rows('note', notes(search)),
-    ...rows('test it', test === undefined ? [] : [`npx vitest run ${shellQuote(test)}   # fails until your files avoid the failure`]),
+    ...rows('test it', test === undefined ? [] : [`${testCommand(test)}   # fails until your files avoid the failure`]),
     ...rows('verify', [`${verify}   # on the cluster, after the repair`]),
   ];
 }

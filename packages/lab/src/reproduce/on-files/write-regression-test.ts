@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { shortPath } from 'aisbf-check/commands';
 import { parseEntry } from '../../config/with-config.js';
+import { writeTest } from '../test-file.js';
 import { sourceOf } from '../write-reproduction.js';
 import type { LabOnFilesOptions, RecordedCluster } from './lab-on-files.js';
 
@@ -45,7 +46,7 @@ const test = testWithLab(
 ${(recorded.spec.specs ?? []).map(({ name }) => renderTest(name)).join('')}`;
   const file = join(folder, 'regression.test.ts');
   await mkdir(folder, { recursive: true });
-  await writeFile(file, source);
+  await writeTest(file, source);
   await writeFile(join(folder, DATA_FILE), `${JSON.stringify(recorded, null, 2)}\n`);
   return file;
 }

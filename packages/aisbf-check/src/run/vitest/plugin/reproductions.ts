@@ -4,8 +4,7 @@ import { RECORDS_FOLDER } from '../../../record/file-name.js';
 const WRITTEN_TESTS = `${RECORDS_FOLDER}/*/**/{repro,regression}.test.ts`;
 const NAMES_WRITTEN_TEST = new RegExp(String.raw`(^|[\\/])(${RECORDS_FOLDER}|repro|reproduce|regression)\b`);
 
-/** The tests that `reproduce` writes into the reports start a lab, so they run only if a file filter asks for them. */
-export function excludeReproductions(project: TestProject): void {
+function excludeUnlessFiltered(project: TestProject): void {
   const globTestFiles = project.globTestFiles.bind(project);
   project.globTestFiles = (filters = []) => {
     // Vitest searches once, so the first filters decide.
@@ -13,4 +12,10 @@ export function excludeReproductions(project: TestProject): void {
     if (!filters.some((filter) => NAMES_WRITTEN_TEST.test(filter))) project.config.exclude = [...project.config.exclude, WRITTEN_TESTS];
     return globTestFiles(filters);
   };
+}
+
+/** The tests that `reproduce` writes into the reports start a lab, so they run only if a file filter or another project's `include` names them. */
+export function excludeReproductions(project: TestProject): void {
+  const others = project.vitest.projects.filter(({ config }) => !config.include.some((glob) => NAMES_WRITTEN_TEST.test(glob)));
+  for (const affected of new Set([project, ...others])) excludeUnlessFiltered(affected);
 }

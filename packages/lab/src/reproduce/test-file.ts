@@ -1,0 +1,18 @@
+import { writeFile } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { shellQuote } from 'aisbf-check/commands';
+
+/** The name `vitest.config` could overwrite the user's own file, or match a pattern of their `projects`. */
+const configOf = (test: string): string => test.replace(/\.test\.ts$/, '.config.mjs');
+
+export const testCommand = (test: string): string => `npx vitest run --config ${shellQuote(configOf(test))}`;
+
+/** Writes a test, and the configuration with which {@link testCommand} runs it. */
+export async function writeTest(test: string, source: string): Promise<void> {
+  const name = basename(test);
+  const config = `// Runs ${name} alone, without the projects, include and setup files of your own Vitest configuration.
+export default { test: { dir: import.meta.dirname, include: ['${name}'] } };
+`;
+  await writeFile(test, source);
+  await writeFile(configOf(test), config);
+}
