@@ -1,5 +1,6 @@
 // Vitest configuration files import this module too. A CommonJS configuration cannot load `vitest`, so this module must not import it statically.
 import type { RunChecksOptions, RunChecksResult } from '../run-checks.js';
+import { assertTimersFire } from './fake-timers.js';
 import type { ClusterTestsOptions, SuiteOptions } from './options.js';
 import type { TestNode } from './test-nodes.js';
 
@@ -29,6 +30,7 @@ export interface ClusterTestsResult extends RunChecksResult {
  * @throws {ClusterFileError} if the cluster file is missing or invalid
  */
 export async function clusterTests<Own extends string = never>(options: SuiteOptions<Own> = {}): Promise<ClusterTestsResult> {
+  assertTimersFire();
   const { defineClusterTests } = await import('./cluster-tests.js');
   return defineClusterTests(options);
 }
