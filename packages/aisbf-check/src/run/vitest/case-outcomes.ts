@@ -24,6 +24,7 @@ import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { settleAssessment } from '../assess.js';
 import { caseDetails } from './allure-details.js';
 import { errorBlocks } from './error-blocks.js';
+import { type OwnCause, ownCauseIn } from './own-cause.js';
 import { sharedReasons } from './shared-reasons.js';
 import type { TestOutcome } from './test-outcome.js';
 
@@ -43,6 +44,7 @@ const withoutResult = (code: string, reason: string): string => (code === 'withh
 
 export class CaseOutcomes {
   readonly settlement: Settlement;
+  readonly causeOf: OwnCause;
   readonly #standings: ReadonlyMap<CaseId, Standing>;
   readonly #cases: ReadonlyMap<CaseId, JudgedCase>;
   /** The report's findings by fingerprint. These also count as waived if the baseline run had them. The findings in `assessment.causes` do not. */
@@ -53,6 +55,7 @@ export class CaseOutcomes {
     readonly options: OutcomeOptions,
   ) {
     this.settlement = settleAssessment(assessment, options);
+    this.causeOf = ownCauseIn(assessment, options.failOn);
     this.#standings = new Map(this.settlement.tests.map(({ testCase, standing }) => [testCase.id, standing]));
     this.#cases = new Map(assessment.view.cells.map((judged) => [judged.id, judged]));
     this.#findings = new Map(assessment.document.findings.map((finding) => [fingerprintOf(finding), finding]));
@@ -129,8 +132,8 @@ export class CaseOutcomes {
     return [...(facts.length === 0 ? [] : [`Evidence: ${facts.join('; ')}`]), `First check: ${runnable(finding.firstCheck)}`];
   }
 
-  readonly #blocks = once(() => errorBlocks(this.assessment, this.options.failOn));
-  readonly #sharedReasons = once(() => sharedReasons(this.assessment.view));
+  readonly #blocks = once(() => errorBlocks(this.assessment, this.causeOf));
+  readonly #sharedReasons = once(() => sharedReasons(this.assessment.view, this.causeOf));
   readonly #failureFacts = once(() => new Set(this.assessment.view.cells.filter(hasSpecResult).map(failureFact)));
 
   #specOutcome(judged: JudgedCase, result: TestResult<SpecKind>, spec: Spec | ShortForm): TestOutcome {

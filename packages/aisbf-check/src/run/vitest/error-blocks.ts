@@ -1,12 +1,11 @@
-import { failsRun } from '../../diagnose/policy/exit-code.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
-import type { Severity } from '../../model/test-case.js';
 import type { Assessment } from '../../report/assessment.js';
 import { adviceOf, restatesFailure } from '../../report/folded-findings.js';
 import { failureKindOf } from '../../report/specs/alike-failures.js';
 import { casesBySpec } from '../../report/specs/spec-cases.js';
+import type { OwnCause } from './own-cause.js';
 import type { ErrorBlock } from './test-outcome.js';
 
 export const blockOfFinding = (finding: Finding): ErrorBlock => ({ id: fingerprintOf(finding), isExample: true });
@@ -15,16 +14,14 @@ export const blockOfFinding = (finding: Finding): ErrorBlock => ({ id: fingerpri
  * Specs that fail alike share a block. A cause gets one such block, which shows a line of a spec. All other tests that it explains join the
  * block of its finding.
  */
-export function errorBlocks({ view, causes, document }: Assessment, failOn: Severity | undefined): ReadonlyMap<CaseId, ErrorBlock> {
-  const failing = document.findings.filter((finding) => failsRun(finding, failOn) && !restatesFailure(finding));
-  const findingBlocks = new Set(failing.map(fingerprintOf));
+export function errorBlocks({ view, causes }: Assessment, causeOf: OwnCause): ReadonlyMap<CaseId, ErrorBlock> {
   const exampleByKind = new Map<string, CaseId>();
   const causesWithExample = new Set<string>();
   const blocks = new Map<CaseId, ErrorBlock>();
   for (const testCase of casesBySpec(view).flatMap(({ cases }) => cases)) {
     const { id, verdict } = testCase;
     if (verdict.status === 'pass') continue;
-    const cause = (causes.get(id) ?? []).map(fingerprintOf).find((fingerprint) => findingBlocks.has(fingerprint));
+    const cause = causeOf(testCase);
     const restating = causes.get(id)?.find(restatesFailure);
     const kind = JSON.stringify([cause, restating && adviceOf(restating, view), failureKindOf(testCase, view)]);
     const example = exampleByKind.get(kind);

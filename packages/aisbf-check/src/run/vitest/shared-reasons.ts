@@ -4,6 +4,7 @@ import type { CaseId } from '../../model/case-id.js';
 import { reasonOf } from '../../report/specs/short-form-mismatch.js';
 import { specFailures } from '../../report/specs/spec-failures.js';
 import { targetText } from '../../report/specs/test-name.js';
+import type { OwnCause } from './own-cause.js';
 
 function isFailedChat({ verdict }: JudgedCase, { seen }: RunView): boolean {
   const request = seen.get(verdict.evidence[0] ?? '')?.question;
@@ -12,13 +13,14 @@ function isFailedChat({ verdict }: JudgedCase, { seen }: RunView): boolean {
 
 /**
  * A model words its wrong answer differently on each node, and Vitest merges only equal errors. So the chats that failed one expectation
- * share one reason, which lists all answers.
+ * for one cause share one reason, which lists all answers.
  */
-export function sharedReasons(view: RunView): ReadonlyMap<CaseId, string> {
+export function sharedReasons(view: RunView, causeOf: OwnCause): ReadonlyMap<CaseId, string> {
+  const groups = specFailures(view).flatMap(({ cases }) => [...groupedBy(cases, (testCase) => causeOf(testCase) ?? '').values()]);
   return new Map(
-    specFailures(view).flatMap(({ first, cases }) => {
+    groups.flatMap((cases) => {
       const byReason = [...groupedBy(cases, (testCase) => reasonOf(testCase, view))];
-      if (byReason.length === 1 || !isFailedChat(first, view)) return [];
+      if (byReason.length === 1 || !cases.some((testCase) => isFailedChat(testCase, view))) return [];
       const lines = byReason.map(([reason, group]) => `${reason} (${group.map(({ cell }) => targetText(cell)).join(', ')})`);
       return cases.map(({ id }) => [id, lines.join('\n')] as const);
     }),

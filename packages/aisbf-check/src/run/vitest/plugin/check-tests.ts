@@ -44,18 +44,28 @@ export const deselectedCheckTest = (check: Check): FindingTest => ({
   cases: [],
 });
 
+const severalCauses = (findings: readonly FindingTest[]): TestOutcome => ({
+  state: 'failed',
+  message: [`${findings.length} causes, whose own tests have the details:`, ...findings.map(({ name }) => `  ${name}`)].join('\n'),
+});
+
 /** Sums up the test cases of a check in one test. It fails with the error of its finding, so that Vitest prints both in one block. */
 export function checkTest(check: Check, outcomes: CaseOutcomes, findings: readonly FindingTest[]): FindingTest {
   const { view, document, standings } = outcomes.assessment;
   const testCases = casesOfCheck(view, check.id);
-  const failed = testCases.map(({ id }) => id).filter((id) => standings?.get(id) === 'failed');
+  const failedCases = testCases.filter(({ id }) => standings?.get(id) === 'failed');
+  const failed = failedCases.map(({ id }) => id);
+  const causes = new Set(failedCases.map(outcomes.causeOf));
   const gap = whyTitleIsUnproven(view, check);
   const withoutFailures: TestOutcome = gap === undefined ? { state: 'passed', message: '' } : skipped(gap);
 
   function outcomeOf(): TestOutcome {
     const inconclusive = document.inconclusive.find((entry) => entry.check === check.id);
     if (inconclusive !== undefined) return noResult(inconclusive);
-    const finding = findings.find(({ outcome, cases }) => outcome.state === 'failed' && cases.some((id) => failed.includes(id)));
+    const explaining = findings.filter(({ outcome, cases }) => outcome.state === 'failed' && cases.some((id) => failed.includes(id)));
+    const own = explaining.filter(({ outcome: { block } }) => block !== undefined && causes.has(block.id));
+    if (own.length > 1) return severalCauses(own);
+    const finding = own[0] ?? explaining[0];
     if (finding !== undefined) return finding.outcome;
     const decisive = failed[0] ?? testCases.find(({ verdict }) => verdict.status === 'fail')?.id;
     if (decisive !== undefined) return outcomes.outcomeOf(decisive);
