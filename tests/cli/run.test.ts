@@ -196,6 +196,18 @@ test('Ctrl-C ends the run, closes the record and still prints the report', async
   expect(readFileSync(join(place.folder, 'r.ndjson'), 'utf8')).toContain('"interrupted"');
 });
 
+test('an interrupted doctor marks no node', async () => {
+  await using place = await aWorkspace();
+  await using node = await startTinyNode({ silentOn: '/health' });
+  const file = await place.write('c.yaml', tinyClusterFile([node]));
+  const tool = join(import.meta.dirname, '../../packages/aisbf-check/bin/aisbf-check.js');
+  const child = execa(process.execPath, [tool, 'doctor', '--cluster', file], { cwd: place.folder, env: { TINY_TOKEN }, reject: false });
+  await expect.poll(() => node.requests, { timeout: 120_000 }).toContain('GET /health');
+  child.kill('SIGINT');
+  const { exitCode, stdout } = await child;
+  expect([exitCode, stdout.match(/✗ \w+/g)]).toEqual([1, ['✗ interrupted']]);
+});
+
 test('doctor checks clocks, and finds a node that is declared twice', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();

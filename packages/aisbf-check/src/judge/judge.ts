@@ -13,6 +13,7 @@ import type { TestResult } from '../model/test-result.js';
 import { withFields } from '../model/with-fields.js';
 import type { RunRecord } from '../record/events.js';
 import { basisOf } from './basis.js';
+import { withoutCancelled } from './cancelled.js';
 import { withoutCutShort } from './cut-short.js';
 import { withoutDepartedNodes } from './departed-nodes.js';
 import { hasLegacyWrites } from './legacy-writes.js';
@@ -149,7 +150,7 @@ export function judgeRecord(
     return check === undefined ? testCase : withRepeats(testCase, repeatedResultsOf(check, cell));
   });
   const reliableCases = withoutOwnDelays(
-    withoutDepartedNodes(withoutCutShort(cases, record), record, allResponses),
+    withoutDepartedNodes(withoutCutShort(withoutCancelled(cases, record, allResponses), record), record, allResponses),
     firstResponses,
     record.ended?.observer,
   );

@@ -18,6 +18,8 @@ import { examineCluster } from './examine-cluster.js';
 import { proxyComplaints } from './proxy.js';
 import { specComplaints } from './specs.js';
 
+const INTERRUPTED: Complaint = { title: 'interrupted', state: 'problem', detail: 'the cluster was not examined; run doctor again' };
+
 export interface DoctorOptions {
   readonly cluster?: string;
   readonly proxy?: string;
@@ -82,12 +84,13 @@ async function checkCluster(options: DoctorOptions, io: Io): Promise<readonly Co
   });
   const cluster = withProxy(loaded, options.proxy, io.env);
   using interrupt = onInterrupt(io.stderr);
+  const examined = await examineCluster(cluster, interrupt.signal);
   return [
     ...(fileProblems.length === 0 ? [{ title: 'cluster file', state: 'ok', detail: file } as const] : fileProblems),
     ...customChecks.map(({ id, title }): Complaint => ({ title: `own check ${id}`, state: 'ok', detail: title })),
     ...(await specComplaints(cluster, file, io.cwd)),
     ...proxyComplaints(cluster, io.env),
-    ...(await examineCluster(cluster, interrupt.signal)),
+    ...(interrupt.signal.aborted ? [INTERRUPTED] : examined),
   ];
 }
 
