@@ -104,7 +104,9 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   }
 
   const socket = await listenForWorkers(handleRequest);
-  project.provide('aisbfCheck', { socket: socket.path, includeTaskLocation: project.config.includeTaskLocation === true });
+  // A filter with a line sets this option only in the root configuration.
+  const includeTaskLocation = [project, vitest].some(({ config }) => config.includeTaskLocation);
+  project.provide('aisbfCheck', { socket: socket.path, includeTaskLocation });
   vitest.onClose(() => {
     endRun();
     socket.close();
