@@ -33,7 +33,13 @@ afterEach(async () => {
 /** Does what `clusterTests` does in `testFile`, without defining tests. */
 async function call(testFile: string, options: SuiteOptions<string> = {}) {
   const plan = await planSuite({ cluster: join(folder, 'aisbf-check.yaml'), env: { TINY_TOKEN }, ...options });
-  const run = await runForSuite(plan, { folder, testFile, onRerun: undefined, say: () => undefined });
+  const run = await runForSuite(plan, {
+    folder,
+    testFile,
+    onRerun: undefined,
+    say: () => undefined,
+    cancellation: new AbortController().signal,
+  });
   return { ...run.result, seed: run.result.view.ctx.seed, nodes: testNodes(plan, run) };
 }
 

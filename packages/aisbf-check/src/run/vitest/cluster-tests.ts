@@ -8,6 +8,7 @@ import { runForSuite } from './suite-run.js';
 import { defineSuiteTests } from './suite-tests.js';
 import { type TestNode, testNodes } from './test-nodes.js';
 import { throwWithEnvAdvice } from './unset-variables.js';
+import { cancellationSignal } from './worker-cancellation.js';
 
 const printMessage = (text: string): void => void process.stderr.write(text);
 
@@ -22,6 +23,7 @@ export async function defineClusterTests(options: SuiteOptions<string>): Promise
     testFile: expect.getState().testPath ?? '',
     onRerun: env['VITEST_MODE'] === 'WATCH' ? onRerun : undefined,
     say: printMessage,
+    cancellation: cancellationSignal(),
   });
   defineSuiteTests(plan, run, options.names);
   return { ...run.result, nodes: testNodes(plan, run) };

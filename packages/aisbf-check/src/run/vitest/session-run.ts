@@ -7,7 +7,11 @@ import { type RunChecksOptions, type RunChecksResult, runChecks } from '../run-c
 import { FailedProviders } from './failed-providers.js';
 import { withCleanupOnInterrupt } from './worker-interrupt.js';
 
-export type SessionRunOptions = Omit<RunChecksOptions, 'cluster'> & { readonly cluster: Cluster };
+export type SessionRunOptions = Omit<RunChecksOptions, 'cluster'> & {
+  readonly cluster: Cluster;
+  /** Vitest ends the run with this signal, and the user with `signal`. */
+  readonly cancellation?: AbortSignal | undefined;
+};
 
 /**
  * Runs checks within a session, which is one Vitest process. The run cleans up after a signal, and avoids providers that failed earlier in the session.
@@ -19,7 +23,7 @@ export function runInSession(folder: string, options: SessionRunOptions): Promis
     const result = await runChecks({
       ...options,
       failedProviders: [...failedProviders.recent(), ...(options.failedProviders ?? [])],
-      signal: AbortSignal.any([signal, options.signal].filter((given) => given !== undefined)),
+      signal: AbortSignal.any([signal, options.signal, options.cancellation].filter((given) => given !== undefined)),
       onTestData(event) {
         onTestData?.(event);
         options.onTestData?.(event);

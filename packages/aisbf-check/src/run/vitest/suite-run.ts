@@ -3,6 +3,7 @@ import { secretsOf } from '../../probe/transports/tokens.js';
 import type { RunEvent, RunRecord } from '../../record/events.js';
 import { assess } from '../assess.js';
 import { type RunChecksResult, selectionOf } from '../run-checks.js';
+import { errorOf } from './end-test.js';
 import type { OnRerun } from './options.js';
 import { followUpOptions, runInSession, type SessionRunOptions } from './session-run.js';
 import { StoredRun } from './stored-run.js';
@@ -14,12 +15,14 @@ export interface Call {
   /** Whether a re-run in watch mode reuses the stored run or probes again. It is undefined outside watch mode. */
   readonly onRerun: OnRerun | undefined;
   readonly say: (text: string) => void;
+  readonly cancellation: AbortSignal;
 }
 
 export interface SuiteRun {
   readonly result: RunChecksResult;
   readonly stored: StoredRun;
   readonly folder: string;
+  readonly cancellation: AbortSignal;
 }
 
 /**
@@ -49,13 +52,20 @@ async function reusableRecord(stored: StoredRun, caller: string, { onRerun, say 
   return record;
 }
 
-async function probeAndStore({ subject, runOptions }: SuitePlan, stored: StoredRun, folder: string): Promise<RunChecksResult> {
+async function probeAndStore(
+  { subject, runOptions }: SuitePlan,
+  stored: StoredRun,
+  { folder, cancellation }: Call,
+): Promise<RunChecksResult> {
   const events: RunEvent[] = [];
   const onEvent = (event: RunEvent): void => {
     events.push(event);
     runOptions.onEvent?.(event);
   };
-  const result = await runInSession(folder, { ...runOptions, cluster: subject.cluster, onEvent });
+  const result = await runInSession(folder, { ...runOptions, cluster: subject.cluster, onEvent, cancellation });
+  // A cancelled run is not stored, so that no other file and no re-run judges it.
+  if (cancellation.aborted)
+    throw errorOf({ state: 'broken', message: 'Failed to test the cluster: the run was cancelled. Please run it again.' });
   stored.saveRecord(events);
   return result;
 }
@@ -74,9 +84,9 @@ export function runForSuite(plan: SuitePlan, call: Call): Promise<SuiteRun> {
   const stored = new StoredRun(call.folder, keyOf(plan, caller));
   return stored.locked(async () => {
     const record = await reusableRecord(stored, caller, call);
-    const result = record === undefined ? await probeAndStore(plan, stored, call.folder) : assessStoredRecord(record, plan);
+    const result = record === undefined ? await probeAndStore(plan, stored, call) : assessStoredRecord(record, plan);
     stored.addCaller(caller, result.recordPath);
-    return { result, stored, folder: call.folder };
+    return { result, stored, folder: call.folder, cancellation: call.cancellation };
   });
 }
 

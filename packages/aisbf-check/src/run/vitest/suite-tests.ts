@@ -34,7 +34,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   const mustRunOneOf = selected.some(({ cell }) => cell.check === SPECS_CHECK) ? new Set(selected.map(({ id }) => id)) : undefined;
   const outcomes = new CaseOutcomes(run.result, { failOn, withAllure: true, withCodeFrame: true, failsOptionalChecks: true, mustRunOneOf });
   const retry = createRetry(outcomes, (cases) =>
-    runFollowUp(plan, run, (options) => ({ ...options, checks: onlyCases(plan.subject.checks, cases) })),
+    runFollowUp(plan, run, (options) => ({ ...options, checks: onlyCases(plan.subject.checks, cases), cancellation: run.cancellation })),
   );
   for (const finding of findingTests(outcomes)) defineFindingTest(finding, retry);
   // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.

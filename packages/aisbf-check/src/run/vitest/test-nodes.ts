@@ -50,8 +50,11 @@ async function sendGet(cluster: Cluster, { result: { view }, stored }: SuiteRun,
 /** Sends a request as a one-step spec in a run of its own, so that the permission and safety rules for specs apply. */
 async function sendAsSpec(plan: SuitePlan, run: SuiteRun, line: string, node: string, options: RequestOptions): Promise<Outcome> {
   const specs = await requestAsSpec(line, node, options, plan.subject.cluster);
+  const spends = specs.some(({ steps }) => steps.some(({ effect }) => effect === 'spends'));
   const { view } = await runFollowUp(plan, run, (followUp) => ({
     ...followUp,
+    // Any other request may be the clean-up of a test, which must outlast a cancellation.
+    cancellation: spends ? run.cancellation : undefined,
     cluster: { ...followUp.cluster, specs },
     checks: allChecks.filter(({ id }) => id === SPECS_CHECK),
   }));

@@ -74,6 +74,8 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
     };
     const newRunner = new RunnerProcess(job, { cwd: root, env: currentEnv() });
     vitest.onCancel(() => newRunner.cancel());
+    // Vitest calls no listener for an earlier cancellation, and lets a worker load the file that it has begun.
+    if (Reflect.get(vitest, 'isCancelling') === true) newRunner.cancel();
     void newRunner.started.then((reply) => {
       specFiles.noteRun(
         job.files.map(({ file }) => file),

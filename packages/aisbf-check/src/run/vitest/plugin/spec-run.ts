@@ -22,6 +22,7 @@ import { findingTests } from '../finding-tests.js';
 import { createRetry } from '../retries.js';
 import { addSpent, followUpOptions, NOTHING_SPENT, runInSession } from '../session-run.js';
 import { nothingSentTests, skippedSpecNotices } from '../skipped-specs.js';
+import { checkTestName } from '../test-names.js';
 import type { Retry, TestOutcome } from '../test-outcome.js';
 import { throwWithEnvAdvice } from '../unset-variables.js';
 import { checkTest, deselectedCheckTest, inconclusiveTests, unshownVerdictTests } from './check-tests.js';
@@ -40,15 +41,15 @@ export interface SpecRun {
   readonly retry: Retry;
 }
 
-function outcomeOf(id: CaseId, isShortForm: boolean, outcomes: CaseOutcomes | undefined): TestOutcome {
-  if (outcomes === undefined) return NOT_IN_RUN;
+function outcomeOf(id: CaseId, isShortForm: boolean, outcomes: CaseOutcomes): TestOutcome {
   // A short form may have no result. In a large cluster, the run calls a route with only some identities on each node.
   if (isShortForm && outcomes.resultOf(id) === undefined)
     return { state: 'skipped', message: 'the budget is too small to call each route with every identity on every node' };
   return outcomes.outcomeOf(id);
 }
 
-function suitesOf(specs: readonly ListedSpec[], file: string, outcomes?: CaseOutcomes): FileTests['specs'] {
+/** @param outcomes those of the run, or one outcome for all tests */
+function suitesOf(specs: readonly ListedSpec[], file: string, outcomes: CaseOutcomes | TestOutcome): FileTests['specs'] {
   return specs
     .filter((listed) => listed.file === file)
     .map(({ spec, name, at, tests }) => ({
@@ -57,9 +58,22 @@ function suitesOf(specs: readonly ListedSpec[], file: string, outcomes?: CaseOut
       tests: tests.map((listedTest) => ({
         ...listedTest,
         tags: spec?.tags,
-        outcome: outcomeOf(listedTest.id, spec === undefined, outcomes),
+        outcome: outcomes instanceof CaseOutcomes ? outcomeOf(listedTest.id, spec === undefined, outcomes) : outcomes,
       })),
     }));
+}
+
+const CANCELLED: TestOutcome = { state: 'skipped', message: 'the run was cancelled' };
+
+/** A cancelled run says nothing about the cluster. Vitest itself keeps it from passing. */
+function cancelledRun({ allSpecs, listedChecks, clusterFile }: RunScope): SpecRun {
+  const checks = listedChecks.map((check) => ({ name: checkTestName(check), outcome: CANCELLED, cases: [] }));
+  return {
+    notices: [],
+    closing: [],
+    testsOf: (file) => ({ findings: [], specs: suitesOf(allSpecs, file, CANCELLED), checks: file === clusterFile ? checks : [] }),
+    retry: async () => [],
+  };
 }
 
 async function afterRollout(subject: Subject, wait: string | undefined, signal: AbortSignal): Promise<Subject & Waited> {
@@ -107,6 +121,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const rolloutNote = rolloutText(rollout);
   if (rolloutNote !== undefined) warnings.push(rolloutNote);
   const scope = runScopeOf(clusterAndChecks, (await testFilesOf(options.cluster)).declaringFile, job);
+  if (signal.aborted) return cancelledRun(scope);
   assertCanRun(clusterAndChecks, scope, job);
   const { allSpecs, selectedSpecs, selectedChecks, narrowed } = scope;
   const deselectedChecks = difference(scope.listedChecks, selectedChecks).map(deselectedCheckTest);
@@ -114,7 +129,11 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
     return {
       notices: [...warnings, ...filterNotices(scope, job)],
       closing: [],
-      testsOf: (file) => ({ findings: [], specs: suitesOf(allSpecs, file), checks: file === scope.clusterFile ? deselectedChecks : [] }),
+      testsOf: (file) => ({
+        findings: [],
+        specs: suitesOf(allSpecs, file, NOT_IN_RUN),
+        checks: file === scope.clusterFile ? deselectedChecks : [],
+      }),
       retry: async () => [],
     };
 
@@ -125,6 +144,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const runOptions = { cluster, rollout, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const events: RunEvent[] = [];
   const run = await runInSession(sessionFolder, { ...runOptions, onEvent: (event) => void events.push(event) });
+  if (signal.aborted) return cancelledRun(scope);
   const selectedIds = new Set(selectedSpecs.flatMap(({ tests }) => idsOf(tests)));
   const settleOptions = { failOn, mustRunOneOf: selectedIds, mayTestNothing: true };
   const savedIfRed = () =>
