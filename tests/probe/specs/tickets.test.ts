@@ -72,7 +72,8 @@ const OTHER_PATHS = [
 ];
 
 test.each(OTHER_PATHS)('%s as %s is a warning if only the balancer serves it', async (base, as, right) => {
-  const { document, results } = await run(base, { as, balancer: servesAll });
+  const { document, results, view } = await run(base, { as, balancer: servesAll });
+  expect(renderTerminal(view, document, { color: false, width: 100 })).toMatch(/specs( +1 untested){3} +✓/);
   const facts = [expect.stringMatching(`nodes were not tested.*${right}/chat/completions`)];
   expect(document).toMatchObject({ exitCode: 0, findings: [{ id: 'spec-unclear', evidence: { facts } }] });
   expect(results.filter(({ status }) => status === 'pass')).toHaveLength(1);

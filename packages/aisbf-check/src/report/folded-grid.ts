@@ -2,7 +2,7 @@ import { groupedBy, isFailedCase, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { lacksSettingOrPermission } from './additions.js';
 import type { Document } from './document.js';
-import { columnOf, finishGrid, type Grid, gridMarkOf, SHARED_COLUMNS, suspectColumnsOf } from './grid-data.js';
+import { columnOf, finishGrid, type Grid, gridMarkOf, leavesNodeUntested, SHARED_COLUMNS, suspectColumnsOf } from './grid-data.js';
 import { plural } from './words.js';
 
 const isFailedOrInconclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || testCase.verdict.status === 'unknown';
@@ -34,7 +34,9 @@ function foldLabels(names: readonly string[], kept: readonly string[], noun: str
  */
 export function foldedGrid(view: RunView, document: Document, maxRows: number, maxNodes: number): Grid {
   // Test cases that only lack a setting or a permission are reported elsewhere.
-  const testCases = view.cells.filter((testCase) => testCase.verdict.status !== 'not-applicable' && !lacksSettingOrPermission(testCase));
+  const testCases = view.cells.filter(
+    (testCase) => leavesNodeUntested(testCase) || (testCase.verdict.status !== 'not-applicable' && !lacksSettingOrPermission(testCase)),
+  );
   const suspects = suspectColumnsOf(view, document);
   const usedColumns = new Set([...testCases.map(columnOf), ...suspects]);
   const nodes = view.ctx.cluster.nodes.map(({ id }) => id).filter((id) => usedColumns.has(id));

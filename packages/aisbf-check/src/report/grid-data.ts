@@ -34,8 +34,14 @@ export function columnOf({ cell }: JudgedCase): string {
   return cell.node ?? CLUSTER_COLUMN;
 }
 
+/** A spec does not apply to a node if, for example, only the balancer serves its path. */
+export const leavesNodeUntested = (testCase: JudgedCase): boolean =>
+  isSpecCase(testCase) && testCase.cell.entry === 'direct' && testCase.verdict.status === 'not-applicable';
+
 export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
   const status = mergeStatuses(cases.map(({ verdict }) => verdict.status));
+  const untestedCount = cases.filter(leavesNodeUntested).length;
+  if (untestedCount > 0 && status !== 'fail' && status !== 'unknown') return { status: 'not-evaluated', text: `${untestedCount} untested` };
   if (status === undefined) return undefined;
   const count = cases.filter(({ verdict }) => verdict.status === status).length;
   if (status === 'not-evaluated') {
