@@ -24,6 +24,7 @@ it.each([
   [`${CHAT}, expect: { content: { regex: a } }`, 'write matches'],
   [`${CHAT}, expect: { content: { topic: a } }`, 'write contentJson'],
   [`${CHAT}, expect: { maxLatency: 1 }`, 'did you mean maxLatencyMs?'],
+  [`${CHAT}, expect: { sameOnAllNodes: { json: a } }`, 'a JMESPath expression'],
   [`${CHAT}, expect: { colour: red }`, 'use one of status'],
 ])('the error for { %s } says: %s', (keys, advice) => {
   expect(() => specsOf(`- { name: a, ${keys} }`, specCluster)).toThrow(advice);

@@ -104,6 +104,7 @@ const FORMS = new Map([
 ]);
 
 export function withAdvice(message: string, { code, path }: z.core.$ZodIssue, schema: z.ZodType, key: string): string {
+  if (code === 'invalid_union' && key === 'sameOnAllNodes') return 'must be true, or a JMESPath expression such as "sort(data[].id)"';
   if (code === 'invalid_type' && path.length <= 1 && FORMS.has(key)) return `${message}; write ${FORMS.get(key)}`;
   const advice = code === 'unrecognized_keys' && path.length === 0 && !key.includes(':') ? adviceForKey(schema, key) : undefined;
   return advice === undefined ? message : `unknown key; ${advice}`;
