@@ -9,7 +9,10 @@ const targetPhrases = ({ node, entry }: TestCase): readonly string[] => [
   ...(entry === 'balancer' ? ['through the balancer'] : []),
 ];
 
-export function specTestName(testCase: TestCase, { identities }: Pick<Spec, 'identities'>): string {
+export type NamedSpec = Pick<Spec, 'identities'> & Partial<Pick<Spec, 'steps'>>;
+
+export function specTestName(testCase: TestCase, { identities, steps }: NamedSpec): string {
+  if (steps?.length === 0) return 'holds a spec';
   const identity = identities.length > 1 ? [`as ${testCase.identity ?? NOBODY}`] : [];
   return [...identity, ...targetPhrases(testCase)].join(' ') || 'in the stores';
 }

@@ -11,7 +11,7 @@ import { declaredTests } from '../../../specs/declared-tests.js';
 import { consistencySpecName, declaredSpecNameOf, routeSpecName } from '../../../specs/short-forms.js';
 import type { Subject } from '../../run-checks.js';
 import { possibleContracts } from '../../selected.js';
-import { fullTestName, specTestName } from '../test-names.js';
+import { fullTestName, type NamedSpec, specTestName } from '../test-names.js';
 import type { SelectedFile, TagSet } from './protocol.js';
 
 export interface ListedSpec {
@@ -50,9 +50,9 @@ export const matchesName = ({ namePattern }: Pick<SelectedFile, 'namePattern'>, 
 /** Several checks test the same route. To keep the test names distinct, the names for these checks begin with the check's id. */
 const CHECKS_NAMED_IN_TESTS = ['latency', 'cost', 'streaming'];
 
-function testName(testCase: TestCase, identities: readonly string[]): string {
+function testName(testCase: TestCase, spec: NamedSpec): string {
   const { check } = testCase;
-  const name = specTestName(testCase, { identities });
+  const name = specTestName(testCase, spec);
   if (!CHECKS_NAMED_IN_TESTS.includes(check)) return name;
   return testCase.part === undefined ? `${check} ${name}` : `${check} (${testCase.part}) ${name}`;
 }
@@ -62,19 +62,19 @@ export function listSpecs(clusterAndChecks: Subject, declaringFile: string): rea
   const { cluster } = clusterAndChecks;
   const casesByName = groupedBy(casesOf(clusterAndChecks), (testCase) => declaredSpecNameOf(cluster, testCase) ?? '');
   const positions = new Map(cluster.shortForms?.map(({ name, at }) => [name, at]));
-  const nameAndTests = (name: string, identities: readonly string[]) => ({
+  const nameAndTests = (name: string, spec: NamedSpec) => ({
     name: terminalText(name),
-    tests: (casesByName.get(name) ?? []).map((testCase) => ({ id: caseId(testCase), name: testName(testCase, identities) })),
+    tests: (casesByName.get(name) ?? []).map((testCase) => ({ id: caseId(testCase), name: testName(testCase, spec) })),
   });
   const listShortForm = (name: string, identities: readonly string[]) => ({
-    ...nameAndTests(name, identities),
+    ...nameAndTests(name, { identities }),
     file: declaringFile,
     at: positions.get(name),
   });
   return [
     ...cluster.routes.map(({ id, identities }) => listShortForm(routeSpecName(id), identities)),
     ...cluster.consistency.map(({ id }) => listShortForm(consistencySpecName(id), [])),
-    ...(cluster.specs ?? []).map((spec) => ({ ...nameAndTests(spec.name, spec.identities), spec, file: resolve(spec.file), at: spec.at })),
+    ...(cluster.specs ?? []).map((spec) => ({ ...nameAndTests(spec.name, spec), spec, file: resolve(spec.file), at: spec.at })),
   ].filter(({ tests }) => tests.length > 0);
 }
 
