@@ -24,20 +24,26 @@ export interface Inconclusive {
 export const RERUN_AFTER_ROLLOUT = 'Run it again when the rollout is over: gate --wait 5m waits for that.';
 const RETRY_HINT = 'Run it again: the next run may be conclusive.';
 
+/** These say what to write in a spec, so they fit Vitest too. */
+export const SPEC_HINTS: Readonly<Record<string, string>> = {
+  'stream-may-harm':
+    'Stream from another route, or write stream: false (in a route, streaming: false). To risk the cooldown, set forceStream: true on the route or spec.',
+  'only-comments': 'Under require: [specs], each file needs a spec. Restore one, with skip: REASON if it must not run, or remove the file.',
+  'endpoint-may-harm': 'Use the path below /api/u/USER, or send it anyway with --allow harm.',
+  'slow-pattern': 'Simplify that regular expression.',
+  'not-in-response': 'Remove that expectation from the spec, or use a route whose responses show it.',
+};
+
 /** A retry is suggested only if the cause is temporary. */
 const HINTS: Readonly<Record<string, string>> = {
+  ...SPEC_HINTS,
   budget: 'Raise the budget in the cluster file, or narrow the run with --route.',
   'body-too-large': 'Raise limits.maxBodyBytes in the cluster file.',
   'sweep-truncated': 'Raise limits.maxScannedKeys in the cluster file.',
-  'stream-may-harm': 'Set forceStream: true on the route or spec to send the stream anyway, or do not request a stream.',
-  'endpoint-may-harm': 'Use the path below /api/u/USER, or send it anyway with --allow harm.',
   'in-production': 'Set convergence.inProduction: true in the cluster file, or exclude the spec with --tag.',
   'would-freeze-config': 'Change that item in the cluster file.',
-  'only-comments': 'Under require: [specs], each file needs a spec. Restore one, with skip: REASON if it must not run, or remove the file.',
   unscripted: 'Add a rule to the file of lab --script, or run that spec on the cluster.',
   'fake-node': 'The lab then starts real AISBF nodes, which implement it.',
-  'slow-pattern': 'Simplify that regular expression.',
-  'not-in-response': 'Remove that expectation from the spec, or use a route whose responses show it.',
   'would-trip-cooldown': 'Fix the earlier provider failure, or send it anyway with --allow harm.',
   'would-delete-account': 'Then run it again. No permission allows this login.',
   'replica-lags': 'Set convergence.withinSeconds above the lag, or point mysql.url to the primary.',

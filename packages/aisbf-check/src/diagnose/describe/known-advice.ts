@@ -13,7 +13,7 @@ import { decisiveExchange } from '../facts/exchanges.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { isBareServerError } from '../facts/stated-error.js';
 import { DENIAL_ADVICE } from '../phrases/denial-advice.js';
-import { joinAllNames } from '../phrases/suspect-names.js';
+import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import { failuresOf, suspectsOf } from '../resolve/claim-helpers.js';
 import type { Claim } from '../rule.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
@@ -114,6 +114,17 @@ function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): stri
   );
 }
 
+function isSpecWithoutToken(view: RunView, failure: JudgedCase): boolean {
+  const request = decisiveExchange(view, failure)?.request;
+  if (request?.step === undefined) return false;
+  return request.bearer.kind === 'none' && request.jar === undefined && request.headers?.['authorization'] === undefined;
+}
+
+function adviceToNameIdentity({ ctx }: RunView): string {
+  const ids = joinNamesShort(ctx.cluster.identities.map(({ id }) => id)) || 'none yet';
+  return `The spec sends no token, which this path needs while auth.enabled is true. Add \`as: IDENTITY\` (the cluster file has ${ids}), or expect \`status: 401\`.`;
+}
+
 /** Returns the first check for the one reason for which nodes turned all these requests away, unless the claim has proved a cause. */
 export function denialAdvice(view: RunView, claim: Claim): string | undefined {
   const isUnproven = isSpecClaim(claim) || (claim.wording !== undefined && hasStockAdvice(claim.wording));
@@ -121,6 +132,8 @@ export function denialAdvice(view: RunView, claim: Claim): string | undefined {
   if (!isUnproven || suspectsOf(claim, 'entry').length > 0) return undefined;
   const denial = common(failuresOf(view, claim), (failure) => denialOfCase(view, failure));
   const nodes = joinAllNames(suspectsOf(claim, 'node'));
+  if (denial === 'missing-authorization' && nodes === '' && failuresOf(view, claim).every((failure) => isSpecWithoutToken(view, failure)))
+    return adviceToNameIdentity(view);
   return denial && `${nodes === '' ? '' : `Compare ${nodes} with the other nodes. `}${DENIAL_ADVICE[denial]}`;
 }
 

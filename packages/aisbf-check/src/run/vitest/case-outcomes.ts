@@ -16,6 +16,7 @@ import type { Standing } from '../../model/standing.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Assessment } from '../../report/assessment.js';
 import { waivedText } from '../../report/finding-text.js';
+import { SPEC_HINTS } from '../../report/inconclusive.js';
 import { reasonOf } from '../../report/specs/short-form-mismatch.js';
 import { hasSpecResult, specOrShortFormOf } from '../../report/specs/spec-cases.js';
 import { caseFailure, type FailureDetails, failureDetails } from '../../report/specs/spec-failures.js';
@@ -41,6 +42,11 @@ export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: t
 
 /** The reason of a withheld test already says why it has no result. */
 const withoutResult = (code: string, reason: string): string => (code === 'withheld' ? upperFirst(reason) : `no result: ${reason}`);
+
+function hintsFor({ verdict }: JudgedCase): readonly string[] {
+  const hint = SPEC_HINTS[String(verdict.data['because'])];
+  return hint === undefined ? [] : [hint];
+}
 
 export class CaseOutcomes {
   readonly settlement: Settlement;
@@ -148,7 +154,12 @@ export class CaseOutcomes {
     const failure = failureDetails({ spec, first: judged, cases: [judged] }, this.assessment.view);
     return {
       state: status === 'fail' ? 'failed' : 'broken',
-      message: this.#message(judged, status === 'fail' ? reason : withoutResult(result.code, reason), ...this.#notesOn(judged)),
+      message: this.#message(
+        judged,
+        status === 'fail' ? reason : withoutResult(result.code, reason),
+        ...hintsFor(judged),
+        ...this.#notesOn(judged),
+      ),
       ...this.#sourceOf(failure),
       diff: hasDiff ? { expected: expectedJson, actual: receivedJson } : undefined,
       durationMs: latencyMs,
