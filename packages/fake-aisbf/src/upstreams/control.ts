@@ -2,7 +2,7 @@ import { Hono } from 'hono';
 import { z } from 'zod';
 import { behaviourSchema, dialectSchema, type ProviderReport } from './behaviour.js';
 import type { ProviderServer } from './provider-server.js';
-import type { ProviderState } from './provider-state.js';
+import { ProviderState } from './provider-state.js';
 import { scriptSchema } from './script.js';
 
 export interface HostedProvider {
@@ -52,7 +52,7 @@ export function controlApp(providers: ReadonlyMap<string, HostedProvider>): Hono
     return context.body(null, 204);
   });
   app.post('/clear-requests', (context) => {
-    for (const { state } of providers.values()) state.clearRequests();
+    for (const { state } of providers.values()) ProviderState.clearRequests(state);
     return context.body(null, 204);
   });
   app.onError((error, context) => context.text(error.message, 400));

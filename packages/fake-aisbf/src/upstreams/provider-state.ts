@@ -58,8 +58,9 @@ export class ProviderState {
     if (older !== undefined) this.#requests[index] = { ...older, body: undefined };
   }
 
-  clearRequests(): void {
-    this.#requests.length = 0;
+  /** This is static, because public functions take a state, and its type may gain no required member. */
+  static clearRequests(state: ProviderState): void {
+    state.#requests.length = 0;
   }
 
   /** Waits for `ms`, or until the behaviour changes or the client disconnects. */
