@@ -8,7 +8,8 @@ import { type ClusterJob, type ClusterJobResult, type ClusterMessage, END_MESSAG
 // measured response times.
 
 const interruption = new AbortController();
-const interruptRun = (): void => interruption.abort('interrupted');
+// The name of a signal tells the judge that the missing responses say nothing about the cluster.
+const interruptRun = (): void => interruption.abort('SIGINT');
 
 /** Sends a message to the main process. Without a callback, `process.send` would crash this process if the channel is closed. */
 const send = (message: ClusterMessage, done: () => void = () => undefined): void => void process.send?.(message, done);
