@@ -3,7 +3,7 @@ import { assertTimersFire } from './fake-timers.js';
 
 afterEach(() => void vi.useRealTimers());
 
-test.for<Parameters<typeof vi.useFakeTimers>[0]>([{}, { toFake: ['setTimeout'] }, { toFake: ['setImmediate'] }])(
+test.for<Parameters<typeof vi.useFakeTimers>[0]>([{}, { toFake: ['setImmediate'] }])(
   'fake timers with %j are refused, and stay on',
   (options) => {
     vi.useFakeTimers(options);
@@ -11,6 +11,13 @@ test.for<Parameters<typeof vi.useFakeTimers>[0]>([{}, { toFake: ['setTimeout'] }
     expect(vi.isFakeTimers()).toBe(true);
   },
 );
+
+test('a fake setTimeout alone gets a warning', () => {
+  using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  assertTimersFire();
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('never times out'));
+});
 
 test.for<[string, () => unknown]>([
   ['timers that are real again', () => vi.useFakeTimers().useRealTimers()],

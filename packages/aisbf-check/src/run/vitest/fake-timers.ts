@@ -9,10 +9,12 @@ function standsStill(timer: object | undefined): boolean {
   return clock !== undefined && clock.attachedInterval === undefined && clock.tickMode?.mode !== 'nextAsync';
 }
 
-/** @throws if fake timers would keep a run waiting for ever */
+const REMEDY = 'Please call vi.useRealTimers() in this file, before clusterTests.';
+
+/** @throws if fake timers would keep every run waiting for ever */
 export function assertTimersFire(): void {
-  if ([setTimeout, globalThis.setImmediate].some(standsStill))
-    throw new Error(
-      'Failed to test the cluster: fake timers are on, and a run needs real ones. Please call vi.useRealTimers() in this file, before clusterTests.',
-    );
+  if (standsStill(globalThis.setImmediate))
+    throw new Error(`Failed to test the cluster: fake timers are on, and a run needs real ones. ${REMEDY}`);
+  // Only the time limits need setTimeout, so such a suite works while every node responds.
+  if (standsStill(setTimeout)) process.emitWarning(`setTimeout is faked, so a request to a node that hangs never times out. ${REMEDY}`);
 }
