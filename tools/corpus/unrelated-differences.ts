@@ -78,8 +78,8 @@ export function comparedRecord(
   };
 }
 
-/** The comparison was developed on the other half of the records. */
-export const isHeldOut = (name: string): boolean => hash('sha256', name, 'buffer').readUInt8() % 2 === 1;
+/** A test limits the share in this half of the records, so it is not held out. */
+export const isInLimitedHalf = (name: string): boolean => hash('sha256', name, 'buffer').readUInt8() % 2 === 1;
 
 type Records = ReadonlyMap<string, { readonly compared?: ComparedRecord }>;
 
@@ -90,6 +90,6 @@ export function countUnrelated(records: Records, includes: (name: string) => boo
 }
 
 export function unrelatedDifferencesText(records: Records): string {
-  const [heldOut, others] = [countUnrelated(records, isHeldOut), countUnrelated(records, (name) => !isHeldOut(name))];
-  return `differences unrelated to a single fault: ${heldOut.unrelated} of ${heldOut.of} in the held-out half, ${others.unrelated} of ${others.of} in the other`;
+  const [limited, others] = [countUnrelated(records, isInLimitedHalf), countUnrelated(records, (name) => !isInLimitedHalf(name))];
+  return `differences unrelated to a single fault: ${limited.unrelated} of ${limited.of} in the half that a test limits, ${others.unrelated} of ${others.of} in the other`;
 }

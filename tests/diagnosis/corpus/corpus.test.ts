@@ -9,7 +9,7 @@ import { judgeText } from '../../../tools/corpus/judge-text.js';
 import { PLANTED_KINDS } from '../../../tools/corpus/planted-blame.js';
 import { hasCurrentProbes } from '../../../tools/corpus/probe-revision.js';
 import { readPacks } from '../../../tools/corpus/store.js';
-import { countUnrelated, isHeldOut } from '../../../tools/corpus/unrelated-differences.js';
+import { countUnrelated, isInLimitedHalf } from '../../../tools/corpus/unrelated-differences.js';
 import { CURRENT_PACK, plannedRecords } from '../../../tools/record-current/plan.js';
 
 // These tests are in one file, because another file may run in another process and judge each record again.
@@ -67,7 +67,7 @@ describe('the comparison', () => {
   });
 
   it('shows fewer than 5 in 100 differences that have nothing to do with a single fault', () => {
-    const { unrelated, of } = countUnrelated(new Map(records.map(({ name, judged }) => [name, judged()])), isHeldOut);
+    const { unrelated, of } = countUnrelated(new Map(records.map(({ name, judged }) => [name, judged()])), isInLimitedHalf);
     expect(unrelated / of).toBeLessThan(0.05);
   });
 });
