@@ -65,6 +65,7 @@ jobs:
         with:
           node-version: 20
       - run: sudo -E env "PATH=$PATH" npm run setup
+      # A gate that crashes or is inconclusive is a miss. So is a green one, unless tools/incidents/green-gates.ts lists its fault.
       # redis-cli has no time limit for a reply, so the printed PING hangs with Redis.
       - run: sudo -E env "PATH=$PATH" node tools/run.mjs incidents --verbose --known-miss redis-hangs --allow-misses 3
   simulation:

@@ -7,6 +7,7 @@ import { allFaults } from '../../packages/lab/src/faults/registry.js';
 import { isAllowed } from '../../packages/lab/src/score/allowance.js';
 import type { Executed } from '../../tests/incident/support/project.js';
 import { walkThrough } from '../../tests/incident/walk-through.js';
+import { unmetByGate, whyGateMayPass } from './green-gates.js';
 
 interface Options {
   readonly checkout: string;
@@ -54,11 +55,11 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   for (const fault of chooseFaults(command.args, options)) {
     try {
       const { gate, unmet } = await walkThrough(fault, incidentOptions);
-      const expectations = unmet.map(({ expected }) => expected);
+      const expectations = [...unmet.map(({ expected }) => expected), ...unmetByGate(fault.id, gate)];
       if (gate === 1) unmetOfRedGates.push(expectations);
-      if (unmet.length > 0) misses.push(fault.id);
-      if (unmet.length > 0) print(`BAD    ${fault.id}: expected that ${expectations.join('; ')}`);
-      else print(gate === 1 ? `ok     ${fault.id}` : `-      ${fault.id}: the quick gate exits with ${gate}`);
+      if (expectations.length > 0) misses.push(fault.id);
+      if (expectations.length > 0) print(`BAD    ${fault.id}: expected that ${expectations.join('; ')}`);
+      else print(gate === 1 ? `ok     ${fault.id}` : `-      ${fault.id}: the quick gate is green. ${whyGateMayPass(fault.id)}`);
     } catch (error) {
       misses.push(fault.id);
       print(`ERROR  ${fault.id}: ${String(error)}`);
