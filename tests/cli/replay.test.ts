@@ -2,9 +2,11 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
+import { storedText } from '../../packages/aisbf-check/testing/stored/records.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { aWorkspace } from './command-line.js';
-import { startTinyNode, type TinyNode, tinyClusterFile } from './tiny-node.js';
+import { inTerminal } from './terminal.js';
+import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from './tiny-node.js';
 
 /** The first node keeps its address, so each file describes the same cluster. */
 const fileOf = (nodes: readonly TinyNode[], more = ''): string => `${tinyClusterFile(nodes)}${more}\n`;
@@ -39,6 +41,19 @@ test('replay verifies a finding about the cluster file, which has no test', asyn
   expect(await outcomes()).toContainEqual(expect.objectContaining({ id: 'waiver-expired', outcome: 'still-fails' }));
   await workspace.write('aisbf-check.yaml', fileOf([node]));
   expect(await outcomes()).toContainEqual(expect.objectContaining({ id: 'waiver-expired', outcome: 'fixed' }));
+});
+
+test('in a terminal, replay sends nothing until the node of a cooldown warning was restarted', async () => {
+  await using workspace = await aWorkspace();
+  await using node = await startTinyNode();
+  await workspace.write('aisbf-check.yaml', fileOf([node], 'allow: [spends]'));
+  await workspace.write('red.ndjson', storedText('node-old-provider-key@current'));
+  const terminal = inTerminal(workspace.folder, { TINY_TOKEN }, ['replay', 'red.ndjson', '--other-cluster'], '/dev/tty');
+  await terminal.until('repair or restart');
+  await terminal.until('Have you done that?');
+  terminal.press('\r');
+  expect(await terminal.ended).toBe(1);
+  expect(node.requests).toEqual([]);
 });
 
 test('replay watches for the whole observation period, although the recorded run was shorter', async () => {

@@ -22,14 +22,17 @@ const packs = once(
 
 const textsOf = memoize((pack: string) => unpack(readFileSync(join(CORPUS, `${pack}.ndjson.br`))));
 
-/** Loads a run record by its name in `fixtures/corpus/*.yaml`. Each is a run against a local test cluster (a lab) with the named fault. */
-export const stored = memoize((name: string): RunRecord => {
+/** Returns a run record as its file had it. */
+export function storedText(name: string): string {
   const pack = packs().get(name);
   const text = pack === undefined ? undefined : textsOf(pack).get(name);
   if (text === undefined)
     throw new Error(`Failed to read ${name}: there is no such record. Please take a name from fixtures/corpus/*.yaml.`);
-  return recordOf(eventsIn(text));
-});
+  return text;
+}
+
+/** Loads a run record by its name in `fixtures/corpus/*.yaml`. Each is a run against a local test cluster (a lab) with the named fault. */
+export const stored = memoize((name: string): RunRecord => recordOf(eventsIn(storedText(name))));
 
 /** Loads the run of the current probes against a healthy lab. Its components have the names in `docs/reference/faults.md`. `npm run update -- healthy-record` records it. */
 export const healthy = (): RunRecord => stored('healthy-lab');
