@@ -49,7 +49,7 @@ const GREEN_GATES: Readonly<Record<string, readonly FaultId[]>> = {
     'same-id-two-tenants',
   ],
   'The spec has no limit of latency or cost.': ['provider-slow', 'provider-too-expensive'],
-  'A quick gate may send too few requests to meet it.': ['firewall-bans-clients'],
+  'A quick gate may end before the fault shows.': ['firewall-bans-clients', 'node-restarts', 'redis-emptied'],
 };
 
 export const whyGateMayPass = (fault: string): string | undefined => findKey(GREEN_GATES, (faults) => faults.some((id) => id === fault));
