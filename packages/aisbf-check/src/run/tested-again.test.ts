@@ -1,12 +1,15 @@
 import { omit, once } from 'es-toolkit';
 import { expect, test } from 'vitest';
+import { unanswered } from '../../testing/checks/outcomes.js';
+import { instead, sql } from '../../testing/stored/edits.js';
+import { runOf, specFailsOn } from '../../testing/stored/incidents.js';
 import { stored } from '../../testing/stored/records.js';
 import { allChecks } from '../checks/registry.js';
 import { pass } from '../engine/results.js';
 import type { JudgedCase } from '../judge/run-view.js';
 import type { TestResult } from '../model/test-result.js';
 import { type Assessment, assessOnItsDay } from './assess.js';
-import { areTestedAgain, passedTests, testsThatShow } from './tested-again.js';
+import { accessThatShows, areTestedAgain, passedTests, type TestsOnNodes, testsThatShow } from './tested-again.js';
 
 const onClone = once(() => assessOnItsDay(stored('node-on-other-database-server@aisbf-3'), allChecks));
 const PASSED = pass('it works', []);
@@ -47,4 +50,53 @@ test('routes that pass without their broken member do not resolve its finding', 
   const suspects = findingOf(red).culprits.map(({ level }) => level);
   expect(areTestedAgain(needed, passed)).toBe(false);
   expect(areTestedAgain(needed, [...passed, { spec: '(provider alpha)', nodes: suspects }])).toBe(true);
+});
+
+const specFails = once(() => runOf({ allow: ['spends', 'mutates'], edits: [specFailsOn({ node: 'aisbf-3' })] }));
+const namesOf = (tests: TestsOnNodes): readonly string[] => tests.map(({ spec }) => spec);
+
+test.for([
+  ['fail', {}, false],
+  ['not-applicable', {}, true],
+  ['not-evaluated', {}, false],
+  ['not-evaluated', { route: 'chat' }, true],
+  ['fail', { route: 'chat' }, false],
+] as const)('beside a result %s of the same test %j on the same node, a pass counts: %s', ([status, fields, counts]) => {
+  const { view } = specFails();
+  const passed = view.cells.find(({ cell }) => cell.check === 'specs') ?? expect.unreachable();
+  const other = { ...passed, cell: { ...passed.cell, ...fields }, verdict: { ...passed.verdict, status } };
+  expect(namesOf(passedTests({ ...specFails(), view: { ...view, cells: [passed, other] } })).includes('the bot replies')).toBe(counts);
+});
+
+test('a store counts unless all its probes failed, and a built-in test is named without its node', () => {
+  const names = namesOf(passedTests(runOf({ edits: [instead(sql(), unanswered('store-refused'))] })));
+  expect(names).toEqual(expect.arrayContaining(['(Redis)', 'identities/-/ops/-/-/accepted']));
+  expect(names).not.toContain('(MySQL)');
+});
+
+test.for([
+  ['node', 'aisbf-3', true],
+  ['node', 'aisbf-1', false],
+  ['identity', 'admin', true],
+  ['entry', 'direct', true],
+  ['provider', 'alpha', false],
+] as const)('a failed spec needs itself and its permission, and a test of the suspect %s %s: %s', ([factor, level, isInvolved]) => {
+  const finding = { ...findingOf(specFails()), layer: 'cache', culprits: [{ factor, level }] } as const;
+  const causes = new Map([...specFails().causes].map(([id, others]) => [id, [...others, finding]]));
+  const failed = { spec: 'the bot replies', nodes: ['aisbf-3'] };
+  expect(testsThatShow(finding, { ...specFails(), causes })).toEqual([
+    failed,
+    ...(isInvolved ? [{ ...failed, group: `${factor} ${level}` }] : []),
+    { spec: '(--allow spends)', nodes: [''] },
+  ]);
+});
+
+test.for([
+  ['node', 'accepted', []],
+  ['cache', 'accepted', ['(Redis)']],
+  ['node', 'row', ['(MySQL)']],
+] as const)('a finding of the layer %s in the built-in test "%s" needs the stores %j', ([layer, part, stores]) => {
+  const { view } = specFails();
+  const cases = view.cells.filter(({ cell }) => cell.check === 'specs' || (cell.part === part && cell.identity === 'admin'));
+  expect(namesOf(accessThatShows({ ...findingOf(specFails()), layer }, view, cases))).toEqual([...stores, '(--allow spends)']);
 });

@@ -1,0 +1,57 @@
+// These are the details of the table in packages/nightly/src/history/fixed.test.ts.
+import { expect, test } from 'vitest';
+import type { Suspect } from '../../model/finding.js';
+import { suspectsName } from '../../model/fingerprint.js';
+import { type EarlierFinding, findingStateIn } from './finding-state.js';
+import type { RunFacts } from './run-facts.js';
+
+const factsOf = (ids: readonly string[], more: Partial<RunFacts> = {}): RunFacts => ({
+  file: 'aisbf-check.yaml',
+  addresses: ['balancer'],
+  nodes: ids.map((id) => ({ id, address: id })),
+  identities: [{ id: 'bob', account: 'robert' }],
+  shared: [],
+  routes: { declared: [], listed: {}, unread: [], called: [] },
+  untestedNodes: [],
+  openTests: [],
+  ...more,
+});
+
+const NODE: Suspect = { factor: 'node', level: 'c' };
+const USER: Suspect = { factor: 'identity', level: 'bob' };
+
+/** One built-in test showed the finding, on the node c and as bob. */
+const blaming = (suspects: readonly Suspect[]): EarlierFinding => ({
+  fingerprint: `any: ${suspectsName(suspects)}`,
+  tests: suspects.map((suspect) => ({ spec: 'token', nodes: ['c'], group: suspectsName([suspect]) })),
+  facts: { suspects, nodes: ['c'], identities: ['bob'], specs: [] },
+  runFacts: factsOf(['a', 'b', 'c']),
+});
+
+const withUsers = (...identities: RunFacts['identities']) => factsOf(['a', 'b', 'c'], { identities });
+
+test.for([
+  ['a node is gone, and its test passes elsewhere', [NODE], factsOf(['a', 'b']), ['a'], 'removed'],
+  ['a node is gone, and its test runs nowhere', [NODE], factsOf(['a', 'b']), [], 'untested'],
+  ['a node is gone, and the last one cannot be compared', [NODE], factsOf(['a']), [], 'removed'],
+  ['a user is gone with their tests', [USER], withUsers(), [], 'removed'],
+  ['a user has another id', [USER], withUsers({ id: 'rob', account: 'robert' }), [], 'untested'],
+  ['a user has a corrected name', [USER], withUsers({ id: 'bob', account: 'bob' }), ['c'], 'fixed'],
+  ['a route has the name of a user who is gone', [{ ...USER, factor: 'route' }], withUsers(), [], 'untested'],
+  ['a user is gone, but not the node that rejected them', [NODE, USER], withUsers(), ['a'], 'untested'],
+  ['a user is gone who only showed the fault of a node', [NODE, { factor: 'spec', level: 'bot' }], withUsers(), ['c'], 'fixed'],
+  ['the only user with an unexplained failure is gone', [{ factor: 'everything', level: '' }], withUsers(), ['c'], 'removed'],
+  ["a new node shows a user's repair", [USER], factsOf(['a', 'd']), ['d'], 'fixed'],
+  ['a new node passes, but not all others', [NODE, USER], factsOf(['a', 'd'], { openTests: ['token'] }), ['d'], 'untested'],
+] as const)('%s', ([, suspects, facts, nodes, state]) => {
+  const passed = [{ spec: 'token', nodes }];
+  expect(findingStateIn({ findings: [], passed, facts, isComplete: true }, blaming(suspects))).toMatchObject({ state });
+});
+
+test.for([{ facts: undefined }, { runFacts: undefined }])('without the facts of the earlier run, ids decide (%#)', (missing) => {
+  const stateAfter = (node?: string) => {
+    const passed = node === undefined ? undefined : [{ spec: 'token', nodes: [node] }];
+    return findingStateIn({ findings: [], passed, facts: factsOf(['a']), isComplete: true }, { ...blaming([NODE]), ...missing }).state;
+  };
+  expect([stateAfter('a'), stateAfter('c'), stateAfter()]).toEqual(['untested', 'fixed', 'fixed']);
+});
