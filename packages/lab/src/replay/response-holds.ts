@@ -1,8 +1,7 @@
 import { attempt, isEqual, omit, union } from 'es-toolkit';
-import { z } from 'zod';
 import type { ReplayedResponse } from './replay.js';
 import { LIMIT_FIELDS, type RequestChanges } from './request-changes.js';
-import { namesNumber, statedLimit } from './stated-limit.js';
+import { meetsOnlyOtherNumber, statedLimit } from './stated-limit.js';
 
 /** With other errors, such as 401 or 503, a provider fails whatever the request says. */
 const STATUSES_ABOUT_REQUEST = [200, 400, 413, 422];
@@ -29,10 +28,13 @@ const hasChanged = ({ before, after }: Field): boolean => before !== after;
 const namedIn = (error: string, fields: readonly Field[]): readonly Field[] =>
   fields.filter(({ name }) => error.split(/\W+/).includes(name.replace('messages.', '')));
 
-const errorSchema = z.object({ error: z.object({ message: z.string() }) });
+function sentencesIn(value: unknown): readonly string[] {
+  if (typeof value === 'string') return /^[\w.-]*$/.test(value) ? [] : [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(sentencesIn) : [];
+}
 
 /** The other fields of an error hold numbers that are no limits, such as its status. */
-const messageOf = (error: string): string => attempt(() => errorSchema.parse(JSON.parse(error)).error.message)[1] ?? error;
+const messageOf = (error: string): string => attempt(() => sentencesIn(JSON.parse(error)).join('. '))[1] ?? error;
 
 function removesError(error: string, { before, after }: Field): boolean {
   if (before === undefined || after === undefined) return true;
@@ -40,8 +42,7 @@ function removesError(error: string, { before, after }: Field): boolean {
   const { direction, limit = before } = statedLimit(messageOf(error), before);
   if (direction === 'down') return after <= limit;
   if (direction === 'up') return after >= limit;
-  // An error such as "only 1 is supported" names the value that it accepts.
-  return direction === 'either' || namesNumber(messageOf(error), after);
+  return direction === 'either' || meetsOnlyOtherNumber(messageOf(error), before, after);
 }
 
 /**

@@ -7,20 +7,25 @@ export interface StatedLimit {
   readonly limit: number | undefined;
 }
 
-const TOO_HIGH = /\b(too (large|high|big|long|many)|exceed(s|ed)|maximum|at most|reduce|(must|should) be (less|lower|smaller))\b/i;
-const TOO_LOW = /\b(too (small|low|short|few)|minimum|at least|increase|(must|should) be (greater|higher|larger|positive))\b/i;
+const TOO_HIGH = /\b(too (large|high|big|long|many)|exceed(s|ed)|maximum|at most|reduce|fewer|(must|should) be (less|lower|smaller))\b/i;
+const TOO_LOW = /\b(too (small|low|short|few)|minimum|at least|increase|(must|should) be (strictly )?(greater|higher|larger|positive))\b/i;
 
 /** A number that is part of a name, as in `gpt-4`, does not count. */
 const NUMBER = /(?<![\w.-])(\d+(?:\.\d+)?)\b(?!-)/;
 const BEFORE_LIMIT =
-  /[<>≤≥[]|\b(max(imum)?|min(imum)?|limit(ed)?|capped|at most|at least|up to|than|exceeds?|above|below|under|between|range|allows)\b/i;
+  /[<>≤≥[]|\b(max(imum)?|min(imum)?|limit(ed)?|capped|at most|at least|up to|than|equal to|exceed(s|ed)?|above|over|below|under|within|between|range|allows|supports|afford|max_model_len)\b/i;
 const AFTER_LIMIT = /^( tokens)? (or (less|fewer|lower|more|greater|higher)|is the (maximum|minimum|limit)|at most)\b/i;
 const BEFORE_END_OF_RANGE = /^\s*(\(\w+\) )?(,|and|to)\s*$/i;
-const BEFORE_OTHER_NUMBER = /\b(code|status|error|http|id|by|after|has|got)\W*$/i;
+const BEFORE_OTHER_NUMBER = /\b(code|status|error|http|id|request|trace|version|by|after|has|got)\W*$/i;
 const PROMPT_TOKENS = /\b(\d+) (?:(?:input|prompt) tokens|in the messages|in your prompt|of text input|\+ \d)/i;
 
+const THOUSANDS_SEPARATOR = /(?<=\d),(?=\d{3}\b)/g;
+const START_OF_RANGE = /(?<![\w.-])(\d+(?:\.\d+)?)(?:-|\.\.)(?=\d+\b(?!-))/g;
+/** This pattern matches the number in "for Llama 3.1". */
+const MODEL_VERSION = /(?<=[a-z] [A-Z][a-z]+) \d(?:\.\d)?\b/g;
+
 const withPlainNumbers = (message: string): string =>
-  message.replace(/(?<=\d),(?=\d{3}\b)/g, '').replace(/(?<![\w.-])(\d[\d.]*)-(?=\d+\b(?!-))/g, '$1 to ');
+  message.replace(THOUSANDS_SEPARATOR, '').replace(START_OF_RANGE, '$1 to ').replace(MODEL_VERSION, '');
 
 /** Returns each number of a message, with the words between it and its neighbours. */
 function numbersIn(message: string) {
@@ -30,7 +35,14 @@ function numbersIn(message: string) {
   );
 }
 
-export const namesNumber = (message: string, number: number): boolean => numbersIn(message).some(({ value }) => value === number);
+/** An error in unknown words, such as another language, probably names its limit if it has one other number. */
+export function meetsOnlyOtherNumber(message: string, rejected: number, value: number): boolean {
+  const others = numbersIn(message).filter((number) => number.value !== rejected && !BEFORE_OTHER_NUMBER.test(number.before));
+  const [other] = others;
+  if (other === undefined || others.length > 1) return others.some((number) => number.value === value);
+  if (/\bonly\b/i.test(other.before)) return value === other.value;
+  return other.value < rejected ? value <= other.value : value >= other.value;
+}
 
 function limitsIn(message: string, rejected: number): readonly number[] {
   const limits = numbersIn(message).filter(
