@@ -108,3 +108,13 @@ test('another project has a test that reproduce wrote only if its include names 
   const written = (await vitest.globTestSpecifications()).filter(({ moduleId }) => moduleId.endsWith('.ts'));
   expect(written.map(({ project }) => project.name)).toEqual(['incidents']);
 });
+
+test("another project keeps the application's own test in a folder named reports", async () => {
+  const { vitest, write } = await load({}, [], (root) => [
+    { root, plugins: plugin(), test: { name: 'specs', include: [] } },
+    { root, test: { name: 'unit' } },
+  ]);
+  await write('reports/sales/regression.test.ts', '');
+  const own = (await vitest.globTestSpecifications()).filter(({ moduleId }) => moduleId.endsWith('.ts'));
+  expect(own.map(({ project }) => project.name)).toEqual(['unit']);
+});
