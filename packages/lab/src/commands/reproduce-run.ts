@@ -100,7 +100,9 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
   const onFiles = config && (await reproduceOnFiles(assessment.view, plan, { config, engine, ...chosen, folder }, log));
   const search = onFiles ?? (await searchAndWrite(plan, folder, options, log));
   if (search.test !== undefined && options.out === undefined)
-    log("if Vitest's include matches the new test, a run without the plugin aisbfCheck has it too; add 'reports/**' to test.exclude");
+    log(
+      "if Vitest's include matches the new test, a run without the plugin aisbfCheck has it too; add 'reports/reproduce-*/**' to test.exclude",
+    );
   const { outcome, findings } = search.best?.trial ?? emptyTrial(recorded);
   const verify = replayCommand(path, assessment.view.ctx.cluster.allow);
   const result = {

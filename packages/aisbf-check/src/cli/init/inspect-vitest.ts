@@ -8,10 +8,10 @@ const TIMEOUT_MS = 120_000;
 const setupSchema = z.object({ major: z.number(), hasProjects: z.boolean(), includesFile: z.boolean() });
 export type VitestSetup = z.infer<typeof setupSchema>;
 
-/** The configuration may print too, so the result is the last line. */
+/** The configuration may print too, so the result is the last line. A module would need `--input-type`, which breaks the configuration's workers. */
 const SCRIPT = `
-import { resolve } from 'node:path';
-import { createVitest, version } from 'vitest/node';
+import('vitest/node').then(async ({ createVitest, version }) => {
+const { resolve } = require('node:path');
 const file = process.argv[1];
 const vitest = await createVitest('test', { watch: false });
 const setup = {
@@ -21,6 +21,7 @@ const setup = {
 };
 await vitest.close();
 process.stdout.write('\\n' + JSON.stringify(setup), () => process.exit(0));
+});
 `;
 
 /** Asks the project's Vitest, because its configuration is a program. Returns undefined if Vitest is missing or cannot load it. */
@@ -28,7 +29,7 @@ export async function inspectVitest(file: string, { cwd, env }: Io): Promise<Vit
   // The command vitest sets these variables, and a configuration may read them.
   const options = { cwd, env: { NODE_ENV: 'test', ...env, TEST: 'true', VITEST: 'true' }, timeout: TIMEOUT_MS };
   try {
-    const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', SCRIPT, file], options);
+    const { stdout } = await promisify(execFile)(process.execPath, ['--eval', SCRIPT, file], options);
     return setupSchema.parse(JSON.parse(stdout.slice(stdout.lastIndexOf('\n'))));
   } catch {
     return undefined;

@@ -53,7 +53,8 @@ function pluginSteps(config: { name: string; text: string }, setup: VitestSetup 
   ${IMPORT_LINE}
   { ${inherits ? 'extends: false, ' : ''}${plugins}, test: { name: 'specs', include: [] } },
 Then run the specs with: npx vitest run --project=specs
-To keep their chats out of npm test, let it run: vitest run --project='!specs'`;
+To keep their chats out of npm test, let it run: vitest run --project='!specs'
+If another project has no include, add 'reports/reproduce-*/**' to its test.exclude, because reproduce writes tests there.`;
 }
 
 function notIncludedWarning(name: string, setup: VitestSetup | undefined): string {
