@@ -29,6 +29,7 @@ it.each<JsonSchema>([
   { required: ['choices'], properties: { provider: {} } },
   { type: 'object', required: ['id', 'model'] },
   { properties: { usage: { type: 'object' } } },
+  { required: ['id', 'object', 'model'], properties: { provider: {} } },
   { required: ['citations'] },
   { properties: { debug: false } },
   { type: 'object', not: { required: ['error'] } },

@@ -40,7 +40,7 @@ const describesNoMap = ({ type, items, pattern, enum: choices }: Fields): boolea
 function describesReply(schema: Fields, completion: Fields): boolean {
   const parts = partsOf(schema);
   const names = parts.flatMap(fieldsNamedIn);
-  if (names.some((name) => TYPICAL_FIELDS.includes(name))) return false;
+  if (names.some((name) => TYPICAL_FIELDS.includes(name)) || (names.includes('object') && names.includes('model'))) return false;
   if (names.length > 0) return names.some((name) => isForeignTo(completion, name));
   const demandsOnlyJson = 'type' in schema && Object.keys(schema).every((keyword) => TESTS_NO_FIELD.includes(keyword));
   return demandsOnlyJson || parts.some(describesNoMap);

@@ -24,7 +24,8 @@ const OF_SPEC: Advice = [
   [/^(retry|retries|attempts|repeats?|times)$/, 'passes: 2 of 3'],
   [/^(test(name)?|title|id|it|description)$/, 'name, or a # comment'],
   [/^(vars|variables|matrix|foreach|cases|examples|models)$/, 'each: { NAME: [VALUES] }'],
-  [/^(stages|requests|flow|setup|before)$/, 'steps'],
+  [/^requests$/, 'request, or steps for several'],
+  [/^(stages|flow|setup|before)$/, 'steps'],
   [/^(teardown|after|finally)$/, 'cleanup'],
   [/^(disabled|enabled|ignore|todo)$/, 'skip: REASON'],
 ];
