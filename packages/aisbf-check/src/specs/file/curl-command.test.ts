@@ -119,7 +119,8 @@ test.each([
     ...['Autorization: Bearer hush', 'Athorisation: hush', 'Autorization: Bearer $TOKEN', 'X-Login: bearer hush', 'Bearer: hush'].map(
       (header) => [`-H "${header}"`, 'this header, and return 401'],
     ),
-    ["-H 'Authorization: Bearer 1' -H 'X-Login: Bearer hush'", 'does not send this header'],
+    ["-H 'Authorization: Bearer hush' -H 'X-Login: Bearer hush'", 'does not send this header'],
+    ["-H 'Authorization: Bearer 1' -H 'Autorization: Bearer hush'", 'does not send this header'],
     ["-H 'Host: hush.example'", 'does not send this header'],
     ['-sG', 'ignores -G'],
     ['--hush', 'ignores this option'],
@@ -163,4 +164,9 @@ test.each([
   ['organization', 'shop'],
 ])('sends the header %s: %s as it is written', (name, value) => {
   expect(readCurlCommand(`${GOOD} -H '${name}: ${value}'`)).toMatchObject({ headers: { [name]: value }, warnings: [] });
+});
+
+test("sends a gateway's bearer token that stands beside the ticket's own", () => {
+  const command = readCurlCommand(`${GOOD} -H 'Authorization: Bearer 1' -H 'X-Gateway: Bearer 2'`);
+  expect(command).toMatchObject({ headers: { 'x-gateway': 'Bearer 2' }, warnings: [] });
 });

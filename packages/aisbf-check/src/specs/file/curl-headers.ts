@@ -56,10 +56,12 @@ export function readHeaders(args: readonly Argument[], host: string, body: Word,
   const setByCurl: Readonly<Record<string, string>> = { host, 'content-length': String(Buffer.byteLength(body.text)) };
   const headers = new Map<string, Header>();
   const credentials: Credential[] = [];
-  for (const header of writtenHeaders(args, warn)) {
+  const written = writtenHeaders(args, warn);
+  const authorization = written.find(({ name }) => name === 'authorization')?.text;
+  for (const header of written) {
     const { name, text, offset } = header;
     if (CONNECTION_HEADER.test(name) || setByCurl[name] === text) continue;
-    const isCredential = CREDENTIAL_NAME.test(name) || isMisplacedToken(header);
+    const isCredential = CREDENTIAL_NAME.test(name) || isMisplacedToken(header, authorization);
     const cannotBeSent = isCredential || unresolvedIn(text) !== undefined;
     if (cannotBeSent && entryHeaders.includes(name)) continue;
     if (isCredential) credentials.push({ ...header, place: 'header' });

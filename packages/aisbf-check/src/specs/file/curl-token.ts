@@ -16,9 +16,14 @@ const MASK = /^(?:[\Wx_]*|[<[{(].*|&lt;.*|[\W_]*(?:redacted|removed|hidden|maske
 
 const isAuthorization = ({ place, name }: Credential): boolean => place === 'header' && name === 'authorization';
 
-/** True for a token under a name that does not suggest one, such as `Autorization`. */
-export const isMisplacedToken = ({ name, text }: Pick<Credential, 'name' | 'text'>): boolean =>
-  !CREDENTIAL_NAME.test(name) && (BEARER_TOKEN.test(text) || name === 'bearer' || isTypoOf(name.replace(/^x-/, ''), ['authorization']));
+/**
+ * True for the ticket's token under a name that does not suggest one, such as `Autorization`.
+ * @param authorization the value of the ticket's Authorization header. Beside it, another bearer token is meant for a gateway.
+ */
+export function isMisplacedToken({ name, text }: Pick<Credential, 'name' | 'text'>, authorization = text): boolean {
+  if (CREDENTIAL_NAME.test(name)) return false;
+  return (BEARER_TOKEN.test(text) && text === authorization) || name === 'bearer' || isTypoOf(name.replace(/^x-/, ''), ['authorization']);
+}
 
 function holdsToken({ place, name, text }: Credential): boolean {
   if (name === 'cookie') return /(?:^|[;\s])(?:session|(?:api|access|auth)?[-_]?(?:key|token))=/i.test(text);
