@@ -3,16 +3,16 @@ import { z } from 'zod';
 import { CREDENTIAL_NAME, TRANSPORT_HEADERS } from '../model/header-names.js';
 import { Secret } from '../model/secret.js';
 import type { Entry } from './cluster.js';
-import { cookieName, cookiesIn } from './entry-headers.js';
+import { cookieName, cookiesIn, NAME_OF_ID } from './entry-headers.js';
 import { bareValue } from './secret-text.js';
 import { headerName } from './value-schemas.js';
 import { expandVariables, REFERENCE, type ValueSources } from './value-sources.js';
 
 const SET_BY_RUN = [...TRANSPORT_HEADERS, 'content-type', 'accept-encoding', 'traceparent'];
 const SCHEME_AND_TOKEN = /^(bearer|basic) +\S+$/i;
-const RANDOM_TEXT = /(?=[a-z]*\d)[a-z\d]{20}/i;
-/** An id may be random without being secret. */
-const NAME_OF_ID = /[-_]id$/i;
+const RANDOM_TEXT = /(?=[a-z]*\d)[a-z\d]{20}|[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/i;
+/** A switch is no secret, whatever its header or cookie is called. */
+const SWITCH = /^([\w-]+=)?(0|1|true|false|yes|no|on|off|always|never)$/i;
 
 const variablesIn = (text: string): readonly string[] => [...text.matchAll(REFERENCE)].map(([, name = '']) => name);
 
@@ -24,6 +24,7 @@ function nameProblem(name: string): string | undefined {
 }
 
 function holdsCredential(name: string, written: string): boolean {
+  if (SWITCH.test(written)) return false;
   if (RANDOM_TEXT.test(written.replaceAll(REFERENCE, ' ')) && !NAME_OF_ID.test(name)) return true;
   return variablesIn(written).length === 0 && (CREDENTIAL_NAME.test(name) || SCHEME_AND_TOKEN.test(written));
 }

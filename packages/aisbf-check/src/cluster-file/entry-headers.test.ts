@@ -3,7 +3,14 @@ import { expect, it } from 'vitest';
 import { entrySecretsOf, mergeHeaders, revealHeaders } from './entry-headers.js';
 import { parseCluster } from './load.js';
 
-const env = { GATE: ' "open-sesame"\n', COOKIES: 'a=first-value; b=second-value', USER: 'shop-user', LINES: 'one\ntwo', SHORT: 'abc' };
+const env = {
+  GATE: ' "open-sesame"\n',
+  COOKIES: 'a=first-value; b=second-value',
+  USER: 'shop-user',
+  LINES: 'one\ntwo',
+  SHORT: 'abc',
+  WORD: 'assistant',
+};
 
 function parse(headers: string) {
   const warnings: string[] = [];
@@ -15,6 +22,7 @@ entry: { url: "http://lb.test", headers: { ${headers} } }`;
 }
 
 it.each([
+  ['Cookie: canary=always, X-Cache-Bypass: "1"', { cookie: 'canary=always', 'x-cache-bypass': '1' }],
   ['X-Tenant: shop', { 'x-tenant': 'shop' }],
   ['CF-Access-Client-Id: 88bf3b6d86161464f6509f72.access', { 'cf-access-client-id': '88bf3b6d86161464f6509f72.access' }],
   ['Proxy-Authorization: "Bearer ${GATE}"', { 'proxy-authorization': 'Bearer open-sesame' }],
@@ -34,6 +42,7 @@ it.each([
   ['X-Api-Key: sesame', 'never put a credential'],
   ['X-Gate: Bearer sesame', 'never put a credential'],
   ['X-Verify: sesame0123456789abcdef', 'never put a credential'],
+  ['X-Verify: 123e4567-e89b-12d3-a456-426614174000', 'never put a credential'],
   ['Cookie: gate=sesame', 'never put a credential'],
   ['Cookie: "a=${GATE}; session=sesame"', 'never put a credential'],
   ['Cookie: "${GATE}"', 'a cookie needs a name'],
@@ -53,6 +62,13 @@ it('warns of a value that is too short to be redacted', () => {
 it("redacts each cookie of a variable, but not a user's name", () => {
   const secrets = entrySecretsOf(parse('Cookie: "${COOKIES}", X-Client: "${USER}"').cluster);
   expect(secrets.map((secret) => secret.reveal())).toEqual([env.COOKIES, 'first-value', 'second-value']);
+});
+
+it.each([
+  ['X-Client-Id', 0],
+  ['X-Client-Secret', 1],
+])('a plain word under %s gives %i secrets', (name, count) => {
+  expect(entrySecretsOf(parse(`${name}: "\${WORD}"`).cluster)).toHaveLength(count);
 });
 
 it.each([

@@ -5,6 +5,9 @@ import { REFERENCE } from './value-sources.js';
 
 type Headers = Readonly<Record<string, string>>;
 
+/** An id may be random without being secret. */
+export const NAME_OF_ID = /[-_]id$/i;
+
 export const cookiesIn = (header = ''): readonly string[] =>
   header
     .split(';')
@@ -43,7 +46,10 @@ const partsOf = (value: string): readonly string[] =>
 export function entrySecretsOf({ entry, environment, identities, redis, routes, specs = [] }: Cluster): readonly Secret[] {
   if (entry?.headerSecrets === undefined) return [];
   const models = specs.flatMap(({ steps }) => steps.flatMap(({ action }) => (action.kind === 'chat' ? action.model : [])));
+  // An id that is a plain word, such as `assistant`, may be in any response.
+  const words = Object.entries(revealHeaders(entry) ?? {}).filter(([name, value]) => NAME_OF_ID.test(name) && /^[a-z]{1,12}$/.test(value));
   const names = [
+    ...words.map(([, word]) => word),
     entry.url,
     environment,
     redis?.cachePrefix,

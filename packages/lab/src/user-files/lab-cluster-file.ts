@@ -26,16 +26,23 @@ const CUSTOM_CHECKS_FOLDER = 'checks';
 
 const userFileSchema = z.looseObject({ specs: z.unknown().optional() });
 
+/** A ticket may leave a header to the cluster file, so the lab's file keeps the names. Nodes would act on a made-up forwarding header. */
+function placeholderHeaders(headers: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  const names = Object.keys(headers).filter((name) => !/forwarded|real-ip|script-name/.test(name));
+  return Object.fromEntries(names.map((name) => [name, name === 'cookie' ? 'lab=on' : 'on']));
+}
+
 /** Renders the user's file with the lab's addresses and secrets. Only chosen keys are copied, so no real address can get into the result. */
 function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): string {
   const { specs, ...userSettings } = userFileSchema.parse(written);
-  const { identities, convergence, redis } = lab.internals.cluster.current();
+  const { identities, convergence, redis, entry } = lab.internals.cluster.current();
   const unscripted = unscriptedExpectations(cluster, lab.internals.providerSettings.script);
   return stringify({
     ...pick(userSettings, KEPT_KEYS),
     ...parse(lab.clusterFile),
     ...(lab.spec.config === undefined && { madeUpRoutes: true }),
     ...(unscripted.length > 0 && { unscripted }),
+    ...(cluster.entry?.headers && { entry: { ...entry, headers: placeholderHeaders(cluster.entry.headers) } }),
     ...(cluster.redis && { redis: { ...redis, responseCache: cluster.redis.responseCache } }),
     identities: [
       ...identities.filter(({ kind }) => kind !== 'dashboard'),
