@@ -290,6 +290,8 @@ export interface Notify {
 export interface Cluster {
   /** The path that the user gave with `--cluster` or `$AISBF_CHECK_CLUSTER`. Suggested commands repeat it. */
   readonly file?: string;
+  /** A hash of the file's absolute path. It separates the files of two projects that share a history. */
+  readonly pathDigest?: string;
   readonly name: string;
   /** The cluster's own environment name, default `production`. */
   readonly environment: string;

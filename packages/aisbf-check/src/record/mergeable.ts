@@ -25,7 +25,9 @@ function differenceOf({ started: a, planned: plannedA }: RunRecord, { started: b
   if (totalA !== undefined && totalB !== undefined && totalA !== totalB)
     return `one run has ${totalA} test cases and the other ${totalB}, perhaps because they detected different contracts`;
   // The path of the cluster file may differ between machines.
-  const [clusterA, clusterB] = [a.cluster, b.cluster].map((cluster): Readonly<Record<string, unknown>> => omit(cluster, ['file']));
+  const [clusterA, clusterB] = [a.cluster, b.cluster].map(
+    (cluster): Readonly<Record<string, unknown>> => omit(cluster, ['file', 'pathDigest']),
+  );
   const keys = new Set([...Object.keys(clusterA ?? {}), ...Object.keys(clusterB ?? {})]);
   // Each process gives the secret in a spec another digest.
   const textOf = (value: unknown): string => withoutDigests(JSON.stringify([value]));

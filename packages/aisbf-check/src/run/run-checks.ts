@@ -1,3 +1,5 @@
+import { hash } from 'node:crypto';
+import { resolve } from 'node:path';
 import { loadBuiltInAndOwnChecks } from '../checks/own/load-own-checks.js';
 import { OwnCheckError } from '../checks/own/own-check-error.js';
 import { allChecks } from '../checks/registry.js';
@@ -63,7 +65,8 @@ export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
       'give the check another id',
     );
   const namedFile = cluster ?? fileForCommands(file, cwd, env);
-  const withFilePath = namedFile === undefined ? loaded : { ...loaded, file: namedFile };
+  const pathDigest = hash('sha256', resolve(cwd, file)).slice(0, 12);
+  const withFilePath = { ...loaded, ...omitUndefined({ file: namedFile }), pathDigest };
   return { cluster: applyOptions(withFilePath), checks: checks ?? availableChecks ?? allChecks };
 }
 

@@ -179,6 +179,8 @@ const alphaGetsNoChat = instead((request) => request.kind === 'http' && request.
 table('a provider fails', { edits: [alphaFailsOn({})] }, [
   ['it was repaired', {}, ...FIXED],
   ['it left its routes', { edits: [withoutAlpha] }, ...REPLACED],
+  ['it left its routes, and the file has moved', { edits: [withoutAlpha], file: 'v2/aisbf-check.yaml' }, ...REPLACED],
+  ['it left the routes of another file', { edits: [withoutAlpha], file: 'staging.yaml' }, 'removed, exit 0', 'untested'],
   ['it got no chat', { edits: [alphaGetsNoChat] }, ...UNTESTED],
   [
     'the lists of models lack it',

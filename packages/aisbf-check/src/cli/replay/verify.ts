@@ -98,7 +98,7 @@ function missingProof({ finding, cases }: ChosenFinding, found: FindingState | u
   const { recorded, replay } = runs;
   const isUntested = found?.state === 'untested';
   if (isUntested && found.unready !== undefined)
-    return `${joinAllNames(found.unready)} left DNS, as a pod does that is not ready. If you scaled down, set count in the cluster file`;
+    return `${joinAllNames(found.unready)} left DNS, as a pod does that is not ready. Only a new pod rules that out. If you scaled down, set count to the new number`;
   const needed = [...accessThatShows(finding, recorded.view, cases), ...(isUntested ? controlsThatShow(finding, recorded.view) : [])];
   const missing = needed.find((test) => !areTestedAgain([test], passedTests(replay)));
   if (missing !== undefined) return `this run could not use all that the recorded one did ${missing.spec}`;

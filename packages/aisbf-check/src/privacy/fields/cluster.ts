@@ -9,6 +9,7 @@ import { type FieldRules, KEEP, REWRITE } from './rules.js';
 /** The cluster file. After these rules, an export passes through a word filter, which replaces addresses even in the kept fields. */
 export const CLUSTER_FIELDS = {
   file: { service: 'keep', export: 'drop' },
+  pathDigest: { service: 'keep', export: 'drop' },
   name: KEEP,
   environment: KEEP,
   contract: KEEP,

@@ -1,4 +1,5 @@
-import { normalize } from 'node:path';
+import { basename, normalize } from 'node:path';
+import { isEqual, partition } from 'es-toolkit';
 import { addressesOf, addressWithHost } from '../../cluster-file/addresses.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { DEFAULT_CLUSTER_FILE } from '../../cluster-file/find-cluster-file.js';
@@ -15,6 +16,7 @@ export interface DeclaredNode {
 /** What a cluster file declares, in a form that recognises a component after its id has changed. */
 export interface Components {
   readonly file: string;
+  readonly pathDigest?: string | undefined;
   readonly addresses: readonly string[];
   /** It includes drained nodes, and each DNS name beside its nodes. */
   readonly nodes: readonly DeclaredNode[];
@@ -29,6 +31,7 @@ export function componentsOf(cluster: Cluster): Components {
   const { file = DEFAULT_CLUSTER_FILE, nodes, dns = [], identities, dashboards = [] } = cluster;
   return {
     file: normalize(file),
+    pathDigest: cluster.pathDigest,
     addresses: addressesOf(cluster),
     nodes: [
       ...nodes.map((node) => ({ id: node.id, address: addressWithHost(node), dns: node.dns })),
@@ -40,4 +43,21 @@ export function componentsOf(cluster: Cluster): Components {
     ],
     shared: SHARED.filter((key) => cluster[key] !== undefined),
   };
+}
+
+/** Two different files may well have one node in common. */
+const MIN_KEPT_NODES = 2;
+
+/** A CI workspace or a release folder can change the path with each run. */
+function isMovedFile(earlier: Components, later: Components): boolean {
+  const declared = earlier.nodes.filter(({ dns }) => dns === undefined);
+  const [kept, lost] = partition(declared, ({ address }) => later.nodes.some((node) => node.address === address));
+  const hasItsNodes = lost.length === 0 || (lost.length === 1 && kept.length >= MIN_KEPT_NODES);
+  return hasItsNodes && basename(earlier.file) === basename(later.file) && isEqual(earlier.identities, later.identities);
+}
+
+export function isSameFile(earlier: Components, later: Components): boolean {
+  // The records of earlier versions have only the path as it was typed.
+  const key = earlier.pathDigest && later.pathDigest ? 'pathDigest' : 'file';
+  return earlier[key] === later[key] || isMovedFile(earlier, later);
 }

@@ -42,7 +42,7 @@ test.for([
   ['a user is gone who only showed the fault of a node', [NODE, { factor: 'spec', level: 'bot' }], withUsers(), ['c'], 'fixed'],
   ['the only user with an unexplained failure is gone', [{ factor: 'everything', level: '' }], withUsers(), ['c'], 'removed'],
   ["a new node shows a user's repair", [USER], factsOf(['a', 'd']), ['d'], 'fixed'],
-  ['a new node passes, but not all others', [NODE, USER], factsOf(['a', 'd'], { openTests: ['token'] }), ['d'], 'untested'],
+  ['a new node passes, but not all others', [NODE, USER], factsOf(['a', 'd'], { openTests: [{ spec: 'token' }] }), ['d'], 'untested'],
 ] as const)('%s', ([, suspects, facts, nodes, state]) => {
   const passed = [{ spec: 'token', nodes }];
   expect(findingStateIn({ findings: [], passed, facts, isComplete: true }, blaming(suspects))).toMatchObject({ state });
@@ -54,4 +54,39 @@ test.for([{ facts: undefined }, { runFacts: undefined }])('without the facts of 
     return findingStateIn({ findings: [], passed, facts: factsOf(['a']), isComplete: true }, { ...blaming([NODE]), ...missing }).state;
   };
   expect([stateAfter('a'), stateAfter('c'), stateAfter()]).toEqual(['untested', 'fixed', 'fixed']);
+});
+
+function stateAfterRemoval(earlier: Partial<RunFacts>, later: RunFacts) {
+  const run = { findings: [], passed: [{ spec: 'token', nodes: ['a', 'd'] }], facts: later, isComplete: true };
+  return findingStateIn(run, { ...blaming([NODE]), runFacts: factsOf(['a', 'b', 'c'], earlier) }).state;
+}
+
+test.for([
+  ['is typed in another way', ['d'], { pathDigest: 'eu', file: '/eu/aisbf-check.yaml' }, 'removed'],
+  ['was run by an earlier version', ['d'], {}, 'removed'],
+  ['has moved, with its other nodes', ['a', 'b', 'd'], { pathDigest: 'v2', file: 'v2/aisbf-check.yaml' }, 'removed'],
+  ['names another cluster now', ['d'], { pathDigest: 'eu', addresses: ['other'] }, 'untested'],
+  ["is another project's, with the same balancer", ['d'], { pathDigest: 'us' }, 'untested'],
+  ["is another project's, with one common node", ['a', 'd'], { pathDigest: 'us' }, 'untested'],
+  ["is another project's, with other users", ['a', 'b'], { pathDigest: 'us', identities: [] }, 'untested'],
+  ['has another name', ['a', 'b'], { pathDigest: 'us', file: 'us.yaml' }, 'untested'],
+] as const)('a node is missing from a file that %s', ([, nodes, file, state]) => {
+  expect(stateAfterRemoval({ pathDigest: 'eu' }, factsOf(nodes, file))).toBe(state);
+});
+
+test.for([
+  ['one of two', ['a', 'c'], ['a', 'd']],
+  ['two of four', ['a', 'b', 'c', 'e'], ['a', 'b']],
+] as const)('a file in another folder that lacks %s nodes is another file', ([, before, after]) => {
+  expect(stateAfterRemoval({ pathDigest: 'eu', nodes: factsOf(before).nodes }, factsOf(after, { pathDigest: 'us' }))).toBe('untested');
+});
+
+test.for([
+  ['a fault that was there before', { spec: 'token', cause: 'known: node b' }, 'removed'],
+  ['a new fault', { spec: 'token', cause: 'new: node d' }, 'untested'],
+  ['no known reason', { spec: 'token' }, 'untested'],
+  ['a new fault, but is none of its tests', { spec: 'other', cause: 'new: node d' }, 'removed'],
+] as const)('a node was replaced, and a test fails for %s', ([, open, state]) => {
+  const openTests = [{ spec: 'token', cause: 'known: node b' }, { spec: 'token' }];
+  expect(stateAfterRemoval({ openTests }, factsOf(['a', 'b', 'd'], { openTests: [open] }))).toBe(state);
 });

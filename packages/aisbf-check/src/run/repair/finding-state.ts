@@ -1,9 +1,11 @@
+import { intersection } from 'es-toolkit';
 import type { Finding } from '../../model/finding.js';
 import { identify, includesFinding, standsFor } from '../../model/fingerprint.js';
 import type { Assessment } from '../../report/assessment.js';
 import { areTestedAgain, passedTests, type TestsOnNodes, testsThatShow } from '../tested-again.js';
+import { isSameFile } from './components.js';
 import { NodeChanges } from './node-changes.js';
-import { coversWhatRemains, isGone, nameOfRemoved, remainingTests, suspectsThat, type TwoRuns } from './removal.js';
+import { coversWhatRemains, hasOpenTest, isGone, nameOfRemoved, remainingTests, suspectsThat, type TwoRuns } from './removal.js';
 import { type FindingFacts, findingFactsOf, type RunFacts, runFactsOf } from './run-facts.js';
 
 interface ShownFinding extends Pick<Finding, 'replaces'> {
@@ -34,11 +36,16 @@ export type FindingState =
   | { readonly state: 'untested'; readonly unready?: readonly string[] }
   | { readonly state: 'removed'; readonly removed: readonly string[] };
 
-function removedSuspects(tests: TestsOnNodes, facts: FindingFacts, passed: TestsOnNodes, runs: TwoRuns): readonly string[] {
+function removedSuspects(tests: TestsOnNodes, facts: FindingFacts, { passed = [], isChosen }: LaterRun, runs: TwoRuns): readonly string[] {
+  const { earlier, later } = runs;
   const gone = suspectsThat((suspect) => isGone(suspect, runs), facts);
+  const isSameCluster = isSameFile(earlier, later) && intersection(earlier.addresses, later.addresses).length > 0;
+  // The nodes' own listings show that a provider has left, so the user may verify that on another cluster.
+  const needsNoFile = isChosen === true && gone.every(({ factor }) => factor === 'provider');
   const isProven =
+    (isSameCluster || needsNoFile) &&
     coversWhatRemains(runs) &&
-    !tests.some(({ spec }) => runs.later.openTests.includes(spec)) &&
+    !hasOpenTest(tests, runs) &&
     areTestedAgain(remainingTests(tests, facts, gone, runs), passed, (id) => [runs.nodes.atSameAddress(id)?.id]);
   return isProven ? gone.map((suspect) => nameOfRemoved(suspect, runs)) : [];
 }
@@ -58,13 +65,13 @@ export function findingStateIn(run: LaterRun, finding: EarlierFinding): FindingS
   const nodes = new NodeChanges(earlier.nodes, later.nodes);
   const unready = suspectsThat(({ factor, level }) => factor === 'node' && nodes.mayBeUnready(level), facts);
   if (unready.length > 0) return { state: 'untested', unready: unready.map(({ level }) => level) };
-  const removed = removedSuspects(tests, facts, run.passed, { earlier, later, nodes });
+  const removed = removedSuspects(tests, facts, run, { earlier, later, nodes });
   if (run.isComplete && removed.length > 0) return { state: 'removed', removed };
 
   const blamesNode = facts.suspects.some(({ factor }) => factor === 'node');
   const laterIdsOf = (id: string) => {
     // Two cluster files can share a history, and give their different nodes the same ids.
-    if (!run.isChosen && earlier.file !== later.file) return [nodes.atSameAddress(id)?.id];
+    if (!run.isChosen && !isSameFile(earlier, later)) return [nodes.atSameAddress(id)?.id];
     const same = nodes.counterpart(id);
     // Any new node can show the repair of another component.
     return same !== undefined || blamesNode ? [same?.id] : nodes.added.map((node) => node.id);

@@ -1,4 +1,4 @@
-import { intersection, isSubset } from 'es-toolkit';
+import { isSubset } from 'es-toolkit';
 import type { Suspect } from '../../model/finding.js';
 import { suspectsName } from '../../model/fingerprint.js';
 import { controlName, type TestsOnNodes } from '../tested-again.js';
@@ -31,11 +31,16 @@ export function isGone({ factor, level }: Suspect, { earlier, later, nodes }: Tw
   return identity !== undefined && !later.identities.some(({ id, account }) => id === identity.id || account === identity.account);
 }
 
-/** Whether the later run is of the same file, and has not stopped testing a store, the balancer or a remaining node. */
+/** Whether the later run has not stopped testing a store, the balancer or a remaining node. */
 export function coversWhatRemains({ earlier, later, nodes }: TwoRuns): boolean {
   const untestedBefore = earlier.untestedNodes.map((id) => nodes.atSameAddress(id)?.id);
-  const isSameFile = earlier.file === later.file && intersection(earlier.addresses, later.addresses).length > 0;
-  return isSameFile && isSubset(later.shared, earlier.shared) && isSubset(untestedBefore, later.untestedNodes);
+  return isSubset(later.shared, earlier.shared) && isSubset(untestedBefore, later.untestedNodes);
+}
+
+/** With two faults, a test may go on failing because of the other one, whose own finding stays open. */
+export function hasOpenTest(tests: TestsOnNodes, { earlier, later }: TwoRuns): boolean {
+  const isKnown = (cause: string | undefined): boolean => cause !== undefined && earlier.openTests.some((test) => test.cause === cause);
+  return later.openTests.some(({ spec, cause }) => !isKnown(cause) && tests.some((test) => test.spec === spec));
 }
 
 /** Returns what must pass without the removed suspects: each spec, each other suspect's tests, and a removed node's tests on another node. */

@@ -1,8 +1,9 @@
-import { compact, uniq } from 'es-toolkit';
+import { compact, uniq, uniqBy } from 'es-toolkit';
 import { failsRun } from '../../diagnose/policy/exit-code.js';
 import { isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
+import { fingerprintOf } from '../../model/fingerprint.js';
 import { memoizePerObject } from '../../model/once.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { Assessment } from '../../report/assessment.js';
@@ -13,13 +14,19 @@ import { type RouteMembers, routeMembersOf } from './route-members.js';
 
 // The history stores these facts as JSON, because it outlives the records.
 
+interface OpenTest {
+  readonly spec: string;
+  /** The fingerprints of the findings that explain it. */
+  readonly cause?: string | undefined;
+}
+
 /** What shows whether a component was removed between two runs. */
 export interface RunFacts extends Components {
   readonly routes: RouteMembers;
   /** The nodes on which no test passed or failed, such as drained ones. */
   readonly untestedNodes: readonly string[];
   /** The tests that failed or lack a result on some target. A warning or a waived finding may last, so its tests are left out. */
-  readonly openTests: readonly string[];
+  readonly openTests: readonly OpenTest[];
 }
 
 /** Where a finding showed. */
@@ -38,11 +45,14 @@ export const runFactsOf = memoizePerObject(({ view, causes }: Assessment): RunFa
   const { cluster } = view.ctx;
   const tested = new Set(view.cells.filter((one) => isPassedCase(one) || isFailedCase(one)).map(({ cell }) => cell.node));
   const isTolerated = ({ id }: JudgedCase): boolean => causes.get(id)?.every((cause) => !failsRun(cause)) === true;
+  const open = view.cells
+    .filter((one) => isOpen(one) && !isTolerated(one))
+    .map(({ id, cell }) => ({ spec: testNameOf(view, cell), cause: causes.get(id)?.map(fingerprintOf).join('\n') }));
   return {
     ...componentsOf(cluster),
     routes: routeMembersOf(view),
     untestedNodes: cluster.nodes.map(({ id }) => id).filter((id) => !tested.has(id)),
-    openTests: uniq(view.cells.filter((one) => isOpen(one) && !isTolerated(one)).map(({ cell }) => testNameOf(view, cell))),
+    openTests: uniqBy(open, (test) => JSON.stringify(test)),
   };
 });
 

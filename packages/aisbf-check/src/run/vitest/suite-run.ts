@@ -31,7 +31,7 @@ export interface SuiteRun {
  */
 const keyOf = ({ subject: { cluster, checks }, runOptions, isShared }: SuitePlan, caller: string): string =>
   JSON.stringify([
-    { ...cluster, file: undefined, allow: cluster.allow.toSorted() },
+    { ...cluster, file: undefined, pathDigest: undefined, allow: cluster.allow.toSorted() },
     secretsOf(cluster).map((secret) => secret.reveal()),
     checks.map(({ id, version }) => [id, version]),
     selectionOf(runOptions),
