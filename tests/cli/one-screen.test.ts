@@ -108,3 +108,11 @@ test.for([
   const { stdout } = await gateWith(fault, /n/, specs);
   expect(/likewise|like it|also n/.test(stdout), stdout).toBe(areAlike);
 });
+
+test('one error on different specs of two nodes is one finding', async () => {
+  const fault: Respond = (request) =>
+    request.node === `n${2 + (pageOf(request) % 2)}` ? { status: 500, json: { detail: 'disk full' } } : healthy(request);
+  const { short } = await gateWith(fault, /n/, range(4).map(readSpec));
+  expect(short).toMatch(/^ERROR .*n2.*n3/);
+  expect(short).not.toContain('also error');
+});

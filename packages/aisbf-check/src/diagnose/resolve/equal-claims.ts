@@ -5,6 +5,7 @@ import type { FactorName } from '../../model/finding.js';
 import { suspectsName } from '../../model/fingerprint.js';
 import { decisiveChat, errorKeyOf, modelOfChat } from '../facts/chats.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
+import { decisiveExchange } from '../facts/exchanges.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { isStatistical } from '../locate/cases/attributed-claim.js';
 import type { ChosenWording, Claim } from '../rule.js';
@@ -71,8 +72,8 @@ function comparisonKeyOf(view: RunView, claim: Claim, kind: FactorName): string 
     results: isStatistical(claim) ? resultCodesOf(failures) : undefined,
     // The rule `inventory` reports nodes that differ from the others. Two such nodes are merged only if they have the same value.
     settings: claim.rule === 'inventory' ? settingValuesOf(failures) : undefined,
-    // A title such as `2 specs fail` does not say which, and other specs on another node may have another cause.
-    specs: kind === 'node' && isSpecClaim(claim) ? unique(failures.map(({ cell }) => cell.part)).toSorted() : undefined,
+    // A title such as `2 specs fail` does not say how, and another response on another node may have another cause.
+    responses: kind === 'node' && isSpecClaim(claim) ? responsesOf(view, failures) : undefined,
     serverErrors: kind === 'spec' ? serverErrorsOf(view, claim) : undefined,
   });
 }
@@ -92,6 +93,16 @@ function wordsWithoutSuspectsAndNumbers(claim: Claim, kind: FactorName): readonl
     .flatMap((value) => String(value).split(' '))
     .filter((word) => !suspectsOf(claim, kind).includes(word))
     .map((word) => word.replaceAll(DIGITS, ''));
+}
+
+/** Wrong content varies from reply to reply, so its spec stands for it. */
+function responsesOf(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
+  const responses = failures.map((failure) => {
+    const [error] = errorResponsesOf(view, [failure]);
+    if (error !== undefined) return `${error.http.status} ${errorKeyOf(error)}`;
+    return decisiveExchange(view, failure) === undefined ? failure.verdict.code : (failure.cell.part ?? '');
+  });
+  return unique(responses).toSorted();
 }
 
 const resultCodesOf = (failures: readonly JudgedCase[]): readonly string[] =>
