@@ -83,11 +83,12 @@ test('three errors show their response and first check, and further ones get tit
   const { stdout, short } = await gateWith(threeFaults, /n/, range(20).map(readSpec));
   for (const text of [stdout, short]) {
     expect(text.match(/first check/g), text).toHaveLength(3);
-    expect(text).toMatch(/fails on n2\n.*disk full.*fails on n3\n.*outdated/s);
+    expect(text).toMatch(/fails on n2\s.*disk full.*fails on n3\s.*outdated/s);
     expect(text).toContain('gone');
     expect(text).not.toContain('like it');
   }
   expect(stdout).toMatch(/^ERROR {2}Spec "read \d+" fails\nand \d+ more findings; --all shows each$/m);
+  expect(short).toMatch(/^next: curl /m);
   expect(short).toContain('and 17 more findings');
   expect(short.trimEnd().split('\n')).toHaveLength(12);
 });
@@ -95,7 +96,7 @@ test('three errors show their response and first check, and further ones get tit
 test('many specs with one cause do not crowd out the last, which has another', async () => {
   const fault: Respond = (request) => (pageOf(request) === 9 ? refuses(request) : { json: { page: 'gone' } });
   const { stdout, short } = await gateWith(fault, /n/, range(10).map(readSpec));
-  for (const text of [stdout, short]) expect(text).toMatch(/Spec "read 9" fails\n.*no entry.*first check/s);
+  for (const text of [stdout, short]) expect(text).toMatch(/Spec "read 9" fails\s.*no entry.*first check/s);
 });
 
 test.for([

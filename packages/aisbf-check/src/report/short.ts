@@ -25,7 +25,7 @@ const MAX_EVIDENCE_LINES = 3;
 const MAX_LINE_LENGTH = 2_000;
 
 /** If not all lines fit, those with the highest rank go first. */
-const RANKS = { required: 0, furtherResponse: 1, command: 2, detail: 3 } as const;
+const RANKS = { required: 0, command: 1, detail: 2 } as const;
 
 interface Line {
   readonly text: string;
@@ -69,11 +69,8 @@ const titleLine = (finding: Finding): string => `also ${finding.severity}: ${sta
 
 function furtherErrorLines(error: Finding, document: Document): readonly Line[] {
   const observed = [...differencesFor(document, error).map(differenceLine), ...evidenceInOneLine(error)];
-  return [
-    ...ranked('required', titleLine(error)),
-    ...ranked('furtherResponse', ...observed.slice(0, 1)),
-    ...ranked('required', `first check: ${error.firstCheck}`),
-  ];
+  // The response shares the line of the title, so that three errors leave room for the first one's command.
+  return ranked('required', [titleLine(error), ...observed.slice(0, 1)].join(' | '), `first check: ${error.firstCheck}`);
 }
 
 function detailLines(findings: readonly Finding[], view: RunView, document: Document): readonly Line[] {
