@@ -15,5 +15,5 @@ export async function confirmRestart(recorded: RunView, { allow }: Cluster, io: 
   io.stderr.write(terminalText(`The record warns: ${warning}\n`));
   if (!isAttended(io)) return true;
   const { confirm } = await import('@clack/prompts');
-  return (await confirm({ message: 'Have you done that?', initialValue: false, output: process.stderr })) === true;
+  return (await confirm({ message: 'Have you done that? (CI=1 skips this prompt)', initialValue: false, output: process.stderr })) === true;
 }
