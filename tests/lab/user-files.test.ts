@@ -19,7 +19,7 @@ let connections = 0;
 let folder: string;
 
 const clusterFile = (address: string): string => `
-entry: { url: "http://${address}" }
+entry: { url: "http://${address}", headers: { X-Client-Id: "\${CLIENT_ID}", Cookie: "gate=\${GATE}" } }
 nodes: [{ id: eu-1, url: "http://${address}" }]
 identities: [{ id: shop, username: shop-app, token: "\${SHOP_TOKEN}" }]
 redis: { url: "redis://${address}", cachePrefix: "shop:", responsePrefix: "shop:response:" }
@@ -32,7 +32,7 @@ specs:
 const SPECS = `
 - name: greets
   as: shop
-  chat: { model: own/chat-model, prompt: Say hello. }
+  chat: { file: hello.curl }
   expect: { content: Hello! }
 - name: parts
   as: shop
@@ -48,6 +48,7 @@ beforeAll(async () => {
   const files = {
     'aisbf-check.yaml': clusterFile(`127.0.0.1:${portOf(production.address())}`),
     'specs/bot.yaml': SPECS,
+    'specs/hello.curl': `curl https://ai.example/api/u/shop-app/chat/completions -H "X-Client-Id: $ID" --json '{"model":"own/chat-model","messages":[{"role":"user","content":"Say hello."}]}'`,
     'listing.json': '{ "required": ["data"] }',
     'checks/banner.ts': "export { noServerBanner } from '../lib/banner.ts';",
     'script.yaml': '- { when: { provider: own, contains: goodbye }, text: Farewell. }',
