@@ -47,5 +47,7 @@ describe('the short report, for a ticket', () => {
 
 test('a cause comes before a finding that only says that a spec fails', () => {
   const findings = [aFinding({ id: 'spec-fails', title: 'Spec "a" fails' }), aFinding({ title: 'the cause' })];
-  expect(linesOf(findings)).toEqual(expect.arrayContaining(['ERROR the cause', 'also error: Spec "a" fails']));
+  expect(linesOf(findings)).toEqual(
+    expect.arrayContaining(['ERROR the cause', expect.stringMatching(/^also error: Spec "a" fails \| evidence: /)]),
+  );
 });

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import { memoize, sumBy, uniq } from 'es-toolkit';
+import { memoize, sumBy, uniq, uniqBy } from 'es-toolkit';
 import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { RunView } from '../judge/run-view.js';
@@ -286,9 +286,13 @@ function placeOf({ culprits }: Finding): string {
   return suspectsName(nodes.length > 0 ? nodes : culprits);
 }
 
-/** Errors on the same nodes may have one cause, and a spec without a known cause may be an effect of any. Those add no rows. */
+/** Errors on the same nodes or with the same error status may have one cause, and a spec without a known cause may be an effect of any. Those add no rows. */
 function rowsForFurtherCauses({ leading }: Report): number {
-  const causes = uniq(leading.filter((error) => !restatesFailure(error)).map(placeOf));
+  const distinct = uniqBy(leading, (error) => {
+    const status = error.unmet?.[0]?.status ?? 0;
+    return status >= 400 ? `${error.id} ${status}` : error;
+  });
+  const causes = uniq(distinct.filter((error) => !restatesFailure(error)).map(placeOf));
   return causes.slice(1).length * ROWS_PER_FURTHER_CAUSE;
 }
 
