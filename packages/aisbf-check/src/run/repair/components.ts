@@ -1,5 +1,5 @@
 import { basename, normalize } from 'node:path';
-import { isEqual, partition } from 'es-toolkit';
+import { differenceBy, isEqual, xorBy } from 'es-toolkit';
 import { addressesOf, addressWithHost } from '../../cluster-file/addresses.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { DEFAULT_CLUSTER_FILE } from '../../cluster-file/find-cluster-file.js';
@@ -45,14 +45,18 @@ export function componentsOf(cluster: Cluster): Components {
   };
 }
 
-/** Two different files may well have one node in common. */
-const MIN_KEPT_NODES = 2;
+const POSITIONAL_ID = /^(node-|n)\d+$/;
+
+const writtenNodes = ({ nodes }: Components): readonly DeclaredNode[] => nodes.filter(({ dns }) => dns === undefined);
 
 /** A CI workspace or a release folder can change the path with each run. */
 function isMovedFile(earlier: Components, later: Components): boolean {
-  const declared = earlier.nodes.filter(({ dns }) => dns === undefined);
-  const [kept, lost] = partition(declared, ({ address }) => later.nodes.some((node) => node.address === address));
-  const hasItsNodes = lost.length === 0 || (lost.length === 1 && kept.length >= MIN_KEPT_NODES);
+  const [before, after] = [writtenNodes(earlier), writtenNodes(later)];
+  if (xorBy(before, after, ({ id }) => id).length > 0) return false;
+  const changed = differenceBy(before, after, ({ address }) => address).length;
+  // Two different files may well have one node in common, and number their nodes alike.
+  const minKept = before.some(({ id }) => POSITIONAL_ID.test(id)) ? 2 : 1;
+  const hasItsNodes = changed === 0 || (changed === 1 && before.length > minKept);
   return hasItsNodes && basename(earlier.file) === basename(later.file) && isEqual(earlier.identities, later.identities);
 }
 

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Suspect } from '../../model/finding.js';
 import { suspectsName } from '../../model/fingerprint.js';
+import { isSameFile } from './components.js';
 import { type EarlierFinding, findingStateIn } from './finding-state.js';
 import type { RunFacts } from './run-facts.js';
 
@@ -64,22 +65,47 @@ function stateAfterRemoval(earlier: Partial<RunFacts>, later: RunFacts) {
 test.for([
   ['is typed in another way', ['d'], { pathDigest: 'eu', file: '/eu/aisbf-check.yaml' }, 'removed'],
   ['was run by an earlier version', ['d'], {}, 'removed'],
-  ['has moved, with its other nodes', ['a', 'b', 'd'], { pathDigest: 'v2', file: 'v2/aisbf-check.yaml' }, 'removed'],
+  ["is another project's, with all other nodes", ['a', 'b'], { pathDigest: 'us' }, 'untested'],
   ['names another cluster now', ['d'], { pathDigest: 'eu', addresses: ['other'] }, 'untested'],
   ["is another project's, with the same balancer", ['d'], { pathDigest: 'us' }, 'untested'],
   ["is another project's, with one common node", ['a', 'd'], { pathDigest: 'us' }, 'untested'],
-  ["is another project's, with other users", ['a', 'b'], { pathDigest: 'us', identities: [] }, 'untested'],
-  ['has another name', ['a', 'b'], { pathDigest: 'us', file: 'us.yaml' }, 'untested'],
 ] as const)('a node is missing from a file that %s', ([, nodes, file, state]) => {
   expect(stateAfterRemoval({ pathDigest: 'eu' }, factsOf(nodes, file))).toBe(state);
 });
 
-test.for([
-  ['one of two', ['a', 'c'], ['a', 'd']],
-  ['two of four', ['a', 'b', 'c', 'e'], ['a', 'b']],
-] as const)('a file in another folder that lacks %s nodes is another file', ([, before, after]) => {
-  expect(stateAfterRemoval({ pathDigest: 'eu', nodes: factsOf(before).nodes }, factsOf(after, { pathDigest: 'us' }))).toBe('untested');
+test('a replay in another checkout sees a removal', () => {
+  const run = {
+    findings: [],
+    passed: [{ spec: 'token', nodes: ['d'] }],
+    facts: factsOf(['a', 'd'], { pathDigest: 'laptop' }),
+    isComplete: true,
+  };
+  const finding = { ...blaming([NODE]), runFacts: factsOf(['a', 'c'], { pathDigest: 'ci' }) };
+  expect(findingStateIn({ ...run, isChosen: true }, finding).state).toBe('removed');
 });
+
+test.for([
+  ['web-', 'a', 'a', {}, true],
+  ['web-', 'a', 'x', {}, false],
+  ['web-', 'ab', 'ax', {}, true],
+  ['web-', 'ab', 'abx', {}, false],
+  ['web-', 'abcd', 'abxy', {}, false],
+  ['web-', 'ab', 'ab', { file: 'v2/us.yaml' }, false],
+  ['web-', 'ab', 'ab', { identities: [] }, false],
+  ['node-', 'ab', 'ax', {}, false],
+  ['n', 'ab', 'ax', {}, false],
+  ['node-', 'abc', 'abx', {}, true],
+] as const)(
+  'a file in another folder, whose nodes %s went from %s to %s, with %j, is the same: %s',
+  ([prefix, before, after, more, isSame]) => {
+    const fileOf = (folder: string, addresses: string) => {
+      const nodes = [...addresses].map((address, index) => ({ id: `${prefix}${index + 10}`, address }));
+      const pod = { id: `pod-${folder}`, address: folder, dns: 'pod' };
+      return factsOf([], { file: `${folder}/aisbf-check.yaml`, pathDigest: folder, nodes: [...nodes, pod] });
+    };
+    expect(isSameFile(fileOf('v1', before), { ...fileOf('v2', after), ...more })).toBe(isSame);
+  },
+);
 
 test.for([
   ['a fault that was there before', { spec: 'token', cause: 'known: node b' }, 'removed'],

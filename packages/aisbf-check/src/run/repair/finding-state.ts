@@ -39,7 +39,8 @@ export type FindingState =
 function removedSuspects(tests: TestsOnNodes, facts: FindingFacts, { passed = [], isChosen }: LaterRun, runs: TwoRuns): readonly string[] {
   const { earlier, later } = runs;
   const gone = suspectsThat((suspect) => isGone(suspect, runs), facts);
-  const isSameCluster = isSameFile(earlier, later) && intersection(earlier.addresses, later.addresses).length > 0;
+  const isOtherCheckout = isChosen === true && earlier.file === later.file;
+  const isSameCluster = (isOtherCheckout || isSameFile(earlier, later)) && intersection(earlier.addresses, later.addresses).length > 0;
   // The nodes' own listings show that a provider has left, so the user may verify that on another cluster.
   const needsNoFile = isChosen === true && gone.every(({ factor }) => factor === 'provider');
   const isProven =
