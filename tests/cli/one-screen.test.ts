@@ -112,7 +112,9 @@ test.for([
 
 test('one error on different specs of two nodes is one finding', async () => {
   const fault: Respond = (request) =>
-    request.node === `n${2 + (pageOf(request) % 2)}` ? { status: 500, json: { detail: 'disk full' } } : healthy(request);
+    request.node === `n${2 + (pageOf(request) % 2)}`
+      ? { status: 500, json: { detail: `disk full on ${request.node}.local` } }
+      : healthy(request);
   const { short } = await gateWith(fault, /n/, range(4).map(readSpec));
   expect(short).toMatch(/^ERROR .*n2.*n3/);
   expect(short).not.toContain('also error');

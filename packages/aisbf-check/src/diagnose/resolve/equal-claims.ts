@@ -1,12 +1,11 @@
 import { isEqual, omit, partition, uniqWith } from 'es-toolkit';
-import { groupedBy, unique } from '../../judge/result-queries.js';
+import { dataString, groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName } from '../../model/finding.js';
 import { suspectsName } from '../../model/fingerprint.js';
 import { decisiveChat, errorKeyOf, modelOfChat } from '../facts/chats.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
-import { decisiveExchange } from '../facts/exchanges.js';
-import { majorityErrorClass } from '../facts/stated-error.js';
+import { errorTextOf, majorityErrorClass } from '../facts/stated-error.js';
 import { isStatistical } from '../locate/cases/attributed-claim.js';
 import type { ChosenWording, Claim } from '../rule.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
@@ -95,12 +94,14 @@ function wordsWithoutSuspectsAndNumbers(claim: Claim, kind: FactorName): readonl
     .map((word) => word.replaceAll(DIGITS, ''));
 }
 
-/** Wrong content varies from reply to reply, so its spec stands for it. */
+/** Request ids, addresses and times differ between the nodes that have one error. */
+const withoutIds = (text: string): string => text.replace(/[\w.:-]+/g, (word) => (/\d/.test(word) ? '' : word));
+
 function responsesOf(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
   const responses = failures.map((failure) => {
     const [error] = errorResponsesOf(view, [failure]);
-    if (error !== undefined) return `${error.http.status} ${errorKeyOf(error)}`;
-    return decisiveExchange(view, failure) === undefined ? failure.verdict.code : (failure.cell.part ?? '');
+    if (error !== undefined) return `${error.http.status} ${withoutIds(errorTextOf(error))}`;
+    return withoutIds(dataString(failure, 'received') ?? failure.verdict.code);
   });
   return unique(responses).toSorted();
 }
