@@ -1,7 +1,7 @@
 import { attempt, isEqual, omit, union } from 'es-toolkit';
 import type { ReplayedResponse } from './replay.js';
 import { LIMIT_FIELDS, type RequestChanges } from './request-changes.js';
-import { meetsOnlyOtherNumber, statedLimit } from './stated-limit.js';
+import { meetsOtherNumbers, statedLimit } from './stated-limit.js';
 
 /** With other errors, such as 401 or 503, a provider fails whatever the request says. */
 const STATUSES_ABOUT_REQUEST = [200, 400, 413, 422];
@@ -28,9 +28,10 @@ const hasChanged = ({ before, after }: Field): boolean => before !== after;
 const namedIn = (error: string, fields: readonly Field[]): readonly Field[] =>
   fields.filter(({ name }) => error.split(/\W+/).includes(name.replace('messages.', '')));
 
-function sentencesIn(value: unknown): readonly string[] {
+function sentencesIn(value: unknown, key = ''): readonly string[] {
+  if (typeof value === 'number') return /^(max|min|limit|[lg][et]$)/.test(key) ? [`limit ${value}`] : [];
   if (typeof value === 'string') return /^[\w.-]*$/.test(value) ? [] : [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(sentencesIn) : [];
+  return typeof value === 'object' && value !== null ? Object.entries(value).flatMap(([name, item]) => sentencesIn(item, name)) : [];
 }
 
 /** The other fields of an error hold numbers that are no limits, such as its status. */
@@ -42,7 +43,7 @@ function removesError(error: string, { before, after }: Field): boolean {
   const { direction, limit = before } = statedLimit(messageOf(error), before);
   if (direction === 'down') return after <= limit;
   if (direction === 'up') return after >= limit;
-  return direction === 'either' || meetsOnlyOtherNumber(messageOf(error), before, after);
+  return direction === 'either' || meetsOtherNumbers(messageOf(error), before, after);
 }
 
 /**

@@ -7,7 +7,8 @@ export interface StatedLimit {
   readonly limit: number | undefined;
 }
 
-const TOO_HIGH = /\b(too (large|high|big|long|many)|exceed(s|ed)|maximum|at most|reduce|fewer|(must|should) be (less|lower|smaller))\b/i;
+const TOO_HIGH =
+  /\b(too (large|high|big|long|many)|exceed(s|ed)|maximum|at most|reduce|fewer(?! than)|(must|should) be (less|lower|smaller))\b/i;
 const TOO_LOW = /\b(too (small|low|short|few)|minimum|at least|increase|(must|should) be (strictly )?(greater|higher|larger|positive))\b/i;
 
 /** A number that is part of a name, as in `gpt-4`, does not count. */
@@ -16,7 +17,7 @@ const BEFORE_LIMIT =
   /[<>≤≥[]|\b(max(imum)?|min(imum)?|limit(ed)?|capped|at most|at least|up to|than|equal to|exceed(s|ed)?|above|over|below|under|within|between|range|allows|supports|afford|max_model_len)\b/i;
 const AFTER_LIMIT = /^( tokens)? (or (less|fewer|lower|more|greater|higher)|is the (maximum|minimum|limit)|at most)\b/i;
 const BEFORE_END_OF_RANGE = /^\s*(\(\w+\) )?(,|and|to)\s*$/i;
-const BEFORE_OTHER_NUMBER = /\b(code|status|error|http|id|request|trace|version|by|after|has|got)\W*$/i;
+const BEFORE_OTHER_NUMBER = /\b(code|status|error|http|id|(?<!per )request|trace|(?<!model )version|by|after|has|got)\W*$/i;
 const PROMPT_TOKENS = /\b(\d+) (?:(?:input|prompt) tokens|in the messages|in your prompt|of text input|\+ \d)/i;
 
 const THOUSANDS_SEPARATOR = /(?<=\d),(?=\d{3}\b)/g;
@@ -35,11 +36,12 @@ function numbersIn(message: string) {
   );
 }
 
-/** An error in unknown words, such as another language, probably names its limit if it has one other number. */
-export function meetsOnlyOtherNumber(message: string, rejected: number, value: number): boolean {
+/** An error in unknown words, such as another language, probably names a limit or a range if its other numbers lie on one side. */
+export function meetsOtherNumbers(message: string, rejected: number, value: number): boolean {
   const others = numbersIn(message).filter((number) => number.value !== rejected && !BEFORE_OTHER_NUMBER.test(number.before));
-  const [other] = others;
-  if (other === undefined || others.length > 1) return others.some((number) => number.value === value);
+  const other = minBy(others, (number) => Math.abs(number.value - rejected));
+  const sides = new Set(others.map((number) => number.value < rejected));
+  if (other === undefined || sides.size > 1) return others.some((number) => number.value === value);
   if (/\bonly\b/i.test(other.before)) return value === other.value;
   return other.value < rejected ? value <= other.value : value >= other.value;
 }
