@@ -24,7 +24,7 @@ function nameProblem(name: string): string | undefined {
 }
 
 function holdsCredential(name: string, written: string): boolean {
-  if (SWITCH.test(written)) return false;
+  if (cookiesIn(written).every((part) => SWITCH.test(part))) return false;
   if (RANDOM_TEXT.test(written.replaceAll(REFERENCE, ' ')) && !NAME_OF_ID.test(name)) return true;
   return variablesIn(written).length === 0 && (CREDENTIAL_NAME.test(name) || SCHEME_AND_TOKEN.test(written));
 }

@@ -22,7 +22,7 @@ entry: { url: "http://lb.test", headers: { ${headers} } }`;
 }
 
 it.each([
-  ['Cookie: canary=always, X-Cache-Bypass: "1"', { cookie: 'canary=always', 'x-cache-bypass': '1' }],
+  ['Cookie: canary=always; beta=1, X-Cache-Bypass: "1"', { cookie: 'canary=always; beta=1', 'x-cache-bypass': '1' }],
   ['X-Tenant: shop', { 'x-tenant': 'shop' }],
   ['CF-Access-Client-Id: 88bf3b6d86161464f6509f72.access', { 'cf-access-client-id': '88bf3b6d86161464f6509f72.access' }],
   ['Proxy-Authorization: "Bearer ${GATE}"', { 'proxy-authorization': 'Bearer open-sesame' }],
@@ -67,6 +67,7 @@ it("redacts each cookie of a variable, but not a user's name", () => {
 it.each([
   ['X-Client-Id', 0],
   ['X-Client-Secret', 1],
+  ['X-Session-Id', 1],
 ])('a plain word under %s gives %i secrets', (name, count) => {
   expect(entrySecretsOf(parse(`${name}: "\${WORD}"`).cluster)).toHaveLength(count);
 });

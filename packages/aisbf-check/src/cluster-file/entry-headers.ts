@@ -1,4 +1,5 @@
 import { mapValues, omit, uniq } from 'es-toolkit';
+import { CREDENTIAL_NAME } from '../model/header-names.js';
 import { Secret } from '../model/secret.js';
 import type { Cluster, Entry } from './cluster.js';
 import { REFERENCE } from './value-sources.js';
@@ -6,7 +7,7 @@ import { REFERENCE } from './value-sources.js';
 type Headers = Readonly<Record<string, string>>;
 
 /** An id may be random without being secret. */
-export const NAME_OF_ID = /[-_]id$/i;
+export const NAME_OF_ID = /([-_]|tenant|client|app)id$/i;
 
 export const cookiesIn = (header = ''): readonly string[] =>
   header
@@ -47,7 +48,9 @@ export function entrySecretsOf({ entry, environment, identities, redis, routes, 
   if (entry?.headerSecrets === undefined) return [];
   const models = specs.flatMap(({ steps }) => steps.flatMap(({ action }) => (action.kind === 'chat' ? action.model : [])));
   // An id that is a plain word, such as `assistant`, may be in any response.
-  const words = Object.entries(revealHeaders(entry) ?? {}).filter(([name, value]) => NAME_OF_ID.test(name) && /^[a-z]{1,12}$/.test(value));
+  const words = Object.entries(revealHeaders(entry) ?? {}).filter(
+    ([name, value]) => NAME_OF_ID.test(name) && !CREDENTIAL_NAME.test(name) && /^[a-z]{1,12}$/.test(value),
+  );
   const names = [
     ...words.map(([, word]) => word),
     entry.url,
