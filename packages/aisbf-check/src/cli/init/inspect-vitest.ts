@@ -10,8 +10,9 @@ export type VitestSetup = z.infer<typeof setupSchema>;
 
 /** The configuration may print too, so the result is the last line. A module would need `--input-type`, which breaks the configuration's workers. */
 const SCRIPT = `
+for (const name of ['require', 'module', 'exports', '__dirname', '__filename']) delete globalThis[name];
 import('vitest/node').then(async ({ createVitest, version }) => {
-const { resolve } = require('node:path');
+const { resolve } = await import('node:path');
 const file = process.argv[1];
 const vitest = await createVitest('test', { watch: false });
 const setup = {
