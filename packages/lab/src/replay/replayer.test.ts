@@ -95,6 +95,8 @@ test.each([
   ['max_tokens muss zwischen 1 und 4096 liegen', 8000, [5000], [1000], false],
   ['max_tokens exceeds the maximum per request: 4096', 8000, [5000], [1000], true],
   ['max_tokens cannot be fewer than 16', 5, [10], [100], true],
+  ['max_tokens too large, you may request 4096', 8000, [5000], [1000], true],
+  ['max_tokens is too large. Try again within 60 seconds', 8000, [9000], [1000], false],
   [CONTEXT, 8000, [8192, 16_000], [4096], false],
   ['max_tokens is too large', 8000, [9000], [1024, 100], false],
   ['max_tokens exceeds the limit (code 1210)', 8000, [9000], [4096], false],

@@ -11,13 +11,13 @@ const TOO_HIGH =
   /\b(too (large|high|big|long|many)|exceed(s|ed)|maximum|at most|reduce|fewer(?! than)|(must|should) be (less|lower|smaller))\b/i;
 const TOO_LOW = /\b(too (small|low|short|few)|minimum|at least|increase|(must|should) be (strictly )?(greater|higher|larger|positive))\b/i;
 
-/** A number that is part of a name, as in `gpt-4`, does not count. */
-const NUMBER = /(?<![\w.-])(\d+(?:\.\d+)?)\b(?!-)/;
+/** A number that is part of a name, as in `gpt-4`, or a time to wait does not count. */
+const NUMBER = /(?<![\w.-])(\d+(?:\.\d+)?)\b(?!-|\.\d| (?:second|minute))/;
 const BEFORE_LIMIT =
-  /[<>≤≥[]|\b(max(imum)?|min(imum)?|limit(ed)?|capped|at most|at least|up to|than|equal to|exceed(s|ed)?|above|over|below|under|within|between|range|allows|supports|afford|max_model_len)\b/i;
+  /[<>≤≥[]|\b(max(imum)?|min(imum)?|limit(ed)?|capped|at most|at least|up to|than|equal to|exceed(s|ed)?|above|over|below|under|within|between|range|allows|supports|afford|(may|can) request|max_model_len)\b/i;
 const AFTER_LIMIT = /^( tokens)? (or (less|fewer|lower|more|greater|higher)|is the (maximum|minimum|limit)|at most)\b/i;
 const BEFORE_END_OF_RANGE = /^\s*(\(\w+\) )?(,|and|to)\s*$/i;
-const BEFORE_OTHER_NUMBER = /\b(code|status|error|http|id|(?<!per )request|trace|(?<!model )version|by|after|has|got)\W*$/i;
+const BEFORE_OTHER_NUMBER = /\b(code|status|error|http|id|(?<!per |may |can )request|trace|(?<!model )version|by|after|has|got)\W*$/i;
 const PROMPT_TOKENS = /\b(\d+) (?:(?:input|prompt) tokens|in the messages|in your prompt|of text input|\+ \d)/i;
 
 const THOUSANDS_SEPARATOR = /(?<=\d),(?=\d{3}\b)/g;
