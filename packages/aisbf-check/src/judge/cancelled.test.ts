@@ -33,3 +33,12 @@ test('a failure from before the signal stays', () => {
 test('a run that ends for another reason keeps its results', () => {
   expect(endedBy('the time-out was reached', dashboardOfBalancer, NOT_SENT).document.exitCode).toBe(0);
 });
+
+test('a node is not called the only one that responds if the signal cut off the others', () => {
+  const comparing = allChecks.filter(({ id }) => id === 'same-inventory');
+  const { record } = rerun({ checks: comparing, edits: ['aisbf-2', 'aisbf-3'].map((node) => instead(http({ node }), NOT_SENT)) });
+  const { view } = assessOnItsDay({ ...record, ended: { ...(record.ended ?? expect.unreachable()), interrupted: 'SIGINT' } }, comparing);
+  expect(view.cells.find(({ cell }) => cell.node === 'aisbf-1' && cell.part === 'providers')?.verdict.reason).toBe(
+    'the run was interrupted: SIGINT',
+  );
+});
