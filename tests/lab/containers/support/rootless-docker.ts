@@ -46,6 +46,8 @@ export async function startRootlessDocker(): Promise<RootlessDocker> {
   // This is the mode that udev sets on ordinary machines.
   await chmod(TUN, 0o666);
   await chmod(folder, 0o755);
+  // A killed run leaves its user behind. userdel refuses a user who still has processes.
+  await execa('userdel', [USER], { reject: false });
   await execa('useradd', ['--create-home', '--home-dir', home, USER]);
   await mkdir(run, { mode: 0o700 });
   await execa('chown', [USER, run]);
