@@ -1,6 +1,6 @@
 import { minBy, uniq } from 'es-toolkit';
 
-/** What a provider's error says about a number that it rejected. */
+/** The limit that a provider's error states for a rejected number. */
 export interface StatedLimit {
   /** The way in which the value must move. `either` stands for "out of range". */
   readonly direction: 'down' | 'up' | 'either' | undefined;

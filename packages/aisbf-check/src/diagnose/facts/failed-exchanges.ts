@@ -17,7 +17,7 @@ const GATEWAY_STATUSES: readonly number[] = [502, 503, 504];
 /** True if the request got no response, or a gateway's server error. */
 export function isLostAtGateway({ request, http, lost, reading }: Exchange): boolean {
   if (http === undefined) return lost !== 'observer';
-  // A gateway's page cannot be told from one of the dashboard, so there the status decides.
+  // A gateway's page looks like a page of the dashboard, so there the status decides.
   return showsAuthor(request) ? reading.isFromGateway && http.status >= 500 : GATEWAY_STATUSES.includes(http.status);
 }
 

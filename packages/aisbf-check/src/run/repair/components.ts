@@ -13,12 +13,12 @@ export interface DeclaredNode {
   readonly count?: number | undefined;
 }
 
-/** What a cluster file declares, in a form that recognises a component after its id has changed. */
+/** The components of a cluster file, in a form that recognises a component after its id has changed. */
 export interface Components {
   readonly file: string;
   readonly pathDigest?: string | undefined;
   readonly addresses: readonly string[];
-  /** It includes drained nodes, and each DNS name beside its nodes. */
+  /** The list includes drained nodes, and each DNS name beside its nodes. */
   readonly nodes: readonly DeclaredNode[];
   /** The account is the username, or the variable of a global token. */
   readonly identities: readonly { readonly id: string; readonly account: string }[];

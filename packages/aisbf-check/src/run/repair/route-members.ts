@@ -7,7 +7,7 @@ import { jsonFrom, type NodeListings, nodeListings } from '../../diagnose/facts/
 import { specCalls } from '../../engine/spec-calls.js';
 import type { RunView } from '../../judge/run-view.js';
 
-/** What a run read about the routes. All names are those of models, such as `rotation/support` or `alpha/small`. */
+/** The routes as a run read them. All names are those of models, such as `rotation/support` or `alpha/small`. */
 export interface RouteMembers {
   /** The models that specs and routes call. */
   readonly declared: readonly string[];

@@ -20,7 +20,7 @@ interface OpenTest {
   readonly cause?: string | undefined;
 }
 
-/** What shows whether a component was removed between two runs. */
+/** The evidence for whether a component was removed between two runs. */
 export interface RunFacts extends Components {
   readonly routes: RouteMembers;
   /** The nodes on which no test passed or failed, such as drained ones. */
