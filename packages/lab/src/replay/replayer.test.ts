@@ -59,6 +59,8 @@ test.each([
   [error('Unsupported parameter: max_tokens'), { max_tokens: 99 }, { max_tokens: 50 }, true],
   [error('{"error":{"message":"Not valid","details":["max_tokens must be at most 64"]}}'), { max_tokens: 99 }, { max_tokens: 50 }, false],
   [error('{"message":"Invalid max_tokens","maximum":64}'), { max_tokens: 99 }, { max_tokens: 50 }, false],
+  [error('{"message":"Invalid max_tokens","allowed_max":64}'), { max_tokens: 99 }, { max_tokens: 50 }, false],
+  [error('{"msg":"top_p must be between 0 and 1","input":{"max_tokens":64}}'), { top_p: 1.5 }, { top_p: 0.7 }, false],
   [error('Unsupported parameter: max_tokens'), { max_tokens: 99 }, {}, false],
   [error('cache_control is unsupported'), { ...cached, max_tokens: 99 }, cached, true],
   [error('cache_control is unsupported'), cached, {}, false],

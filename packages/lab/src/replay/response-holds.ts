@@ -29,7 +29,9 @@ const namedIn = (error: string, fields: readonly Field[]): readonly Field[] =>
   fields.filter(({ name }) => error.split(/\W+/).includes(name.replace('messages.', '')));
 
 function sentencesIn(value: unknown, key = ''): readonly string[] {
-  if (typeof value === 'number') return /^(max|min|limit|[lg][et]$)/.test(key) ? [`limit ${value}`] : [];
+  // FastAPI echoes the request under this key.
+  if (key === 'input') return [];
+  if (typeof value === 'number') return /^(max|min|limit|[lg][et]$)|_(max|min)$/.test(key) ? [`limit ${value}`] : [];
   if (typeof value === 'string') return /^[\w.-]*$/.test(value) ? [] : [value];
   return typeof value === 'object' && value !== null ? Object.entries(value).flatMap(([name, item]) => sentencesIn(item, name)) : [];
 }
