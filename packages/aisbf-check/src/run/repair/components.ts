@@ -1,5 +1,5 @@
 import { basename, normalize } from 'node:path';
-import { differenceBy, isEqual, xorBy } from 'es-toolkit';
+import { differenceBy, intersectionBy, isEqual, xorBy } from 'es-toolkit';
 import { addressesOf, addressWithHost } from '../../cluster-file/addresses.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { DEFAULT_CLUSTER_FILE } from '../../cluster-file/find-cluster-file.js';
@@ -49,16 +49,22 @@ const POSITIONAL_ID = /^(node-|n)\d+$/;
 
 const writtenNodes = ({ nodes }: Components): readonly DeclaredNode[] => nodes.filter(({ dns }) => dns === undefined);
 
-/** A CI workspace or a release folder can change the path with each run. */
-function isMovedFile(earlier: Components, later: Components): boolean {
-  const [before, after] = [writtenNodes(earlier), writtenNodes(later)];
-  if (xorBy(before, after, ({ id }) => id).length > 0) return false;
-  const changed = differenceBy(before, after, ({ address }) => address).length;
+function keepsItsNodes(before: readonly DeclaredNode[], after: readonly DeclaredNode[]): boolean {
+  const lost = differenceBy(before, after, ({ address }) => address);
+  const kept = before.length - lost.length;
   // Two different files may well have one node in common, and number their nodes alike.
-  const minKept = before.some(({ id }) => POSITIONAL_ID.test(id)) ? 2 : 1;
-  const hasItsNodes = changed === 0 || (changed === 1 && before.length > minKept);
-  return hasItsNodes && basename(earlier.file) === basename(later.file) && isEqual(earlier.identities, later.identities);
+  const isNumbered = before.some(({ id }) => POSITIONAL_ID.test(id));
+  const hasOneNewAddress = intersectionBy(lost, after, ({ id }) => id).length === 1;
+  // A file that only has more or fewer nodes may be another project's.
+  if (xorBy(before, after, ({ id }) => id).length > 0) return hasOneNewAddress && !isNumbered && kept >= 2;
+  return lost.length === 0 || (hasOneNewAddress && kept >= (isNumbered ? 2 : 1));
 }
+
+/** A CI workspace or a release folder can change the path with each run. */
+const isMovedFile = (earlier: Components, later: Components): boolean =>
+  basename(earlier.file) === basename(later.file) &&
+  isEqual(earlier.identities, later.identities) &&
+  keepsItsNodes(writtenNodes(earlier), writtenNodes(later));
 
 export function isSameFile(earlier: Components, later: Components): boolean {
   // The records of earlier versions have only the path as it was typed.

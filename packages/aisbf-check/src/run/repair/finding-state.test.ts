@@ -73,15 +73,18 @@ test.for([
   expect(stateAfterRemoval({ pathDigest: 'eu' }, factsOf(nodes, file))).toBe(state);
 });
 
-test('a replay in another checkout sees a removal', () => {
+test.for([
+  ['another checkout', ['a', 'd'], 'removed'],
+  ['another project with the same balancer', ['d'], 'untested'],
+] as const)('a node is missing from a replay in %s', ([, nodes, state]) => {
   const run = {
     findings: [],
     passed: [{ spec: 'token', nodes: ['d'] }],
-    facts: factsOf(['a', 'd'], { pathDigest: 'laptop' }),
+    facts: factsOf(nodes, { pathDigest: 'laptop' }),
     isComplete: true,
   };
   const finding = { ...blaming([NODE]), runFacts: factsOf(['a', 'c'], { pathDigest: 'ci' }) };
-  expect(findingStateIn({ ...run, isChosen: true }, finding).state).toBe('removed');
+  expect(findingStateIn({ ...run, isChosen: true }, finding).state).toBe(state);
 });
 
 test.for([
@@ -89,6 +92,10 @@ test.for([
   ['web-', 'a', 'x', {}, false],
   ['web-', 'ab', 'ax', {}, true],
   ['web-', 'ab', 'abx', {}, false],
+  ['web-', 'abc', 'abxy', {}, true],
+  ['web-', 'abcd', 'abx', {}, true],
+  ['web-', 'ab', 'axy', {}, false],
+  ['node-', 'abc', 'abxy', {}, false],
   ['web-', 'abcd', 'abxy', {}, false],
   ['web-', 'ab', 'ab', { file: 'v2/us.yaml' }, false],
   ['web-', 'ab', 'ab', { identities: [] }, false],

@@ -39,7 +39,7 @@ export type FindingState =
 function removedSuspects(tests: TestsOnNodes, facts: FindingFacts, { passed = [], isChosen }: LaterRun, runs: TwoRuns): readonly string[] {
   const { earlier, later } = runs;
   const gone = suspectsThat((suspect) => isGone(suspect, runs), facts);
-  const isOtherCheckout = isChosen === true && earlier.file === later.file;
+  const isOtherCheckout = isChosen === true && earlier.file === later.file && earlier.nodes.some(({ id }) => runs.nodes.atSameAddress(id));
   const isSameCluster = (isOtherCheckout || isSameFile(earlier, later)) && intersection(earlier.addresses, later.addresses).length > 0;
   // The nodes' own listings show that a provider has left, so the user may verify that on another cluster.
   const needsNoFile = isChosen === true && gone.every(({ factor }) => factor === 'provider');
