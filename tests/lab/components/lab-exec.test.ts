@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { runToolOrCommand } from '../../../packages/lab/src/commands/lab-exec.js';
+import { runCommand, runToolOrCommand } from '../../../packages/lab/src/commands/lab-exec.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'lab-exec-'));
 afterAll(() => rm(folder, { recursive: true }));
@@ -33,4 +33,8 @@ test.each([
 ])('a program without its run bit is reported when called by its %s', async (_by, command) => {
   const message = expect.stringContaining(`${join(folder, 'gate')} is not executable`);
   await expect(run(command)).rejects.toMatchObject({ exitCode: 126, message });
+});
+
+test('a command killed by a signal exits with 128 plus the signal number, as in a shell', async () => {
+  expect(await runCommand([process.execPath, '-e', "process.kill(process.pid, 'SIGKILL')"], {})).toEqual({ exitCode: 137 });
 });
