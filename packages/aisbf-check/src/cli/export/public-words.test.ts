@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { publicWords } from './public-words.js';
 
@@ -8,4 +9,11 @@ test('an export keeps the words of error messages, but not the names in the exam
     'masterdown',
     'maxclients',
   ]);
+});
+
+// A word that is added here is no longer hidden in anybody's export, so a change of the list must be deliberate.
+test('an export keeps the same words as in 0.1.1', () => {
+  const words = [...publicWords()].sort();
+  const digest = createHash('sha256').update(words.join(' ')).digest('hex').slice(0, 16);
+  expect({ count: words.length, digest }).toEqual({ count: 2674, digest: '9e90d64a9187de46' });
 });
