@@ -4,8 +4,11 @@ import { cacheLosesKeys } from '../../packages/aisbf-check/testing/example-findi
 
 const read = (name: string): string => readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8');
 
-test.each(['examples/lab/tests/client.test.ts', 'docs/examples/checks/no-server-banner.ts'])('the guide shows the current %s', (file) => {
-  const shown = [...read('docs/extend.md').matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code);
+test.each([
+  ['docs/lab-in-tests.md', 'examples/lab/tests/client.test.ts'],
+  ['docs/extend.md', 'docs/examples/checks/no-server-banner.ts'],
+])('%s shows the current %s', (guide, file) => {
+  const shown = [...read(guide).matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code);
   expect(shown).toContain(read(file));
 });
 

@@ -8,8 +8,8 @@ import { startLab } from '../../packages/lab/src/start-lab.js';
 import { aWorkspace } from '../cli/command-line.js';
 import { observedBriefly } from '../support/observed-briefly.js';
 
-const page = readFileSync(new URL('../../docs/specs.md', import.meta.url), 'utf8');
-const blocks = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, recipe = '']) => recipe);
+const pages = ['specs', 'recipes', 'compare-nodes'].map((name) => readFileSync(new URL(`../../docs/${name}.md`, import.meta.url), 'utf8'));
+const blocks = [...pages.join('\n').matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, recipe = '']) => recipe);
 const [clusterKeys, recipes] = partition(blocks, (block) => block.startsWith('# aisbf-check.yaml'));
 const items = clusterKeys.flatMap((block) => parse(block).consistency);
 const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');

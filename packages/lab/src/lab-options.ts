@@ -71,7 +71,7 @@ export interface LabOptions {
   readonly routes?: readonly string[];
   /** Faults that are active from the start, as `ID` or `ID:TARGET`. To add a fault later, use `lab.inject`. */
   readonly faults?: readonly (FaultRequest | FaultId | (string & {}))[];
-  /** Rules for what the fake providers return (`docs/lab.md`). `lab.upstreams.script` changes them later. */
+  /** Rules for what the fake providers return (`docs/lab-files.md`). `lab.upstreams.script` changes them later. */
   readonly script?: readonly ScriptRule[];
   /** Recorded responses that providers, nodes or the balancer return, as `aisbf-check reproduce` writes them. */
   readonly replay?: Replay;

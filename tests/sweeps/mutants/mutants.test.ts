@@ -30,8 +30,7 @@ const blocksOf = (page: string) =>
   [...read(page).matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, block = '']) => block).filter((block) => /^- name:/m.test(block));
 
 const originals = [
-  ...blocksOf('README.md'),
-  ...blocksOf('docs/specs.md'),
+  ...['README.md', 'docs/specs.md', 'docs/recipes.md', 'docs/compare-nodes.md'].flatMap(blocksOf),
   read('tests/sweeps/mutants/agent.yaml'),
   ...readdirSync(join(ROOT, EXAMPLES)).map((file) => read(`${EXAMPLES}/${file}`)),
 ].flatMap((text): WrittenSpec[] => {
