@@ -1,6 +1,6 @@
 import { range } from 'es-toolkit';
-import { expect, test } from 'vitest';
-import { compareFailures, hasFewOthers, hasMostFailures, similarityOf } from './likeness.js';
+import { describe, expect, test } from 'vitest';
+import { compareFailures, type Failure, hasFewOthers, hasMostFailures, similarityOf } from './likeness.js';
 
 const failures = (from: number, to: number, { identity = 'alice', signature = '403' } = {}) =>
   range(from, to).map((route) => ({ id: `route-matrix/n1/${identity}/r${route}/direct/-`, code: 'refused', signature }));
@@ -25,4 +25,31 @@ test.each([
 test('keeps the count that the lab had, where it compares by rate', () => {
   const recorded = failures(0, 4).map((failure) => ({ ...failure, varies: true }));
   expect(similarityOf(recorded, compareFailures(recorded, failures(0, 1), new Set()))).toMatchObject({ seen: 1, of: 4 });
+});
+
+/** A failed chat of a rotation. `all` holds the errors of its members, if the run called each of them. */
+const rotation = (last: string, { count = 2, all = '', signature = 'all-providers-failed' } = {}): Failure => ({
+  id: 'specs/n1/alice/-/direct/bot',
+  code: 'all-providers-failed',
+  signature,
+  error: last,
+  members: count > 1 ? { count, last, all: all === '' ? undefined : all.split(' ') } : undefined,
+});
+
+describe.each([false, true])('a rotation whose members all fail (intermittent: %s)', (varies) => {
+  test.each([
+    ['the same member fails last', rotation('401'), rotation('401'), true],
+    ['the other member fails last', rotation('401', { all: '401 503' }), rotation('503', { all: '401 503' }), true],
+    ['the other member fails last, and only the record knows both', rotation('401', { all: '401 503' }), rotation('503'), true],
+    ['the other member fails last, and no run knows both', rotation('401'), rotation('503'), true],
+    ['the lab has more members with the same error', rotation('401'), rotation('401', { count: 3 }), true],
+    ['no recorded member had the error of the lab', rotation('401', { all: '401 503' }), rotation('429'), false],
+    ['no member in the lab has the recorded error', rotation('401'), rotation('503', { all: '503' }), false],
+    ['its only member has another error', rotation('401', { count: 1 }), rotation('503', { count: 1 }), false],
+    ['the lab has other members with another error', rotation('401'), rotation('503', { count: 3 }), false],
+    ['the lab tries no member', rotation('401'), rotation('', { count: 0 }), false],
+    ['the lab lacks the rotation', rotation('401'), rotation('401', { count: 0, signature: 'route-unknown' }), false],
+  ])('%s', (_name, recorded, inLab, matches) => {
+    expect(compareFailures([{ ...recorded, varies }], [inLab], new Set()).shown.has(recorded.id)).toBe(matches);
+  });
 });

@@ -1,8 +1,7 @@
 import type { CaseId, RunView } from 'aisbf-check';
-import { classifyError } from 'aisbf-check/runs';
 import { groupBy, sumBy } from 'es-toolkit';
-import { omitUndefined } from '../omit-undefined.js';
-import { providerStatusOf, readingOf } from './recorded-response.js';
+import { errorKindOf, type MemberErrors, mayBeSameErrors, memberErrorsOf } from './member-errors.js';
+import { readingOf } from './recorded-response.js';
 import { decisiveObservation, isUnsent, type JudgedCase, specFailureOf } from './spec-failures.js';
 
 export interface Failure {
@@ -11,6 +10,10 @@ export interface Failure {
   readonly status?: JudgedCase['verdict']['status'];
   /** How the test case failed. Unrelated failures share a code, so it includes what was returned, and by whom. */
   readonly signature: string;
+  /** The kind of error that the response quotes. */
+  readonly error?: string | undefined;
+  /** Set if several members of a rotation failed. The response then quotes only the error that happened to be the last. */
+  readonly members?: MemberErrors | undefined;
 }
 
 export interface RecordedFailure extends Failure {
@@ -39,24 +42,30 @@ export function failureOf(view: RunView, testCase: JudgedCase): Failure {
   const decisive = decisiveObservation(view, testCase);
   const reading = decisive && readingOf(decisive);
   const { code } = isUnsent(testCase) && reading !== undefined ? reading.meaning : testCase.verdict;
-  const providerStatus = decisive && providerStatusOf(decisive);
-  const response = decisive && [reading?.status, reading?.isFromGateway, reading?.errorNumber, providerStatus];
-  // Each provider has its own words for an error, so the status decides where the words are not known.
-  const quoted = reading && { text: reading.meaning.lastError ?? reading.words, ...omitUndefined({ status: providerStatus }) };
-  const error = quoted && reading.meaning.code !== 'completed' && classifyError(quoted);
+  const response = decisive && [reading?.status, reading?.isFromGateway, reading?.errorNumber];
   return {
     id: testCase.id,
     code,
     status,
-    signature: [status, code, specFailure?.assertion?.kind, data.status, data.refusal, response, error].join(' '),
+    signature: [status, code, specFailure?.assertion?.kind, data.status, data.refusal, response].join(' '),
+    error: decisive && errorKindOf(decisive),
+    members: decisive && memberErrorsOf(view, decisive),
   };
+}
+
+function isSameFailure(left: Failure, right: Failure | undefined): boolean {
+  if (left.signature !== right?.signature) return false;
+  if (left.error === right.error) return true;
+  return left.members !== undefined && right.members !== undefined && mayBeSameErrors(left.members, right.members);
 }
 
 const identityOf = ({ id }: Failure): string | undefined => id.split('/')[2];
 const isAtBalancer = ({ id }: Failure): boolean => id.split('/')[4] === 'balancer';
 
+const nodeOf = ({ id }: Failure): string | undefined => id.split('/')[1];
+
 /** Failures that vary are pooled by their node, which is `-` for the balancer. */
-const poolOf = ({ id, signature }: Failure): string => `${id.split('/')[1]} ${signature}`;
+const poolOf = (failure: Failure): string => [nodeOf(failure), failure.signature, failure.members?.count ?? failure.error].join(' ');
 
 /** Two counts of random events differ by about the square root of their sum. */
 const isSameRate = (left: number, right: number): boolean => right > 0 && Math.abs(left - right) <= 1.5 * Math.sqrt(left + right);
@@ -72,17 +81,18 @@ export interface Comparison {
 /** @param passed the test cases that passed in the recorded run */
 export function compareFailures(recorded: readonly RecordedFailure[], inLab: readonly Failure[], passed: ReadonlySet<CaseId>): Comparison {
   const byId = new Map(inLab.map((failure) => [failure.id, failure]));
-  const isShown = ({ id, signature, matchesAnyFailure }: RecordedFailure): boolean =>
-    matchesAnyFailure ? byId.get(id)?.status === 'fail' : byId.get(id)?.signature === signature;
+  const isShown = (failure: RecordedFailure): boolean =>
+    failure.matchesAnyFailure ? byId.get(failure.id)?.status === 'fail' : isSameFailure(failure, byId.get(failure.id));
   const shown = new Set(recorded.filter(isShown).map(({ id }) => id));
   const ratios = new Map<CaseId, number>();
   let extra = inLab.filter(({ id }) => passed.has(id));
   const varying = recorded.filter(({ varies }) => varies);
   // Chance does not explain a failure with a token that never failed in the record.
   const identities = new Set(varying.map(identityOf));
-  for (const [pool, failures] of Object.entries(groupBy(varying, poolOf))) {
+  for (const failures of Object.values(groupBy(varying, poolOf))) {
     const isInPool = (failure: Failure): boolean =>
-      poolOf(failure) === pool && (isAtBalancer(failure) || identities.has(identityOf(failure)));
+      failures.some((pooled) => nodeOf(pooled) === nodeOf(failure) && isSameFailure(pooled, failure)) &&
+      (isAtBalancer(failure) || identities.has(identityOf(failure)));
     const labCount = sumBy(failures, ({ id }) => Number(shown.has(id))) + extra.filter(isInPool).length;
     if (!isSameRate(failures.length, labCount)) continue;
     for (const { id } of failures) {
