@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import type { AfterRun, RunListeners } from '../cluster-run/run-command.js';
+import { withOptionGroups } from '../options/option-groups.js';
 import {
   quickOption,
   type RunCommandOptions,
@@ -19,7 +20,7 @@ export async function diagnose(options: RunCommandOptions, io: Io, afterRun?: Af
 /** Defines `diagnose`, which probes the cluster and reports the root cause of failures. It does not load Vitest, so it starts quickly. */
 export function diagnoseCommand(io: Io): Command {
   const command = new Command('diagnose').description('probe every node, judge the responses and name the root cause');
-  return withShardOption(withRunOptions(withClusterArgument(command)))
+  return withShardOption(withRunOptions(withClusterArgument(withOptionGroups(command))))
     .addOption(quickOption())
     .addOption(stopAtFirstOption('--first'))
     .action((_file: unknown, options: RunCommandOptions) => diagnose(options, io));

@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { withOptionGroups } from '../options/option-groups.js';
 import {
   quickOption,
   type RunCommandOptions,
@@ -12,7 +13,7 @@ import type { Io } from '../process/io.js';
 
 export function gateCommand(io: Io): Command {
   const command = new Command('gate').description('gate a deployment: run the diagnosis, write JUnit, and fail on findings');
-  return withShardOption(withRunOptions(withClusterArgument(command)))
+  return withShardOption(withRunOptions(withClusterArgument(withOptionGroups(command))))
     .addOption(quickOption())
     .addOption(stopAtFirstOption('--bail').implies({ first: true }))
     .option('--wait <duration>', 'first wait up to a time such as 5m until all nodes are there, respond and run one version', parseDuration)
