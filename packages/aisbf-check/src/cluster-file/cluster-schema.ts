@@ -312,7 +312,9 @@ export function clusterSchema(sources: ValueSources) {
       .describe(
         'Permissions beyond reading. spends: completions. mutates: changes as the test user. harm: repeated calls to a failing provider.',
       ),
-    require: optional(z.array(idSchema)).describe('Ids of checks that must have a result. Default: all that the permissions allow.'),
+    require: optional(z.array(idSchema)).describe(
+      'Ids of checks that must have a result. Default: all that the permissions allow. A list replaces the default, except that [specs] alone adds your specs to it.',
+    ),
     budget: optional(budget).describe('Limits on what one run may send and spend.'),
     convergence: optional(convergence).describe('How soon every node must show a change, and whether checks may make changes here.'),
     compareProviderSettings: optional(z.boolean()).describe(

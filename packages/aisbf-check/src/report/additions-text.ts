@@ -23,7 +23,7 @@ export function additionLines(additions: readonly Addition[], width: number): re
 }
 
 const PERMISSIONS = [
-  { effect: 'spends', description: 'sends short completions' },
+  { effect: 'spends', description: 'sends chats, which providers bill' },
   { effect: 'mutates', description: 'writes test rows and removes them' },
 ] as const;
 

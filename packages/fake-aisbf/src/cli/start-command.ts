@@ -55,7 +55,7 @@ export function withStartAction(command: Command): Command {
     .option('--port <port>', 'port on 127.0.0.1; 0 for a free one', integerUpTo(65_535), DEFAULT_PORT)
     .option('--release <version>', 'release of AISBF to behave like', DEFAULT_RELEASE)
     .addOption(
-      new Option('--contract <contract>', 'released software, or the documented one')
+      new Option('--contract <contract>', 'behave like AISBF as it is released (aisbf-0.99), or as its playbook describes it')
         .choices(['aisbf-0.99', 'playbook'])
         .default('aisbf-0.99'),
     )

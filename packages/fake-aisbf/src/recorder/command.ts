@@ -9,8 +9,13 @@ export function recordCommand(): Command {
       'Records the responses of a released AISBF node. Configure it like the recording cluster (fixtures/recordings/README.md in the source repository).',
     )
     .requiredOption('--url <url>', 'base URL of the node')
-    .option('--out <folder>', 'folder for the files, one for each topic', 'recordings')
-    .option('--upstream <host:port>', 'an upstream address, in order; recorded as upstream-1.invalid and so on', collect, [])
+    .option('--out <folder>', 'folder for the recordings', 'recordings')
+    .option(
+      '--upstream <host:port>',
+      'address of a provider that the node calls (repeatable); the recordings name the first upstream-1.invalid, the second upstream-2.invalid',
+      collect,
+      [],
+    )
     .option('--fresh <command>', 'run before each topic: starts the node anew, empties its Redis, resets the upstreams')
     .option('--topic <name>', 'only this topic (repeatable)', collect, [])
     .action(async (options: RecordOptions) => {

@@ -28,7 +28,8 @@ const OWNER_ONLY_MODE = 0o600;
 const [folder] = process.argv.slice(2);
 const password = process.env['MYSQL_ROOT_PASSWORD'];
 if (folder === undefined || password === undefined) {
-  throw new Error('Failed to prepare the cluster: the folder or MYSQL_ROOT_PASSWORD is missing. Please start it with docker/compose.yaml.');
+  const why = folder === undefined ? "no argument names the folder for the nodes' files" : 'MYSQL_ROOT_PASSWORD is not set';
+  throw new Error(`Failed to prepare the cluster: ${why}. Please start it with docker/compose.yaml.`);
 }
 
 /** This file is written last, so its presence shows that the setup is complete. */

@@ -22,7 +22,8 @@ function buildPlan(options: ScoreCommandOptions, storedPlan: VariationPlan | und
   if (options.engine !== 'native')
     throw new LabUsageError('Failed to score variations: containers cannot have them. Please use --engine native.');
   if (judgeOnly && storedPlan === undefined) {
-    throw new LabUsageError('Failed to judge kept records: there are none. Please name a folder of score --variations with --records.');
+    const problem = records === undefined ? ': --records is missing' : ` in ${records}: it has none of score --variations`;
+    throw new LabUsageError(`Failed to find run records${problem}. Please use --records to name a folder that score --variations wrote.`);
   }
   const seed = options.seed ?? storedPlan?.seed ?? randomInt(2 ** 31);
   const nodeKind = judgeOnly && storedPlan !== undefined ? storedPlan.nodeKind : options.nodeKind;

@@ -10,7 +10,7 @@ export function historyCommand({ Command, InvalidArgumentError, io }: CommandKit
     .argument('[place]', 'folder with run records (its history is kept in history.sqlite), or a history file', 'reports')
     .option(
       '--cluster-name <name>',
-      'cluster or series to show, as history names it (default: that of the cluster file here, else that of the latest run)',
+      'which history to show, by the name that this command prints (default: that of the cluster file here, else that of the latest run)',
     )
     .option('--since <days>', 'show only runs of the last N days', toDays, 30)
     .option('--keep <days>', 'remove older runs from the history; their record files stay', toDays)

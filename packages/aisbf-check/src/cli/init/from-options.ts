@@ -54,23 +54,24 @@ function userOf(options: FromOptions, env: Io['env']): UserAnswer | undefined {
 }
 
 export function assertNoFromOptions(options: FromOptions): void {
-  const fromOnlyValues = [
-    options.name,
-    options.entry,
-    options.tokenEnv,
-    options.user,
-    options.userTokenEnv,
-    options.dedicatedUser,
-    options.listUserRoutes,
-    options.mysqlUrlEnv,
-    options.redisUrlEnv,
-    options.cachePrefix,
-    options.responsePrefix,
-    options.routes,
-  ];
-  if (fromOnlyValues.some((value) => value !== undefined))
+  const fromOnlyValues = {
+    '--name': options.name,
+    '--entry': options.entry,
+    '--token-env': options.tokenEnv,
+    '--user': options.user,
+    '--user-token-env': options.userTokenEnv,
+    '--dedicated-user': options.dedicatedUser,
+    '--list-user-routes': options.listUserRoutes,
+    '--mysql-url-env': options.mysqlUrlEnv,
+    '--redis-url-env': options.redisUrlEnv,
+    '--cache-prefix': options.cachePrefix,
+    '--response-prefix': options.responsePrefix,
+    '--routes': options.routes,
+  };
+  const [option] = Object.entries(fromOnlyValues).find(([, value]) => value !== undefined) ?? [];
+  if (option !== undefined)
     throw new UsageError(
-      'Failed to read the options: some of them need --from. Please name the nodes with --from URL..., or give none of them.',
+      `Failed to read the options: ${option} needs --from. Please name the nodes with --from URL..., or omit ${option}.`,
     );
 }
 

@@ -17,7 +17,7 @@ const ALLOWANCES = ['spends', 'mutates', 'harm'] as const satisfies readonly All
 
 const ALLOW_HELP = [
   'side effects, separated by commas (default: read-only)',
-  'spends: send short completions, which providers bill',
+  'spends: send chats, which providers bill; the chat of a spec is as long as you wrote it, and its reply has no default limit',
   'mutates: write test rows and keys, then remove them',
   'harm: also send what may put a provider into cooldown',
 ].join('\n');
@@ -109,7 +109,7 @@ export const withSelectionOptions = (command: Command): Command =>
 /** Adds the options of a run. */
 export function withRunOptions(command: Command): Command {
   return withSelectionOptions(withReportOptions(command))
-    .option('--seed <text>', 'seed for row names; prompts are always new')
+    .option('--seed <text>', 'seed for the names of temporary test rows; all shards of a run need the same one')
     .option('--vantage <name>', 'name of this location, to merge the run with those from other locations', parseVantageName)
     .option('--disambiguate', 'if a failure has several explanations, repeat requests to find the cause, also those that --allow permits')
     .option('--no-disambiguate', 'never repeat requests (default: at most 48 reads and chats of specs)')
