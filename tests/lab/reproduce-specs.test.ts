@@ -57,7 +57,7 @@ test("replays a model's wrong answer without names or addresses, and claims no c
   const written = await readFile(join(workspace.folder, 'repro/lab.json'), 'utf8');
   expect(written).toMatch(/Ask provider-\d at http:\/\/host-1.invalid\/lyon/);
   expect(written + stdout + stderr).not.toMatch(/beta|coding-quick|corp/);
-  expect(await readFile(join(workspace.folder, 'repro/repro.test.ts'), 'utf8')).toContain("engine: 'native'");
+  expect(await readFile(join(workspace.folder, 'repro/repro.test.ts'), 'utf8')).toContain('engine: await nativeOrDocker()');
   expect(await readFile(join(workspace.folder, 'repro/README.md'), 'utf8')).toMatch(/^# The recorded responses .*aisbf-check judge/s);
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Engine } from './engine.js';
-import { chooseEngine } from './engines.js';
+import { chooseEngine, chooseNativeFirst } from './engines.js';
 
 const engine = (name: Engine['name'], available: true | string): Engine => ({
   name,
@@ -33,5 +33,19 @@ describe('chooseEngine', () => {
         '  docker: no container engine responds. Please start Docker.\n' +
         '  native: mariadbd not found. Please run apt-get install mariadb-server.',
     );
+  });
+});
+
+describe('chooseNativeFirst', () => {
+  it.each([
+    ['both run', engine('docker', true), engine('native', true), 'native'],
+    ['Docker is missing', noDocker, engine('native', true), 'native'],
+    ['MariaDB is missing', engine('docker', true), noNative, 'docker'],
+  ])('if %s', async (_case, docker, native, expected) => {
+    expect(await chooseNativeFirst([docker, native])).toBe(expected);
+  });
+
+  it('says what to install if neither runs', async () => {
+    await expect(chooseNativeFirst([noDocker, noNative])).rejects.toThrow(/native: mariadbd not found.*docker: no container engine/s);
   });
 });

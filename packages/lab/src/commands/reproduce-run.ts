@@ -4,6 +4,7 @@ import process from 'node:process';
 import { type Assessment, allChecks, assess, type RunRecord } from 'aisbf-check';
 import { type Io, shortPath, UsageError } from 'aisbf-check/commands';
 import { escapeControls, readNamedRecord, readStart } from 'aisbf-check/runs';
+import { nativeOrDocker } from '../engines.js';
 import { LabUsageError } from '../errors.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
@@ -22,7 +23,8 @@ import { writeReproduction } from '../reproduce/write-reproduction.js';
 export interface ReproduceCommandOptions {
   readonly out?: string;
   readonly config?: readonly string[];
-  readonly engine: EngineName;
+  /** Without it, the command and the test that it writes each take an engine that their machine has. */
+  readonly engine?: EngineName;
   readonly nodeKind: NodeKindName;
   /** Whether the user gave `--node-kind`. */
   readonly isNodeKindChosen?: boolean;
@@ -47,8 +49,21 @@ function assessWorstVantage(record: RunRecord): Assessment {
   return assessments.reduce((worst, next) => (countFailures(next) > countFailures(worst) ? next : worst));
 }
 
-async function searchAndWrite(plan: ReproductionPlan, folder: string, options: ReproduceCommandOptions, log: (line: string) => void) {
-  const { engine, nodeKind, within, byComparison, minimise } = options;
+async function engineFor({ engine: chosen }: ReproduceCommandOptions, log: (line: string) => void): Promise<EngineName> {
+  if (chosen !== undefined) return chosen;
+  const engine = await nativeOrDocker();
+  if (engine === 'docker') log('Using Docker, because this machine cannot run MariaDB and Redis itself.');
+  return engine;
+}
+
+async function searchAndWrite(
+  plan: ReproductionPlan,
+  folder: string,
+  engine: EngineName,
+  options: ReproduceCommandOptions,
+  log: (line: string) => void,
+) {
+  const { nodeKind, within, byComparison, minimise } = options;
   const searchOptions = { engine, nodeKind, withinMs: within * 60_000, byFinding: byComparison !== true };
   const search = await searchFaults(plan, searchOptions, (trial) => log(trialLine(trial)));
   if (search.best === undefined || search.best.labFindings.length === 0) return { ...search, test: undefined };
@@ -59,7 +74,7 @@ async function searchAndWrite(plan: ReproductionPlan, folder: string, options: R
   const tested = minimal
     ? { shape: { ...shape, spec: minimal.spec }, trial: { ...trial, checks: minimal.checks } }
     : { shape, trial, observeMs };
-  await writeReproduction(folder, { ...tested, replay: setup.replay, findings, engine, nodeKind });
+  await writeReproduction(folder, { ...tested, replay: setup.replay, findings, engine: options.engine, nodeKind });
   return { ...search, test: join(folder, 'repro.test.ts') };
 }
 
@@ -90,15 +105,17 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
   const named = planReproduction(assessment, { sendsAllSpecs: options.config !== undefined });
   const plan = options.anonymise ? anonymise(named) : named;
   const { recorded, shape, leftOut } = plan;
-  const { config, engine, nodeKind } = options;
+  const { config, nodeKind } = options;
   for (const { finding } of recorded.findings) log(`recorded: ${finding.title}`);
   const madeUp = config === undefined ? shape.madeUp : (shape.departures ?? []);
   for (const note of madeUp) log(note);
 
   const folder = shortPath(resolve(options.out ?? defaultFolder(path, process.cwd())), process.cwd());
+  const engine = await engineFor(options, log);
   const chosen = options.isNodeKindChosen && { nodeKind };
-  const onFiles = config && (await reproduceOnFiles(assessment.view, plan, { config, engine, ...chosen, folder }, log));
-  const search = onFiles ?? (await searchAndWrite(plan, folder, options, log));
+  const onFiles =
+    config && (await reproduceOnFiles(assessment.view, plan, { config, engine, testEngine: options.engine, ...chosen, folder }, log));
+  const search = onFiles ?? (await searchAndWrite(plan, folder, engine, options, log));
   if (search.test !== undefined && options.out === undefined)
     log(
       "if Vitest's include matches the new test, a run without the plugin aisbfCheck has it too; add 'reports/reproduce-*/**' to test.exclude",

@@ -16,7 +16,7 @@ export function reproduceCommand({ Command, InvalidArgumentError, io, Option }: 
     .argument('<record>', 'run record of diagnose or gate; the cluster itself is not needed')
     .option('--out <dir>', 'folder for the test, lab.json and README.md (default: reports/reproduce-NAME)')
     .addOption(configOption({ Option }).conflicts(['minimise', 'byComparison', 'anonymise']))
-    .addOption(new Option('--engine <engine>', 'what the lab runs on').choices(['native', 'docker']).default('native'))
+    .addOption(new Option('--engine <engine>', 'what the lab runs on (default: native, else docker)').choices(['native', 'docker']))
     .addOption(
       new Option('--node-kind <kind>', 'fake or released nodes; --config takes released ones if your files need them')
         .choices(['fake', 'real'])

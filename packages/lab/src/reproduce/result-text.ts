@@ -9,6 +9,7 @@ import { describeNodeRoutes } from './node-routes.js';
 import type { RecordedResults } from './recorded-findings.js';
 import type { Search, SearchOptions } from './search.js';
 import { lostItsTools } from './spec-failures.js';
+import { engineOfFault } from './test-engine.js';
 import { testCommand } from './test-file.js';
 import { type Attempt, emptyTrial, type ReproductionTrial } from './trial.js';
 
@@ -106,9 +107,13 @@ function whyNotReproduced(search: Search): string {
 }
 
 /** A fault may need something that this lab lacks, such as containers or another kind of route. */
-function knownFaultRows({ findings }: ReproductionTrial, tried: readonly string[]): readonly string[] {
+function knownFaultRows({ findings }: ReproductionTrial, tried: readonly string[], engine: SearchOptions['engine']): readonly string[] {
   const faults = difference(uniq(findings.filter(({ outcome }) => outcome === 'not-reproduced').flatMap(faultsKnownFor)), tried);
-  const lines = faults.map((fault) => `the fault ${fault} gives such a finding in the lab's own cluster: aisbf-check explain ${fault}`);
+  const lines = faults.map((fault) => {
+    const needed = engineOfFault(fault) ?? engine;
+    const hint = needed === engine ? '' : `, and needs --engine ${needed}`;
+    return `the fault ${fault} gives such a finding in the lab's own cluster${hint}: aisbf-check explain ${fault}`;
+  });
   return rows('known', lines, MAX_LISTED);
 }
 
@@ -131,7 +136,7 @@ export function searchLines(search: Search, recorded: RecordedResults, { test, v
       ...rows('closest', best === undefined ? [] : [trialLine(best.trial)]),
       ...findingRows(best?.trial ?? emptyTrial(recorded)),
       ...triedRows(search),
-      ...knownFaultRows(best?.trial ?? emptyTrial(recorded), faultsTried(search)),
+      ...knownFaultRows(best?.trial ?? emptyTrial(recorded), faultsTried(search), engine),
       ...commands,
     ];
   }

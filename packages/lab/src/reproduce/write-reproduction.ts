@@ -12,6 +12,7 @@ import type { RecordedShape } from './recorded-shape.js';
 import { describeMatch, trialName } from './result-text.js';
 import type { SearchOptions } from './search.js';
 import { SPECS_CHECK } from './spec-failures.js';
+import { testEngine } from './test-engine.js';
 import { testCommand, writeTest } from './test-file.js';
 import type { ReproductionTrial } from './trial.js';
 
@@ -21,7 +22,9 @@ const literal = (value: unknown): string => JSON.stringify(value);
 export const sourceOf = (value: unknown): string =>
   inspect(JSON.parse(JSON.stringify(value)), { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: 120 });
 
-export interface Reproduction extends Pick<SearchOptions, 'engine' | 'nodeKind'> {
+export interface Reproduction extends Pick<SearchOptions, 'nodeKind'> {
+  /** The value of `--engine`. Without it, the test chooses when it runs. */
+  readonly engine?: SearchOptions['engine'] | undefined;
   readonly shape: RecordedShape;
   readonly trial: Pick<ReproductionTrial, 'faults' | 'replays' | 'likeness' | 'checks'>;
   readonly replay?: Replay | undefined;
@@ -45,13 +48,15 @@ function renderTest(title: string, { trial, findings, observeMs, engine, nodeKin
   }),
 );`;
   });
+  const { needs, imports, option } = testEngine({ engine, nodeKind, faults: trial.faults });
   return `// Written by \`aisbf-check reproduce\`. This test passes as long as the lab of ${LAB_FILE} shows the recorded failure.
-import { labFrom } from 'aisbf-check/lab/reproduce';
+${needs}
+import { ${['labFrom', ...imports].join(', ')} } from 'aisbf-check/lab/reproduce';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import { expect } from 'vitest';
 
 const recorded = await labFrom(import.meta.dirname);
-const test = testWithLab({ ...recorded, engine: '${engine}', nodeKind: '${nodeKind}' });
+const test = testWithLab({ ...recorded, ${option}, nodeKind: '${nodeKind}' });
 
 test(${literal(title)}, async ({ lab }) => {
   const { findings } = await lab.diagnose(${sourceOf({ checks: trial.checks, observeMs }).replaceAll('\n', '\n  ')});

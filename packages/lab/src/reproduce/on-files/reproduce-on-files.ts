@@ -23,6 +23,8 @@ import { writeRegressionTest } from './write-regression-test.js';
 export interface OnFilesOptions extends Pick<SearchOptions, 'engine'> {
   /** By default, the settings in the files decide. */
   readonly nodeKind?: NodeKindName;
+  /** The value of `--engine`. Without it, the test chooses when it runs. */
+  readonly testEngine: SearchOptions['engine'] | undefined;
   readonly config: readonly string[];
   readonly folder: string;
 }
@@ -107,7 +109,7 @@ function withoutUnknownEndpoints(rules: readonly RecordedProvider[], view: RunVi
 export async function reproduceOnFiles(
   view: RunView,
   plan: ReproductionPlan,
-  { folder, ...options }: OnFilesOptions,
+  { folder, testEngine, ...options }: OnFilesOptions,
   log: (line: string) => void,
 ): Promise<SearchOnFiles> {
   const recorded = failuresOfSpecs(plan);
@@ -162,7 +164,8 @@ export async function reproduceOnFiles(
   const data = clusterWith(forRequestsAsReceived(rules, best.calls ?? []), { models, cutAnswers, choices }, shown);
   // A test that needs released nodes must not pass on a machine that has only fake ones.
   const needed = nodeKind === 'real' && { nodeKind };
-  const test = shown.length === 0 ? undefined : await writeRegressionTest(folder, { ...options, ...needed, recorded: data });
+  const test =
+    shown.length === 0 ? undefined : await writeRegressionTest(folder, { ...options, ...needed, engine: testEngine, recorded: data });
   const trials = uniq([plain, best]).map(({ trial }) => trial);
   return { ...result, best, trials, missing, unscripted: intersection(shown, unscripted), test };
 }

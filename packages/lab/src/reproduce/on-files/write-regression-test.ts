@@ -3,6 +3,8 @@ import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { shortPath } from 'aisbf-check/commands';
 import { parseEntry } from '../../config/with-config.js';
+import type { EngineName } from '../../lab-options.js';
+import { testEngine } from '../test-engine.js';
 import { writeTest } from '../test-file.js';
 import { sourceOf } from '../write-reproduction.js';
 import type { LabOnFilesOptions, RecordedCluster } from './lab-on-files.js';
@@ -14,7 +16,8 @@ function portableEntry(entry: string): string {
 
 const DATA_FILE = 'regression.json';
 
-interface RegressionTest extends Pick<LabOnFilesOptions, 'config' | 'engine' | 'nodeKind'> {
+interface RegressionTest extends Pick<LabOnFilesOptions, 'config' | 'nodeKind'> {
+  readonly engine: EngineName | undefined;
   readonly recorded: RecordedCluster;
 }
 
@@ -29,8 +32,10 @@ test(${sourceOf(name)}, async ({ lab }) => {
 
 /** Writes the test and its data, and returns the path of the test. */
 export async function writeRegressionTest(folder: string, { config, recorded, engine, nodeKind }: RegressionTest): Promise<string> {
+  const { needs, imports, option } = testEngine({ engine, nodeKind });
   const source = `// Written by \`aisbf-check reproduce --config\`. It runs the specs of ${DATA_FILE} on your AISBF files as they are now.
-import { labOnFiles, runSpec } from 'aisbf-check/lab/reproduce';
+${needs}
+import { ${['labOnFiles', ...imports, 'runSpec'].join(', ')} } from 'aisbf-check/lab/reproduce';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import { expect } from 'vitest';
 import recorded from './${DATA_FILE}' with { type: 'json' };
@@ -40,7 +45,7 @@ const test = testWithLab(
     config: [${config.map(portableEntry).map(sourceOf).join(', ')}],
     from: import.meta.dirname,
     recorded,
-    engine: '${engine}',${nodeKind === undefined ? '' : `\n    nodeKind: '${nodeKind}',`}
+    ${option},${nodeKind === undefined ? '' : `\n    nodeKind: '${nodeKind}',`}
   }),
 );
 ${(recorded.spec.specs ?? []).map(({ name }) => renderTest(name)).join('')}`;
