@@ -36,7 +36,7 @@ describe('a command shown in a page', () => {
   });
 });
 
-describe.skipIf(lacking.length > 0).each(['docs/reference/playbook.md', 'docs/fleet.md', 'README.md'])(
+describe.skipIf(lacking.length > 0).each(['docs/reference/playbook.md', 'docs/fleet.md', 'docs/lab.md'])(
   '%s shows what its commands print',
   (name) => {
     const file = fileURLToPath(new URL(`../../${name}`, import.meta.url));

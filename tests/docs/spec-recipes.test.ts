@@ -12,8 +12,6 @@ const pages = ['specs', 'recipes', 'compare-nodes'].map((name) => readFileSync(n
 const blocks = [...pages.join('\n').matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, recipe = '']) => recipe);
 const [clusterKeys, recipes] = partition(blocks, (block) => block.startsWith('# aisbf-check.yaml'));
 const items = clusterKeys.flatMap((block) => parse(block).consistency);
-const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
-const readmeSpec = /^# specs\/consistency.yaml\n(.*?)^```$/ms.exec(readme)?.[1] ?? '';
 
 test('the reference names every key', () => {
   const reference = readFileSync(new URL('../../docs/reference/spec-keys.md', import.meta.url), 'utf8');
@@ -21,7 +19,7 @@ test('the reference names every key', () => {
   expect(keys.filter((key) => !reference.includes(`\`${key}\``))).toEqual([]);
 });
 
-test('the examples of the guide, and the consistency spec of README, pass on a healthy lab', { timeout: 180_000 }, async () => {
+test('the examples of the guides pass on a healthy lab', { timeout: 180_000 }, async () => {
   const script = [
     { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
     { when: { contains: 'return an order' }, text: 'Within 30 days.' },
@@ -30,7 +28,6 @@ test('the examples of the guide, and the consistency spec of README, pass on a h
   await using lab = await startLab({ nodes: 2, engine: 'native', script });
   await using place = await aWorkspace();
   await place.write('aisbf-check.yaml', `${observedBriefly(lab.clusterFile)}specs: [specs/]\nconsistency: ${JSON.stringify(items)}\n`);
-  await place.write('specs/consistency.yaml', readmeSpec);
   for (const [index, recipe] of recipes.entries()) await place.write(`specs/recipe-${index + 1}.yaml`, recipe);
 
   const { stdout, stderr, exitCode } = await place.runWith(

@@ -9,7 +9,7 @@ const UPDATES: Tasks = {
     steps: [[...VITEST, 'tests/diagnosis/corpus/rules.test.ts', '-t', 'snapshot', '-u'], toolStep('corpus', '--accept')],
   },
   outputs: {
-    description: 'the command outputs that README.md, the guides and the pages of findings show',
+    description: 'the command outputs that the guides and the pages of findings show',
     steps: [BUILD_STEP, [...VITEST, 'tests/docs/shown-commands.test.ts', 'tests/docs/finding-pages.test.ts']],
     env: { AISBF_CHECK_WRITE_DOCS: '1' },
   },

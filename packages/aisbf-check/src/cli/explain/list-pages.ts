@@ -4,7 +4,7 @@ import { symptomRows } from './symptom-pages.js';
 const LABEL_COLUMN_WIDTH = 14;
 
 function renderRow(label: string, ids: readonly string[], width: number): string {
-  const indent = ' '.repeat(LABEL_COLUMN_WIDTH);
+  const indent = label === '' ? '  ' : ' '.repeat(LABEL_COLUMN_WIDTH);
   const lines: string[] = [];
   let line = `  ${label}`.padEnd(indent.length);
   for (const [index, id] of ids.entries()) {

@@ -4,6 +4,7 @@ type Topics = Readonly<Record<string, readonly string[]>>;
 /** Messages and earlier versions use these names, so none may be removed. */
 export const TOPICS: Topics = {
   against: ['rollouts#Compare with production', 'comparisons#Two clusters'],
+  autoselect: ['how-it-works#Routes'],
   changes: ['incident#What changed', 'comparisons#Two runs'],
   'cluster-file': ['cluster-file', 'cluster-keys'],
   contracts: ['compatibility#AISBF releases'],
@@ -31,6 +32,7 @@ export const TOPICS: Topics = {
   'reading-the-report': ['diagnose#Read the report'],
   'released-nodes': ['lab#Released nodes', 'compatibility#AISBF releases'],
   reproduce: ['reproduce', 'reproduce-without-files', 'incident#Run records', 'incident#Verify the fix'],
+  rotation: ['how-it-works#Routes'],
   shards: ['shards', 'deploy#Shards', 'deploy#Shards in Kubernetes', 'incident#Vantage points'],
   specs: ['specs', 'recipes', 'spec-keys'],
   'start-lab': ['lab-in-tests', 'api#Labs', 'api#Faults'],
@@ -43,7 +45,7 @@ export const QUESTIONS: Topics = {
   'it-passed-how-much-was-covered': ['diagnose#What a pass covers'],
   'why-did-it-not-probe-my-rotation': ['production#Cooldowns'],
   'does-it-cost-anything': ['production#What a run costs'],
-  'is-it-safe-in-production': ['production#Permissions'],
+  'is-it-safe-in-production': ['production#Permissions', 'production#What a run can change', 'production#Provider keys cross the network'],
   'what-is-the-dedicated-test-user': ['cluster-file#The dedicated test user'],
   'which-rights-does-it-need-in-mysql-and-redis': ['grants'],
   'health-is-200-everywhere-and-it-reports-a-failing-node-who-is-right': ['diagnose#A failing node that looks healthy'],
@@ -52,5 +54,5 @@ export const QUESTIONS: Topics = {
   'can-i-read-a-run-again-or-send-it-to-a-colleague': ['incident#Run records'],
   'all-nodes-look-alike-behind-my-company-s-proxy': ['network#A proxy'],
   'the-lab-does-not-start': ['lab#Engines'],
-  'a-word-on-this-page-is-new-to-me': ['glossary'],
+  'a-word-on-this-page-is-new-to-me': ['how-it-works', 'glossary'],
 };
