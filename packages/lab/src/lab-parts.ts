@@ -4,6 +4,7 @@ import type { BalancerUpstream } from './net/balancer.js';
 import type { OutboundProxy } from './net/egress.js';
 import type { Endpoint } from './net/endpoint.js';
 import type { BalancerMiddleware } from './net/hop.js';
+import type { Interceptable } from './net/interceptor.js';
 import type { StartedTcpFaultProxy } from './net/wire.js';
 import type { SpecNode } from './spec/spec.js';
 import type { Mariadb } from './stores/mariadb.js';
@@ -60,7 +61,7 @@ export interface NodeWorker {
 }
 
 /** The load balancer in front of the lab's nodes. */
-export interface LabBalancer {
+export interface LabBalancer extends Interceptable {
   /** The base URL, without a trailing slash. */
   readonly url: string;
   /** The nodes that receive traffic. An edit takes effect at once. */

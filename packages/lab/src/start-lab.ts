@@ -19,7 +19,7 @@ import type { NodeKind } from './nodes/node-kind.js';
 import { realNodeKind } from './nodes/real-kind.js';
 import { omitUndefined } from './omit-undefined.js';
 import { ensureStartedNodeReady } from './ready.js';
-import { replayFault } from './replay/replay-fault.js';
+import { replayFault, withReplayPaused } from './replay/replay-fault.js';
 import { labSpec, MAX_NODES } from './spec/lab-spec.js';
 import { narrowLabSpec } from './spec/narrow.js';
 import { randomizeNames } from './spec/randomize-names.js';
@@ -188,8 +188,11 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
     lab.internals.providerSettings.save();
     const faults = requestedFaults.map(({ fault, target }) => fault.on(lab, target));
     lab.place(faults);
-    if (variation === undefined) await startNodes(lab, faults, { skipReadinessTest: cannotUseMysql(options, spec) });
-    else await startNodesWithVariation(lab, faults, variation);
+    await withReplayPaused(lab, () =>
+      variation === undefined
+        ? startNodes(lab, faults, { skipReadinessTest: cannotUseMysql(options, spec) })
+        : startNodesWithVariation(lab, faults, variation),
+    );
   } catch (error) {
     await lab.stop();
     throw toStartError(error);

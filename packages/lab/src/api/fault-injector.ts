@@ -6,6 +6,7 @@ import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault, find
 import { assertFaultIsActive } from '../faults/with-faults.js';
 import type { InjectedFault, Lab, TargetedFault, TargetOptions } from '../lab.js';
 import { omitUndefined } from '../omit-undefined.js';
+import { withReplayPaused } from '../replay/replay-fault.js';
 import { parseOptions, targetOptionsSchema } from './options.js';
 
 const nameOf = ({ id, place }: TargetedFault): string => (place === null ? id : `${id} on ${place}`);
@@ -43,8 +44,10 @@ export class FaultInjector {
       const hasCacheFault = active.some(({ expected }) => expected.layer === 'cache');
       if (!hasCacheFault) await clearResponseCaches(this.#lab);
       try {
-        await fault.inject();
-        await assertFaultIsActive(fault, active);
+        await withReplayPaused(this.#lab, async () => {
+          await fault.inject();
+          await assertFaultIsActive(fault, active);
+        });
       } catch (error) {
         await fault.revert();
         throw error;

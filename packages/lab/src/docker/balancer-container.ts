@@ -124,6 +124,7 @@ export async function startBalancerContainer(context: ContainerContext, options:
     interpose() {
       throw new Error('Failed to add a middleware to the balancer: its container does not support that. Please use --engine native.');
     },
+    intercept: (interceptor) => proxy.intercept(interceptor),
     async checkHealth() {
       throw new Error('Failed to start health checks: the balancer in a container does not support them. Please use --engine native.');
     },

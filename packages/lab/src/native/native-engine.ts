@@ -63,6 +63,7 @@ async function buildLab(plan: LabPlan, watchdog: LabWatchdog): Promise<RunningLa
     dropRequestHeader: balancerServer.dropRequestHeader,
     bufferResponses: balancerServer.bufferResponses,
     interpose: balancerServer.interpose,
+    intercept: balancerServer.intercept,
     checkHealth: balancerServer.checkHealth,
   };
   return assembleLab({

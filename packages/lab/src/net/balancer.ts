@@ -4,7 +4,8 @@ import { send } from '../send.js';
 import type { Endpoint } from './endpoint.js';
 import { type BalancerMiddleware, withMiddleware } from './hop.js';
 import { badGateway, createHttpForwarder } from './http-proxy.js';
-import { listenOnLoopback } from './http-server.js';
+import { type ListeningServer, listenOnLoopback } from './http-server.js';
+import type { Interceptable, Interceptor } from './interceptor.js';
 
 export interface BalancerUpstream {
   readonly name: string;
@@ -18,7 +19,7 @@ export interface BalancerOptions {
 }
 
 /** An HTTP load balancer with strict round robin per request. It never retries on the next upstream. */
-export interface Balancer {
+export interface Balancer extends Interceptable {
   readonly url: string;
   readonly port: number;
   setUpstreams(upstreams: readonly BalancerUpstream[]): void;
@@ -62,6 +63,8 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
   const droppedHeaders = new Set<string>();
   let middleware: BalancerMiddleware | undefined;
   let listeningPort = 0;
+  /** While an interceptor has the balancer's port, the balancer itself listens `behind` it. */
+  let interception: { readonly interceptor: Interceptor; readonly behind: ListeningServer } | undefined;
   const forward = createHttpForwarder((response, error) => badGateway(response, `upstream cannot be reached: ${error.message}`));
 
   const balance: RequestListener = (request, response) => {
@@ -80,8 +83,12 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     return forward(request, response, { to: upstream.endpoint, held: isBuffering });
   };
   const getMiddleware = (): BalancerMiddleware | undefined => middleware;
-  const getPort = (): number => listeningPort;
-  const { port, close } = await listenOnLoopback(withMiddleware(balance, getMiddleware, getPort));
+  const getPort = (): number => interception?.behind.port ?? listeningPort;
+  const listener = withMiddleware(balance, getMiddleware, getPort);
+  const { port, close } = await listenOnLoopback((request, response) => {
+    if (interception === undefined) listener(request, response);
+    else interception.interceptor(request, response, () => ({ host: LOOPBACK, port: getPort() }));
+  });
   listeningPort = port;
 
   async function runHealthChecks(path: string, generation: number): Promise<void> {
@@ -122,6 +129,14 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     interpose(newMiddleware) {
       middleware = newMiddleware;
     },
+    async intercept(interceptor) {
+      const behind = await listenOnLoopback(listener);
+      interception = { interceptor, behind };
+      return async () => {
+        if (interception?.behind === behind) interception = undefined;
+        await behind.close();
+      };
+    },
     checkHealth,
     revert() {
       middleware = undefined;
@@ -133,7 +148,7 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     },
     async close() {
       clearInterval(healthTimer);
-      await close();
+      await Promise.all([close(), interception?.behind.close()]);
     },
   };
 }

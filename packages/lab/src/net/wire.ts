@@ -3,6 +3,8 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { canBind, holdPort, LOOPBACK, type PortHold, portOf } from 'fake-aisbf/net';
 import { omitUndefined } from '../omit-undefined.js';
 import type { Endpoint } from './endpoint.js';
+import { type ListeningServer, listenOnLoopback } from './http-server.js';
+import type { Interceptable, Interceptor } from './interceptor.js';
 import { forwardWithNetworkFaults } from './pump.js';
 import { resetSocket } from './reset-socket.js';
 import { NetworkFaults } from './toxics.js';
@@ -42,7 +44,7 @@ export interface WireOptions {
   readonly listen?: string;
 }
 
-export interface StartedTcpFaultProxy extends TcpFaultProxy {
+export interface StartedTcpFaultProxy extends TcpFaultProxy, Interceptable {
   /** The number of connections accepted so far. */
   readonly connections: number;
   /** Sends new connections to another address, and resets the open ones. */
@@ -79,6 +81,7 @@ class FaultProxyServer implements StartedTcpFaultProxy {
   #server: Server | undefined;
   /** Reserves the port while the proxy refuses connections. */
   #hold: PortHold | undefined;
+  #interceptor: ListeningServer | undefined;
 
   constructor(options: WireOptions, from: string | undefined) {
     this.name = options.name;
@@ -110,6 +113,16 @@ class FaultProxyServer implements StartedTcpFaultProxy {
   retarget(to: Endpoint): void {
     this.#to = to;
     this.#resetAll();
+  }
+
+  async intercept(interceptor: Interceptor): Promise<() => Promise<void>> {
+    const server = await listenOnLoopback((request, response) => interceptor(request, response, () => this.#nextTarget()));
+    this.#interceptor = server;
+    this.#resetAll();
+    return async () => {
+      if (this.#interceptor === server) this.#interceptor = undefined;
+      await server.close();
+    };
   }
 
   delay(ms: number): void {
@@ -165,6 +178,7 @@ class FaultProxyServer implements StartedTcpFaultProxy {
     this.#hold?.release();
     this.#hold = undefined;
     this.#stopListening();
+    await this.#interceptor?.close();
   }
 
   #stopListening(): void {
@@ -186,7 +200,7 @@ class FaultProxyServer implements StartedTcpFaultProxy {
     while (this.#toxics.silent && !client.destroyed) await this.#toxics.pause(Number.POSITIVE_INFINITY);
     if (client.destroyed) return;
     const target = connect({
-      ...this.#nextTarget(),
+      ...(this.#interceptor === undefined ? this.#nextTarget() : { host: LOOPBACK, port: this.#interceptor.port }),
       noDelay: true,
       allowHalfOpen: true,
       ...omitUndefined({ localAddress: this.#from }),

@@ -1,17 +1,15 @@
-import { noop, uniq } from 'es-toolkit';
-import { LOOPBACK } from 'fake-aisbf/net';
+import { noop } from 'es-toolkit';
 import { defineFault, type Fault } from '../faults/define-fault.js';
 import { expectedFinding } from '../faults/expect.js';
-import { endpointOf } from '../faults/faulty-proxies.js';
-import { onLabStop } from '../faults/lab-access.js';
 import type { Lab } from '../lab.js';
 import type { Endpoint } from '../net/endpoint.js';
+import type { Interceptable } from '../net/interceptor.js';
 import { send } from '../send.js';
 import { routesOfNode } from '../spec/spec.js';
 import { fakeProvidersByHostName } from '../upstreams/upstream-hosts.js';
 import type { Replay, RequestKind } from './replay.js';
-import { type ChooseResponse, type ProxiedRequest, startReplayProxy } from './replay-proxy.js';
-import { type AnsweredCall, Replayer } from './replayer.js';
+import { type ChooseResponse, type ProxiedRequest, replayInterceptor } from './replay-proxy.js';
+import { type AnsweredCall, type Entry, Replayer } from './replayer.js';
 
 type Undo = () => unknown;
 
@@ -20,6 +18,14 @@ const EDIT_KEY = 'replay-proxies';
 const COPY_TIMEOUT_MS = 2_000;
 
 const replayers = new WeakMap<Lab, Replayer>();
+
+const pausedLabs = new WeakSet<Lab>();
+
+/** The proof of a fault must meet the fault alone, and must not use up recorded responses. */
+export async function withReplayPaused(lab: Lab, work: () => Promise<void>): Promise<void> {
+  pausedLabs.add(lab);
+  await work().finally(() => pausedLabs.delete(lab));
+}
 
 /** Returns the calls that nodes have made since the last time. Only a replay with `assumptions` collects them. */
 export const takeProviderCalls = (lab: Lab): readonly AnsweredCall[] => replayers.get(lab)?.calls.splice(0) ?? [];
@@ -33,51 +39,58 @@ function tokenOf(lab: Lab, { headers: { authorization } }: ProxiedRequest): Requ
   return lab.spec.identities.find(({ id }) => authorization === `Bearer ${lab.token(id)}`)?.id ?? authorization !== undefined;
 }
 
+/** An address at which requests may get a recorded response. */
+interface Place {
+  readonly at: Interceptable;
+  readonly choose: ChooseResponse;
+}
+
+function clientPlaces(lab: Lab, replay: Replay, replayer: Replayer): readonly Place[] {
+  const { requests = [], providers = [], assumptions, isAtOrigin } = replay;
+  const hasHiddenProvider = providers.some(({ isHidden }) => isHidden);
+  const isReplayed = (node: string | undefined): boolean =>
+    assumptions !== undefined ||
+    (node !== undefined && hasHiddenProvider) ||
+    requests.some(({ kind }) => kind.node === node) ||
+    replay.scopes?.some(({ scope }) => scope.node === node) === true;
+  const place = (at: Interceptable, node?: string, entry?: Entry): Place => ({
+    at,
+    choose: async (request) => replayer.toClient(request, node, tokenOf(lab, request), entry),
+  });
+  const ofNodes = lab.nodes
+    .filter(({ spec }) => isReplayed(spec.id))
+    .flatMap(({ spec, wires }) => [place(wires.client, spec.id), ...(isAtOrigin ? [place(wires.balancer, spec.id, 'balancer')] : [])]);
+  return [...ofNodes, ...(isReplayed(undefined) ? [place(lab.balancer)] : [])];
+}
+
+function providerPlaces(lab: Lab, { assumptions, providers: rules, responses }: Replay, replayer: Replayer): readonly Place[] {
+  if (assumptions === undefined && rules === undefined && !responses?.some(({ isFromProvider }) => isFromProvider)) return [];
+  const userProviders = lab.spec.identities.flatMap(({ own }) => own ?? []);
+  return lab.nodes.flatMap(({ spec, egress }) =>
+    Object.entries(fakeProvidersByHostName(spec, lab)).map(([host, fakeProvider]): Place => {
+      const providers = [...routesOfNode(lab.spec, spec.id).providers, ...userProviders].filter((provider) => provider.host === host);
+      return {
+        at: egress.wire(host),
+        async choose(request) {
+          const response = await replayer.toNode(request, spec.id, providers);
+          if (assumptions !== undefined && response !== undefined) await sendCopy(fakeProvider, request);
+          return response;
+        },
+      };
+    }),
+  );
+}
+
 async function startProxies(lab: Lab, replay: Replay): Promise<readonly Undo[]> {
   const replayer = new Replayer(replay, () => lab.internals.providerSettings.script);
   replayers.set(lab, replayer);
-  const followsChats = replay.assumptions !== undefined;
-  const undo: Undo[] = [() => lab.internals.cluster.drop(EDIT_KEY)];
-  async function start(to: Endpoint, choose: ChooseResponse): Promise<number> {
-    const { port, close } = await startReplayProxy(to, choose);
-    onLabStop(lab, () => void close());
-    undo.push(close);
-    return port;
-  }
-
-  // Clients get new addresses, so that the proxy of a fault stays in place behind these.
-  const { entry, nodes } = lab.internals.cluster.current();
-  const urls = new Map<string | undefined, string>();
-  const proxied = followsChats ? [undefined, ...nodes.map(({ id }) => id)] : (replay.requests ?? []).map(({ kind }) => kind.node);
-  for (const node of uniq(proxied)) {
-    const url = node === undefined ? entry.url : nodes.find(({ id }) => id === node)?.url;
-    if (url?.startsWith('http:') !== true) continue;
-    const port = await start(endpointOf(url), async (request) => replayer.toClient(request, node, tokenOf(lab, request)));
-    urls.set(node, `http://${LOOPBACK}:${port}`);
-  }
-  lab.internals.cluster.put(EDIT_KEY, (file) => ({
-    ...file,
-    // With one chat at a time, every call of a provider belongs to that chat, however the node has changed it.
-    ...(followsChats && { limits: { inAll: 1 } }),
-    entry: { ...file.entry, url: urls.get(undefined) ?? file.entry.url },
-    nodes: file.nodes.map((node) => ({ ...node, url: urls.get(node.id) ?? node.url })),
-  }));
-
-  if (!followsChats && replay.providers === undefined && !replay.responses?.some(({ isFromProvider }) => isFromProvider)) return undo;
-  for (const { spec, egress } of lab.nodes) {
-    for (const [host, to] of Object.entries(fakeProvidersByHostName(spec, lab))) {
-      const userProviders = lab.spec.identities.flatMap(({ own }) => own ?? []);
-      const providers = [...routesOfNode(lab.spec, spec.id).providers, ...userProviders].filter((provider) => provider.host === host);
-      const port = await start(to, async (request) => {
-        const response = await replayer.toNode(request, spec.id, providers);
-        if (followsChats && response !== undefined) await sendCopy(to, request);
-        return response;
-      });
-      egress.setHost(host, { host: LOOPBACK, port });
-      undo.push(() => egress.setHost(host, to));
-    }
-  }
-  return undo;
+  // With one chat at a time, every call of a provider belongs to that chat, however the node has changed it.
+  if (replay.assumptions !== undefined) lab.internals.cluster.put(EDIT_KEY, (file) => ({ ...file, limits: { inAll: 1 } }));
+  const places = [...clientPlaces(lab, replay, replayer), ...providerPlaces(lab, replay, replayer)];
+  const removals = await Promise.all(
+    places.map(({ at, choose }) => at.intercept(replayInterceptor(async (request) => (pausedLabs.has(lab) ? undefined : choose(request))))),
+  );
+  return [() => lab.internals.cluster.drop(EDIT_KEY), ...removals];
 }
 
 /** A replay is injected and reverted like a fault. Each injection starts at the first recorded response. */

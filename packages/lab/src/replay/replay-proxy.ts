@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { attempt, noop, omit } from 'es-toolkit';
 import type { Endpoint } from '../net/endpoint.js';
 import { bufferRequest, type Passed } from '../net/hop.js';
-import { type ListeningServer, listenOnLoopback } from '../net/http-server.js';
+import type { Interceptor } from '../net/interceptor.js';
 import type { ReplayedResponse } from './replay.js';
 
 export interface ProxiedRequest extends Passed {
@@ -20,7 +20,8 @@ function passOn(to: Endpoint, { method, url, headers, body }: Passed, response: 
     response.writeHead(upstream.statusCode ?? 502, omit(upstream.headers, ['connection', 'keep-alive']));
     pipeline(upstream, response, noop);
   });
-  outgoing.on('error', () => response.destroy()).end(body);
+  // The client must see the connection end as the server ended it. Only a failed system call is a reset or a refusal.
+  outgoing.on('error', (error) => ('syscall' in error ? response.socket?.resetAndDestroy() : response.destroy())).end(body);
   response.on('close', () => outgoing.destroy());
 }
 
@@ -34,18 +35,18 @@ async function send({ status, headers, body = '', ending }: ReplayedResponse, re
   if (ending === 'close') response.socket?.end();
 }
 
-export function startReplayProxy(to: Endpoint, choose: ChooseResponse): Promise<ListeningServer> {
-  async function respond(request: Passed, response: ServerResponse): Promise<void> {
+export function replayInterceptor(choose: ChooseResponse): Interceptor {
+  async function respond(request: Passed, response: ServerResponse, target: () => Endpoint): Promise<void> {
     const [, json] = attempt((): unknown => JSON.parse(request.body.toString()));
     const chosen = (await choose({ ...request, json, onClose: (listener) => response.on('close', listener) })) ?? {};
     if (chosen.delayMs !== undefined) await sleep(chosen.delayMs, undefined, { ref: false });
     if (response.destroyed) return;
-    if (chosen.status === undefined && chosen.ending === undefined) passOn(to, request, response);
+    if (chosen.status === undefined && chosen.ending === undefined) passOn(target(), request, response);
     else await send(chosen, response);
   }
-  return listenOnLoopback((request, response) => {
+  return (request, response, target) => {
     bufferRequest(request)
-      .then((read) => respond(read, response))
+      .then((read) => respond(read, response, target))
       .catch(() => response.destroy());
-  });
+  };
 }

@@ -31,6 +31,22 @@ const requestKindSchema = z.strictObject({
   contains: z.string().optional(),
 });
 
+const turnsSchema = z.array(z.int().nonnegative().nullable()).min(1);
+
+const turnRuleSchema = z.strictObject({
+  /** The requests get these in a cycle. An item is an index into `responses`, or null for the lab's own response. */
+  turns: turnsSchema,
+  /** After `turns`, the cycle goes on with these, which have the rate of an intermittent failure. */
+  laterTurns: turnsSchema.optional(),
+  /** What a client of the balancer gets in place of a node's recorded response: the balancer's error page, or null if the balancer hides the failure. */
+  throughBalancer: z.int().nonnegative().nullable().optional(),
+});
+
+/** A scope has every request to its node, or to the balancer, that agrees with the fields that it sets. */
+const scopeSchema = requestKindSchema
+  .pick({ node: true, method: true, model: true, stream: true })
+  .extend({ token: requestKindSchema.shape.token.optional(), isChat: z.literal(true).optional() });
+
 export const providerRuleSchema = z.strictObject({
   provider: z.string(),
   /** The nodes whose calls get the response. The default is all. */
@@ -42,6 +58,8 @@ export const providerRuleSchema = z.strictObject({
   changes: requestChangesSchema.optional(),
   /** The record shows that the provider was passed over, but not its response. */
   isInferred: z.literal(true).optional(),
+  /** The balancer hides this failure, so the calls for its chats are spared. */
+  isHidden: z.literal(true).optional(),
   response: responseSchema,
 });
 
@@ -56,8 +74,15 @@ export const assumptionsSchema = z.strictObject({
 
 export const replaySchema = z.strictObject({
   responses: z.array(responseSchema).optional(),
-  /** Requests of one kind get the items of `turns` in a cycle. An item is an index into `responses`, or null for the lab's own response. */
-  requests: z.array(z.strictObject({ kind: requestKindSchema, turns: z.array(z.int().nonnegative().nullable()).min(1) })).optional(),
+  /**
+   * Each failure stands where it arose, so the balancer's requests meet the failures of the nodes. Without it, as version 0.1.1 and
+   * earlier wrote a replay, the balancer's turns have those failures already, and its requests pass the nodes' turns by.
+   */
+  isAtOrigin: z.literal(true).optional(),
+  /** The rule for each kind of request. */
+  requests: z.array(turnRuleSchema.extend({ kind: requestKindSchema })).optional(),
+  /** A request of any other kind takes the first scope that has it. */
+  scopes: z.array(turnRuleSchema.extend({ scope: scopeSchema })).optional(),
   /** The first rule that fits a call decides. */
   providers: z.array(providerRuleSchema).optional(),
   /** With these, the lab compares each call of a provider with the client's chat, and answers what arrived. */
@@ -69,4 +94,6 @@ export type Replay = z.infer<typeof replaySchema>;
 export type ReplayedResponse = z.infer<typeof responseSchema>;
 export type ProviderRule = z.infer<typeof providerRuleSchema>;
 export type Assumptions = z.infer<typeof assumptionsSchema>;
+export type TurnRule = z.infer<typeof turnRuleSchema>;
+export type Scope = z.infer<typeof scopeSchema>;
 export type RequestKind = z.infer<typeof requestKindSchema>;

@@ -9,17 +9,22 @@ import {
 } from 'fake-aisbf/upstreams';
 import type { SpecProvider } from '../spec/spec.js';
 import { type AssumedAnswer, assumedAnswer, choiceFor, cutAnswerFor, type ProviderCall } from './assumed-answer.js';
-import type { ProviderRule, Replay, ReplayedResponse, RequestKind } from './replay.js';
+import type { ProviderRule, Replay, ReplayedResponse, RequestKind, TurnRule } from './replay.js';
 import type { ProxiedRequest } from './replay-proxy.js';
 import { isChat, requestChanges, tokenLimitOf } from './request-changes.js';
-import { requestKindOf } from './request-kind.js';
+import { isInScope, requestKindOf } from './request-kind.js';
 import { fieldsWithoutLimit, responseHolds } from './response-holds.js';
 
-/** A chat that is on its way through a node, and whose provider must return a recorded response. */
+/** The way by which a request reaches a node. */
+export type Entry = 'direct' | 'balancer';
+
+/** A chat that is on its way through a node. */
 interface OpenChat {
   readonly node: string | undefined;
   readonly lines: readonly string[];
-  readonly response: ReplayedResponse;
+  readonly entry: Entry;
+  /** The recorded response that its provider must return. */
+  readonly response: ReplayedResponse | undefined;
 }
 
 /** A call has either the rule with its recorded response, or an assumed answer. */
@@ -50,7 +55,8 @@ async function inProtocolOf({ url, json }: ProxiedRequest, response: ReplayedRes
 export class Replayer {
   readonly #replay: Replay;
   readonly #specPrompts: readonly string[];
-  readonly #counts = new Map<RequestKind, number>();
+  /** Each entry has its own counts, so that the balancer's requests take no turn of a direct request. */
+  readonly #counts = { direct: new Map<TurnRule, number>(), balancer: new Map<TurnRule, number>() };
   readonly #openChats = new Set<OpenChat>();
   readonly #script: () => readonly ScriptRule[];
   /** The clients' chats that have no response yet, oldest first. */
@@ -63,22 +69,36 @@ export class Replayer {
     this.#specPrompts = uniq((replay.requests ?? []).flatMap(({ kind }) => kind.contains ?? []));
   }
 
+  #nextResponse(kind: RequestKind, entry: Entry): ReplayedResponse | undefined {
+    const { requests, scopes, responses } = this.#replay;
+    const rule = requests?.find((candidate) => isEqual(candidate.kind, kind)) ?? scopes?.find(({ scope }) => isInScope(kind, scope));
+    if (rule === undefined) return undefined;
+    const { turns, laterTurns = turns, throughBalancer } = rule;
+    const count = this.#counts[entry].get(rule) ?? 0;
+    this.#counts[entry].set(rule, count + 1);
+    const turn = count < turns.length ? turns[count] : laterTurns[(count - turns.length) % laterTurns.length];
+    const isReplaced = turn !== null && entry === 'balancer' && throughBalancer !== undefined;
+    return responses?.[(isReplaced ? throughBalancer : turn) ?? -1];
+  }
+
   /** @param node is undefined for a request to the balancer */
-  toClient(request: ProxiedRequest, node: string | undefined, token: RequestKind['token']): ReplayedResponse | undefined {
+  toClient(
+    request: ProxiedRequest,
+    node: string | undefined,
+    token: RequestKind['token'],
+    entry: Entry = 'direct',
+  ): ReplayedResponse | undefined {
     const { json } = request;
     if (isChat(json)) {
       this.#sentChats.add(json);
       request.onClose(() => this.#sentChats.delete(json));
     }
     const kind = requestKindOf({ ...request, node, token, bytes: request.body.length }, this.#specPrompts);
-    const rule = this.#replay.requests?.find((candidate) => isEqual(candidate.kind, kind));
-    if (rule === undefined) return undefined;
-    const count = this.#counts.get(rule.kind) ?? 0;
-    this.#counts.set(rule.kind, count + 1);
-    const response = this.#replay.responses?.[rule.turns[count % rule.turns.length] ?? -1];
-    if (response?.isFromProvider !== true) return response;
+    const response = this.#nextResponse(kind, entry);
+    if (response !== undefined && response.isFromProvider !== true) return response;
+    if (response === undefined && (entry === 'direct' || kind.model === undefined)) return undefined;
     // Some provider types get the messages joined into one prompt, which keeps only their lines intact.
-    const chat = { node, lines: readCompletion(request.json).text.split(/\s*\n\s*|^""$/m), response };
+    const chat = { node, entry, lines: readCompletion(request.json).text.split(/\s*\n\s*|^""$/m), response };
     this.#openChats.add(chat);
     request.onClose(() => this.#openChats.delete(chat));
     return undefined;
@@ -92,12 +112,7 @@ export class Replayer {
     const { assumptions } = this.#replay;
     const sent = [...this.#sentChats].at(-1);
     const choice = assumptions && sent && choiceFor(assumptions, sent);
-    // An autoselect quotes the client's prompt when it has a model choose the route.
-    if (firstModelOfferedInPrompt(text) !== undefined) {
-      const isOffered = choice !== undefined && text.includes(`<model_id>${choice}</model_id>`);
-      return isOffered ? inProtocolOf(request, { status: 200, text: choice }) : undefined;
-    }
-    const open = [...this.#openChats].find(
+    const open = [...this.#openChats].filter(
       (chat) => (chat.node ?? node) === node && chat.lines.every((line) => text.includes(line.trim())),
     );
     const rules = (this.#replay.providers ?? []).filter(
@@ -106,14 +121,23 @@ export class Replayer {
         (rule.nodes?.includes(node) ?? true) &&
         (rule.model ?? model) === model &&
         (rule.stream ?? stream) === stream &&
-        text.includes(rule.contains ?? ''),
+        text.includes(rule.contains ?? '') &&
+        !(rule.isHidden && open.some(({ entry }) => entry === 'balancer')),
     );
+    // A provider that is down fails every call in its own way, whichever error a rotation has quoted.
+    const outage = this.#replay.isAtOrigin && rules[0];
+    if (outage) return inProtocolOf(request, outage.response);
+    // An autoselect quotes the client's prompt when it has a model choose the route.
+    if (firstModelOfferedInPrompt(text) !== undefined) {
+      const isOffered = choice !== undefined && text.includes(`<model_id>${choice}</model_id>`);
+      return isOffered ? inProtocolOf(request, { status: 200, text: choice }) : undefined;
+    }
     const candidates = providers.filter(({ model: first, otherModels = [] }) => [first, ...otherModels].includes(model));
     const known = providers.filter(({ id }) => assumptions?.models?.includes(`${id}/${model}`));
     const provider = [...candidates, ...known, ...providers][0]?.id;
     if (assumptions === undefined || sent === undefined || provider === undefined) {
-      const match = open ?? rules[0];
-      return match && inProtocolOf(request, match.response);
+      const recorded = [...open, ...rules].find(({ response }) => response !== undefined)?.response;
+      return recorded && inProtocolOf(request, recorded);
     }
     const call = { sent, node, provider, model, limit: tokenLimitOf(request.json), changes: requestChanges(sent, path, request.json) };
     const isCut = cutAnswerFor(assumptions, sent) !== undefined;

@@ -1,7 +1,7 @@
 import { maxBy } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import { omitUndefined } from '../omit-undefined.js';
-import type { RequestKind } from './replay.js';
+import type { RequestKind, Scope } from './replay.js';
 
 const MIN_LARGE_BYTES = 100_000;
 
@@ -24,3 +24,9 @@ export function requestKindOf({ node, method, url, token, json, bytes }: Request
     ...(bytes >= MIN_LARGE_BYTES && { isLarge: true }),
   };
 }
+
+export const isInScope = (kind: RequestKind, scope: Scope): boolean =>
+  scope.node === kind.node &&
+  scope.method === kind.method &&
+  (scope.isChat === undefined || kind.model !== undefined) &&
+  (['token', 'model', 'stream'] as const).every((field) => scope[field] === undefined || scope[field] === kind[field]);

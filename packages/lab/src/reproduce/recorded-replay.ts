@@ -1,13 +1,19 @@
 import type { Observation, RunView } from 'aisbf-check';
-import { groupBy, sortBy, uniq } from 'es-toolkit';
+import { isEqual, partition, sortBy, uniq } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import type { Replay, ReplayedResponse, RequestKind } from '../replay/replay.js';
 import type { AnsweredCall } from '../replay/replayer.js';
 import { requestKindOf } from '../replay/request-kind.js';
 import { promptOf } from '../user-files/expected-responses.js';
 import { modelCallsInSpecs, type Spec } from '../user-files/spec-calls.js';
-import { createAddressRemover, httpResponseOf, readingOf, responseOfProvider, responseToClient } from './recorded-response.js';
-import { decisiveObservation, failsOnTime, type JudgedCase } from './spec-failures.js';
+import { balancerPart } from './origins/balancer-part.js';
+import { failedScopes } from './origins/failed-scopes.js';
+import { createFailureFinder } from './origins/node-failures.js';
+import { providerOutages } from './origins/provider-outages.js';
+import { errorOf, hasFailed, providersOf, type SentRequest } from './origins/sent-request.js';
+import { writeReplay } from './origins/write-replay.js';
+import { createAddressRemover, readingOf, responseOfProvider, responseToClient } from './recorded-response.js';
+import { decisiveObservation, failsOnTime, isFailedChat, type JudgedCase } from './spec-failures.js';
 
 /** Who returns a response that a provider made: the provider, or the node that passed it on. */
 export type ReplayDepth = 'provider' | 'node';
@@ -26,17 +32,6 @@ export function kindOf({ question, outcome }: Observation, prompts: readonly str
   const { to, method, path, bearer, body, bodyBytes = Buffer.byteLength(JSON.stringify(body ?? '')) } = question;
   const token = bearer.kind === 'identity' ? bearer.id : bearer.kind !== 'none';
   return requestKindOf({ node: to.kind === 'node' ? to.id : undefined, method, url: path, token, json: body, bytes: bodyBytes }, prompts);
-}
-
-/** Returns a text that equal errors share, or undefined for a well-formed success. */
-function errorOf(observation: Observation): string | undefined {
-  const { question, outcome } = observation;
-  if (outcome.kind === 'unanswered') return outcome.class;
-  const http = httpResponseOf(observation);
-  if (http === undefined || question.kind !== 'http') return undefined;
-  const { isFromGateway, meaning, words } = readingOf(observation);
-  const isError = http.status >= 400 || http.incomplete || isFromGateway || (question.chat !== undefined && meaning.code !== 'completed');
-  return isError ? `${http.status} ${words}` : undefined;
 }
 
 /** Returns the observations with the errors on which the test cases failed, also where another test case met the same error. */
@@ -62,48 +57,53 @@ function delays(view: RunView, late: readonly JudgedCase[]): ReadonlyMap<Observa
   return new Map(view.record.observations.filter(isLate).map((one) => [one, Math.round(one.durationMs)]));
 }
 
-/**
- * Builds the replay of some failed test cases. Each kind of request keeps its recorded order of right and wrong responses, and so their rate.
- * @param specs those that run in the lab
- */
-export function recordedReplay(view: RunView, failed: readonly JudgedCase[], specs: readonly Spec[], depth: ReplayDepth): Replay {
-  const late = failed.filter((testCase) => failsOnTime(view, testCase));
+/** Returns the HTTP requests of the record in their order, each with the response that the lab must return if it failed. */
+function sentRequests(view: RunView, failed: readonly JudgedCase[], depth: ReplayDepth): readonly SentRequest[] {
+  const [late, others] = partition(failed, (testCase) => failsOnTime(view, testCase));
   const delayOf = delays(view, late);
-  const wrong = wrongResponses(
-    view,
-    failed.filter((testCase) => !late.includes(testCase)),
-  );
-  const removeAddresses = createAddressRemover(view);
-  function responseOf(observation: Observation): ReplayedResponse | undefined {
+  const wrong = wrongResponses(view, others);
+  function failureOf(observation: Observation): ReplayedResponse | undefined {
     if (!wrong.has(observation)) return delayOf.has(observation) ? { delayMs: delayOf.get(observation) } : undefined;
     const ofProvider = depth === 'provider' ? responseOfProvider(observation) : undefined;
     return ofProvider === undefined ? responseToClient(observation) : { ...ofProvider, isFromProvider: true };
   }
-
-  const responses: ReplayedResponse[] = [];
-  const indexes = new Map<string, number>();
-  function indexOf(response: ReplayedResponse): number {
-    const index = indexes.get(JSON.stringify(response)) ?? responses.push(removeAddresses(response)) - 1;
-    indexes.set(JSON.stringify(response), index);
-    return index;
-  }
-
-  const allPrompts = specPrompts(view.ctx.cluster.specs ?? []);
-  const labPrompts = specPrompts(specs);
-  const sent = sortBy(view.record.observations, ['atMs']).flatMap((observation) => {
-    const kind = kindOf(observation, allPrompts);
-    if (kind === undefined || (kind.contains !== undefined && !labPrompts.includes(kind.contains))) return [];
-    const response = responseOf(observation);
-    return [{ kind, turn: response === undefined ? null : indexOf(response) }];
+  const prompts = specPrompts(view.ctx.cluster.specs ?? []);
+  return sortBy(view.record.observations, ['atMs']).flatMap((observation) => {
+    const kind = kindOf(observation, prompts);
+    return kind === undefined ? [] : [{ observation, kind, failure: failureOf(observation) }];
   });
-  const requests = Object.values(groupBy(sent, ({ kind }) => JSON.stringify(kind))).flatMap((alike) => {
-    const turns = alike.map(({ turn }) => turn);
-    return alike.slice(0, 1).map(({ kind }) => ({ kind, turns: uniq(turns).length === 1 ? turns.slice(0, 1) : turns }));
+}
+
+/** If providers failed a spec on every node that sent it, they would have failed it on the nodes where it was withheld. */
+function withheldAtProviders({ record }: RunView, direct: readonly SentRequest[]): readonly SentRequest[] {
+  const callOf = ({ question }: Observation) => (question.kind === 'http' ? question.chat?.declared?.call : undefined);
+  const isProviderError = (request: SentRequest): boolean =>
+    hasFailed(request) && isFailedChat(request.observation) && readingOf(request.observation).author === 'provider';
+  return record.observations.flatMap((withheld) => {
+    const { outcome, question } = withheld;
+    const { node } = question.factors;
+    const isHeldBack = outcome.kind === 'withheld' && outcome.because === 'would-trip-cooldown';
+    if (!isHeldBack || node === undefined || callOf(withheld) === undefined) return [];
+    const sent = direct.filter(({ observation }) => callOf(observation) === callOf(withheld));
+    const example = sent.filter(isProviderError).find(({ observation }) => isEqual(providersOf(observation), providersOf(withheld)));
+    const isUntried = sent.every((request) => hasFailed(request) && request.kind.node !== node);
+    return example !== undefined && isUntried ? [{ ...example, kind: { ...example.kind, node } }] : [];
   });
-  const replayed = requests.filter(({ turns }) => turns.some((turn) => turn !== null));
-  // Without a rule that names its prompt, a spec that passed would take the turns of other chats.
-  const passing = labPrompts
-    .filter((prompt) => !replayed.some(({ kind }) => kind.contains === prompt))
-    .flatMap((prompt) => requests.find(({ kind }) => kind.contains === prompt) ?? []);
-  return { responses, requests: [...replayed, ...passing] };
+}
+
+/**
+ * Builds the replay of some failed test cases, in which each failure stands where it arose: at a provider, a node or the balancer.
+ * Each kind of request keeps its recorded order of right and wrong responses, and so their rate.
+ * @param specs those that run in the lab
+ */
+export function recordedReplay(view: RunView, failed: readonly JudgedCase[], specs: readonly Spec[], depth: ReplayDepth): Replay {
+  const nodes = view.ctx.cluster.nodes.map(({ id }) => id);
+  const sent = sentRequests(view, failed, depth);
+  const [toBalancer, toNodes] = partition(sent, ({ kind }) => kind.node === undefined);
+  const direct = [...toNodes, ...withheldAtProviders(view, toNodes)];
+  const outages = providerOutages(sent, nodes);
+  const nodeScopes = failedScopes(direct);
+  const balancer = balancerPart(toBalancer, nodes.length, createFailureFinder(nodes, direct, nodeScopes, outages));
+  const scopes = [...nodeScopes, ...failedScopes(balancer.requests)];
+  return writeReplay({ direct, balancer, scopes, outages }, specPrompts(specs), createAddressRemover(view));
 }
