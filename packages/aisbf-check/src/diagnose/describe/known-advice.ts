@@ -2,10 +2,10 @@ import { isEqual, minBy } from 'es-toolkit';
 import { denialOf } from '../../contracts/denials.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
-import { dataString, hasCode, servingNodeOf, unique } from '../../judge/result-queries.js';
+import { dataString, servingNodeOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { hasStockAdvice } from '../claims/describe-finding.js';
-import { balancerErrorsOf, mayComeFromAccessProxy } from '../facts/balancer-errors.js';
+import { balancerErrorsOf } from '../facts/balancer-errors.js';
 import { missingMemberOf } from '../facts/chat-members.js';
 import { decisiveChat, modelOfChat } from '../facts/chats.js';
 import { denialOfCase } from '../facts/denials.js';
@@ -143,15 +143,4 @@ export function knownAdvice(view: RunView, claim: Claim): string | undefined {
   const failures = failuresOf(view, claim);
   if (suspectsOf(claim, 'entry').length > 0) return adviceForBalancer(view, failures) ?? adviceForLoss(claim, failures);
   return suspectsOf(claim, 'node').length > 0 ? adviceForLoss(claim, failures) : adviceForResponse(view, failures);
-}
-
-/** The cluster may be healthy, with an access proxy that turns away only this run. */
-export function accessProxyAdvice(view: RunView, claim: Claim): string | undefined {
-  if (claim.wording === undefined || suspectsOf(claim, 'entry').length === 0) return undefined;
-  // These refusals depend on the rate or on the client, so the run itself has access.
-  if (claim.finding.id === 'balancer-rate-limits') return undefined;
-  const failures = failuresOf(view, claim).filter((failure) => !hasCode(failure, 'client-rejected'));
-  return mayComeFromAccessProxy(view, balancerErrorsOf(view, failures))
-    ? 'If applications send a header for an access proxy, put it under `entry.headers` in the cluster file.'
-    : undefined;
 }
