@@ -152,6 +152,24 @@ describe('an overdue run', () => {
   });
 });
 
+it.each([
+  { stalls: '0-60', isUsedUp: true },
+  { stalls: '47-50 0-60', isUsedUp: true },
+  { stalls: '0-13 30-43', isUsedUp: true },
+  { stalls: '0-20 10-26', isUsedUp: true },
+  { stalls: '0-20 10-24', isUsedUp: false },
+  { stalls: '5-8 12-15 0-24', isUsedUp: false },
+])('time-outs in the seconds $stalls use up the budget of 25 s: $isUsedUp', ({ stalls, isUsedUp }) => {
+  const { ledgers, clock, wait, skips } = simulatedRun();
+  for (const stall of stalls.split(' ')) {
+    const [fromMs = 0, endMs = 0] = stall.split('-').map((second) => Number(second) * 1000);
+    wait(endMs - clock.now());
+    ledgers.record(read, TIMEOUT, fromMs);
+  }
+  wait(60_000 - clock.now());
+  expect([read, get(node('n2'), '/')].map(skips)).toEqual([isUsedUp, false]);
+});
+
 describe('nothing is skipped', () => {
   it('for concurrent time-outs, which count once', () => {
     const { ledgers, wait, skips } = simulatedRun();

@@ -64,9 +64,9 @@ function stallsOf(ledgers: Ledgers, ledger: Ledger): readonly Stall[] {
 /** Concurrent stalls count once, and time in which this machine was starved of CPU does not count. */
 function lostMsTo(stalls: readonly Stall[]): number {
   let [lostMs, countedUntilMs] = [0, 0];
-  for (const { fromMs, endMs, unstarvedShare } of stalls.toSorted((a, b) => a.endMs - b.endMs)) {
-    lostMs += unstarvedShare * (endMs - Math.max(fromMs, countedUntilMs));
-    countedUntilMs = endMs;
+  for (const { fromMs, endMs, unstarvedShare } of stalls.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    lostMs += unstarvedShare * Math.max(0, endMs - Math.max(fromMs, countedUntilMs));
+    countedUntilMs = Math.max(countedUntilMs, endMs);
   }
   return lostMs;
 }

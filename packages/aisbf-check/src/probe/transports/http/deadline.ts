@@ -1,7 +1,7 @@
 import { timerMs } from '../../../model/duration.js';
 
 export class RequestAborted extends Error {
-  override readonly name = 'Ended';
+  override readonly name = 'RequestAborted';
   constructor(readonly why: 'deadline' | 'interrupted') {
     super(why === 'deadline' ? 'the time limit of one request was reached' : 'the run was interrupted');
   }
