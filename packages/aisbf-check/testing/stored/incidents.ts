@@ -33,7 +33,7 @@ export const storedCompletion = (): Outcome =>
 export interface Situation extends Partial<Cluster> {
   readonly edits?: readonly Edit[];
   readonly checks?: readonly string[];
-  readonly without?: readonly ('entry' | 'mysql' | 'redis')[];
+  readonly without?: readonly ('entry' | 'mysql' | 'redis' | 'specs')[];
   readonly spec?: Partial<Spec>;
   readonly isInterrupted?: true;
 }
@@ -41,7 +41,7 @@ export interface Situation extends Partial<Cluster> {
 export function runOf({ edits = [], checks = ['identities', 'specs'], without = [], spec, isInterrupted, ...keys }: Situation): Assessment {
   const stored = gateRecord('healthy');
   const specs = (storedCluster().specs ?? []).map((one) => ({ ...one, ...spec }));
-  const cluster = { ...omit(storedCluster(), without), specs, require: [], ...keys };
+  const cluster = { ...omit({ ...storedCluster(), specs }, without), require: [], ...keys };
   const started = { ...omit(stored.started, ['quick']), cluster };
   const { record } = rerun({ record: { ...stored, started }, checks: checksNamed(...checks), edits });
   const end = isInterrupted && record.ended && { ended: { ...record.ended, interrupted: 'SIGINT' } };
