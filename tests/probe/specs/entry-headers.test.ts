@@ -46,6 +46,38 @@ test("the file supplies a ticket's credential and its variable, without a warnin
   expect(received.filter(({ node, method }) => node === 'balancer' && method === 'POST').map(declaredIn)).toEqual([DECLARED]);
 });
 
+const CLIENT_KEYS = ', headers: { X-Client-Id: "${VISA}", X-Client-Secret: "${GATE}" }';
+
+async function runTicket(headers: readonly string[], balancer: Respond = () => completion({ content: 'yes' })) {
+  const body = JSON.stringify({ model: 'beta/m', messages: [{ role: 'user', content: 'Hi' }] });
+  const options = [...headers, 'X-Trace: 7'].map((header) => `-H '${header}'`).join(' ');
+  const files = { 't.curl': `curl http://a/api/v1/chat/completions ${options} --json '${body}'` };
+  const cluster = { balancer, entryKeys: CLIENT_KEYS, env, files, nodeIds: ['n1'] };
+  return runSpecs('- { name: a, as: ops, chat: { file: t.curl } }', () => completion({ content: 'yes' }), {
+    ...cluster,
+    allow: ['spends'],
+  });
+}
+
+test.each([
+  { id: 'theirs', secret: ['X-Client-Secret: <redacted>'], atBalancer: env.VISA, isWarned: true },
+  { id: env.VISA, secret: ['X-Client-Secret: <redacted>'], atBalancer: env.VISA, isWarned: false },
+  { id: '<redacted>', secret: ['X-Client-Secret: theirs'], atBalancer: env.VISA, isWarned: false },
+  { id: 'theirs', secret: [], atBalancer: 'theirs', isWarned: false },
+])('a ticket with the client id $id and $secret sends $atBalancer to the balancer', async ({ id, secret, atBalancer, isWarned }) => {
+  const { received, document } = await runTicket([`X-Client-Id: ${id}`, ...secret]);
+  const chats = received.filter(({ method }) => method === 'POST');
+  const sent = chats.map(({ node, headers }) => [node, [headers['x-client-id'], headers['x-client-secret'], headers['x-trace']]]);
+  expect(Object.fromEntries(sent)).toEqual({ n1: [id, undefined, '7'], balancer: [atBalancer, env.GATE, '7'] });
+  expect(/t\.curl:1:\d+ the balancer gets x-client-id from entry.headers/.test(JSON.stringify(document))).toBe(isWarned);
+  expect(document.exitCode).toBe(0);
+});
+
+test("a ticket's chat at the balancer is compared with that at the nodes, although its client id differs", async () => {
+  const { document } = await runTicket(['X-Client-Id: theirs', 'X-Client-Secret: theirs'], () => ({ status: 502, text: 'Bad Gateway' }));
+  expect(document.differences?.[0]).toSatisfy((difference) => /"n1"/.test(JSON.stringify(difference)));
+});
+
 test('doctor names entry.headers only while the proxy rejects the run', async ({ signal }) => {
   const node: Respond = () => ({ json: { message: 'running', providers: [], rotations: [], autoselect: [] } });
   const denied = { status: 403, headers: { 'content-type': 'text/html' }, text: '<html>Forbidden</html>' };

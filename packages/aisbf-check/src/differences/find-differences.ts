@@ -142,7 +142,7 @@ function countSimilar(chosen: readonly Candidate[], candidates: readonly Candida
  */
 export function findDifferences(view: RunView, failures: readonly Failure[]): readonly Difference[] {
   if (failures.length === 0) return [];
-  const groups = groupsWithDifferences(samplesOf(view));
+  const groups = groupsWithDifferences(samplesOf(view), Object.keys(view.ctx.cluster.entry?.headers ?? {}));
   const order = new Map(view.ctx.cluster.nodes.map(({ id }, index) => [id, index]));
   return failures.slice(0, MAX_FAILURES).flatMap((failure) => {
     const candidates = candidatesFor(failure, groups, view);

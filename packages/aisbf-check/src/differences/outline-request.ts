@@ -1,4 +1,4 @@
-import { compact, isPlainObject, pick } from 'es-toolkit';
+import { compact, isPlainObject, omit, pick } from 'es-toolkit';
 import { withoutMarkers } from '../model/cache-marker.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest } from '../model/probe-request.js';
@@ -28,8 +28,10 @@ function callerOf({ bearer, jar }: HttpRequest): string | undefined {
 }
 
 /** Returns a text that is the same for equal requests. They may differ in their target, and in what the run adds to make them unique. */
-export function equalityKeyOf(request: HttpRequest, spec: string | undefined): string {
-  const { method, path, bearer, headers, form, rawBody, bodyBytes, chat, step } = request;
+export function equalityKeyOf(request: HttpRequest, spec: string | undefined, entryHeaders: readonly string[]): string {
+  const { method, path, bearer, form, rawBody, bodyBytes, chat, step } = request;
+  // In the chat of a ticket, the balancer may get the declared values of these headers.
+  const headers = chat === undefined ? request.headers : request.headers && omit(request.headers, entryHeaders);
   // Each node has its own session for logins and changes, but a session is read on all nodes.
   const session = method === 'GET' ? request.jar : undefined;
   const isBuiltInChat = chat !== undefined && step === undefined;

@@ -99,11 +99,11 @@ function variantsOf(samples: readonly Sample[], isIntended: (sample: Sample) => 
 }
 
 /** Returns the groups of equal requests that got an unexpected error, or a response that failed a test and differs from the others. */
-export function groupsWithDifferences(samples: readonly Sample[]): readonly RequestGroup[] {
+export function groupsWithDifferences(samples: readonly Sample[], entryHeaders: readonly string[]): readonly RequestGroup[] {
   const refusalKeyOf = (sample: Sample): string => JSON.stringify([sample.request.bearer, outcomeOf(sample)]);
   const failures = new Set(samples.filter(({ isFailure, mayBeIntendedError }) => isFailure && !mayBeIntendedError).map(refusalKeyOf));
   const isIntended = (sample: Sample): boolean => sample.mayBeIntendedError && !failures.has(refusalKeyOf(sample));
-  return [...groupedBy(samples, ({ request, spec }) => equalityKeyOf(request, spec))].flatMap(([key, equal]) => {
+  return [...groupedBy(samples, ({ request, spec }) => equalityKeyOf(request, spec, entryHeaders))].flatMap(([key, equal]) => {
     const [first] = equal;
     const variants = variantsOf(equal, isIntended);
     const [controls, unexpected] = partition(variants, ({ isExpected }) => isExpected);

@@ -115,6 +115,8 @@ export interface ChatAction {
   /** The path and the headers of a curl command. Without them, the path follows the token. */
   readonly path?: string;
   readonly headers?: Readonly<Record<string, string>>;
+  /** True if `entry.headers` supplies a secret of the curl command. The balancer then gets the declared value of every such header. */
+  readonly prefersEntryHeaders?: true;
   /** The other fields of the OpenAI request. The loader has turned `prompt` into `messages`. */
   readonly fields: { readonly [field: string]: Json };
   /** True if the spec says `cache: allow`. Otherwise a unique marker is added to the chat, so that no cached response can answer it. */

@@ -1,4 +1,5 @@
 import { partition } from 'es-toolkit';
+import type { Entry } from '../../cluster-file/cluster.js';
 import { CREDENTIAL_NAME } from '../../model/header-names.js';
 import type { SpecWarning } from '../../model/spec.js';
 import { readHeaders } from './curl-headers.js';
@@ -18,6 +19,8 @@ export interface CurlRequest {
   /** The path and the query. */
   readonly path: Word;
   readonly headers: Readonly<Record<string, string>>;
+  /** True if `entry.headers` supplies a secret of the command. */
+  readonly prefersEntryHeaders: boolean;
   readonly body: Word;
   /** Each message is listed once, at its first place. */
   readonly warnings: readonly CommandWarning[];
@@ -132,10 +135,10 @@ function checkForSecondCommand(text: string, start: number, { input, end }: Shel
 
 /**
  * Reads the curl command in a pasted text. Prompts, sentences and output around it are ignored.
- * @param entryHeaders the headers that the cluster file supplies where the command has a credential or a variable
+ * @param entry the balancer, whose declared headers stand in where the command has a credential or a variable
  * @throws {CommandError}
  */
-export function readCurlCommand(text: string, entryHeaders: readonly string[] = []): CurlRequest {
+export function readCurlCommand(text: string, entry?: Entry): CurlRequest {
   const commands = withoutValues(text);
   const start = Math.max(commands.search(CURL), text.search(CURL));
   const warnings = new Map<string, CommandWarning>();
@@ -148,8 +151,8 @@ export function readCurlCommand(text: string, entryHeaders: readonly string[] = 
   const args = argumentsOf(command.words.slice(1), warn);
   const { host, path, credentials: inAddress } = readAddress(addressOf(args, start, warn), args, warn);
   const body = bodyOf(args, command.input, start, warn);
-  const { headers, credentials } = readHeaders(args, host, body, entryHeaders, warn);
+  const { credentials, ...sent } = readHeaders(args, host, body, entry, warn);
   // The dashboard's chats need a cookie, and no token.
   if (!path.text.includes('/dashboard/')) warnOfCredentials([...credentials, ...inAddress], warn);
-  return { path, headers, body, warnings: [...warnings.values()].toSorted((a, b) => a.offset - b.offset) };
+  return { path, ...sent, body, warnings: [...warnings.values()].toSorted((a, b) => a.offset - b.offset) };
 }

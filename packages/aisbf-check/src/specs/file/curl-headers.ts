@@ -1,6 +1,9 @@
+import type { Entry } from '../../cluster-file/cluster.js';
+import { revealHeaders } from '../../cluster-file/entry-headers.js';
+import { REFERENCE } from '../../cluster-file/value-sources.js';
 import { CREDENTIAL_NAME } from '../../model/header-names.js';
 import type { Argument } from './curl-options.js';
-import { type Credential, isMisplacedToken } from './curl-token.js';
+import { type Credential, isMisplacedToken, MASK } from './curl-token.js';
 import { CommandError, failIfUnresolved, unresolvedIn, type WarnAt, type Word } from './shell-word.js';
 
 type Header = Word & { readonly name: string };
@@ -51,8 +54,19 @@ function addHeader(headers: Map<string, Header>, header: Header, warn: WarnAt): 
   else if (first !== text) warn(offset, 'this header is repeated, and the spec sends only the first; keep one');
 }
 
+function warnOfOtherValues(headers: Iterable<Header>, entry: Entry, warn: WarnAt): void {
+  const declared = new Map(Object.entries(revealHeaders(entry) ?? {}));
+  for (const { name, text, offset } of headers) {
+    const value = declared.get(name);
+    if (value === undefined || value === text || MASK.test(text)) continue;
+    warn(offset, `the balancer gets ${name} from entry.headers, like the secret beside it, and not this value; remove this header`);
+  }
+}
+
 /** Returns the headers that a spec sends, and those that it drops as credentials. */
-export function readHeaders(args: readonly Argument[], host: string, body: Word, entryHeaders: readonly string[], warn: WarnAt) {
+export function readHeaders(args: readonly Argument[], host: string, body: Word, entry: Entry | undefined, warn: WarnAt) {
+  const declared = new Map(Object.entries(entry?.headers ?? {}));
+  let prefersEntryHeaders = false;
   const setByCurl: Readonly<Record<string, string>> = { host, 'content-length': String(Buffer.byteLength(body.text)) };
   const headers = new Map<string, Header>();
   const credentials: Credential[] = [];
@@ -63,16 +77,18 @@ export function readHeaders(args: readonly Argument[], host: string, body: Word,
     if (CONNECTION_HEADER.test(name) || setByCurl[name] === text) continue;
     const isCredential = CREDENTIAL_NAME.test(name) || isMisplacedToken(header, authorization);
     const cannotBeSent = isCredential || unresolvedIn(text) !== undefined;
-    if (cannotBeSent && entryHeaders.includes(name)) continue;
-    if (isCredential) credentials.push({ ...header, place: 'header' });
+    const declaredValue = declared.get(name);
+    if (cannotBeSent && declaredValue !== undefined) prefersEntryHeaders ||= isCredential || declaredValue.search(REFERENCE) !== -1;
+    else if (isCredential) credentials.push({ ...header, place: 'header' });
     else if (ROUTING_HEADER.test(name)) warn(offset, 'the spec does not send this header, which may change the response; remove it');
     else addHeader(headers, header, warn);
   }
+  if (prefersEntryHeaders && entry !== undefined) warnOfOtherValues(headers.values(), entry, warn);
   // A node rejects curl's default type, so a command without this header must fail as a spec too.
   const defaultType = args.some(({ name }) => name === 'json') ? 'application/json' : 'application/x-www-form-urlencoded';
   const type = headers.get('content-type') ?? { text: defaultType, offset: body.offset };
   if (!JSON_TYPE.test(type.text))
     warn(type.offset, 'the command lacks the content type of JSON, for which nodes return 500; send "Content-Type: application/json"');
   const sent = [{ ...type, name: 'content-type' }, ...headers.values()].filter(({ text }) => text !== '');
-  return { headers: Object.fromEntries(sent.map(({ name, text }) => [name, text])), credentials };
+  return { headers: Object.fromEntries(sent.map(({ name, text }) => [name, text])), credentials, prefersEntryHeaders };
 }

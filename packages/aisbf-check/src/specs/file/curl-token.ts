@@ -12,7 +12,7 @@ const ADDED_BY_CLIENT = /^(authority|cookie|postman-token|proxy-authorization)$|
 /** Any other name might itself be a secret. */
 const PRINTABLE_NAME =
   /^(x-)?(goog-)?((api|access|auth|idempotency|session)[-_]?(key|token|id)|key|token|cookie|authorisation|authentication)$/i;
-const MASK = /^(?:[\Wx_]*|[<[{(].*|&lt;.*|[\W_]*(?:redacted|removed|hidden|masked|filtered|omitted|censored|snip)[\W_]*)$/is;
+export const MASK = /^(?:[\Wx_]*|[<[{(].*|&lt;.*|[\W_]*(?:redacted|removed|hidden|masked|filtered|omitted|censored|snip)[\W_]*)$/is;
 
 const isAuthorization = ({ place, name }: Credential): boolean => place === 'header' && name === 'authorization';
 

@@ -63,7 +63,7 @@ function fieldsOf(file: DataFile | undefined, overridden: readonly string[], pat
   return fields && literalFields(fields);
 }
 
-export type LoggedRequest = Pick<ChatAction, 'fields' | 'path' | 'headers'>;
+export type LoggedRequest = Pick<ChatAction, 'fields' | 'path' | 'headers' | 'prefersEntryHeaders'>;
 
 function failIfSentFieldIsUnresolved({ body }: CurlRequest, overridden: readonly string[]): void {
   const [, sent] = attempt(() => {
@@ -91,12 +91,19 @@ function readCurlFile(
     return `${file}:${line}:${column}`;
   };
   try {
-    const curl = readCurlCommand(text, Object.keys(cluster.entry?.headers ?? {}));
+    const curl = readCurlCommand(text, cluster.entry);
     failIfSentFieldIsUnresolved(curl, overridden);
     for (const { offset, message, cause } of curl.warnings) field.warnOfFile(`${placeOf(offset)} ${message}`, cause);
     const path = withoutBasePath(curl.path.text, cluster).split('{{username}}').map(escapeVariables).join('{{username}}');
     const fields = fieldsOf(parseDataFile(field, file, curl.body.text, positionAt(text, curl.body.offset + 1)), overridden, path);
-    return fields && { fields, path, headers: mapValues(curl.headers, escapeVariables) };
+    return (
+      fields && {
+        fields,
+        path,
+        headers: mapValues(curl.headers, escapeVariables),
+        ...(curl.prefersEntryHeaders && { prefersEntryHeaders: true }),
+      }
+    );
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     return field.fail(`${placeOf(error.offset)} ${error.message}`);

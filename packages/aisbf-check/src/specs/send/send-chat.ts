@@ -1,3 +1,4 @@
+import { omit } from 'es-toolkit';
 import type { ChatTarget } from '../../contracts/contract.js';
 import { isWrongTarget, sendAndClassifyChat } from '../../engine/chat/chat-targets.js';
 import { end, type Judging } from '../../engine/judging.js';
@@ -9,6 +10,11 @@ import { fillJson, fillPath, fillText, fillTexts } from '../variables.js';
 import { withTokenLimit, withUniqueMarker } from './chat-body.js';
 import { callerOf } from './route-members.js';
 import { sendInference } from './send-inference.js';
+
+/** An access proxy rejects the id of one client beside the secret of another. */
+function headersFor({ to, ctx }: StepCall, { headers = {}, prefersEntryHeaders }: ChatAction): Readonly<Record<string, string>> {
+  return prefersEntryHeaders && to.kind === 'balancer' ? omit(headers, Object.keys(ctx.cluster.entry?.headers ?? {})) : headers;
+}
 
 function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging<SentStep> {
   const filled = fillJson(action.fields, call.variables);
@@ -28,7 +34,7 @@ function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging
       partsFor: (targetCall, members) => ({
         method: 'POST',
         path: target.path,
-        ...(action.headers && { headers: fillTexts(action.headers, call.variables) }),
+        ...(action.headers && { headers: fillTexts(headersFor(targetCall, action), call.variables) }),
         body: action.allowsCache ? fields : withUniqueMarker(fields, targetCall, model, members),
       }),
     },
