@@ -52,12 +52,12 @@ const writtenNodes = ({ nodes }: Components): readonly DeclaredNode[] => nodes.f
 function keepsItsNodes(before: readonly DeclaredNode[], after: readonly DeclaredNode[]): boolean {
   const lost = differenceBy(before, after, ({ address }) => address);
   const kept = before.length - lost.length;
-  // Two different files may well have one node in common, and number their nodes alike.
   const isNumbered = before.some(({ id }) => POSITIONAL_ID.test(id));
   const hasOneNewAddress = intersectionBy(lost, after, ({ id }) => id).length === 1;
   // A file that only has more or fewer nodes may be another project's.
   if (xorBy(before, after, ({ id }) => id).length > 0) return hasOneNewAddress && !isNumbered && kept >= 2;
-  return lost.length === 0 || (hasOneNewAddress && kept >= (isNumbered ? 2 : 1));
+  // A shared balancer proves nothing, because blue and green have the same one. So a node must stay.
+  return lost.length === 0 || (hasOneNewAddress && kept >= 1);
 }
 
 /** A CI workspace or a release folder can change the path with each run. */
