@@ -23,3 +23,11 @@ export function caseId({ check, node, identity, route, entry, part, vantage }: T
   if (vantage !== undefined) fields.push(encodeField(vantage));
   return fields.join('/');
 }
+
+const IDENTITY_POSITION = 2;
+
+export const isCaseOfIdentity = (id: CaseId, identity: string): boolean => id.split('/')[IDENTITY_POSITION] === encodeField(identity);
+
+/** Returns the id of the same test case for another identity. */
+export const withIdentity = (id: CaseId, identity: string): CaseId =>
+  id.split('/').with(IDENTITY_POSITION, encodeField(identity)).join('/');

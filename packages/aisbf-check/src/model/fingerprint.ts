@@ -20,6 +20,8 @@ function partsOf(fingerprint: string) {
   return { id, suspects, kinds: new Set(suspects.map((suspect) => suspect.split(' ', 1)[0])) };
 }
 
+export const findingIdIn = (fingerprint: string): string => partsOf(fingerprint).id;
+
 /** The nodes of a DNS name are all called alike, so their number counts. */
 function hasAll(suspects: readonly string[], wanted: readonly string[]): boolean {
   const count = (list: readonly string[], name: string): number => list.filter((other) => other === name).length;

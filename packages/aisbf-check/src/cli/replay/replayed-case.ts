@@ -1,5 +1,6 @@
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
+import { passesUnchanged } from '../../run/repair/disputed-values.js';
 import { showsRepair } from '../../run/tested-again.js';
 
 export interface ReplayedCase {
@@ -9,10 +10,13 @@ export interface ReplayedCase {
   readonly why: string;
 }
 
-export function replayedCase({ id, verdict }: JudgedCase, replay: JudgedCase | undefined): ReplayedCase {
+export function replayedCase(recorded: JudgedCase, replay: JudgedCase | undefined): ReplayedCase {
+  const { id, verdict } = recorded;
   if (replay === undefined)
     return { id, outcome: 'cannot-replay', why: 'this test case no longer exists: compare the cluster file with the recorded one' };
   const { status, code, reason } = replay.verdict;
+  if (passesUnchanged(recorded, replay))
+    return { id, outcome: 'still-fails', why: 'its value has not changed; most nodes now have it too, and others still differ' };
   if (showsRepair(replay)) return { id, outcome: 'fixed', why: '' };
   if (status !== 'fail') return { id, outcome: 'cannot-replay', why: reason };
   if (code === verdict.code) return { id, outcome: 'still-fails', why: reason };

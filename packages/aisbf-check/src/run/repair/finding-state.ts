@@ -4,8 +4,19 @@ import { identify, includesFinding, standsFor } from '../../model/fingerprint.js
 import type { Assessment } from '../../report/assessment.js';
 import { areTestedAgain, passedTests, type TestsOnNodes, testsThatShow } from '../tested-again.js';
 import { isSameFile } from './components.js';
+import { hasLostAllWitnesses, withOtherWitnesses } from './departed-users.js';
+import { withoutUnchangedValues } from './disputed-values.js';
 import { NodeChanges } from './node-changes.js';
-import { coversWhatRemains, hasOpenTest, isGone, nameOfRemoved, remainingTests, suspectsThat, type TwoRuns } from './removal.js';
+import {
+  blamesComponent,
+  coversWhatRemains,
+  hasOpenTest,
+  isGone,
+  nameOfRemoved,
+  remainingTests,
+  suspectsThat,
+  type TwoRuns,
+} from './removal.js';
 import { type FindingFacts, findingFactsOf, type RunFacts, runFactsOf } from './run-facts.js';
 
 interface ShownFinding extends Pick<Finding, 'replaces'> {
@@ -58,15 +69,22 @@ export function findingStateIn(run: LaterRun, finding: EarlierFinding): FindingS
   if (run.passed === undefined) return { state: 'fixed' };
   // After a partial repair, the same finding with fewer suspects takes over the tests that still fail.
   const narrower = run.findings.filter(({ fingerprint }) => includesFinding(finding.fingerprint, fingerprint));
-  const tested = [...run.passed, ...narrower.flatMap(({ tests }) => tests)];
-  const { tests, facts, runFacts: earlier } = finding;
+  const takenOver = narrower.flatMap(({ tests }) => tests);
+  const { fingerprint, tests, facts, runFacts: earlier } = finding;
   const later = run.facts;
-  if (!(facts && earlier && later)) return { state: areTestedAgain(tests, tested) ? 'fixed' : 'untested' };
+  if (!(facts && earlier && later)) return { state: areTestedAgain(tests, [...run.passed, ...takenOver]) ? 'fixed' : 'untested' };
 
   const nodes = new NodeChanges(earlier.nodes, later.nodes);
   const unready = suspectsThat(({ factor, level }) => factor === 'node' && nodes.mayBeUnready(level), facts);
   if (unready.length > 0) return { state: 'untested', unready: unready.map(({ level }) => level) };
-  const removed = removedSuspects(tests, facts, run, { earlier, later, nodes });
+  const [sighting, runs] = [
+    { fingerprint, facts },
+    { earlier, later, nodes },
+  ];
+  const passed = withOtherWitnesses(withoutUnchangedValues(run.passed, facts.oddValues, later.majorityValues), sighting, runs);
+  // A fault of the whole cluster does not leave with the users on whose requests it showed.
+  const outlastsRemoval = !blamesComponent(facts) && hasLostAllWitnesses(sighting, runs);
+  const removed = outlastsRemoval ? [] : removedSuspects(tests, facts, { ...run, passed }, runs);
   if (run.isComplete && removed.length > 0) return { state: 'removed', removed };
 
   const blamesNode = facts.suspects.some(({ factor }) => factor === 'node');
@@ -77,7 +95,7 @@ export function findingStateIn(run: LaterRun, finding: EarlierFinding): FindingS
     // Any new node can show the repair of another component.
     return same !== undefined || blamesNode ? [same?.id] : nodes.added.map((node) => node.id);
   };
-  return { state: areTestedAgain(tests, tested, laterIdsOf) ? 'fixed' : 'untested' };
+  return { state: areTestedAgain(tests, [...passed, ...takenOver], laterIdsOf) ? 'fixed' : 'untested' };
 }
 
 const shownFinding = (finding: Finding, run: Assessment): ShownFinding => ({ ...identify(finding), tests: testsThatShow(finding, run) });

@@ -13,9 +13,13 @@ export interface TwoRuns {
   readonly nodes: NodeChanges;
 }
 
+export const blamesComponent = ({ suspects }: FindingFacts): boolean =>
+  suspects.some(({ factor }) => factor !== 'spec' && factor !== 'everything');
+
 /** A finding that blames no component stands for the nodes, or the identities, on which it showed. Then all of them must match. */
-export function suspectsThat(matches: (suspect: Suspect) => boolean, { suspects, nodes, identities }: FindingFacts): readonly Suspect[] {
-  if (suspects.some(({ factor }) => factor !== 'spec' && factor !== 'everything')) return suspects.filter(matches);
+export function suspectsThat(matches: (suspect: Suspect) => boolean, finding: FindingFacts): readonly Suspect[] {
+  const { suspects, nodes, identities } = finding;
+  if (blamesComponent(finding)) return suspects.filter(matches);
   const kinds = [
     nodes.map((level): Suspect => ({ factor: 'node', level })),
     identities.map((level): Suspect => ({ factor: 'identity', level })),

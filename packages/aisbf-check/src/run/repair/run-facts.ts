@@ -10,6 +10,7 @@ import type { Assessment } from '../../report/assessment.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { casesThatShow, testNameOf } from '../tested-again.js';
 import { type Components, componentsOf } from './components.js';
+import { type DisputedValue, majorityValuesOf, oddValuesOf } from './disputed-values.js';
 import { type RouteMembers, routeMembersOf } from './route-members.js';
 
 // The history stores these facts as JSON, because it outlives the records.
@@ -27,6 +28,8 @@ export interface RunFacts extends Components {
   readonly untestedNodes: readonly string[];
   /** The tests that failed or lack a result on some target. A warning or a waived finding may last, so its tests are left out. */
   readonly openTests: readonly OpenTest[];
+  /** It is absent if all nodes agree. */
+  readonly majorityValues?: readonly DisputedValue[];
 }
 
 /** Where a finding showed. */
@@ -35,6 +38,8 @@ export interface FindingFacts {
   readonly nodes: readonly string[];
   readonly identities: readonly string[];
   readonly specs: readonly string[];
+  /** It is absent if no node failed a comparison. */
+  readonly oddValues?: readonly DisputedValue[];
 }
 
 /** A healthy cluster skips some built-in tests, but no spec. */
@@ -48,20 +53,25 @@ export const runFactsOf = memoizePerObject(({ view, causes }: Assessment): RunFa
   const open = view.cells
     .filter((one) => isOpen(one) && !isTolerated(one))
     .map(({ id, cell }) => ({ spec: testNameOf(view, cell), cause: causes.get(id)?.map(fingerprintOf).join('\n') }));
+  const majorityValues = majorityValuesOf(view);
   return {
     ...componentsOf(cluster),
     routes: routeMembersOf(view),
     untestedNodes: cluster.nodes.map(({ id }) => id).filter((id) => !tested.has(id)),
     openTests: uniqBy(open, (test) => JSON.stringify(test)),
+    ...(majorityValues.length > 0 && { majorityValues }),
   };
 });
 
 export function findingFactsOf(finding: Finding, run: Assessment): FindingFacts {
-  const cases = casesThatShow(finding, run).map(({ cell }) => cell);
+  const shown = casesThatShow(finding, run);
+  const cases = shown.map(({ cell }) => cell);
+  const oddValues = oddValuesOf(run.view, shown);
   return {
     suspects: finding.culprits,
     nodes: uniq(compact(cases.map(({ node }) => node))),
     identities: uniq(compact(cases.map(({ identity }) => identity))),
     specs: uniq(compact(cases.map((testCase) => declaredSpecNameOf(run.view.ctx.cluster, testCase)))),
+    ...(oddValues.length > 0 && { oddValues }),
   };
 }

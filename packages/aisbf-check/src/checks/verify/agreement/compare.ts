@@ -78,7 +78,8 @@ export function judgeAgainstMajority({ item, node, value, evidence }: NodeItemVa
     const data = { item, ...sides(), groups: groups.map((group) => ({ nodes: group.nodes, value: truncated(group.value) })) };
     return fail('differs-no-majority', `the nodes differ on ${item}, and no value has a majority`, evidence, data);
   }
-  if (nodeGroup === largestGroup) return pass(`${node} agrees with the majority on ${item}`, evidence, { item, nodes: largestGroup.nodes });
+  if (nodeGroup === largestGroup)
+    return pass(`${node} agrees with the majority on ${item}`, evidence, { item, value: truncated(value), nodes: largestGroup.nodes });
   const data = {
     item,
     value: truncated(value),
