@@ -2,7 +2,7 @@ import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
-import { aProject, pluginConfig } from './project.js';
+import { aProject, PLAIN_CONFIG, pluginConfig } from './project.js';
 import { isInstalled, VITEST_VERSIONS } from './versions.js';
 
 const PAGES = { pages: { '/a': {}, '/b': {} } };
@@ -117,6 +117,26 @@ describe.for(VITEST_VERSIONS)('Vitest $major', (version) => {
     expect(stdout).toContain('specs/a (1).yaml > a > on n1');
     expect(stderr).toContain('Warning: the tests in specs/b.yaml are not run');
     expect(node.requests).toEqual([]);
+  });
+
+  test('a run that is cancelled through the API is not green', async () => {
+    await using node = await startTinyNode(PAGES);
+    const canceller =
+      "{ onInit(vitest) { this.vitest = vitest; }, onTestModuleQueued() { this.vitest.cancelCurrentRun('keyboard-input'); } }";
+    const project = await projectWith([node], {
+      'vitest.config.mjs': pluginConfig().replace('test: {', `test: { reporters: ['default', ${canceller}],`),
+      'specs/a.yaml': '- { name: a, request: GET /a }',
+    });
+    const { exitCode, all } = await project.vitest('run');
+    expect(all).not.toMatch(/Error|failed/);
+    expect([exitCode, count(node, '/a')], all).toEqual([1, 0]);
+  });
+
+  test('testWithLab passes its options to the lab, or names the Vitest that it needs', async () => {
+    const source = "import { testWithLab } from 'aisbf-check/lab/vitest';\ntestWithLab({ nodes: 0 })('a', ({ lab }) => lab);";
+    const project = await aProject({ 'vitest.config.mjs': PLAIN_CONFIG, 'a.test.mjs': source }, {}, version);
+    const { all } = await project.vitest('run');
+    expect(all).toMatch(version.major === 3 ? /testWithLab needs Vitest 3\.2 or later/ : /LabUsageError: .*nodes/);
   });
 
   test('the plugin beside projects that do not inherit it is an error', async () => {

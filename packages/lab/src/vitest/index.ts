@@ -54,6 +54,12 @@ export function testWithLab({ timeoutMs = DEFAULT_TIMEOUT_MS, ...options }: LabT
       { scope: 'file' },
     ],
     async lab({ sharedLab, task }, use) {
+      // Vitest 3.1 knows no `scope`, and passes the definition of such a fixture as its value.
+      if (!(sharedLab instanceof SharedLab)) {
+        throw new LabUsageError(
+          'Failed to share the lab: testWithLab needs Vitest 3.2 or later. Please update Vitest, or call startLab in each test.',
+        );
+      }
       if (task.concurrent === true) {
         throw new LabUsageError(
           'Failed to share the lab: concurrent tests would see and revert the faults of each other. Please run them in sequence, or call startLab in each.',

@@ -131,7 +131,9 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       const task = specFiles.all.has(module.moduleId) ? vitest.state.idMap.get(id) : undefined;
       if (task?.result !== undefined && task.result.state !== 'skip') task.mode = 'run';
     },
-    async onTestRunEnd(modules) {
+    async onTestRunEnd(modules, _errors, reason) {
+      // The tests of a cancelled run are skipped, which Vitest 3 takes for a success.
+      if (reason === 'interrupted') process.exitCode ||= 1;
       const lines = closing;
       endRun();
       // A retry may have passed every test.

@@ -65,7 +65,7 @@ function suitesOf(specs: readonly ListedSpec[], file: string, outcomes: CaseOutc
 
 const CANCELLED: TestOutcome = { state: 'skipped', message: 'the run was cancelled' };
 
-/** A cancelled run says nothing about the cluster. Vitest itself keeps it from passing. */
+/** A cancelled run says nothing about the cluster. The plugin's reporter keeps it from passing. */
 function cancelledRun({ allSpecs, listedChecks, clusterFile }: RunScope): SpecRun {
   const checks = listedChecks.map((check) => ({ name: checkTestName(check), outcome: CANCELLED, cases: [] }));
   return {
