@@ -1,11 +1,14 @@
-import { cp, readFile } from 'node:fs/promises';
+import { cp, readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { labFrom, labOnFiles, runSpec } from '../../packages/lab/src/reproduce/index.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { aWorkspace, inChildProcess } from '../cli/command-line.js';
+
+const NODE_MODULES = join(import.meta.dirname, '../../node_modules');
 
 const chatSpec = (name: string, rotation: string, expected: object) => ({
   name,
@@ -44,8 +47,17 @@ test('names the fault whose routes the record shows, and writes a test with the 
   const { exitCode, stdout, stderr } = await reproduce('--json');
   expect(exitCode, stderr).toBe(0);
   expect(JSON.parse(stdout).trials).toMatchObject([{ faults: ['node-lacks-rotation:aisbf-2'], findsTheSame: true }]);
+  expect(JSON.parse(stdout)).toMatchObject({
+    best: { causes: ['node-lacks-rotation:aisbf-2'] },
+    application: [{ spec: 'support answers', sent: 6, failed: 2 }],
+  });
   expect(await readFile(join(workspace.folder, 'repro/lab.json'), 'utf8')).toContain('Is it true that support answers?');
   expect(await readFile(join(workspace.folder, 'repro/repro.test.ts'), 'utf8')).toContain('specs: expect.arrayContaining(');
+
+  await symlink(NODE_MODULES, join(workspace.folder, 'node_modules'), 'junction');
+  const vitest = [join(NODE_MODULES, 'vitest/vitest.mjs'), 'run', '--config', 'repro/repro.config.mjs', '--reporter', 'verbose'];
+  const written = await execa(process.execPath, vitest, { cwd: workspace.folder, env: { NO_COLOR: '1' }, reject: false, all: true });
+  expect(written.all).toMatch(/✓ .*The application gets status \d+: support answers.*Tests +2 passed/s);
 });
 
 test("replays a model's wrong answer without names or addresses, and claims no cause", async () => {
@@ -54,6 +66,7 @@ test("replays a model's wrong answer without names or addresses, and claims no c
   const { exitCode, stdout, stderr } = await reproduce('--json', '--anonymise');
   expect(exitCode, stderr).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject({ outcome: 'replayed', trials: [{ outcome: 'not-reproduced' }, { faults: [], replays: true }] });
+  expect(JSON.parse(stdout).application).toMatchObject([{ failed: 6, results: Array(6).fill({ status: 200, failure: 'wrong-content' }) }]);
   const written = await readFile(join(workspace.folder, 'repro/lab.json'), 'utf8');
   expect(written).toMatch(/Ask provider-\d at http:\/\/host-1.invalid\/lyon/);
   expect(written + stdout + stderr).not.toMatch(/beta|coding-quick|corp/);
@@ -69,6 +82,7 @@ test('replays the page of a stray upstream, and does not clear the files', async
   await recordFailure('support answers').finally(() => lab.balancer.interpose(undefined));
   const replayed = await reproduce();
   expect(replayed.stdout, replayed.stderr).toMatch(/^REPLAYED .*the balancer returns the recorded 405/s);
+  expect(replayed.stdout).toContain('application 6 of 6 requests to the balancer failed: 6 got status 405');
   const onFiles = await reproduce('--config', join(lab.node('aisbf-1').home, '.aisbf'));
   expect(onFiles.stdout, onFiles.stderr).toMatch(
     /^NOT REPRODUCED: the lab did not show .*405.*may still be in your files.*aisbf-check replay run.ndjson/s,

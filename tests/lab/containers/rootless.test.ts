@@ -71,7 +71,8 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
     try {
       const shape = { spec: labSpec({ nodes: 2 }), undeclared: [], upstreamHeader: true, madeUp: [] };
       const likeness = { same: 1, of: 1, more: 0, share: 1 };
-      const trial = { faults: ['node-auth-off:aisbf-2'], replays: false, likeness };
+      const faults = ['node-auth-off:aisbf-2'];
+      const trial = { faults, causes: faults, replays: false, outcome: 'reproduced', likeness } as const;
       await writeReproduction(folder, { shape, trial, findings: [aFinding()], engine: 'native', nodeKind: 'fake' });
       await compose('up', '--detach');
       await vi.waitFor(async () => expect((await compose('logs')).all).toContain('Ctrl-C ends it'), {

@@ -25,6 +25,7 @@ export { checksThatShow } from '../diagnose/diagnose.js';
 export { locate } from '../diagnose/locate/locate.js';
 export { droppedPartOf } from '../diagnose/specs/response-clues.js';
 export { routesOf } from '../engine/declared-routes.js';
+export { cacheMarker, MARKER_IN_JSON, selectionMarker } from '../model/cache-marker.js';
 export { classifyError } from '../model/error-classes.js';
 export type { Finding, Suspect } from '../model/finding.js';
 export { identify, knownFormsOf, standsFor } from '../model/fingerprint.js';
@@ -72,4 +73,5 @@ export {
   testsThatShow,
   testsThatShow as specsThatShow,
 } from '../run/tested-again.js';
+export { type ExpectedResponse, failureOfResponse, type ResponseFailure } from '../specs/client-response.js';
 export { dryRunSpec } from '../specs/dry-run.js';

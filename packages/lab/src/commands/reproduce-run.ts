@@ -9,6 +9,9 @@ import { LabUsageError } from '../errors.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
 import { anonymise } from '../reproduce/anonymise.js';
+import { applicationJson } from '../reproduce/application/application-text.js';
+import { runApplication } from '../reproduce/application/run-application.js';
+import { optionsOf } from '../reproduce/lab-file.js';
 import { minimiseReproduction } from '../reproduce/minimise.js';
 import { describeNodeRoutes } from '../reproduce/node-routes.js';
 import { receivedLines } from '../reproduce/on-files/call-text.js';
@@ -18,7 +21,7 @@ import { planReproduction, type ReproductionPlan } from '../reproduce/plan-repro
 import { replayCommand, searchLines, trialLine } from '../reproduce/result-text.js';
 import { searchFaults } from '../reproduce/search.js';
 import { emptyTrial } from '../reproduce/trial.js';
-import { writeReproduction } from '../reproduce/write-reproduction.js';
+import { labFileOf, writeReproduction } from '../reproduce/write-reproduction.js';
 
 export interface ReproduceCommandOptions {
   readonly out?: string;
@@ -66,7 +69,7 @@ async function searchAndWrite(
   const { nodeKind, within, byComparison, minimise } = options;
   const searchOptions = { engine, nodeKind, withinMs: within * 60_000, byFinding: byComparison !== true };
   const search = await searchFaults(plan, searchOptions, (trial) => log(trialLine(trial)));
-  if (search.best === undefined || search.best.labFindings.length === 0) return { ...search, test: undefined };
+  if (search.best === undefined || search.best.labFindings.length === 0) return { ...search, test: undefined, application: [] };
   const { trial, setup, labFindings: findings, observeMs } = search.best;
   const shape = { ...plan.shape, spec: search.spec };
   const injected = omitUndefined({ faults: trial.faults, replay: setup.replay });
@@ -74,8 +77,10 @@ async function searchAndWrite(
   const tested = minimal
     ? { shape: { ...shape, spec: minimal.spec }, trial: { ...trial, checks: minimal.checks } }
     : { shape, trial, observeMs };
-  await writeReproduction(folder, { ...tested, replay: setup.replay, findings, engine: options.engine, nodeKind });
-  return { ...search, test: join(folder, 'repro.test.ts') };
+  const lab = { ...tested, replay: setup.replay };
+  const application = await runApplication({ ...optionsOf(labFileOf(lab)), engine, nodeKind }, plan.requests);
+  await writeReproduction(folder, { ...lab, findings, application, engine: options.engine, nodeKind });
+  return { ...search, test: join(folder, 'repro.test.ts'), application };
 }
 
 /** A newcomer gives this command the ticket itself, so that error says how to get a record. */
@@ -102,7 +107,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
       `Failed to reproduce ${path}: ${why}. Please name the record of a run with a finding, or start a healthy lab of its shape with \`aisbf-check lab --from ${path}\`.`,
     );
   }
-  const named = planReproduction(assessment, { sendsAllSpecs: options.config !== undefined });
+  const named = planReproduction(assessment, { sendsAllSpecs: options.config !== undefined, isAnonymous: options.anonymise === true });
   const plan = options.anonymise ? anonymise(named) : named;
   const { recorded, shape, leftOut } = plan;
   const { config, nodeKind } = options;
@@ -120,6 +125,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
     log(
       "if Vitest's include matches the new test, a run without the plugin aisbfCheck has it too; add 'reports/reproduce-*/**' to test.exclude",
     );
+  const application = 'application' in search ? search.application : [];
   const { outcome, findings } = search.best?.trial ?? emptyTrial(recorded);
   const verify = replayCommand(path, assessment.view.ctx.cluster.allow);
   const result = {
@@ -131,13 +137,16 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
     untried: search.untried,
     routes: describeNodeRoutes(search.spec),
     ...(onFiles?.best?.calls && { received: receivedLines(onFiles.best.calls) }),
+    application: application.map(applicationJson),
     leftOut,
     madeUp,
     folder: search.test === undefined ? null : folder,
     test: search.test ?? null,
     verify,
   };
-  const lines = onFiles ? onFilesLines(onFiles, verify) : searchLines(search, recorded, { test: search.test, verify, engine, nodeKind });
+  const lines = onFiles
+    ? onFilesLines(onFiles, verify)
+    : searchLines(search, recorded, { test: search.test, verify, engine, nodeKind, application });
   stdout.write(`${options.json ? JSON.stringify(result, null, 2) : [...lines, ...leftOut].map(escapeControls).join('\n')}\n`);
   return outcome === 'not-reproduced' ? 1 : 0;
 }

@@ -1,10 +1,12 @@
 import type { CaseId, Suspect } from 'aisbf-check';
 import { mapTexts } from 'aisbf-check/runs';
-import { escapeRegExp } from 'es-toolkit';
+import { escapeRegExp, mapValues } from 'es-toolkit';
 import { scriptSchema } from 'fake-aisbf/upstreams';
+import { z } from 'zod';
 import { replaySchema } from '../replay/replay.js';
 import { labSpecSchema } from '../spec/lab-spec-schema.js';
 import type { LabSpec } from '../spec/spec.js';
+import type { ApplicationRequest } from './application/application-requests.js';
 import type { ReproductionPlan } from './plan-reproduction.js';
 
 /** The keys whose values are never renamed, because they are enum values or come from the lab itself. */
@@ -85,6 +87,27 @@ function withoutNamesOfPassedSpecs(plan: ReproductionPlan): ReproductionPlan {
   return { ...plan, shape: { ...shape, spec: { ...shape.spec, specs } }, recorded: { ...recorded, passed: new Set(passed) } };
 }
 
+/** `mapTexts` changes only strings, so an expectation keeps its type. */
+const expectationsSchema = z.array(z.custom<ApplicationRequest['expected']['expect'][number]>());
+
+function renameRequest(
+  request: ApplicationRequest,
+  rename: Rename,
+  renameValue: (text: string, key: string) => string,
+): ApplicationRequest {
+  const { spec, identity, path, headers, json, text, expected } = request;
+  return {
+    ...request,
+    spec: rename(spec),
+    identity: identity && rename(identity),
+    path: rename(path),
+    headers: mapValues(headers, renameValue),
+    json: mapTexts(json, renameValue),
+    text: text && rename(text),
+    expected: { ...expected, expect: expectationsSchema.parse(mapTexts(expected.expect, renameValue)) },
+  };
+}
+
 export function anonymise(named: ReproductionPlan): ReproductionPlan {
   const plan = withoutNamesOfPassedSpecs(named);
   const { recorded, shape, leftOut } = plan;
@@ -102,6 +125,7 @@ export function anonymise(named: ReproductionPlan): ReproductionPlan {
       madeUp: shape.madeUp.map(rename),
       script: scriptSchema.parse(mapTexts(shape.script ?? [], rename)),
     },
+    requests: plan.requests.map((request) => renameRequest(request, rename, renameValue)),
     leftOut: leftOut.map(rename),
     replayOf: (findings, depth) =>
       replaySchema.parse(

@@ -3,6 +3,7 @@
 import { findingsOf as findingsOfLab } from './findings-of.js';
 
 export { nativeOrDocker } from '../engines.js';
+export { cacheBypass, resultOf } from './application/plain-client.js';
 export { labFrom } from './lab-file.js';
 export { labOnFiles } from './on-files/lab-on-files.js';
 export { failuresOfSpec, runSpec } from './on-files/run-spec.js';

@@ -7,6 +7,7 @@ import type { LabSpec } from '../spec/spec.js';
 import { withAutoselect, withRole } from '../user-files/declared-shape.js';
 import { expectedResponses, promptOf } from '../user-files/expected-responses.js';
 import { modelCallsInSpecs, type Spec } from '../user-files/spec-calls.js';
+import { type ApplicationRequest, applicationRequests } from './application/application-requests.js';
 import { controlSpecs, sparingControls, specsForChecks } from './control-specs.js';
 import { preferredMember, recordedNodeRoutes } from './node-routes.js';
 import { type RecordedFinding, type RecordedResults, recordedResults } from './recorded-findings.js';
@@ -29,10 +30,15 @@ export interface ReproductionPlan {
   readonly recorded: RecordedResults;
   readonly failedSpecs: readonly Spec[];
   readonly shape: RecordedShape;
+  /** The requests that a plain client sends to the lab's balancer. */
+  readonly requests: readonly ApplicationRequest[];
   /** One sentence for each failed spec that no lab can reproduce. */
   readonly leftOut: readonly string[];
   replayOf(findings: readonly RecordedFinding[], depth: ReplayDepth): Replay;
 }
+
+/** Each further request needs a reset of the lab, which may restart its nodes. */
+const MAX_APPLICATION_REQUESTS = 3;
 
 /** Returns a healthy lab that also has the models and accounts that the specs name. */
 function shapeForSpecs(view: RunView, specs: readonly Spec[]): RecordedShape {
@@ -81,7 +87,7 @@ function replyOfOtherModel(view: RunView, lab: LabSpec, { testCase, spec, step }
 }
 
 /** Plans a lab in which each node has its recorded routes, and in which the failed specs and checks of the record run. */
-export function planReproduction(assessment: Assessment, { sendsAllSpecs = false } = {}): ReproductionPlan {
+export function planReproduction(assessment: Assessment, { sendsAllSpecs = false, isAnonymous = false } = {}): ReproductionPlan {
   const { view } = assessment;
   const allSpecs = view.ctx.cluster.specs ?? [];
   const unrunnable = allSpecs.filter((spec) => whyNotRunnable(spec) !== undefined).map(({ name }) => name);
@@ -101,8 +107,20 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
   const wholeSpecs = union(failedSpecs, checkedSpecs);
   const specs = [...wholeSpecs, ...controls, ...(hasFailedCheck ? specsForChecks(view, wholeSpecs) : [])];
 
-  const healthy = shapeForSpecs(view, specs);
-  const calledModels = [...view.ctx.cluster.routes, ...modelCallsInSpecs(specs)].map(({ model }) => model);
+  const failedOnCache = assessment.document.findings.flatMap(({ symptom, specs: names = [] }) =>
+    symptom === 'stale-or-cross-environment-cache' ? names : [],
+  );
+  const requests = sendsAllSpecs
+    ? []
+    : applicationRequests(view, { failedOnCache, omitsPassed: isAnonymous }).slice(0, MAX_APPLICATION_REQUESTS);
+  // The lab does not run a withheld spec, but needs its route and its answer for the application's request.
+  const served = union(
+    specs,
+    allSpecs.filter(({ name }) => requests.some(({ spec }) => spec === name)),
+  );
+
+  const healthy = shapeForSpecs(view, served);
+  const calledModels = [...view.ctx.cluster.routes, ...modelCallsInSpecs(served)].map(({ model }) => model);
   const nodeRoutes = recordedNodeRoutes(view, healthy.spec, calledModels);
   const lab: LabSpec = { ...healthy.spec, ...(nodeRoutes.length > 0 && { nodeRoutes }) };
   const failedAssertions = failures.flatMap(({ assertion }) => assertion ?? []);
@@ -110,10 +128,11 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
   return {
     recorded,
     failedSpecs,
+    requests,
     shape: {
       ...healthy,
       spec: { ...lab, ...(specs.length > 0 && { specs: specs.map((spec) => writtenSpec(spec, failedAssertions)) }) },
-      script: uniqWith([...wrongReplies, ...expectedResponses({ ...view.ctx.cluster, routes: [], specs })], isEqual),
+      script: uniqWith([...wrongReplies, ...expectedResponses({ ...view.ctx.cluster, routes: [], specs: served })], isEqual),
     },
     leftOut: dropped.map((spec) => `Spec "${spec.name}" cannot run in the lab: ${whyNotRunnable(spec)}.`),
     replayOf(findings, depth) {

@@ -3,10 +3,12 @@ import { checksThatShow } from 'aisbf-check/runs';
 import { intersection, uniq } from 'es-toolkit';
 import { failureOf, type RecordedFailure } from './likeness.js';
 import { readingOf } from './recorded-response.js';
+import { type DiagnosisKind, diagnosisKindOf } from './same-diagnosis.js';
 import { decisiveObservation, isFailedChat, isSpecCase, isUnsent, type JudgedCase } from './spec-failures.js';
 
 export interface RecordedFinding {
   readonly finding: Finding;
+  readonly kind: DiagnosisKind;
   /** Whether it decides the result. Beside an error, warnings and waived findings do not. */
   readonly isMain: boolean;
   readonly cases: readonly JudgedCase[];
@@ -50,7 +52,7 @@ function heldBackBy(view: RunView, cases: readonly JudgedCase[]): readonly Judge
  * @param sendsAllSpecs whether the lab also sends the specs that the run held back. They then count as failed.
  */
 export function recordedResults(
-  { view, document, causes }: Assessment,
+  { view, document, causes, wordings }: Assessment,
   unrunnable: readonly string[],
   sendsAllSpecs = false,
 ): RecordedResults {
@@ -88,7 +90,8 @@ export function recordedResults(
       varies: varies(testCase),
       matchesAnyFailure: sendsAllSpecs && (isUnsent(testCase) || followsCooldown(testCase)),
     }));
-    return { finding, isMain: isError(finding) || !document.findings.some(isError), cases, failures };
+    const isMain = isError(finding) || !document.findings.some(isError);
+    return { finding, kind: diagnosisKindOf(wordings, finding), isMain, cases, failures };
   });
   const evaluated = [...passed, ...withStatus(view.cells, 'fail'), ...withStatus(view.cells, 'unknown'), ...unsent];
   const checks = uniq(evaluated.map(({ cell }) => cell.check));

@@ -3,37 +3,43 @@ import { plural, readableCaseId, shellQuote } from 'aisbf-check/commands';
 import { difference, groupBy, uniq } from 'es-toolkit';
 import { parseRequest } from '../faults/find-fault.js';
 import type { Replay, ReplayedResponse } from '../replay/replay.js';
+import { applicationLine } from './application/application-text.js';
+import type { ApplicationRun } from './application/run-application.js';
 import { faultsKnownFor } from './candidates.js';
+import { causeLines, headlineOf, namedSetup, similarLines, trialName } from './cause-text.js';
 import type { FailureSimilarity } from './likeness.js';
 import { describeNodeRoutes } from './node-routes.js';
 import type { RecordedResults } from './recorded-findings.js';
 import type { Search, SearchOptions } from './search.js';
-import { lostItsTools } from './spec-failures.js';
 import { engineOfFault } from './test-engine.js';
 import { testCommand } from './test-file.js';
-import { type Attempt, emptyTrial, type ReproductionTrial } from './trial.js';
+import { emptyTrial, type ReproductionTrial } from './trial.js';
+
+export { lostToolsLines } from './cause-text.js';
 
 export const MAX_LISTED = 3;
 
 /** Returns a labelled line for each text. A long list is cut short. */
 export function rows(label: string, texts: readonly string[], limit = Number.POSITIVE_INFINITY): readonly string[] {
   const shown = texts.length > limit + 1 ? [...texts.slice(0, limit), `and ${texts.length - limit} more`] : texts;
-  return shown.map((text, index) => `  ${(index === 0 ? label : '').padEnd(11)}${text}`);
+  return shown.map((text, index) => `  ${(index === 0 ? label : '').padEnd(Math.max(11, label.length + 1))}${text}`);
 }
 
 export const replayCommand = (record: string, allow: readonly string[]): string =>
   `aisbf-check replay ${shellQuote(record)}${allow.length === 0 ? '' : ` --allow ${allow.join(',')}`}`;
 
-export function trialName({ faults, replays }: Pick<ReproductionTrial, 'faults' | 'replays'>): string {
-  const injected = faults.length === 0 ? [] : [`the ${faults.length === 1 ? 'fault' : 'faults'} ${faults.join(', ')}`];
-  return [...(replays ? ['the recorded responses'] : []), ...injected].join(' and ') || 'the recorded routes alone';
+type Count = Pick<FailureSimilarity, 'same' | 'seen' | 'of'> & Pick<ReproductionTrial, 'outcome'>;
+
+function describeCount({ same, seen, of, outcome }: Count): string {
+  // Some findings, such as a warning about a setting, come from no failed test.
+  if (of === 0) return outcome === 'not-reproduced' ? 'no such finding in the lab' : 'the same finding as the record';
+  return seen === undefined ? `${same} of ${plural(of, 'failure')}` : `${plural(seen, 'intermittent failure')} against ${of} in the record`;
 }
 
-const describeCount = ({ same, seen, of }: Pick<FailureSimilarity, 'same' | 'seen' | 'of'>): string =>
-  seen === undefined ? `${same} of ${plural(of, 'failure')}` : `${plural(seen, 'intermittent failure')} against ${of} in the record`;
-
-export function describeMatch({ likeness }: Pick<ReproductionTrial, 'likeness'>): string {
-  return `${describeCount(likeness)}${likeness.more === 0 ? '' : `, and ${likeness.more} that the record does not have`}`;
+export function describeMatch({ likeness, outcome }: Pick<ReproductionTrial, 'likeness' | 'outcome'>): string {
+  const { of, more } = likeness;
+  const others = more === 0 ? '' : `, and ${of === 0 ? plural(more, 'failure') : more} that the record does not have`;
+  return `${describeCount({ ...likeness, outcome })}${others}`;
 }
 
 export const trialLine = (trial: ReproductionTrial): string =>
@@ -46,7 +52,7 @@ export function describeResponse({ status, ending, text, delayMs }: ReplayedResp
   return text === undefined ? `returns the recorded ${status}` : 'returns the recorded answer';
 }
 
-function replayLines({ requests = [], responses = [] }: Replay): readonly string[] {
+function replayLines({ requests = [], responses = [], providers = [] }: Replay): readonly string[] {
   const replayed = requests.flatMap(({ kind, turns }) =>
     turns
       .flatMap((turn) => responses[turn ?? -1] ?? [])
@@ -55,7 +61,11 @@ function replayLines({ requests = [], responses = [] }: Replay): readonly string
         return { line: `${author} ${describeResponse(response)}`, isPartial: turns.includes(null) };
       }),
   );
-  return Object.entries(groupBy(replayed, ({ line }) => line)).map(([line, alike]) =>
+  const outages = providers.map(({ provider, nodes, response }) => {
+    const callers = nodes === undefined ? '' : ` when called by ${nodes.join(', ')}`;
+    return { line: `provider ${provider} ${describeResponse(response)}${callers}`, isPartial: false };
+  });
+  return Object.entries(groupBy([...outages, ...replayed], ({ line }) => line)).map(([line, alike]) =>
     alike.some(({ isPartial }) => isPartial) ? `${line} for some requests` : line,
   );
 }
@@ -64,22 +74,10 @@ export function findingRows({ findings }: ReproductionTrial): readonly string[] 
   const lines = findings.map(({ outcome, title, severity, ...count }) =>
     findings.length === 1
       ? title
-      : `${outcome.replace('-', ' ')}, ${describeCount(count)}: ${title}${severity === 'warning' ? ' (a warning)' : ''}`,
+      : `${outcome.replace('-', ' ')}, ${describeCount({ ...count, outcome })}: ${title}${severity === 'warning' ? ' (a warning)' : ''}`,
   );
   const missing = uniq(findings.flatMap((finding) => finding.missing)).map(readableCaseId);
   return [...rows(findings.length === 1 ? 'finding' : 'findings', lines), ...rows('missing', missing, MAX_LISTED)];
-}
-
-export const lostToolsLines = ({ view }: Attempt): readonly string[] =>
-  view?.cells.some((testCase) => lostItsTools(view, testCase))
-    ? ['the chat reaches a provider of the type ollama, to which nodes pass no tools']
-    : [];
-
-function causeLines(best: Attempt, routes: readonly string[]): readonly string[] {
-  if (best.trial.outcome === 'replayed') return ['not known: a replay shows only the symptom'];
-  if (best.trial.faults.length > 0 || routes.length > 0)
-    return ['this is one cause that gives these failures; your cluster may have another'];
-  return [lostToolsLines(best)[0] ?? 'the tests contradict the routes of all nodes, or need data that the lab lacks'];
 }
 
 /** Returns the ids of the faults that were injected, at whatever targets. */
@@ -99,7 +97,7 @@ function whyNotReproduced(search: Search): string {
   const findings = best?.trial.findings ?? [];
   const shown = findings.filter(({ outcome }) => outcome !== 'not-reproduced');
   if (best !== undefined && shown.length > 0)
-    return `the lab shows only ${shown.length} of ${plural(findings.length, 'finding')}, with ${trialName(best.trial)}`;
+    return `the lab shows only ${shown.length} of ${plural(findings.length, 'finding')}, with ${namedSetup(best.trial)}`;
   const hasReplayed = trials.some(({ replays }) => replays);
   const replay = hasReplayed ? 'nor did the recorded responses' : 'and they have no HTTP response to replay';
   if (faultsTried(search).length > 0) return `no fault that was tried gave these failures in a lab of this cluster's shape, ${replay}`;
@@ -120,9 +118,12 @@ function knownFaultRows({ findings }: ReproductionTrial, tried: readonly string[
 interface NextSteps extends Pick<SearchOptions, 'engine' | 'nodeKind'> {
   readonly test: string | undefined;
   readonly verify: string;
+  readonly application?: readonly ApplicationRun[];
 }
 
-export function searchLines(search: Search, recorded: RecordedResults, { test, verify, engine, nodeKind }: NextSteps): readonly string[] {
+export function searchLines(search: Search, recorded: RecordedResults, next: NextSteps): readonly string[] {
+  const { test, verify, engine, nodeKind, application = [] } = next;
+  const applicationRows = rows('application', application.map(applicationLine));
   const { best } = search;
   const labOptions = `--engine ${engine}${nodeKind === 'real' ? ' --node-kind real' : ''}`;
   const commands = [
@@ -134,6 +135,7 @@ export function searchLines(search: Search, recorded: RecordedResults, { test, v
     return [
       `NOT REPRODUCED: ${whyNotReproduced(search)}`,
       ...rows('closest', best === undefined ? [] : [trialLine(best.trial)]),
+      ...applicationRows,
       ...findingRows(best?.trial ?? emptyTrial(recorded)),
       ...triedRows(search),
       ...knownFaultRows(best?.trial ?? emptyTrial(recorded), faultsTried(search), engine),
@@ -143,10 +145,12 @@ export function searchLines(search: Search, recorded: RecordedResults, { test, v
   const { trial, setup } = best;
   const routes = describeNodeRoutes(search.spec);
   return [
-    `${trial.outcome.toUpperCase()} with ${trialName(trial)}`,
+    `${trial.outcome.toUpperCase()} ${headlineOf(trial, routes)}`,
     ...rows('cause', causeLines(best, routes)),
+    ...rows('similar', similarLines(trial)),
     ...rows('routes', routes),
     ...rows('replays', replayLines(setup.replay ?? {}), MAX_LISTED),
+    ...applicationRows,
     ...rows('matches', [describeMatch(trial)]),
     ...findingRows(trial),
     ...triedRows(search),

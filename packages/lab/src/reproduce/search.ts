@@ -1,15 +1,16 @@
 import type { Suspect } from 'aisbf-check';
-import { isEqual, omit, orderBy, uniq, uniqWith } from 'es-toolkit';
+import { difference, isEqual, omit, orderBy, uniq, uniqBy, uniqWith } from 'es-toolkit';
 import { routeFiles } from '../files/build-setup.js';
 import type { Lab } from '../lab.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
 import { ReusableLab } from '../score/reusable-lab.js';
 import type { LabSpec } from '../spec/spec.js';
-import { faultName, listCandidateFaults, type PlacedFault, possibleFaults, type RecordedSymptoms } from './candidates.js';
+import { type Candidate, faultName, listCandidateFaults, possibleFaults, type RecordedSymptoms } from './candidates.js';
+import { causesAmong, isProgress, type TriedFault } from './kept-faults.js';
 import type { ReproductionPlan } from './plan-reproduction.js';
-import type { RecordedFinding } from './recorded-findings.js';
+import type { RecordedFinding, RecordedResults } from './recorded-findings.js';
 import { isSpecCase } from './spec-failures.js';
-import { type Attempt, type ReproductionTrial, runTrial, type TrialSetup } from './trial.js';
+import { type Attempt, nothingShown, type ReproductionTrial, runTrial, type TrialSetup } from './trial.js';
 
 export interface SearchOptions {
   readonly engine: EngineName;
@@ -64,14 +65,33 @@ function faultBehindRoutes(lab: Lab): string | undefined {
 
 const isShown = ({ outcome }: Pick<ReproductionTrial, 'outcome'>): boolean => outcome !== 'not-reproduced';
 
-/** A tie goes to the earlier, likelier trial. */
-function bestMatch(attempts: readonly Attempt[]): Attempt | undefined {
+/** A tie goes to the trial that the search kept, and then to the earlier, likelier one. */
+function bestMatch(attempts: readonly Attempt[], kept: Attempt | undefined): Attempt | undefined {
   const resembling = attempts.filter(({ trial }) => trial.findings.some((finding) => isShown(finding) || finding.same > 0));
   return orderBy(
     resembling,
-    [({ trial }) => Number(isShown(trial)), ({ trial }) => trial.findings.filter(isShown).length, ({ trial }) => trial.likeness.share],
+    [
+      ({ trial }) => Number(isShown(trial)),
+      ({ trial }) => trial.findings.filter(isShown).length,
+      (one) => Number(one === kept),
+      ({ trial }) => trial.likeness.share,
+    ],
     ['desc'],
   )[0];
+}
+
+/** The fault that gives the nodes their recorded routes was tried for every finding, so one of them is enough to name it. */
+async function withFaultBehindRoutes(lab: Lab, plain: Attempt, fault: string, recorded: RecordedResults): Promise<Attempt> {
+  const hasSameFinding = ({ states }: Attempt): boolean => states.some(({ isMain, match }) => isMain && match === 'same');
+  // The variant of a finding may need the checks that pass.
+  const full = hasSameFinding(plain) ? plain : await runTrial(lab, plain.setup, { ...recorded, failingChecks: recorded.checks });
+  const isCause = hasSameFinding(full) && isShown(full.trial);
+  const attempt = isCause ? full : plain;
+  return { ...attempt, trial: { ...attempt.trial, faults: [fault], causes: isCause ? [fault] : [] } };
+}
+
+interface SearchSetup extends TrialSetup {
+  readonly faults: readonly TriedFault[];
 }
 
 /**
@@ -90,45 +110,66 @@ export async function searchFaults(
   const endsAt = performance.now() + withinMs;
   const attempts: Attempt[] = [];
   let untried = 0;
-  let kept: TrialSetup = { faults: [] };
-  let open = recorded.findings;
+  let kept: SearchSetup = { faults: [] };
+  let keptAttempt: Attempt | undefined;
+  const states = () => keptAttempt?.states ?? nothingShown(recorded);
+  const openFindings = () => recorded.findings.filter((_, index) => states()[index]?.match === 'missing');
+  const hasOpenMain = (): boolean => openFindings().some(({ isMain }) => isMain);
 
-  /** Keeps the setup if it shows more findings than the one before. */
-  async function attempt(setup: TrialSetup): Promise<void> {
-    if (attempts.length > 0 && performance.now() > endsAt) {
+  /** A fault may be a candidate for several findings. Its trial runs once, and is judged again for each. */
+  async function attempt(setup: SearchSetup, triedFor?: number): Promise<void> {
+    const earlier = attempts.find(({ trial }) => triedFor !== undefined && isEqual(trial.faults, setup.faults.map(faultName)));
+    if (earlier !== undefined && earlier.setup.replay !== setup.replay) return;
+    if (earlier === undefined && attempts.length > 0 && performance.now() > endsAt) {
       untried += 1;
       return;
     }
-    const result = await runTrial(await reusableLab.get(), setup, recorded);
-    attempts.push(result);
-    onTrial(result.trial);
-    const stillOpen = recorded.findings.filter((_, index) => result.trial.findings[index]?.outcome === 'not-reproduced');
-    if (stillOpen.length < open.length && stillOpen.every((one) => open.includes(one) || !one.isMain)) [kept, open] = [setup, stillOpen];
+    const ran = earlier ?? (await runTrial(await reusableLab.get(), setup, recorded));
+    const isKept = isProgress(states(), ran.states, triedFor);
+    if (earlier !== undefined && !isKept) return;
+    const result = { ...ran, trial: { ...ran.trial, causes: causesAmong(setup.faults, ran.states) } };
+    attempts[earlier === undefined ? attempts.length : attempts.indexOf(earlier)] = result;
+    if (earlier === undefined) onTrial(result.trial);
+    if (isKept) [kept, keptAttempt] = [setup, result];
+  }
+
+  /** Returns the kept faults that a candidate replaces, or undefined if the candidate is not needed. */
+  function replacedBy({ faults: [first], givesFinding }: Candidate, triedFor: number, hasTime: boolean): readonly TriedFault[] | undefined {
+    const match = states()[triedFor]?.match;
+    if (match === 'missing') return [];
+    // The same fault with another provider may also give the findings that are still open.
+    const withOtherProvider = kept.faults.filter(({ fault }) => fault.at === 'node/provider' && fault === first?.fault);
+    if (withOtherProvider.length > 0 && hasOpenMain()) return withOtherProvider;
+    // Another fault may give the finding itself, where the kept one gives only similar failures.
+    const similar = kept.faults.filter((fault) => fault.triedFor === triedFor);
+    return match === 'similar' && similar.length > 0 && givesFinding && hasTime ? similar : undefined;
   }
 
   async function tryFaults(findings: readonly RecordedFinding[], which: 'likely' | 'all'): Promise<void> {
-    for (const finding of findings) {
-      const all = listCandidateFaults(symptomsOf(finding, spec, byFinding), spec, options);
+    const lists = findings.map((finding) => ({
+      triedFor: recorded.findings.indexOf(finding),
+      all: listCandidateFaults(symptomsOf(finding, spec, byFinding), spec, options),
+    }));
+    const findingsWith = (fault: string): readonly number[] =>
+      lists.filter(({ all }) => all.some(({ faults }) => faults.map(faultName).includes(fault))).map(({ triedFor }) => triedFor);
+    for (const { triedFor, all } of lists) {
       for (const [index, candidate] of all.filter(({ isLikely }) => isLikely || which === 'all').entries()) {
         // Half of the time is kept for the replay.
         const hasTime = performance.now() < endsAt - withinMs / 2;
         if (which === 'likely' && index >= FAULTS_BEFORE_REPLAY && !(candidate.givesFinding && hasTime)) break;
-        // The same fault with another provider may also give the findings that are still open.
-        const isReplaced = ({ fault }: PlacedFault): boolean =>
-          !open.includes(finding) && fault.at === 'node/provider' && fault === candidate.faults[0]?.fault;
-        const isWanted = open.includes(finding) || (open.some(({ isMain }) => isMain) && kept.faults.some(isReplaced));
-        const faults: readonly PlacedFault[] = uniqWith([...kept.faults.filter((one) => !isReplaced(one)), ...candidate.faults], isEqual);
-        const wasTried = attempts.some(({ trial }) => isEqual(trial.faults, faults.map(faultName)));
-        if (isWanted && !wasTried) await attempt({ ...kept, faults });
+        const replaced = replacedBy(candidate, triedFor, hasTime);
+        if (replaced === undefined) continue;
+        const added = candidate.faults.map((fault) => ({ ...fault, triedFor, candidateFor: findingsWith(faultName(fault)) }));
+        await attempt({ ...kept, faults: uniqBy([...difference(kept.faults, replaced), ...added], faultName) }, triedFor);
       }
     }
   }
 
   async function tryReplay(): Promise<void> {
-    const replayed = open;
+    const replayed = openFindings();
     const replays = uniqWith([plan.replayOf(replayed, 'provider'), plan.replayOf(replayed, 'node')], isEqual);
-    for (const replay of replays.filter(({ responses = [] }) => responses.length > 0)) {
-      if (open.some(({ isMain }) => isMain)) await attempt({ faults: kept.faults, replay, replayed });
+    for (const replay of replays.filter(({ responses = [], providers = [] }) => responses.length + providers.length > 0)) {
+      if (hasOpenMain()) await attempt({ faults: kept.faults, replay, replayed });
     }
   }
 
@@ -141,15 +182,15 @@ export async function searchFaults(
     await reusableLab.drop();
     return searchFaults({ ...plan, shape: { ...shape, spec: omit(spec, ['specs']) } }, options, onTrial);
   }
-  const fault = open.length === 0 ? faultBehindRoutes(await reusableLab.get()) : undefined;
+  const fault = openFindings().length === 0 ? faultBehindRoutes(await reusableLab.get()) : undefined;
   if (plain !== undefined && fault !== undefined) {
-    const trial = { ...plain.trial, faults: [fault] };
-    return { best: { ...plain, trial }, spec: omit(spec, ['nodeRoutes']), trials: [trial], untried };
+    const best = await withFaultBehindRoutes(await reusableLab.get(), plain, fault, recorded);
+    return { best, spec: omit(spec, ['nodeRoutes']), trials: [best.trial], untried };
   }
 
-  await tryFaults(open, 'likely');
+  await tryFaults(openFindings(), 'likely');
   await tryReplay();
-  const openMain = open.filter(({ isMain }) => isMain);
+  const openMain = openFindings().filter(({ isMain }) => isMain);
   await tryFaults(openMain, 'all');
-  return { best: bestMatch(attempts), spec, trials: attempts.map(({ trial }) => trial), untried };
+  return { best: bestMatch(attempts, keptAttempt), spec, trials: attempts.map(({ trial }) => trial), untried };
 }

@@ -9,9 +9,11 @@ import { replayFault, takeProviderCalls } from '../replay/replay-fault.js';
 import type { AnsweredCall } from '../replay/replayer.js';
 import { runChecksOnLab } from '../score/diagnose-lab.js';
 import { faultName, faultsKnownFor, type PlacedFault } from './candidates.js';
+import { countOf, type FindingState } from './kept-faults.js';
 import { compareFailures, type FailureSimilarity, failureOf, hasFewOthers, hasMostFailures, similarityOf } from './likeness.js';
 import type { RecordedFinding, RecordedResults } from './recorded-findings.js';
 import { callsOfSpecs } from './recorded-replay.js';
+import { diagnosisKindOf, isSameKind } from './same-diagnosis.js';
 import { failsOnData, failsOnWords, isFailedChat, isSpecCase, type JudgedCase, lostItsTools, specFailureOf } from './spec-failures.js';
 
 /** `reproduced` means that a configuration or a fault gives the failures. `replayed` means that recorded responses do. */
@@ -27,6 +29,8 @@ export interface FindingOutcome extends Pick<Finding, 'id' | 'title' | 'severity
 export interface ReproductionTrial {
   /** Each fault has the form `ID[:TARGET]`. The first trial has none: it runs the recorded routes and specs as they are. */
   readonly faults: readonly string[];
+  /** Those of `faults` that gave the finding for which they were tried, with its id and variant. The others only give similar failures. */
+  readonly causes?: readonly string[];
   /** Whether the lab returned recorded responses. */
   readonly replays: boolean;
   readonly outcome: Outcome;
@@ -60,6 +64,8 @@ export interface Attempt {
   readonly trial: ReproductionTrial;
   /** The lab's findings for the recorded failures that it shows. */
   readonly labFindings: readonly Finding[];
+  /** One item for each finding of the record. */
+  readonly states: readonly FindingState[];
   /** The value of `observeMs` with which the checks ran. */
   readonly observeMs?: number | undefined;
   readonly view?: RunView;
@@ -86,7 +92,7 @@ function failsInAnyLab(view: RunView, testCase: JudgedCase, recorded: JudgedCase
   return failsOnData(failure) && !isEqual(testCase.verdict.data['received'], recorded?.verdict.data['received']);
 }
 
-function compareWithRecord({ view, document, causes }: Assessment, recorded: RecordedResults, setup: TrialSetup) {
+function compareWithRecord({ view, document, causes, wordings }: Assessment, recorded: RecordedResults, setup: TrialSetup) {
   const { faults, replayed = [], scriptedSpecs = [] } = setup;
   const recordedCases = new Map(recorded.findings.flatMap(({ failures, cases }) => failures.map(({ id }, index) => [id, cases[index]])));
   const replayedIds = new Set(replayed.flatMap(({ failures }) => failures.map(({ id }) => id)));
@@ -106,7 +112,7 @@ function compareWithRecord({ view, document, causes }: Assessment, recorded: Rec
   const likeness = similarityOf(failuresOf(recorded.findings.filter(({ isMain }) => isMain)), comparison);
 
   const results = recorded.findings.map((one) => {
-    const { finding, failures, isMain } = one;
+    const { finding, kind, failures, isMain } = one;
     const { same, seen, of } = similarityOf(failures, comparison);
     const twin = document.findings.find((other) => fingerprintOf(other) === fingerprintOf(finding));
     const namesake = twin ?? document.findings.find((other) => areAlike(other, finding));
@@ -115,10 +121,14 @@ function compareWithRecord({ view, document, causes }: Assessment, recorded: Rec
     const isShown = (of === 0 ? twin !== undefined : hasMostFailures({ same, of })) && hasFewOthers(likeness) && isPlausible;
     const outcome: Outcome = isShown ? (replayed.includes(one) ? 'replayed' : 'reproduced') : 'not-reproduced';
     const missing = failures.map(({ id }) => id).filter((id) => !comparison.shown.has(id));
+    const explaining = failures.flatMap(({ id }) => causes.get(id) ?? []);
+    const hasSameKind = [twin ?? [], explaining].flat().some((other) => isSameKind(kind, diagnosisKindOf(wordings, other)));
+    const match: FindingState['match'] = isShown ? (hasSameKind ? 'same' : 'similar') : 'missing';
     return {
       isMain,
+      match,
       isSame: restsOnFailedSpecs(one) ? isShown : twin !== undefined,
-      inLab: isShown ? (twin ?? failures.flatMap(({ id }) => causes.get(id) ?? [])[0] ?? namesake ?? document.findings[0]) : undefined,
+      inLab: isShown ? (twin ?? explaining[0] ?? namesake ?? document.findings[0]) : undefined,
       summary: { id: finding.id, title: finding.title, severity: finding.severity, outcome, same, ...omitUndefined({ seen }), of, missing },
     };
   });
@@ -128,6 +138,7 @@ function compareWithRecord({ view, document, causes }: Assessment, recorded: Rec
     outcome: worst ?? ('reproduced' as const),
     likeness,
     findings: results.map(({ summary }) => summary),
+    states: results.map(({ isMain, match }): FindingState => ({ isMain, match })),
     findsTheSame: main.every(({ isSame }) => isSame),
     found: document.findings.map(({ title }) => title),
     labFindings: uniqBy(
@@ -143,7 +154,7 @@ async function runNeededChecks(runOnly: (ids: readonly string[]) => Promise<Asse
   const checks = setup.replay === undefined || recorded.findings.every(restsOnFailedSpecs) ? recorded.failingChecks : recorded.checks;
   const run = await runOnly(checks);
   const others = difference(recorded.checks, checks);
-  const { findings, likeness } = compareWithRecord(run, recorded, setup);
+  const { findings, likeness, states } = compareWithRecord(run, recorded, setup);
   const matching = findings.filter((finding) => finding.of === 0 || hasMostFailures(finding));
   // A check may need the chats of another one, such as those of the specs.
   const knownFaults = recorded.findings.flatMap(({ finding }) => faultsKnownFor(finding));
@@ -152,8 +163,14 @@ async function runNeededChecks(runOnly: (ids: readonly string[]) => Promise<Asse
   if (setup.faults.length === 0 || others.length === 0 || matching.length === 0 || !hasFewOthers(likeness)) return { run, checks };
   // The diagnosis may need the checks that pass.
   if (matching.some(({ outcome }) => outcome === 'not-reproduced')) return { run: await runOnly(recorded.checks), checks: recorded.checks };
-  // A fault must also spare what passed in the record.
-  const cells = [...run.view.cells, ...(await runOnly(others)).view.cells];
+  // A fault must also spare what passed in the record. With all checks at once, a similar finding may also become the same.
+  const second = await runOnly(countOf('similar', states) > 0 ? recorded.checks : others);
+  if (countOf('similar', states) > 0) {
+    const full = compareWithRecord(second, recorded, setup).states;
+    const isCloser = countOf('same', full) > countOf('same', states) && countOf('missing', full) <= countOf('missing', states);
+    if (isCloser) return { run: second, checks: recorded.checks };
+  }
+  const cells = [...run.view.cells, ...second.view.cells.filter(({ cell }) => others.includes(cell.check))];
   return { run: { ...run, view: { ...run.view, cells } }, checks };
 }
 
@@ -163,6 +180,9 @@ async function forgetProviderFailures(lab: Lab): Promise<void> {
   await Promise.all(providers.map((provider) => clearProviderCooldown(lab, provider)));
   await Promise.all(lab.nodes.map((node) => forgetFailures(lab, node, providers)));
 }
+
+export const nothingShown = ({ findings }: RecordedResults): readonly FindingState[] =>
+  findings.map(({ isMain }) => ({ isMain, match: 'missing' }));
 
 /** Describes a trial that showed none of the record's failures. */
 export function emptyTrial({ findings }: RecordedResults): ReproductionTrial {
@@ -186,12 +206,13 @@ export async function runTrial(lab: Lab, setup: TrialSetup, recorded: RecordedRe
   try {
     for (const fault of injected) await fault.inject();
     const { run, checks } = await runNeededChecks(runOnly, recorded, setup);
-    const { labFindings, ...compared } = compareWithRecord(run, recorded, setup);
+    const { labFindings, states, ...compared } = compareWithRecord(run, recorded, setup);
     const mayHaveCooldown = named.replays || (replay !== undefined && run.view.record.observations.some(isFailedChat));
     if (mayHaveCooldown && compared.outcome === 'not-reproduced') await forgetProviderFailures(lab);
     return {
       setup,
       labFindings,
+      states,
       observeMs,
       view: run.view,
       calls: callsOfSpecs(run.view, takeProviderCalls(lab)),
@@ -199,7 +220,7 @@ export async function runTrial(lab: Lab, setup: TrialSetup, recorded: RecordedRe
     };
   } catch (error) {
     const failed = error instanceof Error ? error.message : String(error);
-    return { setup, labFindings: [], trial: { ...emptyTrial(recorded), ...named, failed } };
+    return { setup, labFindings: [], states: nothingShown(recorded), trial: { ...emptyTrial(recorded), ...named, failed } };
   } finally {
     // If a revert fails and leaves the lab unhealthy, the lab is replaced before the next trial.
     for (const fault of injected.toReversed()) await fault.revert().catch(() => undefined);

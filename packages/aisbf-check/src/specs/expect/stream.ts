@@ -5,7 +5,7 @@ import { isEventStream } from '../../contracts/stream-events.js';
 import { type Mismatch, mismatch } from './mismatch.js';
 
 /** Specs stand for applications, so they are stricter about a stream than the built-in checks, which tolerate the release's defects. */
-export function unassembledStream({ request: { chat }, http }: ExchangeWithResponse): Mismatch | undefined {
+export function unassembledStream({ request: { chat }, http }: Pick<ExchangeWithResponse, 'request' | 'http'>): Mismatch | undefined {
   if (chat === undefined || chat.isOtherInference === true) return undefined;
   if (http.status !== 200 || !isEventStream(http)) return undefined;
   const reason = whyNotAssembled(http.body);

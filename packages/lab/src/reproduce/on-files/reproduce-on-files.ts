@@ -50,7 +50,9 @@ function failuresOfSpecs({ recorded, failedSpecs }: ReproductionPlan): RecordedR
     const cases = [...sent, ...unsent];
     // A spec that was held back might have passed, so it decides the outcome only if no spec was sent.
     const ids = (sent.length > 0 ? sent : unsent).map(({ id }) => id);
-    return cases.length === 0 ? [] : [{ finding, isMain: true, cases, failures: failures.filter(({ id }) => ids.includes(id)) }];
+    return cases.length === 0
+      ? []
+      : [{ finding, kind: all.kind, isMain: true, cases, failures: failures.filter(({ id }) => ids.includes(id)) }];
   });
   return { findings, passed: recorded.passed, checks: [SPECS_CHECK], failingChecks: [SPECS_CHECK] };
 }

@@ -1,0 +1,42 @@
+import { faultName, type PlacedFault } from './candidates.js';
+
+/** What a trial made of one recorded finding. */
+export interface FindingState {
+  /** Whether the finding decides the result. */
+  readonly isMain: boolean;
+  /** `similar` means that the lab has the failures of the finding, and `same` that it also has its id and variant. */
+  readonly match: 'missing' | 'similar' | 'same';
+}
+
+export interface TriedFault extends PlacedFault {
+  /** The index of the recorded finding for which the fault was injected. */
+  readonly triedFor: number;
+  /** The indexes of all findings for which it was a candidate, because one fault may be behind several. */
+  readonly candidateFor: readonly number[];
+}
+
+export const countOf = (wanted: FindingState['match'], states: readonly FindingState[]): number =>
+  states.filter(({ match }) => match === wanted).length;
+
+/**
+ * Decides whether the search goes on from a trial. A fault that misses its own finding is dropped, whatever else appeared meanwhile.
+ * @param triedFor the index of the finding for which the trial added a fault
+ */
+export function isProgress(before: readonly FindingState[], after: readonly FindingState[], triedFor?: number): boolean {
+  const losesFinding = after.some(({ isMain, match }, index) => isMain && match === 'missing' && before[index]?.match !== 'missing');
+  if (losesFinding) return false;
+  const gained = countOf('missing', before) - countOf('missing', after);
+  if (triedFor === undefined) return gained > 0;
+  const [was, is] = [before[triedFor]?.match, after[triedFor]?.match];
+  return is !== 'missing' && (gained > 0 || (gained === 0 && was === 'similar' && is === 'same'));
+}
+
+/** Returns the faults that may be named as a cause. The others only give similar failures. */
+export function causesAmong(faults: readonly TriedFault[], states: readonly FindingState[]): readonly string[] {
+  const isCause = ({ triedFor, candidateFor }: TriedFault): boolean => {
+    const own = states[triedFor]?.match ?? 'missing';
+    const givesOther = states.some(({ isMain, match }, index) => isMain && match === 'same' && candidateFor.includes(index));
+    return own === 'same' || (own === 'similar' && givesOther);
+  };
+  return faults.filter(isCause).map(faultName);
+}
