@@ -3,6 +3,7 @@ import type { DeprecatedNames } from './api/deprecated-names.js';
 import type { DiagnoseOptions, Diagnosis } from './api/diagnosis.js';
 import type { FaultId } from './faults/fault-id.js';
 import type { FaultParameterRanges } from './faults/ranges.js';
+import type { Refusal } from './faults/requirement.js';
 import type { TargetKind } from './faults/target-kind.js';
 import type { Expected, Proof, TargetedFault } from './faults/targeted-fault.js';
 import type { LabInternals } from './lab-internals.js';
@@ -40,7 +41,7 @@ export interface Lab extends DeprecatedNames, AsyncDisposable {
    * ```
    * @param fault an id from `docs/reference/faults.md`, or your own fault from `defineFault`
    * @param options `on` names the target. By default it is the last node, the identity `alice`, the route `chat-default` or the
-   *   provider `alpha`, depending on what the fault applies to.
+   *   provider `alpha`, depending on what the fault applies to. A lab with other names takes one of its own.
    * @throws if the fault or its target is unknown, or if this lab cannot show the fault
    */
   inject(fault: FaultId | Fault, options?: TargetOptions): Promise<InjectedFault>;
@@ -128,6 +129,8 @@ export interface Fault {
   targets(spec: LabSpec): readonly string[];
   /** Returns the target to use if none is given, or undefined if the fault has none. */
   defaultTarget(spec: LabSpec): string | undefined;
+  /** Returns why a lab cannot show the fault at this target, or at any if none is given. It is undefined if the lab can. */
+  refusal?(spec: LabSpec, target?: string): Refusal | undefined;
   expect(spec: LabSpec, target: string): Expected;
   readonly ranges: FaultParameterRanges;
   /**

@@ -3,6 +3,7 @@ import {
   cutMysql,
   defineFault,
   expectedFinding,
+  needs,
   proveUsesSqlite,
   restoreMysql,
   stopAndDeleteSqlite,
@@ -16,6 +17,7 @@ export const allNodesFellBack = defineFault({
   title: 'every node has fallen back from MySQL to a local SQLite file',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.mysql],
   nodesToRestart: allNodes,
   async injectBeforeNodesStart({ lab }) {
     await cutMysql(lab.nodes);

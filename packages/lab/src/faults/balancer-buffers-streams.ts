@@ -1,4 +1,4 @@
-import { countStreamChunks, defineFault, expectedWarning, suspect } from './toolkit.js';
+import { countStreamChunks, defineFault, expectedWarning, needs, suspect } from './toolkit.js';
 
 /** The proof requests several streams, because on a busy machine a single one may arrive in few chunks by chance. */
 const SAMPLE_STREAMS = 3;
@@ -8,6 +8,7 @@ export const balancerBuffersStreams = defineFault({
   title: 'the balancer buffers streams until they are complete',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.streams],
   async injectBeforeNodesStart({ lab }) {
     lab.balancer.bufferResponses(true);
   },

@@ -1,10 +1,11 @@
-import { addBalancerProxy, defineFault, expectedFinding, isStreamComplete, removeBalancerProxy, suspect } from './toolkit.js';
+import { addBalancerProxy, defineFault, expectedFinding, isStreamComplete, needs, removeBalancerProxy, suspect } from './toolkit.js';
 
 export const balancerCutsStreams = defineFault({
   id: 'balancer-cuts-streams',
   title: 'the balancer ends streams before they are complete',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.streams],
   randomParameters: { bytes: { min: 100, max: 500 } },
   injectBeforeNodesStart: ({ lab, parameter }) => addBalancerProxy(lab, { kind: 'cut', afterBytes: Math.round(parameter('bytes')) }),
   revert: ({ lab }, proxy) => removeBalancerProxy(lab, proxy),

@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, type Lab, labGlobalToken, send, suspect, symptoms, tokenCheckPath } from './toolkit.js';
+import { defineFault, expectedFinding, type Lab, labGlobalToken, needs, send, suspect, symptoms, tokenCheckPath } from './toolkit.js';
 
 const HEADER = 'Authorization';
 
@@ -11,6 +11,7 @@ export const balancerDropsAuthorization = defineFault({
   title: 'the balancer does not pass the Authorization header on',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.authentication],
   async injectBeforeNodesStart({ lab }) {
     lab.balancer.dropRequestHeader(HEADER);
   },

@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, sampleBalancerStatuses, send, suspect } from './toolkit.js';
+import { defineFault, expectedFinding, needs, sampleBalancerStatuses, send, suspect } from './toolkit.js';
 
 /** The balancer's health check sends no token (`option httpchk GET /health`), gets 401, and marks every node as down. */
 export const balancerEjectsEveryNode = defineFault({
@@ -7,6 +7,7 @@ export const balancerEjectsEveryNode = defineFault({
   worksOnRealNodes: true,
   requiresLabEngine: 'native',
   targetKind: 'none',
+  requires: [needs.authentication],
   async injectAfterNodesStart({ lab }) {
     // With `playbook`, fake nodes behave as AISBF is documented. /health then needs no token, but /version does.
     const pathThatNeedsToken = lab.contract === 'playbook' ? '/version' : '/health';

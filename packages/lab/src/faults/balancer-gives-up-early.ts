@@ -3,6 +3,7 @@ import {
   defaultLabProvider,
   defineFault,
   expectedFinding,
+  needs,
   removeBalancerProxy,
   restoreProvider,
   sendUniqueChat,
@@ -21,6 +22,7 @@ export const balancerGivesUpEarly = defineFault({
   title: 'the balancer times out before nodes have responded',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.workingProvider],
   randomParameters: { limitMs: { min: 150, max: 700 } },
   injectBeforeNodesStart: ({ lab, parameter }) => addBalancerProxy(lab, { kind: 'give-up', afterMs: parameter('limitMs') }),
   async injectAfterNodesStart({ lab }) {

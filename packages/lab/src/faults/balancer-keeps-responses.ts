@@ -2,6 +2,7 @@ import {
   defineFault,
   expectedFinding,
   labGlobalToken,
+  needs,
   removeBalancerMiddleware,
   send,
   setBalancerMiddleware,
@@ -20,6 +21,7 @@ export const balancerKeepsResponses = defineFault({
   worksOnRealNodes: true,
   requiresLabEngine: 'native',
   targetKind: 'none',
+  requires: [needs.authentication],
   randomParameters: { afterUses: { min: 1, max: 4 }, forSeconds: { min: 2, max: 60 } },
   async injectAfterNodesStart({ lab, parameter }) {
     const cachingMiddleware = urlCachingMiddleware({

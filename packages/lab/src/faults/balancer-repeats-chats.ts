@@ -5,8 +5,11 @@ import {
   defineFault,
   duplicatingMiddleware,
   expectedFinding,
+  isApiUser,
   type Lab,
   type LabSpec,
+  need,
+  needs,
   removeBalancerMiddleware,
   restoreProvider,
   type SpecIdentity,
@@ -17,7 +20,12 @@ import {
 } from './toolkit.js';
 
 const findProviderOwner = ({ identities }: LabSpec): SpecIdentity | undefined =>
-  identities.find((identity) => identity.own !== undefined && identity.harness !== true);
+  identities.find((identity) => isApiUser(identity) && identity.own !== undefined && identity.harness !== true);
+
+const providerOfUser = need((labSpec) => findProviderOwner(labSpec) !== undefined, {
+  why: 'the lab has no user with a provider of their own',
+  advice: 'add a route to a user-provider',
+});
 
 const privateProviderIds = ({ identities }: LabSpec): readonly string[] =>
   identities.map((identity) => identity.own?.id).filter((id) => id !== undefined);
@@ -48,7 +56,7 @@ export const balancerRepeatsChats = defineFault({
   worksOnRealNodes: true,
   requiresLabEngine: 'native',
   targetKind: 'none',
-  isPossible: (labSpec) => findProviderOwner(labSpec) !== undefined,
+  requires: [needs.tokenLookups, providerOfUser],
   randomParameters: { afterMs: { min: 100, max: 800 } },
   async injectAfterNodesStart({ lab, parameter }) {
     const afterMs = parameter('afterMs');

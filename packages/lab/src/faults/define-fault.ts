@@ -1,37 +1,12 @@
 import { mapValues } from 'es-toolkit';
 import type { Fault, TargetedFault } from '../lab.js';
-import type { LabSpec } from '../spec/spec.js';
 import { type FaultRecord, withCurrentKeys } from './deprecated-keys.js';
-import type { FaultContext, FaultDefinition, TargetKind } from './fault-definition.js';
+import type { FaultContext, FaultDefinition } from './fault-definition.js';
+import { targetFunctions } from './fault-targets.js';
 import { type DrawnParameters, drawFromRanges, drawnValue } from './ranges.js';
 
+export { splitNodeProviderTarget } from './requirement.js';
 export type { Fault };
-
-const TARGETS_BY_KIND: Readonly<Record<TargetKind, (spec: LabSpec) => readonly string[]>> = {
-  node: (spec) => spec.nodes.map(({ id }) => id),
-  identity: (spec) => spec.identities.map(({ id }) => id),
-  user: (spec) => spec.identities.filter(({ kind }) => kind === 'user').map(({ id }) => id),
-  route: (spec) => spec.routes.map(({ id }) => id),
-  provider: (spec) => spec.providers.map(({ id }) => id),
-  environment: (spec) => [spec.staging.environment],
-  'node/provider': (spec) => spec.nodes.flatMap((node) => spec.providers.map((provider) => joinTarget(node.id, provider.id))),
-  // A fault that targets a table lists its tables itself.
-  table: () => [],
-  none: () => [],
-};
-
-/** The default identity, route, provider and environment, as docs/reference/faults.md lists them. The default node is the last one. */
-const DEFAULT_TARGETS: readonly string[] = ['alice', 'chat-default', 'alpha', 'staging'];
-
-const joinTarget = (node: string, provider: string): string => `${node}/${provider}`;
-
-/** Splits a target of the form `NODE/PROVIDER`. */
-export function splitNodeProviderTarget(pair: string): { readonly node: string; readonly provider: string } {
-  const [node = '', provider = ''] = pair.split('/');
-  return { node, provider };
-}
-
-const hasDefaultProvider = (pair: string): boolean => DEFAULT_TARGETS.includes(splitNodeProviderTarget(pair).provider);
 
 export const isFaultListed = ({ id, like }: Fault, ids: readonly string[]): boolean =>
   ids.some((listed) => listed === id || listed === like);
@@ -43,7 +18,6 @@ export function defineFault<S = undefined>(definition: FaultRecord<S>): Fault;
 export function defineFault<State>(given: FaultDefinition<State> | FaultRecord<State>): Fault {
   const definition = withCurrentKeys(given);
   const ranges = mapValues(definition.randomParameters ?? {}, ({ min, max }) => [min, max] as const);
-  const targets = (spec: LabSpec): readonly string[] => definition.possibleTargets?.(spec) ?? TARGETS_BY_KIND[definition.targetKind](spec);
   return {
     id: definition.id,
     title: definition.title,
@@ -53,15 +27,7 @@ export function defineFault<State>(given: FaultDefinition<State> | FaultRecord<S
     at: definition.targetKind,
     waits: definition.slowToDiagnose === true,
     ranges,
-    isPossible: (spec) => definition.isPossible?.(spec) ?? true,
-    targets,
-    defaultTarget(spec) {
-      const possible = targets(spec);
-      const { targetKind } = definition;
-      if (targetKind === 'node') return possible.at(-1);
-      if (targetKind === 'node/provider') return possible.findLast(hasDefaultProvider) ?? possible.at(-1);
-      return possible.find((target) => DEFAULT_TARGETS.includes(target)) ?? possible[0];
-    },
+    ...targetFunctions(definition),
     expect: (spec, target) => definition.expectedDiagnosis(spec, target),
     on(lab, target, random) {
       const parameterValues = drawFromRanges(ranges, random);

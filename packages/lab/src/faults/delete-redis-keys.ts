@@ -1,4 +1,5 @@
 import type { Lab } from '../lab.js';
+import { redisPrefixes } from './planned-setup.js';
 
 /** Deletes all Redis keys with that prefix. Faults call it when they are reverted, because leftover keys would look like a fault. */
 export async function deleteRedisKeys({ redis }: Pick<Lab, 'redis'>, prefix: string): Promise<void> {
@@ -9,5 +10,6 @@ export async function deleteRedisKeys({ redis }: Pick<Lab, 'redis'>, prefix: str
 
 /** Deletes the cached responses of every environment, because they would hide a fault. */
 export async function clearResponseCaches(lab: Lab): Promise<void> {
-  for (const { responsePrefix } of Object.values(lab.spec.environments)) await deleteRedisKeys(lab, responsePrefix);
+  const prefixes = [...lab.spec.nodes, lab.spec.staging].map(({ id }) => redisPrefixes(lab.spec, id).responsePrefix);
+  for (const prefix of new Set(prefixes)) await deleteRedisKeys(lab, prefix);
 }

@@ -3,6 +3,7 @@ import type { NodeSetup } from '../files/node-files.js';
 import type { Expected, Lab } from '../lab.js';
 import type { EngineName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
+import type { Requirement } from './requirement.js';
 import type { TargetKind } from './target-kind.js';
 
 export type { TargetKind };
@@ -47,7 +48,9 @@ export interface FaultDefinition<State> {
   readonly slowToDiagnose?: true;
   /** Numbers that vary between injections, such as a delay. Each `max` is at least 4 times its `min`. */
   readonly randomParameters?: ParameterRanges;
-  /** Returns whether a lab has what the fault needs besides its target. By default every lab does. */
+  /** What the fault needs of a lab, such as `needs.authentication`. A lab that lacks it refuses the fault, and says why. */
+  readonly requires?: readonly Requirement[];
+  /** Like `requires`, but the refusal gives no reason. */
   readonly isPossible?: (labSpec: LabSpec) => boolean;
   /** Returns the ids of the possible targets. The default is every component of the `targetKind`. */
   readonly possibleTargets?: (labSpec: LabSpec) => readonly string[];

@@ -3,6 +3,7 @@ import { LabUsageError } from '../errors.js';
 import type { EngineName, FaultRequest, NodeKindName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
 import type { Fault } from './define-fault.js';
+import { UNMET_CONDITION } from './fault-targets.js';
 import { outageFaults } from './outages.js';
 import { knownFaults } from './registry.js';
 
@@ -19,7 +20,7 @@ export function parseRequest(request: FaultRequest | string): FaultRequest {
   return colon === -1 ? { id: request } : { id: request.slice(0, colon), place: request.slice(colon + 1) };
 }
 
-/** @throws LabUsageError for an unknown fault or target. */
+/** @throws LabUsageError for an unknown fault or target, or if this lab cannot show the fault. */
 export function findFault(request: FaultRequest | string, spec: LabSpec): FoundFault {
   const { id, place } = parseRequest(request);
   const fault = chooseById('fault', id, [...knownFaults, ...outageFaults]);
@@ -28,19 +29,13 @@ export function findFault(request: FaultRequest | string, spec: LabSpec): FoundF
 
 export function findTarget(fault: Fault, target: string | undefined, spec: LabSpec): FoundFault {
   const { id } = fault;
-  if (!fault.isPossible(spec)) {
-    throw new LabUsageError(
-      `Failed to inject ${id}: this lab lacks an identity, route or provider that it needs. Please start a lab with all of them.`,
-    );
+  const refusal = fault.refusal?.(spec, target) ?? (fault.isPossible(spec) ? undefined : UNMET_CONDITION);
+  if (refusal !== undefined) {
+    const name = target === undefined ? id : `${id} at ${target}`;
+    throw new LabUsageError(`Failed to inject ${name}: ${refusal.why}. Please ${refusal.advice}.`);
   }
+  if (target === undefined) return { fault, target: fault.defaultTarget(spec) ?? '' };
   const targets = fault.targets(spec);
-  if (target === undefined) {
-    const defaultTarget = fault.defaultTarget(spec);
-    if (defaultTarget !== undefined) return { fault, target: defaultTarget };
-    const takesNoTarget = fault.at === 'none';
-    if (takesNoTarget) return { fault, target: '' };
-    throw new LabUsageError(`Failed to inject ${id}: it has no target in a lab of ${spec.nodes.length} nodes. Please use more nodes.`);
-  }
   if (targets.includes(target)) return { fault, target };
   const advice = targets.length === 0 ? 'Please give its name only, it takes no target.' : `Please choose one of ${targets.join(', ')}.`;
   throw new LabUsageError(`Failed to inject ${id} at ${target}: the fault has no such target.${didYouMean(target, targets)} ${advice}`);

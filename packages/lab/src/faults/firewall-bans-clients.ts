@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { addProxiesEverywhere, defineFault, expectedFinding, removeProxiesEverywhere, send, suspect } from './toolkit.js';
+import { addProxiesEverywhere, defineFault, expectedFinding, needs, removeProxiesEverywhere, send, suspect } from './toolkit.js';
 
 /** The proxies identify a client by its User-Agent, and ban it for good. */
 export const firewallBansClients = defineFault({
@@ -7,7 +7,7 @@ export const firewallBansClients = defineFault({
   title: 'a firewall in front of balancer and nodes bans a client after a number of requests',
   worksOnRealNodes: true,
   targetKind: 'none',
-  isPossible: ({ nodes }) => nodes.length > 1,
+  requires: [needs.nodes(2)],
   randomParameters: { requests: { min: 60, max: 240 } },
   injectAndReturnState({ lab, parameter }) {
     // All proxies share these counters.
@@ -27,7 +27,8 @@ export const firewallBansClients = defineFault({
       if (reply === undefined) break;
       served += 1;
     }
-    const isOtherClientServed = await send(`${url}/`).then(({ status }) => status === 200);
+    // The node's own rate limit may have been reached by now.
+    const isOtherClientServed = await send(`${url}/`).then(({ status }) => status === 200 || status === 429);
     return {
       isActive: served === allowedRequests && isOtherClientServed,
       observed: `one client gets ${served} responses to GET /, and another one ${isOtherClientServed ? 'is served after that' : 'is not served either'}`,

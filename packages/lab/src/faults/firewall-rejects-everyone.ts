@@ -1,11 +1,11 @@
-import { addProxiesEverywhere, defineFault, expectedFinding, nodeUrls, removeProxiesEverywhere, send, suspect } from './toolkit.js';
+import { addProxiesEverywhere, defineFault, expectedFinding, needs, nodeUrls, removeProxiesEverywhere, send, suspect } from './toolkit.js';
 
 export const firewallRejectsEveryone = defineFault({
   id: 'firewall-rejects-everyone',
   title: 'a firewall in front of balancer and nodes rejects every request',
   worksOnRealNodes: true,
   targetKind: 'none',
-  isPossible: ({ nodes }) => nodes.length > 1,
+  requires: [needs.nodes(2)],
   injectAndReturnState: ({ lab }) => addProxiesEverywhere(lab, { kind: 'reject', status: 403 }),
   revert: ({ lab }, proxies) => removeProxiesEverywhere(lab, proxies),
   async proveActive({ lab }) {

@@ -1,7 +1,19 @@
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { allNodes, defineFault, expectedFinding, type Lab, labTempDir, type NodeSetup, readNodeFile, send, suspect } from './toolkit.js';
+import {
+  allNodes,
+  defineFault,
+  expectedFinding,
+  type Lab,
+  labTempDir,
+  type NodeSetup,
+  need,
+  needs,
+  readNodeFile,
+  send,
+  suspect,
+} from './toolkit.js';
 
 const FAULT_ID = 'limit-counted-per-node';
 const EDIT_KEY = `${FAULT_ID}/declared`;
@@ -42,12 +54,18 @@ function withRateLimit(config: NodeSetup): NodeSetup {
   return { ...config, aisbf: { ...config.aisbf, client_rate_limiting: limits } };
 }
 
+const freeUsernames = need(({ identities }) => !identities.some(({ username }) => username === DECLARED_USER || username === PROOF_USER), {
+  why: `it adds the users ${DECLARED_USER} and ${PROOF_USER}, and the lab has a user of such a name`,
+  advice: 'leave that user out of the lab',
+});
+
 /** The cluster file declares a rate limit for the whole cluster, but each node counts requests in its own memory. */
 export const limitCountedPerNode = defineFault<Tokens>({
   id: FAULT_ID,
   title: 'a client rate limit that is meant for the whole cluster is counted per node',
   worksOnRealNodes: false,
   targetKind: 'none',
+  requires: [needs.nodes(2), needs.tokenLookups, freeUsernames],
   nodesToRestart: allNodes,
   editNodeConfig: withRateLimit,
   async injectBeforeNodesStart({ lab }) {

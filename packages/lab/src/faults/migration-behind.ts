@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
+import { defineFault, expectedFinding, type Lab, needs, suspect, symptoms } from './toolkit.js';
 
 interface RenamedColumn {
   readonly schema: string;
@@ -21,6 +21,7 @@ export const migrationBehind = defineFault({
   title: 'the shared database lacks a column that this release reads',
   worksOnRealNodes: false,
   targetKind: 'none',
+  requires: [needs.mysql],
   async injectBeforeNodesStart({ lab }) {
     const { schema, table, newName, oldName } = migratedColumn(lab);
     await lab.mysql.script(`ALTER TABLE ${schema}.${table} RENAME COLUMN ${newName} TO ${oldName}`);

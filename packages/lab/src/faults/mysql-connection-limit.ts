@@ -6,6 +6,7 @@ import {
   expectedFinding,
   type HeldSessions,
   type Lab,
+  needs,
   repeatInBackground,
   suspect,
   tryNodeLogin,
@@ -47,6 +48,7 @@ export const mysqlConnectionLimit = defineFault<FaultState>({
   title: 'other clients hold every connection that the shared MySQL accepts',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.mysql],
   // MariaDB accepts no limit below 10.
   randomParameters: { connections: { min: 10, max: 80 } },
   async injectAndReturnState({ lab, parameter }) {

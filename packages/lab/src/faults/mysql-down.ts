@@ -1,10 +1,11 @@
-import { acceptsConnections, defineFault, expectedFinding, suspect } from './toolkit.js';
+import { acceptsConnections, defineFault, expectedFinding, needs, suspect } from './toolkit.js';
 
 export const mysqlDown = defineFault({
   id: 'mysql-down',
   title: 'the shared MySQL is down',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.mysql],
   injectAfterNodesStart: ({ lab }) => lab.mysql.stop(),
   revert: ({ lab }) => lab.mysql.start(),
   async proveActive({ lab }) {

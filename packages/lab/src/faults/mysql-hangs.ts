@@ -1,4 +1,4 @@
-import { acceptsConnections, defineFault, expectedFinding, sendsAnyData, suspect } from './toolkit.js';
+import { acceptsConnections, defineFault, expectedFinding, needs, sendsAnyData, suspect } from './toolkit.js';
 
 const TIMEOUT_MS = 1000;
 
@@ -8,6 +8,7 @@ export const mysqlHangs = defineFault({
   worksOnRealNodes: true,
   slowToDiagnose: true,
   targetKind: 'none',
+  requires: [needs.mysql],
   injectAfterNodesStart: async ({ lab }) => lab.mysql.freeze(),
   revert: async ({ lab }) => lab.mysql.thaw(),
   async proveActive({ lab }) {

@@ -1,4 +1,4 @@
-import { createHeldSessions, defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
+import { createHeldSessions, defineFault, expectedFinding, type Lab, needs, suspect, symptoms } from './toolkit.js';
 
 async function tryUpdate(lab: Lab): Promise<string | undefined> {
   const sessions = createHeldSessions(lab);
@@ -18,6 +18,7 @@ export const mysqlReadOnly = defineFault({
   title: 'the shared MySQL is read-only',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.mysql],
   injectAfterNodesStart: ({ lab }) => lab.mysql.script('SET GLOBAL read_only = 1'),
   revert: ({ lab }) => lab.mysql.script('SET GLOBAL read_only = 0'),
   async proveActive({ lab }) {

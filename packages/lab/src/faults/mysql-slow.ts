@@ -1,4 +1,4 @@
-import { createHeldSessions, defineFault, expectedFinding, type Lab, suspect } from './toolkit.js';
+import { createHeldSessions, defineFault, expectedFinding, type Lab, needs, suspect } from './toolkit.js';
 
 const SAMPLES = 3;
 /** On a healthy server, one account's login never takes this much longer than another's. */
@@ -35,6 +35,7 @@ export const mysqlSlow = defineFault({
   worksOnRealNodes: true,
   slowToDiagnose: true,
   targetKind: 'none',
+  requires: [needs.mysql],
   randomParameters: { delayMs: { min: 400, max: 1600 } },
   injectAfterNodesStart: ({ lab, parameter }) =>
     lab.mysql.script(`SET GLOBAL init_connect = 'DO SLEEP(${(parameter('delayMs') / 1000).toFixed(3)})'`),

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BackgroundTask, defineFault, expectedFinding, repeatInBackground, suspect } from './toolkit.js';
+import { type BackgroundTask, defineFault, expectedFinding, needs, repeatInBackground, suspect } from './toolkit.js';
 
 const PROOF_DURATION_MS = 5_000;
 const POLL_INTERVAL_MS = 50;
@@ -10,6 +10,7 @@ export const mysqlStalls = defineFault<BackgroundTask>({
   title: 'the shared MySQL stalls repeatedly',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.mysql],
   randomParameters: { stallMs: { min: 500, max: 2_000 }, betweenMs: { min: 300, max: 1_200 } },
   injectAndReturnState: async ({ lab, parameter }) =>
     repeatInBackground(lab, parameter('betweenMs'), async () => {

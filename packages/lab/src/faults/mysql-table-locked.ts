@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { createHeldSessions, defineFault, expectedFinding, type HeldSessions, type Lab, suspect } from './toolkit.js';
+import { createHeldSessions, defineFault, expectedFinding, type HeldSessions, type Lab, needs, suspect } from './toolkit.js';
 
 const MAX_POLLS = 100;
 const POLL_INTERVAL_MS = 50;
@@ -19,6 +19,7 @@ export const mysqlTableLocked = defineFault<HeldSessions>({
   worksOnRealNodes: true,
   slowToDiagnose: true,
   targetKind: 'table',
+  requires: [needs.mysql],
   possibleTargets: () => TABLES,
   async injectBeforeNodesStart({ lab }) {
     return createHeldSessions(lab);

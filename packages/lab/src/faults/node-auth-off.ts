@@ -3,6 +3,7 @@ import {
   defaultLabProvider,
   defineFault,
   expectedFinding,
+  needs,
   onlyTargetNode,
   sendUniqueChat,
   summarizeReply,
@@ -16,6 +17,7 @@ export const nodeAuthOff = defineFault({
   title: 'authentication is disabled on one node',
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.authentication, needs.workingProvider],
   nodesToRestart: onlyTargetNode,
   editNodeConfig: (config) => ({ ...config, aisbf: { ...config.aisbf, auth: { ...config.aisbf.auth, enabled: false } } }),
   async proveActive({ lab, target }) {

@@ -4,6 +4,7 @@ import {
   countStreamChunks,
   defineFault,
   expectedFinding,
+  needs,
   nodeUrls,
   removeNodeProxy,
   suspect,
@@ -17,6 +18,7 @@ export const nodeBuffersStreams = defineFault({
   title: 'a proxy in front of one node buffers streams until they are complete',
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.streams],
   // With only 1 node, the diagnosis could not distinguish the node from the provider.
   possibleTargets: allNodesIfAtLeast(2),
   injectAndReturnState: ({ lab, target }) => addNodeProxy(lab, target, { kind: 'hold' }),

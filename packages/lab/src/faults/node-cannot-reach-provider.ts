@@ -6,6 +6,7 @@ import {
   expectedFinding,
   type Lab,
   type LabNode,
+  needs,
   providerEndpoint,
   providerOf,
   splitNodeProviderTarget,
@@ -22,6 +23,7 @@ export const nodeCannotReachProvider = defineFault({
   title: 'one node cannot reach one provider',
   worksOnRealNodes: true,
   targetKind: 'node/provider',
+  requires: [needs.workingTargetProvider],
   async injectAfterNodesStart({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
     await proxyToProvider(lab, lab.node(node), provider).refuse();

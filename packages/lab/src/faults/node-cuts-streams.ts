@@ -4,6 +4,7 @@ import {
   defineFault,
   expectedFinding,
   isStreamComplete,
+  needs,
   nodeUrls,
   removeNodeProxy,
   suspect,
@@ -14,6 +15,7 @@ export const nodeCutsStreams = defineFault({
   title: 'a proxy in front of one node ends streams before they are complete',
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.streams],
   // With only 1 node, the diagnosis could not distinguish the node from the provider.
   possibleTargets: allNodesIfAtLeast(2),
   randomParameters: { bytes: { min: 100, max: 500 } },

@@ -6,6 +6,8 @@ import {
   type Lab,
   type LabNode,
   labGlobalToken,
+  needs,
+  redisPrefixes,
   send,
   splitNodeProviderTarget,
   suspect,
@@ -18,8 +20,8 @@ const KEY_TTL_SECONDS = COOLDOWN_SECONDS + 60;
 
 const providerHealthSchema = z.record(z.string(), z.looseObject({ status: z.string() }));
 
-const cooldownKey = (lab: Lab, provider: string): string =>
-  `${lab.spec.environments.production.cachePrefix}aisbf:provider_disabled:${provider}`;
+const cooldownKey = (lab: Lab, node: string, provider: string): string =>
+  `${redisPrefixes(lab.spec, node).cachePrefix}aisbf:provider_disabled:${provider}`;
 
 /** Fetches a node's view of provider health. As a side effect, the node reads the cooldowns in Redis and remembers them. */
 async function fetchProviderHealth(lab: Lab, node: LabNode): Promise<Readonly<Record<string, { readonly status: string }>>> {
@@ -36,18 +38,19 @@ export const nodeDisabledProvider = defineFault({
   title: 'only one node keeps a provider disabled',
   worksOnRealNodes: true,
   targetKind: 'node/provider',
+  requires: [needs.workingTargetProvider, needs.providerStateInRedis],
   nodesToRestart: (_labSpec, target) => [splitNodeProviderTarget(target).node],
   async injectAfterNodesStart({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
     // Nodes store the deadline as a NUL byte followed by Unix time in seconds.
     const deadline = `\0${Date.now() / 1000 + COOLDOWN_SECONDS}`;
-    await lab.redis.command('SET', cooldownKey(lab, provider), deadline, 'EX', String(KEY_TTL_SECONDS));
+    await lab.redis.command('SET', cooldownKey(lab, node, provider), deadline, 'EX', String(KEY_TTL_SECONDS));
     await fetchProviderHealth(lab, lab.node(node));
-    await lab.redis.command('DEL', cooldownKey(lab, provider));
+    await lab.redis.command('DEL', cooldownKey(lab, node, provider));
   },
   async proveActive({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
-    const keyCount = await lab.redis.command('EXISTS', cooldownKey(lab, provider));
+    const keyCount = await lab.redis.command('EXISTS', cooldownKey(lab, node, provider));
     const healthByNode = await Promise.all(lab.nodes.map((labNode) => fetchProviderHealth(lab, labNode)));
     const nodesInCooldown = lab.nodes
       .filter((_, index) => healthByNode[index]?.[provider]?.status === 'unavailable')

@@ -4,6 +4,7 @@ import {
   defineFault,
   expectedFinding,
   labGlobalToken,
+  needs,
   nodeUrls,
   removeNodeProxy,
   send,
@@ -17,6 +18,7 @@ export const nodeDropsAuthorization = defineFault({
   title: 'a proxy in front of one node does not pass the Authorization header on',
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.authentication],
   // With only 1 node, this would look like a fault of the whole cluster.
   possibleTargets: allNodesIfAtLeast(2),
   injectAndReturnState: ({ lab, target }) => addNodeProxy(lab, target, { kind: 'drop', header: 'authorization' }),

@@ -3,6 +3,7 @@ import {
   defaultLabProvider,
   defineFault,
   expectedFinding,
+  needs,
   onlyTargetNode,
   sendUniqueChat,
   summarizeReply,
@@ -15,6 +16,7 @@ export const nodeErrors = defineFault({
   title: 'a node returns 500 to every chat, and 200 to health',
   worksOnRealNodes: false,
   targetKind: 'node',
+  requires: [needs.workingProvider],
   nodesToRestart: onlyTargetNode,
   editNodeConfig: (config) => ({ ...config, quirks: [...config.quirks, 'chat-errors'] }),
   async proveActive({ lab, target }) {

@@ -2,6 +2,7 @@ import {
   cutMysql,
   defineFault,
   expectedFinding,
+  needs,
   onlyTargetNode,
   proveUsesSqlite,
   restoreMysql,
@@ -19,6 +20,7 @@ export const nodeFellBackToSqlite = defineFault({
   title: 'MySQL was unreachable while a node started',
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.mysql],
   nodesToRestart: onlyTargetNode,
   async injectBeforeNodesStart({ lab, target }) {
     await cutMysql([lab.node(target)]);

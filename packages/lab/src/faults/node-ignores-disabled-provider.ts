@@ -7,7 +7,9 @@ import {
   expectedFinding,
   type Lab,
   type LabNode,
+  needs,
   providerOf,
+  redisPrefixes,
   sendUniqueChat,
   splitNodeProviderTarget,
   suspect,
@@ -45,6 +47,7 @@ export const nodeIgnoresDisabledProvider = defineFault({
   worksOnRealNodes: true,
   requiresLabEngine: 'native',
   targetKind: 'node/provider',
+  requires: [needs.workingTargetProvider, needs.mysql],
   nodesToRestart: allNodes,
   async injectBeforeNodesStart({ lab }) {
     await Promise.all(lab.nodes.map(deleteCacheFile));
@@ -55,7 +58,7 @@ export const nodeIgnoresDisabledProvider = defineFault({
     // Each injection restarts all nodes, so it also restores the fault at its earlier targets.
     const places = [...lab.internals.activeFaults].flatMap(({ id, place }) => (id === ID ? [place] : []));
     const ignores = ({ spec }: LabNode): boolean => places.includes(`${spec.id}/${provider}`);
-    await deleteRedisKeys(lab, lab.spec.environments.production.cachePrefix);
+    await deleteRedisKeys(lab, redisPrefixes(lab.spec).cachePrefix);
     await enableProvider(lab, provider);
     for (const node of lab.nodes.filter(ignores)) await callsProvider(lab, node, provider);
     await lab.mysql.root(`INSERT INTO ${tableOf(lab)} (user_id, provider_id) VALUES (NULL, ?)`, [provider]);

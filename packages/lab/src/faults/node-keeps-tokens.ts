@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, onlyTargetNode, requestWithUserToken, suspect, symptoms, watchMysql } from './toolkit.js';
+import { defineFault, expectedFinding, needs, onlyTargetNode, requestWithUserToken, suspect, symptoms, watchMysql } from './toolkit.js';
 
 /** A node caches token lookups forever, as a patch to relieve the database might. */
 export const nodeKeepsTokens = defineFault({
@@ -6,6 +6,7 @@ export const nodeKeepsTokens = defineFault({
   title: 'a node does not look a token up again once it has found it',
   worksOnRealNodes: false,
   targetKind: 'node',
+  requires: [needs.apiUser],
   nodesToRestart: onlyTargetNode,
   editNodeConfig: (config) => ({ ...config, quirks: [...config.quirks, 'keeps-tokens'] }),
   async proveActive({ lab, target }) {

@@ -3,6 +3,7 @@ import {
   expectedFinding,
   type Lab,
   logInToDashboard,
+  needs,
   onlyTargetNode,
   type SpecIdentity,
   send,
@@ -22,12 +23,7 @@ export const nodeKeepsUserConfig = defineFault({
   title: "a node never reloads a user's configuration",
   worksOnRealNodes: false,
   targetKind: 'node',
-  possibleTargets({ nodes, identities, contract }) {
-    // The playbook does not cover user configuration.
-    const hasUserConfig = contract === 'aisbf-0.99';
-    const hasTestUser = identities.some((identity) => identity.harness === true);
-    return hasUserConfig && hasTestUser ? nodes.map(({ id }) => id) : [];
-  },
+  requires: [needs.releasedBehaviour, needs.testUser],
   nodesToRestart: onlyTargetNode,
   editNodeConfig: (config) => ({ ...config, quirks: [...config.quirks, 'keeps-user-config'] }),
   async proveActive({ lab, target }) {

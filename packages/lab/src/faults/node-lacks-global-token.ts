@@ -1,12 +1,15 @@
 import { randomBytes } from 'node:crypto';
-import { defineFault, expectedFinding, onlyTargetNode, readNodeFile, send, summarizeReply, suspect, symptoms } from './toolkit.js';
+import { z } from 'zod';
+import { defineFault, expectedFinding, needs, onlyTargetNode, readNodeFile, send, summarizeReply, suspect, symptoms } from './toolkit.js';
+
+const settingsSchema = z.object({ auth: z.object({ tokens: z.array(z.string()) }) });
 
 export const nodeLacksGlobalToken = defineFault<string>({
   id: 'node-lacks-global-token',
   title: "a node's list of global tokens differs from the others'",
   worksOnRealNodes: true,
   targetKind: 'node',
-  isPossible: ({ identities }) => identities.some(({ kind }) => kind === 'global'),
+  requires: [needs.globalIdentity],
   nodesToRestart: onlyTargetNode,
   injectBeforeNodesStart: async () => randomBytes(24).toString('hex'),
   editNodeConfig: (config, _context, randomToken) => ({
@@ -17,7 +20,7 @@ export const nodeLacksGlobalToken = defineFault<string>({
     const node = lab.node(target);
     const globalIdentity = lab.spec.identities.find(({ kind }) => kind === 'global');
     const token = lab.token(globalIdentity?.id ?? '');
-    const isListed = (await readNodeFile(node, 'aisbf.json')).includes(token);
+    const isListed = settingsSchema.parse(JSON.parse(await readNodeFile(node, 'aisbf.json'))).auth.tokens.includes(token);
     const response = await send(`${node.url}/api/rotations`, { token });
     return {
       isActive: !isListed && response.status === 403,

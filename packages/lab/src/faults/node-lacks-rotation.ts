@@ -1,8 +1,12 @@
 import {
   defineFault,
   expectedFinding,
+  idsOnDisk,
+  type LabSpec,
   onlyTargetNode,
-  readNodeFile,
+  plannedSetup,
+  type Requirement,
+  rankedRotations,
   sendUniqueChat,
   summarizeReply,
   suspect,
@@ -10,24 +14,31 @@ import {
   withoutKey,
 } from './toolkit.js';
 
-/** Applications call this rotation by name. */
-const ROTATION = 'support-private-rotation';
+const rotationToRemove = (labSpec: LabSpec): string => rankedRotations(labSpec)[0]?.id ?? '';
+
+const rotationOnNode: Requirement = (labSpec, node) => {
+  if (labSpec.rotations.length === 0) return { why: 'the lab has no rotation', advice: 'add one to rotations.json' };
+  const rotation = rotationToRemove(labSpec);
+  if (rotation in plannedSetup(labSpec, node).rotations) return undefined;
+  return { why: `${node} lacks the rotation ${rotation} already`, advice: 'choose another node' };
+};
 
 export const nodeLacksRotation = defineFault({
   id: 'node-lacks-rotation',
   title: "a node's rotations.json lacks a rotation the others have",
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [rotationOnNode],
   nodesToRestart: onlyTargetNode,
-  editNodeConfig: (config) => ({ ...config, rotations: withoutKey(config.rotations, ROTATION) }),
+  editNodeConfig: (config, { lab }) => ({ ...config, rotations: withoutKey(config.rotations, rotationToRemove(lab.spec)) }),
   async proveActive({ lab, target }) {
     const node = lab.node(target);
-    const file = await readNodeFile(node, 'rotations.json');
-    const response = await sendUniqueChat(lab, node, { model: `rotation/${ROTATION}` });
-    const isListed = file.includes(`"${ROTATION}"`);
+    const rotation = rotationToRemove(lab.spec);
+    const response = await sendUniqueChat(lab, node, { model: `rotation/${rotation}` });
+    const isListed = (await idsOnDisk(node, 'rotations.json')).includes(rotation);
     return {
       isActive: !isListed && response.status >= 400 && response.text.includes('not found'),
-      observed: `its rotations.json ${isListed ? 'holds' : 'lacks'} ${ROTATION}; a chat over it gets ${summarizeReply(response)}`,
+      observed: `its rotations.json ${isListed ? 'holds' : 'lacks'} ${rotation}; a chat over it gets ${summarizeReply(response)}`,
     };
   },
   expectedDiagnosis: (labSpec, target) =>

@@ -1,6 +1,7 @@
 import {
   defineFault,
   expectedFinding,
+  needs,
   onlyTargetNode,
   responseKeysWrittenByHost,
   sendUniqueChat,
@@ -16,6 +17,7 @@ export const nodeMemoryCache = defineFault({
   title: "a node's response cache is in its own memory",
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.responsesInRedis],
   nodesToRestart: onlyTargetNode,
   editNodeConfig: (config) => ({
     ...config,

@@ -1,35 +1,30 @@
 import { randomUUID } from 'node:crypto';
 import {
+  defaultLabProvider,
   defineFault,
   expectedFinding,
   type Lab,
   type LabNode,
   labGlobalToken,
+  needs,
   onlyTargetNode,
-  type SpecProvider,
   send,
   suspect,
   symptoms,
 } from './toolkit.js';
 
-/** The proof sends at most this many pairs of chats before it concludes that responses are not swapped. */
-const MAX_ATTEMPTS = 8;
+/** The proof sends at most this many rounds of chats before it concludes that responses are not swapped. */
+const MAX_ATTEMPTS = 4;
+const CONCURRENT_CHATS = 4;
 
-/** Returns 2 providers of type ollama, because calls to that type do not block the node. */
-function twoProviders(lab: Lab): readonly [SpecProvider, SpecProvider] {
-  const [first, second] = lab.spec.providers.filter(({ type }) => type === 'ollama');
-  if (first === undefined || second === undefined)
-    throw new Error('Failed to call two providers at once: the lab has one only. Please report this.');
-  return [first, second];
-}
-
-/** Each fake provider names itself in its text. */
-async function fetchResponderName(lab: Lab, node: LabNode, { id, model }: SpecProvider): Promise<string> {
+/** Fake providers repeat a word on request, whatever their script says. */
+async function requestEcho(lab: Lab, node: LabNode, word: string): Promise<string> {
+  const { id, model } = defaultLabProvider(lab);
   const { text } = await send(`${node.url}/api/v1/chat/completions`, {
     token: labGlobalToken(lab),
-    json: { model: `${id}/${model}`, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] },
+    json: { model: `${id}/${model}`, messages: [{ role: 'user', content: `repeat after me: ${word}` }] },
   });
-  return /hello from (\S+)/.exec(text)?.[1] ?? `nobody (${text.slice(0, 60)})`;
+  return text;
 }
 
 export const nodeMixesAnswers = defineFault({
@@ -37,20 +32,18 @@ export const nodeMixesAnswers = defineFault({
   title: 'a node returns responses to the wrong client under concurrent requests',
   worksOnRealNodes: false,
   targetKind: 'node',
+  requires: [needs.workingProvider],
   nodesToRestart: onlyTargetNode,
   editNodeConfig: (config) => ({ ...config, quirks: [...config.quirks, 'mixes-answers'] }),
   async proveActive({ lab, target }) {
-    const [first, second] = twoProviders(lab);
-    let observed = '';
-    // Two chats may fail to overlap, which proves nothing, so the proof retries.
+    // The chats may fail to overlap, which proves nothing, so the proof retries.
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      const [firstResponder, secondResponder] = await Promise.all(
-        [first, second].map((provider) => fetchResponderName(lab, lab.node(target), provider)),
-      );
-      observed = `concurrent requests for ${first.id} and ${second.id} get responses of ${firstResponder} and ${secondResponder}`;
-      if (firstResponder === second.id && secondResponder === first.id) return { isActive: true, observed };
+      const words = Array.from({ length: CONCURRENT_CHATS }, () => randomUUID());
+      const texts = await Promise.all(words.map((word) => requestEcho(lab, lab.node(target), word)));
+      const swapped = texts.filter((text, index) => words.some((word) => word !== words[index] && text.includes(word))).length;
+      if (swapped > 0) return { isActive: true, observed: `${swapped} of ${CONCURRENT_CHATS} concurrent chats get another one's response` };
     }
-    return { isActive: false, observed };
+    return { isActive: false, observed: `none of ${CONCURRENT_CHATS} concurrent chats gets another one's response` };
   },
   expectedDiagnosis: (labSpec, target) =>
     expectedFinding({

@@ -1,10 +1,11 @@
-import { defineFault, directEndpoint, expectedFinding, labGlobalToken, send, suspect, symptoms } from './toolkit.js';
+import { defineFault, directEndpoint, expectedFinding, labGlobalToken, needs, send, suspect, symptoms } from './toolkit.js';
 
 export const nodeOfStaging = defineFault({
   id: 'node-of-staging',
   title: "a node's address leads to a node of staging",
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.authentication],
   async injectAfterNodesStart({ lab, target }) {
     const { wires } = lab.node(target);
     for (const proxy of [wires.client, wires.balancer]) proxy.retarget(directEndpoint(lab.staging));

@@ -2,6 +2,7 @@ import {
   clearProviderCooldown,
   defineFault,
   expectedFinding,
+  needs,
   providerOf,
   REVOKED_API_KEY,
   sendUniqueChat,
@@ -18,6 +19,7 @@ export const nodeOldProviderKey = defineFault({
   similarToFault: 'node-cannot-reach-provider',
   worksOnRealNodes: true,
   targetKind: 'node/provider',
+  requires: [needs.workingTargetProvider],
   nodesToRestart: (_labSpec, target) => [splitNodeProviderTarget(target).node],
   editNodeConfig(config, { target }) {
     const { provider } = splitNodeProviderTarget(target);

@@ -3,6 +3,7 @@ import {
   defineFault,
   expectedFinding,
   type Mariadb,
+  needs,
   onlyTargetNode,
   requestWithUserToken,
   type SecondMysql,
@@ -40,6 +41,7 @@ export const nodeOnLaggingReplica = defineFault<SecondMysql>({
   worksOnRealNodes: true,
   requiresLabEngine: 'native',
   targetKind: 'node',
+  requires: [needs.tokenLookups],
   randomParameters: { lagSeconds: { min: 8, max: 40 } },
   nodesToRestart: onlyTargetNode,
   async injectBeforeNodesStart({ lab, target }) {

@@ -2,6 +2,7 @@ import {
   defineFault,
   expectedFinding,
   mysqlAccountsUsedBy,
+  needs,
   onlyTargetNode,
   productionSeed,
   requestWithUserToken,
@@ -20,6 +21,7 @@ export const nodeOnOtherDatabaseServer = defineFault<SecondMysql>({
   title: 'a node uses a clone of the database on another server',
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.tokenLookups],
   nodesToRestart: onlyTargetNode,
   async injectBeforeNodesStart({ lab, target }) {
     const clone = await lab.internals.secondMysql(lab.node(target), `clone-${target}`);

@@ -3,6 +3,7 @@ import {
   defineFault,
   expectedFinding,
   mysqlAccountsUsedBy,
+  needs,
   onlyTargetNode,
   schemaSeed,
   sqlStringLiteral,
@@ -22,6 +23,7 @@ export const nodeOnOtherDatabase = defineFault<OtherSchema>({
   title: 'a node uses another database of the same server',
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.tokenLookups],
   nodesToRestart: onlyTargetNode,
   async injectBeforeNodesStart({ lab, target }) {
     const schema = `aisbf_other_${target.replaceAll(/[^a-z0-9]/g, '_')}`;

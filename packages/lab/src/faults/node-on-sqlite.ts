@@ -1,10 +1,11 @@
-import { defineFault, deleteSqliteFile, expectedFinding, onlyTargetNode, proveUsesSqlite, suspect, symptoms } from './toolkit.js';
+import { defineFault, deleteSqliteFile, expectedFinding, needs, onlyTargetNode, proveUsesSqlite, suspect, symptoms } from './toolkit.js';
 
 export const nodeOnSqlite = defineFault({
   id: 'node-on-sqlite',
   title: "a node's database is a local file",
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.mysql],
   nodesToRestart: onlyTargetNode,
   editNodeConfig: (config) => ({ ...config, aisbf: { ...config.aisbf, database: { ...config.aisbf.database, type: 'sqlite' } } }),
   async revert({ lab, target }) {

@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, onlyTargetNode, sendUniqueChat, suspect, symptoms } from './toolkit.js';
+import { defineFault, expectedFinding, needs, onlyTargetNode, redisPrefixes, sendUniqueChat, suspect, symptoms } from './toolkit.js';
 
 const OTHER_DB = 1;
 
@@ -7,6 +7,7 @@ export const nodeOtherRedisDb = defineFault({
   title: "a node's caches are in another database of the shared Redis",
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.responsesInRedis],
   nodesToRestart: onlyTargetNode,
   editNodeConfig(config) {
     const { cache, response_cache } = config.aisbf;
@@ -18,7 +19,7 @@ export const nodeOtherRedisDb = defineFault({
   },
   async proveActive({ lab, target }) {
     await sendUniqueChat(lab, lab.node(target));
-    const found = await lab.redis.commandIn(OTHER_DB, 'KEYS', `${lab.spec.environments.production.responsePrefix}*`);
+    const found = await lab.redis.commandIn(OTHER_DB, 'KEYS', `${redisPrefixes(lab.spec, target).responsePrefix}*`);
     const keyCount = Array.isArray(found) ? found.length : 0;
     return { isActive: keyCount > 0, observed: `after a chat through ${target} database ${OTHER_DB} holds ${keyCount} responses` };
   },

@@ -3,8 +3,11 @@ import {
   defaultLabProvider,
   defineFault,
   expectedFinding,
-  type Lab,
+  type LabSpec,
+  need,
+  needs,
   onlyTargetNode,
+  rankedProviders,
   type SpecProvider,
   sendUniqueChat,
   summarizeReply,
@@ -12,30 +15,37 @@ import {
   symptoms,
 } from './toolkit.js';
 
-/** Returns a second provider of the same type as the lab's default provider, so that it speaks the same protocol. */
-function findSubstituteProvider(lab: Lab): SpecProvider {
-  const usualProvider = lab.spec.providers.find(({ id }) => id === defaultLabProvider(lab).id);
-  const otherProvider = lab.spec.providers.find(({ id, type }) => id !== usualProvider?.id && type === usualProvider?.type);
-  if (otherProvider === undefined)
-    throw new Error('Failed to find another upstream: the lab has no second provider of that type. Please report this.');
-  return otherProvider;
+/** Returns a provider on another server than the lab's default provider, if possible of the same type. */
+function findSubstitute(labSpec: LabSpec): SpecProvider | undefined {
+  const [usual] = rankedProviders(labSpec);
+  const others = labSpec.providers.filter(({ host }) => host !== usual?.host);
+  return others.find(({ type }) => type === usual?.type) ?? others[0];
 }
+
+const secondServer = need((labSpec) => findSubstitute(labSpec) !== undefined, {
+  why: 'all providers of the lab are on one server, so there is no other to call',
+  advice: 'add a provider with another endpoint to providers.json',
+});
 
 export const nodeOtherUpstream = defineFault({
   id: 'node-other-upstream',
   title: 'a node calls another endpoint for a provider of the same id',
   worksOnRealNodes: true,
   targetKind: 'node',
+  requires: [needs.workingProvider, secondServer],
   nodesToRestart: onlyTargetNode,
   editNodeConfig(config, { lab }) {
     const { id } = defaultLabProvider(lab);
     const configured = config.providers[id];
-    if (configured === undefined) return config;
-    return { ...config, providers: { ...config.providers, [id]: { ...configured, endpoint: findSubstituteProvider(lab).endpoint } } };
+    const substitute = findSubstitute(lab.spec);
+    if (configured === undefined || substitute === undefined) return config;
+    // The path stays, because it depends on the type. Each fake provider speaks every protocol.
+    const endpoint = configured.endpoint.replace(new URL(configured.endpoint).host, substitute.host);
+    return { ...config, providers: { ...config.providers, [id]: { ...configured, endpoint } } };
   },
   async proveActive({ lab, target }) {
     const usualProvider = defaultLabProvider(lab).id;
-    const otherProvider = findSubstituteProvider(lab).id;
+    const otherProvider = findSubstitute(lab.spec)?.id ?? usualProvider;
     const usualCallsBefore = await countProviderCalls(lab, usualProvider);
     const otherCallsBefore = await countProviderCalls(lab, otherProvider);
     const response = await sendUniqueChat(lab, lab.node(target));

@@ -3,6 +3,7 @@ import {
   defineFault,
   differsFromSomeNode,
   expectedFinding,
+  type Lab,
   labGlobalToken,
   onlyTargetNode,
   releaseBefore,
@@ -14,18 +15,20 @@ import {
 /** The previous release, which works with the same tables and files. */
 const PREVIOUS_RELEASE = releaseBefore(DEFAULT_RELEASE);
 
+const otherRelease = ({ spec }: Lab): string => (spec.release === PREVIOUS_RELEASE ? DEFAULT_RELEASE : PREVIOUS_RELEASE);
+
 export const nodeOtherVersion = defineFault({
   id: 'node-other-version',
   title: 'a node runs another version',
   worksOnRealNodes: true,
   targetKind: 'node',
   nodesToRestart: onlyTargetNode,
-  editNodeConfig: (config) => ({ ...config, release: PREVIOUS_RELEASE }),
+  editNodeConfig: (config, { lab }) => ({ ...config, release: otherRelease(lab) }),
   async proveActive({ lab, target }) {
     const responses = await Promise.all(lab.nodes.map((node) => send(`${node.url}/version`, { token: labGlobalToken(lab) })));
     const versions = responses.map(({ text }) => /\d+\.\d+\.\d+/.exec(text)?.[0] ?? 'nothing');
-    const outdatedNodes = lab.nodes.filter((_, index) => versions[index] === PREVIOUS_RELEASE).map((labNode) => labNode.spec.id);
-    return { isActive: differsFromSomeNode(target, outdatedNodes, lab), observed: `the nodes report the versions ${versions.join(', ')}` };
+    const differingNodes = lab.nodes.filter((_, index) => versions[index] === otherRelease(lab)).map((labNode) => labNode.spec.id);
+    return { isActive: differsFromSomeNode(target, differingNodes, lab), observed: `the nodes report the versions ${versions.join(', ')}` };
   },
   expectedDiagnosis: (labSpec, target) =>
     expectedFinding({

@@ -13,6 +13,7 @@ import {
 /** The limit is so low that a handful of requests from one client exceeds it. */
 const REQUESTS_PER_MINUTE = 3;
 const PROOF_REQUESTS = REQUESTS_PER_MINUTE + 2;
+const LIMIT_IN_FILE = new RegExp(`"requests_per_minute": ${REQUESTS_PER_MINUTE}\\b`);
 
 function withRateLimit(config: NodeSetup): NodeSetup {
   const limit = { requests_per_minute: REQUESTS_PER_MINUTE, requests_per_hour: 1000 };
@@ -28,9 +29,7 @@ export const nodeRateLimits = defineFault({
   editNodeConfig: withRateLimit,
   async proveActive({ lab, target }) {
     const files = await Promise.all(lab.nodes.map((node) => readNodeFile(node, 'aisbf.json')));
-    const limitingNodes = lab.nodes
-      .filter((_, index) => files[index]?.includes(`"requests_per_minute": ${REQUESTS_PER_MINUTE}`))
-      .map((labNode) => labNode.spec.id);
+    const limitingNodes = lab.nodes.filter((_, index) => LIMIT_IN_FILE.test(files[index] ?? '')).map((labNode) => labNode.spec.id);
     const statuses: number[] = [];
     for (let sent = 0; sent < PROOF_REQUESTS; sent += 1) statuses.push((await send(`${lab.node(target).url}/`)).status);
     return {

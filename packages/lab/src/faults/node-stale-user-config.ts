@@ -6,6 +6,8 @@ import {
   type Lab,
   type LabNode,
   type LabSpec,
+  need,
+  needs,
   type SpecIdentity,
   send,
   suspect,
@@ -32,6 +34,11 @@ function findRoutedUserProvider({ identities, routes }: LabSpec): { readonly use
   }
   return undefined;
 }
+
+const routeToUserProvider = need((labSpec) => findRoutedUserProvider(labSpec) !== undefined, {
+  why: 'no route of the lab leads to a provider of a user',
+  advice: 'add a route to a user-provider',
+});
 
 const schemaOf = (lab: Lab): string => lab.spec.environments.production.schema;
 
@@ -64,7 +71,7 @@ export const nodeStaleUserConfig = defineFault<ProviderRow>({
   title: "a node keeps a user's old configuration after a change in MySQL",
   worksOnRealNodes: true,
   targetKind: 'node',
-  isPossible: (labSpec) => findRoutedUserProvider(labSpec) !== undefined,
+  requires: [needs.tokenLookups, routeToUserProvider],
   nodesToRestart: allNodes,
   async injectBeforeNodesStart({ lab }) {
     const row = await readProviderRow(lab);

@@ -1,4 +1,4 @@
-import { defineFault, directEndpoint, expectedFinding, type NodeWorker, send, suspect, symptoms } from './toolkit.js';
+import { defineFault, directEndpoint, expectedFinding, isApiUser, type NodeWorker, needs, send, suspect, symptoms } from './toolkit.js';
 
 /** The proof opens this many connections, so the second worker gets at least 3 of them. */
 const PROOF_CONNECTIONS = 24;
@@ -10,6 +10,7 @@ export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
   worksOnRealNodes: true,
   requiresLabEngine: 'native',
   targetKind: 'node',
+  requires: [needs.apiUser],
   // With `every: 3`, the second worker gets every third connection.
   randomParameters: { every: { min: 2, max: 8 } },
   async injectAndReturnState({ lab, target, parameter }) {
@@ -30,7 +31,7 @@ export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
   },
   async proveActive({ lab, target }) {
     const node = lab.node(target);
-    const user = lab.spec.identities.find(({ kind }) => kind === 'user');
+    const user = lab.spec.identities.find(isApiUser);
     const token = lab.token(user?.id ?? '');
     const statuses: number[] = [];
     for (let sent = 0; sent < PROOF_CONNECTIONS; sent += 1)

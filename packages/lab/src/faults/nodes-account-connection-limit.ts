@@ -4,6 +4,7 @@ import {
   expectedFinding,
   type HeldSessions,
   type Lab,
+  needs,
   sqlStringLiteral,
   suspect,
   tryNodeLogin,
@@ -20,6 +21,7 @@ export const nodesAccountConnectionLimit = defineFault<HeldSessions>({
   title: "the nodes' account has reached its own connection limit",
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.mysql],
   randomParameters: { connections: { min: 2, max: 20 } },
   injectBeforeNodesStart: async ({ lab }) => createHeldSessions(lab),
   async injectAfterNodesStart({ lab, parameter }, sessions) {

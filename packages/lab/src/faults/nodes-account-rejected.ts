@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, type Lab, sqlStringLiteral, suspect, tryNodeLogin } from './toolkit.js';
+import { defineFault, expectedFinding, type Lab, needs, sqlStringLiteral, suspect, tryNodeLogin } from './toolkit.js';
 
 /** Changes the password of the nodes' account and kills its sessions, because open connections would keep working. */
 async function changePassword({ mysql, spec }: Lab, password: string): Promise<void> {
@@ -14,6 +14,7 @@ export const nodesAccountRejected = defineFault({
   title: "MySQL rejects the nodes' account since its password was changed",
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.mysql],
   injectAfterNodesStart: ({ lab }) => changePassword(lab, 'changed by somebody'),
   revert: ({ lab }) => changePassword(lab, lab.internals.secrets.nodes.production),
   async proveActive({ lab }) {

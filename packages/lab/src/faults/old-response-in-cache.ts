@@ -3,10 +3,15 @@ import {
   defaultLabProvider,
   defineFault,
   expectedFinding,
+  isApiUser,
   type Lab,
+  type LabSpec,
+  need,
+  needs,
   type Reply,
   responseKeysWrittenByHost,
   restoreProvider,
+  type SpecIdentity,
   send,
   setProviderBehaviour,
   summarizeReply,
@@ -25,12 +30,25 @@ const stepSchema = z.object({
 const chatSpecSchema = z.object({ as: z.array(z.string()).min(1), steps: z.tuple([stepSchema]) });
 const entrySchema = z.looseObject({ created: z.number() });
 
-const chatSpecsOf = (lab: Lab) => (lab.spec.specs ?? []).flatMap((spec) => chatSpecSchema.safeParse(spec).data ?? []);
+const chatSpecsOf = ({ spec: labSpec }: Pick<Lab, 'spec'>) =>
+  (labSpec.specs ?? []).flatMap((spec) => chatSpecSchema.safeParse(spec).data ?? []);
+
+/** Only a global token or an administrator may call a global provider. */
+function findCaller(labSpec: LabSpec): SpecIdentity | undefined {
+  const accepted = labSpec.identities.filter(({ id }) => needs.workingTargetToken(labSpec, id) === undefined);
+  const global = (labSpec.authentication === false ? labSpec.identities : accepted).find(({ kind }) => kind === 'global');
+  return global ?? accepted.find((identity) => isApiUser(identity) && identity.role === 'admin');
+}
+
+const textToCache = need((spec) => chatSpecsOf({ spec }).length > 0 || findCaller(spec) !== undefined, {
+  why: 'no identity of the lab may call a global provider',
+  advice: 'add a global token or an administrator to its identities',
+});
 
 /** Only a spec tells an old response from a right one, so a lab without one gets this. */
 function ownSpec(lab: Lab) {
   const { id, model } = defaultLabProvider(lab);
-  const caller = lab.spec.identities.find(({ kind }) => kind === 'global') ?? lab.spec.identities[0];
+  const caller = findCaller(lab.spec);
   const chat = { model: `${id}/${model}`, messages: [{ role: 'user', content: 'How long can I return an order?' }] };
   return {
     name: 'the present model responds',
@@ -64,7 +82,7 @@ export const oldResponseInCache = defineFault<readonly string[]>({
   similarToFault: 'ttl-too-long',
   worksOnRealNodes: true,
   targetKind: 'none',
-  isPossible: ({ identities }) => identities.length > 0,
+  requires: [needs.responsesInRedis, textToCache],
   editClusterFile: (file, { lab }) => (chatSpecsOf(lab).length > 0 ? file : { ...file, specs: [...(file.specs ?? []), ownSpec(lab)] }),
   async injectAndReturnState({ lab }) {
     const providers = lab.spec.providers.map(({ id }) => id);

@@ -6,6 +6,7 @@ import {
   defineFault,
   expectedFinding,
   type Fault,
+  need,
   providerEndpoint,
   type Reply,
   restoreProvider,
@@ -68,7 +69,12 @@ const modelOutage = defineFault({
   title: 'a provider lacks the models of rotations that providers.json does not list (needs --config)',
   worksOnRealNodes: true,
   targetKind: 'provider',
-  possibleTargets: (labSpec) => labSpec.providers.map(({ id }) => id).filter((id) => unlistedModels(labSpec, id).length > 0),
+  requires: [
+    need((labSpec, provider) => unlistedModels(labSpec, provider).length > 0, {
+      why: 'the rotations ask the provider for no model that providers.json does not list',
+      advice: 'choose another provider, or use outage-provider',
+    }),
+  ],
   injectAfterNodesStart: ({ lab, target }) =>
     setProviderBehaviour(lab, target, { kind: 'lacks-models', models: [...unlistedModels(lab.spec, target)] }),
   revert: ({ lab, target }) => restoreProvider(lab, target),

@@ -8,7 +8,10 @@ import { providerOf } from '../spec/spec.js';
 import { defineFault, type Fault } from './define-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { providerEndpoint, restoreProvider, setProviderBehaviour } from './lab-access.js';
+import { hostOfProvider } from './lab-providers.js';
+import { needs } from './needs.js';
 import { countNodesWithFallback } from './observe/fallback-providers.js';
+import { redisPrefixes } from './planned-setup.js';
 import { allNodes } from './select-nodes.js';
 import { withoutFallbackFor } from './setup-edits.js';
 
@@ -45,6 +48,7 @@ export function defineProviderFault({ id, title, behaviour, replyShowsFault, pro
     title,
     worksOnRealNodes: true,
     targetKind: 'provider',
+    requires: [needs.workingTargetProvider],
     ...omitUndefined({ slowToDiagnose }),
     nodesToRestart: allNodes,
     editNodeConfig: (config, { target }) => withoutFallbackFor(config, target),
@@ -73,7 +77,11 @@ export async function hasCooldown({ redis }: Pick<Lab, 'redis'>): Promise<boolea
   return Array.isArray(keys) && keys.length > 0;
 }
 
-/** Deletes the provider's cooldown from Redis, where it would outlast the fault. */
+/** Deletes the provider's cooldown from Redis, where it would outlast the fault. Providers on the same server have failed with it. */
 export async function clearProviderCooldown({ redis, spec }: Pick<Lab, 'redis' | 'spec'>, provider: string): Promise<void> {
-  await redis.command('DEL', `${spec.environments.production.cachePrefix}aisbf:provider_disabled:${provider}`);
+  const onSameServer = spec.providers.filter(({ host }) => host === hostOfProvider(spec, provider)).map(({ id }) => id);
+  const keys = spec.nodes.flatMap((node) =>
+    [provider, ...onSameServer].map((id) => `${redisPrefixes(spec, node.id).cachePrefix}aisbf:provider_disabled:${id}`),
+  );
+  await redis.command('DEL', ...new Set(keys));
 }

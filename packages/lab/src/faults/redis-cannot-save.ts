@@ -1,7 +1,7 @@
 import { mkdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineFault, expectedFinding, type Lab, proveRedisRefusesWrites, suspect } from './toolkit.js';
+import { defineFault, expectedFinding, type Lab, needs, proveRedisRefusesWrites, suspect } from './toolkit.js';
 
 const MAX_POLLS = 100;
 const POLL_INTERVAL_MS = 100;
@@ -33,6 +33,7 @@ export const redisCannotSave = defineFault({
   worksOnRealNodes: true,
   requiresLabEngine: 'native',
   targetKind: 'none',
+  requires: [needs.redis, needs.workingProvider],
   async injectAfterNodesStart({ lab }) {
     // Redis refuses writes after a failed save only if it has a save rule. This rule (1,000,000 changes in 1 hour) never triggers.
     await lab.redis.command('CONFIG', 'SET', 'save', '3600 1000000');

@@ -1,10 +1,11 @@
-import { acceptsConnections, defineFault, expectedFinding, suspect } from './toolkit.js';
+import { acceptsConnections, defineFault, expectedFinding, needs, suspect } from './toolkit.js';
 
 export const redisDown = defineFault({
   id: 'redis-down',
   title: 'the shared Redis is down',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.redis],
   slowToDiagnose: true,
   injectAfterNodesStart: ({ lab }) => lab.redis.stop(),
   revert: ({ lab }) => lab.redis.start(),

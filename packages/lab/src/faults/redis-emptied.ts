@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BackgroundTask, defineFault, expectedFinding, readRedisCounter, repeatInBackground, suspect } from './toolkit.js';
+import { type BackgroundTask, defineFault, expectedFinding, needs, readRedisCounter, repeatInBackground, suspect } from './toolkit.js';
 
 /** The proof waits this long, which exceeds the longest pause between 2 flushes (`everyMs` below). */
 const PROOF_DURATION_MS = 3_000;
@@ -10,6 +10,7 @@ export const redisEmptied = defineFault<BackgroundTask>({
   title: 'another client flushes the shared Redis repeatedly',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.redis],
   randomParameters: { everyMs: { min: 250, max: 2_000 } },
   injectBeforeNodesStart: async ({ lab, parameter }) => repeatInBackground(lab, parameter('everyMs'), () => lab.redis.command('FLUSHDB')),
   revert: async (_context, flushLoop) => flushLoop?.stop(),

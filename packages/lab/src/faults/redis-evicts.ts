@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BackgroundTask, defineFault, expectedFinding, type Lab, repeatInBackground, suspect } from './toolkit.js';
+import { type BackgroundTask, defineFault, expectedFinding, type Lab, needs, repeatInBackground, suspect } from './toolkit.js';
 
 const HEADROOM_BYTES = 4 * 1024 * 1024;
 const WRITE_INTERVAL_MS = 100;
@@ -21,6 +21,7 @@ export const redisEvicts = defineFault<BackgroundTask>({
   title: 'another application fills the shared Redis, which evicts cached responses',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.redis],
   randomParameters: { kilobytesPerSecond: { min: 4_000, max: 20_000 } },
   async injectBeforeNodesStart({ lab, parameter }) {
     const memoryInfo = String(await lab.redis.command('INFO', 'memory'));

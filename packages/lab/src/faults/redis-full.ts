@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, proveRedisRefusesWrites, suspect } from './toolkit.js';
+import { defineFault, expectedFinding, needs, proveRedisRefusesWrites, suspect } from './toolkit.js';
 
 /** The shared Redis is over its memory limit and evicts nothing, so it serves reads and refuses writes. */
 export const redisFull = defineFault({
@@ -6,6 +6,7 @@ export const redisFull = defineFault({
   title: 'the shared Redis is full and refuses writes',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.redis, needs.workingProvider],
   randomParameters: { timesOverLimit: { min: 1.5, max: 12 } },
   async injectAfterNodesStart({ lab, parameter }) {
     const memoryInfo = String(await lab.redis.command('INFO', 'memory'));

@@ -1,4 +1,4 @@
-import { acceptsConnections, defineFault, expectedFinding, sendsAnyData, suspect } from './toolkit.js';
+import { acceptsConnections, defineFault, expectedFinding, needs, sendsAnyData, suspect } from './toolkit.js';
 
 const TIMEOUT_MS = 1000;
 
@@ -8,6 +8,7 @@ export const redisHangs = defineFault({
   worksOnRealNodes: true,
   slowToDiagnose: true,
   targetKind: 'none',
+  requires: [needs.redis],
   injectAfterNodesStart: async ({ lab }) => lab.redis.freeze(),
   revert: async ({ lab }) => lab.redis.thaw(),
   async proveActive({ lab }) {

@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, proveRedisRefusesWrites, suspect } from './toolkit.js';
+import { defineFault, expectedFinding, needs, proveRedisRefusesWrites, suspect } from './toolkit.js';
 
 export const redisLacksReplicas = defineFault({
   id: 'redis-lacks-replicas',
@@ -6,6 +6,7 @@ export const redisLacksReplicas = defineFault({
   similarToFault: 'redis-read-only',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.redis, needs.workingProvider],
   async injectAfterNodesStart({ lab }) {
     await lab.redis.command('CONFIG', 'SET', 'min-replicas-to-write', '1');
   },

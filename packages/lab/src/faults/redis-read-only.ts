@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, proveRedisRefusesWrites, suspect } from './toolkit.js';
+import { defineFault, expectedFinding, needs, proveRedisRefusesWrites, suspect } from './toolkit.js';
 
 /** Nothing listens on port 1, so the replica's primary is gone, as after a failover. */
 export const redisReadOnly = defineFault({
@@ -6,6 +6,7 @@ export const redisReadOnly = defineFault({
   title: 'the shared Redis is a read-only replica',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.redis, needs.workingProvider],
   async injectAfterNodesStart({ lab }) {
     await lab.redis.command('REPLICAOF', '127.0.0.1', '1');
   },

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BackgroundTask, defineFault, expectedFinding, readRedisCounter, repeatInBackground, suspect } from './toolkit.js';
+import { type BackgroundTask, defineFault, expectedFinding, needs, readRedisCounter, repeatInBackground, suspect } from './toolkit.js';
 
 /** The proof waits this long, which exceeds the longest stall (`stallMs` below) plus the longest gap after it (`betweenMs`). */
 const PROOF_DURATION_MS = 3_000;
@@ -10,6 +10,7 @@ export const redisStalls = defineFault<BackgroundTask>({
   title: 'the shared Redis stalls repeatedly',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.redis],
   randomParameters: { stallMs: { min: 250, max: 1_000 }, betweenMs: { min: 200, max: 1_000 } },
   injectBeforeNodesStart: async ({ lab, parameter }) => {
     const stallMs = Math.round(parameter('stallMs'));

@@ -4,14 +4,17 @@ import { defineFault, type Fault } from './define-fault.js';
 import { type Suspect, suspect } from './expect.js';
 import type { FaultContext } from './fault-definition.js';
 import { providerEndpoint, restoreProvider, setProviderBehaviour } from './lab-access.js';
+import { needs } from './needs.js';
 import { countNodesWithFallback } from './observe/fallback-providers.js';
 import { acceptsConnections } from './observe/tcp.js';
 import { clearProviderCooldown } from './provider-fault.js';
+import type { Requirement } from './requirement.js';
 import { allNodes } from './select-nodes.js';
 
 interface RefusingProvider {
   readonly id: string;
   readonly title: string;
+  readonly requires?: readonly Requirement[];
   /** Changes each node's rotations, and so decides whether the provider has a fallback in them. */
   editNodeConfig(config: NodeSetup, context: FaultContext): NodeSetup;
   /** Returns on how many of the lab's nodes the provider must have a fallback. */
@@ -26,6 +29,7 @@ interface RefusingProvider {
 export function defineRefusingProviderFault({
   id,
   title,
+  requires = [],
   editNodeConfig,
   expectedNodesWithFallback,
   expectedDiagnosis,
@@ -35,6 +39,7 @@ export function defineRefusingProviderFault({
     title,
     worksOnRealNodes: true,
     targetKind: 'provider',
+    requires: [needs.workingTargetProvider, ...requires],
     nodesToRestart: allNodes,
     editNodeConfig,
     async injectAfterNodesStart({ lab, target }) {

@@ -4,9 +4,14 @@ import {
   countProviderCalls,
   defineFault,
   expectedFinding,
+  isApiUser,
   type Lab,
   type LabSpec,
   labGlobalToken,
+  need,
+  needs,
+  rotationIdOf,
+  rotationWorks,
   type SpecIdentity,
   type SpecRoute,
   send,
@@ -24,11 +29,19 @@ interface Tenants {
 }
 
 function findTenants(labSpec: LabSpec): Tenants | undefined {
-  const route = labSpec.routes.find(({ model }) => /^rotation[:/]/.test(model));
-  const user = labSpec.identities.find((identity) => identity.own !== undefined && identity.harness !== true);
-  if (route === undefined || user === undefined) return undefined;
-  return { route, rotation: route.model.slice('rotation:'.length), user };
+  const working = labSpec.rotations.filter((rotation) => rotationWorks(labSpec, rotation)).map(({ id }) => id);
+  const user = labSpec.identities.find((identity) => isApiUser(identity) && identity.own !== undefined && identity.harness !== true);
+  for (const route of labSpec.routes) {
+    const rotation = working.find((id) => id === rotationIdOf(route.model));
+    if (rotation !== undefined && user !== undefined) return { route, rotation, user };
+  }
+  return undefined;
 }
+
+const twoTenants = need((labSpec) => findTenants(labSpec) !== undefined, {
+  why: 'it needs a route to a rotation that works, and a user with a provider of their own',
+  advice: 'add a route to a rotation and one to a user-provider',
+});
 
 function requireTenants(labSpec: LabSpec): Tenants {
   const tenants = findTenants(labSpec);
@@ -51,7 +64,7 @@ export const sameIdTwoTenants = defineFault({
   title: "a user's rotation has the id of a global one, and gets its cached responses",
   worksOnRealNodes: true,
   targetKind: 'none',
-  isPossible: (labSpec) => findTenants(labSpec) !== undefined,
+  requires: [needs.tokenLookups, needs.responseCache, twoTenants],
   nodesToRestart: allNodes,
   async injectBeforeNodesStart({ lab }) {
     const { rotation, user } = requireTenants(lab.spec);

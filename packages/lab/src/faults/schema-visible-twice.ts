@@ -3,6 +3,7 @@ import {
   defineFault,
   expectedFinding,
   type Lab,
+  needs,
   proveUsesSqlite,
   sqlStringLiteral,
   stopAndDeleteSqlite,
@@ -21,6 +22,7 @@ export const schemaVisibleTwice = defineFault({
   title: "the nodes' account may see a second AISBF schema",
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.mysql],
   nodesToRestart: allNodes,
   async injectBeforeNodesStart({ lab }) {
     const { tables, account } = stagingGrant(lab);

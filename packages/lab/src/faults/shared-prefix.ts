@@ -1,13 +1,30 @@
-import { defineFault, expectedFinding, formatKeyList, keysWrittenBy, suspect, symptoms } from './toolkit.js';
+import {
+  defineFault,
+  expectedFinding,
+  formatKeyList,
+  hasResponsePrefix,
+  keysWrittenBy,
+  need,
+  needs,
+  redisPrefixes,
+  suspect,
+  symptoms,
+} from './toolkit.js';
+
+const separatePrefixes = need((labSpec) => redisPrefixes(labSpec).responsePrefix !== labSpec.environments.staging.responsePrefix, {
+  why: 'both environments have the same prefix for responses already',
+  advice: 'give each its own',
+});
 
 export const sharedPrefix = defineFault({
   id: 'shared-prefix',
   title: "another environment writes under production's prefixes",
   worksOnRealNodes: true,
   targetKind: 'environment',
+  requires: [needs.responsesInRedis, separatePrefixes],
   nodesToRestart: (labSpec) => [labSpec.staging.id],
   editNodeConfig(config, { lab }) {
-    const { cachePrefix, responsePrefix } = lab.spec.environments.production;
+    const { cachePrefix, responsePrefix } = redisPrefixes(lab.spec);
     const { cache, response_cache } = config.aisbf;
     return {
       ...config,
@@ -20,8 +37,11 @@ export const sharedPrefix = defineFault({
   },
   async proveActive({ lab }) {
     const keys = await keysWrittenBy(lab, lab.staging);
-    const { responsePrefix } = lab.spec.environments.production;
-    return { isActive: keys.some((key) => key.startsWith(responsePrefix)), observed: `staging's node writes ${formatKeyList(keys)}` };
+    const { responsePrefix } = redisPrefixes(lab.spec);
+    return {
+      isActive: keys.some((key) => hasResponsePrefix(key, responsePrefix)),
+      observed: `staging's node writes ${formatKeyList(keys)}`,
+    };
   },
   expectedDiagnosis: ({ environments }) =>
     expectedFinding({

@@ -1,4 +1,16 @@
-import { defineFault, expectedFinding, identityOf, type Lab, send, summarizeReply, suspect, symptoms } from './toolkit.js';
+import {
+  defineFault,
+  expectedFinding,
+  hasQuirk,
+  identityOf,
+  type Lab,
+  need,
+  needs,
+  send,
+  summarizeReply,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** The id of the tier that AISBF gives to every new user. A node creates this tier at its first start. */
 const FREE_TIER_ID = 1;
@@ -10,6 +22,11 @@ function setTier(lab: Lab, identity: string, tier: number | null): Promise<unkno
   return lab.mysql.root(`UPDATE ${schema}.users SET tier_id = ? WHERE username = ?`, [tier, usernameOf(lab, identity)]);
 }
 
+const tiersFail = need((labSpec) => hasQuirk(labSpec, 'tier-fails'), {
+  why: "a user's tier does not make this release fail",
+  advice: 'use another release',
+});
+
 /**
  * A user has an account tier, which is the default. Released AISBF then returns 500 to that user, except for listings such as the list of
  * models.
@@ -19,11 +36,7 @@ export const tierBlocksUser = defineFault({
   title: "a user's tier makes the release fail at everything but listings",
   worksOnRealNodes: true,
   targetKind: 'user',
-  possibleTargets({ contract, identities }) {
-    // In the playbook a tier blocks no user.
-    const imitatesPlaybook = contract === 'playbook';
-    return imitatesPlaybook ? [] : identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
-  },
+  requires: [needs.releasedBehaviour, tiersFail, needs.apiUserAsTarget],
   async injectAfterNodesStart({ lab, target }) {
     await setTier(lab, target, FREE_TIER_ID);
   },

@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
+import { defineFault, expectedFinding, type Lab, needs, suspect, symptoms } from './toolkit.js';
 
 function setActive(lab: Lab, userId: string, { isActive }: { readonly isActive: boolean }): Promise<unknown> {
   const { schema } = lab.spec.environments.production;
@@ -10,6 +10,7 @@ export const tokenInactive = defineFault({
   title: "a user's token was revoked and is still in use",
   worksOnRealNodes: true,
   targetKind: 'user',
+  requires: [needs.workingTargetToken],
   async injectAfterNodesStart({ lab, target }) {
     await setActive(lab, target, { isActive: false });
   },

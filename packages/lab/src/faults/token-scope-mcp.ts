@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
+import { defineFault, expectedFinding, identityOf, type Lab, needs, suspect, symptoms } from './toolkit.js';
 
 function setScope(lab: Lab, userId: string, scope: string): Promise<unknown> {
   const { schema } = lab.spec.environments.production;
@@ -10,11 +10,12 @@ export const tokenScopeMcp = defineFault({
   title: "a user's token has the scope mcp and is used on the API",
   worksOnRealNodes: true,
   targetKind: 'user',
+  requires: [needs.apiUserAsTarget],
   async injectAfterNodesStart({ lab, target }) {
     await setScope(lab, target, 'mcp');
   },
   async revert({ lab, target }) {
-    await setScope(lab, target, 'both');
+    await setScope(lab, target, identityOf(lab.spec, target).scope ?? 'both');
   },
   async proveActive({ lab, target }) {
     const { schema } = lab.spec.environments.production;

@@ -5,23 +5,31 @@ import {
   findDeclaredIdentity,
   identityOf,
   type LabSpec,
+  need,
+  needs,
   suspect,
   symptoms,
 } from './toolkit.js';
 
-const userIds = ({ identities }: LabSpec): readonly string[] => identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
-
+/** Returns the next identity that belongs to another user, or the target itself if there is none. */
 function partnerOf(labSpec: LabSpec, target: string): string {
-  const ids = userIds(labSpec);
-  return ids[(ids.indexOf(target) + 1) % ids.length] ?? target;
+  const users = labSpec.identities.filter(({ kind }) => kind === 'user');
+  const index = users.findIndex(({ id }) => id === target);
+  const following = [...users.slice(index + 1), ...users.slice(0, index)];
+  return following.find(({ username }) => username !== users[index]?.username)?.id ?? target;
 }
+
+const secondUser = need((labSpec, target) => partnerOf(labSpec, target) !== target, {
+  why: 'the lab has only one user',
+  advice: 'add a second one to its identities',
+});
 
 export const tokensExchanged = defineFault({
   id: 'tokens-exchanged',
   title: 'the secrets of two users are exchanged',
   worksOnRealNodes: true,
   targetKind: 'user',
-  possibleTargets: (labSpec) => (userIds(labSpec).length > 1 ? userIds(labSpec) : []),
+  requires: [needs.workingTargetToken, secondUser],
   editClusterFile(clusterFile, { lab, target }) {
     const [first, second] = [target, partnerOf(lab.spec, target)].map((id) =>
       findDeclaredIdentity(clusterFile, identityOf(lab.spec, id).name),

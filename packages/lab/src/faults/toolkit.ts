@@ -26,8 +26,10 @@ export {
   nodeOf,
   providerOf,
   routeOf,
+  routesOfNode,
   type SpecIdentity,
   type SpecProvider,
+  type SpecRotation,
   type SpecRoute,
 } from '../spec/spec.js';
 export type { Mariadb } from '../stores/mariadb.js';
@@ -58,27 +60,33 @@ export {
   setBalancerMiddleware,
   setProviderBehaviour,
 } from './lab-access.js';
+export { hasQuirk, hostOfProvider, rankedProviders } from './lab-providers.js';
+export { rankedRotations, rotationIdOf, rotationWorks, sparesFor } from './lab-rotations.js';
 export { createHeldSessions, type HeldSessions, tryNodeLogin } from './mysql-sessions.js';
+export { isApiUser, need, needs } from './needs.js';
 export { tryTlsHandshake } from './observe/certificate.js';
 export { defaultLabProvider, requestWithUserToken, sendUniqueChat, summarizeReply } from './observe/chat.js';
 export { mysqlAccountsUsedBy } from './observe/database.js';
 export { differsFromSomeNode } from './observe/differs-from-some-node.js';
-export { readNodeFile } from './observe/files.js';
+export { idsOnDisk, readNodeFile } from './observe/files.js';
 export { statusOfLargeRequest } from './observe/large-request.js';
 export { watchMysql } from './observe/mysql-log.js';
 export { deleteSqliteFile, proveUsesSqlite } from './observe/on-sqlite.js';
 export { readRedisCounter } from './observe/redis-counters.js';
 export { responseKeysWrittenByHost, watchRedis } from './observe/redis-monitor.js';
 export { measureRootLatencyMs, replyWithin } from './observe/reply.js';
-export { formatKeyList, keysWrittenBy } from './observe/response-keys.js';
+export { formatKeyList, hasResponsePrefix, keysWrittenBy } from './observe/response-keys.js';
 export { sendsAnyData } from './observe/sends-any-data.js';
 export { countStreamChunks, isStreamComplete } from './observe/stream.js';
 export { acceptsConnections, probeTcpPort } from './observe/tcp.js';
 export { sampleBalancerStatuses } from './observe/through-balancer.js';
+export { parseRoute } from './parse-route.js';
+export { plannedSetup, redisPrefixes } from './planned-setup.js';
 export { clearProviderCooldown, defineProviderFault } from './provider-fault.js';
 export { proveRedisRefusesWrites } from './redis-refuses.js';
 export { defineRefusingProviderFault } from './refusing-provider.js';
 export { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
+export type { Refusal, Requirement } from './requirement.js';
 export { allNodes, allNodesIfAtLeast, onlyTargetNode } from './select-nodes.js';
 export {
   withCacheInSqlite,

@@ -1,17 +1,23 @@
-import { allNodes, defineFault, expectedFinding, keysWrittenBy, suspect, symptoms } from './toolkit.js';
+import { allNodes, defineFault, expectedFinding, keysWrittenBy, type LabSpec, needs, plannedSetup, suspect, symptoms } from './toolkit.js';
 
-/** The faulty TTL. It is far above the 15 minutes that the lab's cluster file allows. */
 const WEEK_SECONDS = 7 * 24 * 3600;
+
+/** Returns the longest TTL that the lab has or allows without the fault. */
+const longestUsualTtl = (labSpec: LabSpec): number =>
+  Math.max(labSpec.maxResponseTtl, ...labSpec.nodes.map(({ id }) => plannedSetup(labSpec, id).aisbf.response_cache.ttl));
+
+const faultyTtl = (labSpec: LabSpec): number => Math.max(WEEK_SECONDS, 2 * longestUsualTtl(labSpec));
 
 export const ttlTooLong = defineFault({
   id: 'ttl-too-long',
   title: 'cached responses live longer than the declared maximum',
   worksOnRealNodes: true,
   targetKind: 'none',
+  requires: [needs.responsesInRedis],
   nodesToRestart: allNodes,
-  editNodeConfig: (config) => ({
+  editNodeConfig: (config, { lab }) => ({
     ...config,
-    aisbf: { ...config.aisbf, response_cache: { ...config.aisbf.response_cache, ttl: WEEK_SECONDS } },
+    aisbf: { ...config.aisbf, response_cache: { ...config.aisbf.response_cache, ttl: faultyTtl(lab.spec) } },
   }),
   async proveActive({ lab }) {
     const ttls: number[] = [];
@@ -20,7 +26,7 @@ export const ttlTooLong = defineFault({
       ttls.push(Number(await lab.redis.command('TTL', key)));
     }
     return {
-      isActive: ttls.every((seconds) => seconds > lab.spec.maxResponseTtl),
+      isActive: ttls.every((seconds) => seconds > longestUsualTtl(lab.spec)),
       observed: `new entries of the nodes live ${ttls.join(', ')} s`,
     };
   },

@@ -1,4 +1,4 @@
-import { defineFault, expectedFinding, identityOf, type Lab, type LabSpec, suspect, symptoms } from './toolkit.js';
+import { defineFault, expectedFinding, identityOf, type Lab, type LabSpec, needs, suspect, symptoms } from './toolkit.js';
 
 const declaredRole = (labSpec: LabSpec, identity: string): 'user' | 'admin' => identityOf(labSpec, identity).role ?? 'user';
 const otherRole = (labSpec: LabSpec, identity: string): 'user' | 'admin' =>
@@ -16,11 +16,7 @@ export const userRoleDiffers = defineFault({
   title: 'a user has another role in the database than the apps rely on',
   worksOnRealNodes: true,
   targetKind: 'user',
-  possibleTargets({ contract, identities }) {
-    // In the playbook users have no roles.
-    const imitatesPlaybook = contract === 'playbook';
-    return imitatesPlaybook ? [] : identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
-  },
+  requires: [needs.releasedBehaviour, needs.workingTargetToken],
   async injectAfterNodesStart({ lab, target }) {
     await setRole(lab, target, otherRole(lab.spec, target));
   },

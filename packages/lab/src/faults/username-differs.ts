@@ -1,9 +1,13 @@
-import { defineFault, editIdentity, expectedFinding, findDeclaredIdentity, identityOf, suspect, symptoms } from './toolkit.js';
+import { defineFault, editIdentity, expectedFinding, findDeclaredIdentity, identityOf, need, needs, suspect, symptoms } from './toolkit.js';
 
-function otherSpelling(username: string): string {
-  const first = username.charAt(0);
-  return `${first === first.toUpperCase() ? first.toLowerCase() : first.toUpperCase()}${username.slice(1)}`;
-}
+const otherCase = (letter: string): string => (letter === letter.toUpperCase() ? letter.toLowerCase() : letter.toUpperCase());
+
+const otherSpelling = (username: string): string => username.replace(/[a-z]/i, otherCase);
+
+const nameWithLetter = need((labSpec, target) => /[a-z]/i.test(identityOf(labSpec, target).username ?? ''), {
+  why: 'the username has no letter from a to z, so it has no other spelling',
+  advice: 'choose another user',
+});
 
 /** An application spells a username with different capitalization, and nodes compare names case-sensitively. */
 export const usernameDiffers = defineFault({
@@ -11,6 +15,7 @@ export const usernameDiffers = defineFault({
   title: 'the path names another spelling of the user',
   worksOnRealNodes: true,
   targetKind: 'user',
+  requires: [needs.workingTargetToken, nameWithLetter],
   editClusterFile: (clusterFile, { lab, target }) =>
     editIdentity(clusterFile, identityOf(lab.spec, target).name, (identity) => ({
       ...identity,

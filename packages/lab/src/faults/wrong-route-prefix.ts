@@ -5,6 +5,7 @@ import {
   expectedFinding,
   findDeclaredIdentity,
   identityOf,
+  needs,
   readNodeFile,
   suspect,
   symptoms,
@@ -23,6 +24,7 @@ export const wrongRoutePrefix = defineFault({
   title: 'a global token is sent to user paths, or the reverse',
   worksOnRealNodes: true,
   targetKind: 'identity',
+  requires: [needs.workingTargetToken],
   editClusterFile: (clusterFile, { lab, target }) => editIdentity(clusterFile, identityOf(lab.spec, target).name, withOppositeKind),
   async proveActive({ lab, target }) {
     const { schema } = lab.spec.environments.production;

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { aFinding } from '../../../aisbf-check/testing/report/a-view.js';
+import { findFault } from '../faults/find-fault.js';
 import { labSpec } from '../spec/lab-spec.js';
 import { narrowLabSpec } from '../spec/narrow.js';
-import { faultName, listCandidateFaults } from './candidates.js';
+import { faultName, listCandidateFaults, possibleFaults } from './candidates.js';
 
 test('finds candidates for any identities and routes, but none that need a missing component', () => {
   const finding = aFinding({ id: 'database-unreachable', layer: 'database', culprits: [{ factor: 'store', level: 'mysql' }] });
@@ -53,4 +54,12 @@ test('places a fault of a node and a provider at several nodes', () => {
 test('tries each provider if the finding names only the node', () => {
   const candidates = candidatesFor(['aisbf-2'], 'route-matrix', 'upstream-failed', 'node-cannot-reach-provider');
   expect(candidates).toEqual(expect.arrayContaining(['alpha', 'beta'].map((id) => [`node-cannot-reach-provider:aisbf-2/${id}`])));
+});
+
+test('offers no fault that the lab of a record would refuse', () => {
+  const spec = { ...labSpec({ nodes: 2 }), rotations: [], autoselects: [] };
+  const offered = possibleFaults(spec, { engine: 'native', nodeKind: 'fake' }).map(faultName);
+  for (const name of offered) expect(() => findFault(name, spec)).not.toThrow();
+  expect(offered).toEqual(expect.arrayContaining(['node-down:aisbf-1', 'route-missing:direct-alpha']));
+  expect(offered.filter((name) => /lacks-rotation|other-weights|down-covered|missing:support/.test(name))).toEqual([]);
 });

@@ -53,7 +53,7 @@ function symptomsOf({ finding, failures }: RecordedFinding, spec: LabSpec, byFin
 function faultBehindRoutes(lab: Lab): string | undefined {
   if (lab.spec.nodeRoutes === undefined) return undefined;
   const healthyFiles = routeFiles(lab.spec);
-  const match = possibleFaults(lab.spec, lab).find(({ fault, target }) => {
+  const match = possibleFaults(omit(lab.spec, ['nodeRoutes']), lab).find(({ fault, target }) => {
     const { touches, previewSetup } = fault.on(lab, target);
     return lab.nodes.every(({ spec, setup }) => {
       const healthy = { ...setup.current(), ...healthyFiles };

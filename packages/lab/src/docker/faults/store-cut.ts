@@ -5,6 +5,7 @@ import {
   type Fault,
   type LabSpec,
   labContainers,
+  needs,
   suspect,
   symptoms,
 } from '../../faults/toolkit.js';
@@ -22,6 +23,7 @@ function defineStoreCutFault({ store, title }: CutOptions): Fault {
     worksOnRealNodes: true,
     requiresLabEngine: 'docker',
     targetKind: 'node',
+    requires: [needs[store]],
     async injectAfterNodesStart({ lab, target }) {
       const containers = labContainers(lab);
       const { network } = containers.node(target).docker;

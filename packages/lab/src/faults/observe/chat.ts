@@ -4,12 +4,16 @@ import type { LabNode } from '../../lab-parts.js';
 import { tokenCheckPath } from '../../ready.js';
 import { type Reply, send } from '../../send.js';
 import { labGlobalToken } from '../lab-access.js';
+import { rankedProviders } from '../lab-providers.js';
 
-/** Returns a user's token. It prefers the dedicated test user, whom no route uses. */
+/** A node looks an unknown token up in its database too. */
+const UNKNOWN_TOKEN = 'lab-token-of-no-user';
+
+/** Returns a user's token. It prefers the dedicated test user, whom no route uses. In a lab without users, it is made up. */
 export function testUserToken(lab: Lab): string {
   const users = lab.spec.identities.filter(({ kind }) => kind === 'user');
   const user = users.find((identity) => identity.harness === true) ?? users[0];
-  return user === undefined ? '' : lab.token(user.id);
+  return user === undefined ? UNKNOWN_TOKEN : lab.token(user.id);
 }
 
 /** Sends a request with a user's token, which makes the node look that token up in its database. */
@@ -18,16 +22,16 @@ export function requestWithUserToken(lab: Lab, node: LabNode): Promise<Reply> {
 }
 
 export interface ChatOptions {
-  /** The default is the model of the lab's first provider. */
+  /** The default is the model of `defaultLabProvider`. */
   readonly model?: string;
   /** Set to false to send no Authorization header. */
   readonly token?: false;
 }
 
-/** Returns the lab's first provider, which chats go to by default. */
+/** Returns the provider that chats go to by default: the first one that works. */
 export function defaultLabProvider(lab: Lab): { readonly id: string; readonly model: string } {
-  const [first] = lab.spec.providers;
-  if (first === undefined) throw new Error('Failed to call a provider: the lab has none. Please report this.');
+  const [first] = rankedProviders(lab.spec);
+  if (first === undefined) throw new Error('Failed to call a provider: the lab has none. Please add one to providers.json.');
   return first;
 }
 

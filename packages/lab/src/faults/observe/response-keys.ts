@@ -9,6 +9,9 @@ export async function keysWrittenBy(lab: Lab, node: LabNode): Promise<readonly s
   return responseKeysWrittenByHost(commands, node.spec.host);
 }
 
+/** One prefix may begin with another, so this also tests how the rest of the key begins. */
+export const hasResponsePrefix = (key: string, prefix: string): boolean => key.startsWith(`${prefix}endpoint:`);
+
 /** Formats keys for a message. */
 export function formatKeyList(keys: readonly string[]): string {
   return keys.length === 0 ? 'no key' : keys.join(', ');

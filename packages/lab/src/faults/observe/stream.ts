@@ -2,13 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { Agent, request } from 'undici';
 import type { Lab } from '../../lab.js';
 import { labGlobalToken } from '../lab-access.js';
+import { streamingProvider } from '../lab-providers.js';
 
 const TIMEOUT_MS = 10_000;
 
-/** Returns a model of the provider type `kilo`, from which both fake and released nodes can stream. */
 function streamedModel(lab: Lab): string {
-  const found = lab.spec.providers.find(({ type }) => type === 'kilo');
-  if (found === undefined) throw new Error('Failed to request a stream: the lab has no provider of type kilo. Please report this.');
+  const found = streamingProvider(lab.spec);
+  if (found === undefined) throw new Error('Failed to request a stream: no provider of the lab streams. Please add one of the type kilo.');
   return `${found.id}/${found.model}`;
 }
 
