@@ -95,6 +95,18 @@ jobs:
           node-version: 20
       - run: sudo -E env "PATH=$PATH" npm run setup -- --real --release all --balancers
       - run: sudo -E env "PATH=$PATH" npm test -- --project=sweeps sweeps/diagnosis sweeps/mutants sweeps/config-files sweeps/bad-targets sweeps/catalogues
+  # Each fault works in labs of a team's files, or is refused. No miss is allowed.
+  own-names:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - run: printf 'FROM node:22-slim\nRUN apt-get update && apt-get install -y libfaketime\n' | docker build --tag node:22-slim -
+      - run: npm run setup
+      - run: npm test -- --project=sweeps sweeps/faults
   # CI compares fake nodes only with recordings. No difference is allowed.
   contract:
     runs-on: ubuntu-latest
