@@ -30,10 +30,8 @@ const rowNameOf = (key: string) =>
     .replace(/^(?:waivers\[\]|nodes\[\]\.drain)\.(reason|link|expires)$/, '$1');
 
 const keys = keysOf(JSON.parse(read('packages/aisbf-check/schema/cluster.schema.json')));
-const rows = [...read('docs/reference/cluster-keys.md').matchAll(/^\| `([\w.[\]]+)` \| .+ \| (.+) \|$/gm)].map(([, name, byDefault]) => ({
-  name,
-  byDefault,
-}));
+const tables = read('docs/reference/cluster-keys.md').match(/^\| key \| what \| default \|\n(?:\|.*\n)+/gm) ?? [];
+const rows = [...tables.join('').matchAll(/^\| `(\S+)` \| .+ \| (.+) \|$/gm)].map(([, name, byDefault]) => ({ name, byDefault }));
 
 test('the reference of the cluster file has one row for each key of the schema, and no other', () => {
   expect(keys.length).toBeGreaterThan(150);

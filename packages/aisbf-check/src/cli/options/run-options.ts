@@ -17,7 +17,7 @@ const ALLOWANCES = ['spends', 'mutates', 'harm'] as const satisfies readonly All
 
 const ALLOW_HELP = [
   'side effects, separated by commas (default: read-only)',
-  'spends: send chats, which providers bill; the chat of a spec is as long as you wrote it, and its reply has no default limit',
+  'spends: send chats, which providers bill; by default, a reply has no token limit',
   'mutates: write test rows and keys, then remove them',
   'harm: also send what may put a provider into cooldown',
 ].join('\n');
