@@ -7,6 +7,7 @@ import { countUse, matchingRules, type ScriptRule } from './script.js';
 export interface ChatAnswer {
   readonly text: string;
   readonly calls?: readonly ToolCall[];
+  /** With it, `text` is the message of the error, or empty for the usual message. */
   readonly errorStatus?: number;
 }
 
@@ -19,7 +20,7 @@ function mayCall(tool: string, { tools, toolChoice, endsWithToolResult }: Comple
 }
 
 function scriptedAnswer({ when, status, text, json, toolCall, toolCalls = [] }: ScriptRule, request: Completion): ChatAnswer | undefined {
-  if (status !== undefined) return { text: '', errorStatus: status };
+  if (status !== undefined) return { text: text ?? '', errorStatus: status };
   if (text !== undefined) return { text };
   if (json !== undefined) return { text: JSON.stringify(json) };
   const calls = [toolCall ?? toolCalls].flat().map((call) => ({ name: call.name, arguments: JSON.stringify(call.arguments ?? {}) }));

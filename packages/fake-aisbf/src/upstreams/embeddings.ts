@@ -21,7 +21,7 @@ function vectorOf(text: string, size: number): readonly number[] {
 const toBase64 = (vector: readonly number[]): string => Buffer.from(new Float32Array(vector).buffer).toString('base64');
 
 type EmbeddingAnswer =
-  | { readonly errorStatus: number }
+  | { readonly errorStatus: number; readonly text: string }
   | { readonly object: 'list'; readonly model: string; readonly data: readonly object[] };
 
 export function embeddingList(state: ProviderState, body: unknown): EmbeddingAnswer {
@@ -31,7 +31,7 @@ export function embeddingList(state: ProviderState, body: unknown): EmbeddingAns
   const failing = rules.find((rule) => rule?.status !== undefined);
   if (failing?.status !== undefined) {
     countUse(failing);
-    return { errorStatus: failing.status };
+    return { errorStatus: failing.status, text: failing.text ?? '' };
   }
   for (const rule of uniq(compact(rules))) countUse(rule);
   const data = input.map((text, index) => {

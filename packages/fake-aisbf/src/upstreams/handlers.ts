@@ -62,7 +62,7 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   const rejection = protocolName === 'openai' ? rejectionOf(dialect, requestBody) : undefined;
   if (rejection !== undefined) return jsonResponse(rejection, 400);
   const answer = chatAnswer(state, completionNumber, completion);
-  if (answer.errorStatus !== undefined) return statusResponse(state, answer.errorStatus);
+  if (answer.errorStatus !== undefined) return statusResponse(state, answer.errorStatus, answer);
   const protocol = protocolForDialect(dialect, protocolName, answer.calls);
   const content: CompletionContent = {
     provider: state.name,
@@ -88,7 +88,7 @@ async function handleEmbeddings(state: ProviderState, request: Request): Promise
   const errorResponse = await delayOrReject(state, request);
   if (errorResponse !== undefined) return errorResponse;
   const answer = embeddingList(state, body);
-  if ('errorStatus' in answer) return statusResponse(state, answer.errorStatus);
+  if ('errorStatus' in answer) return statusResponse(state, answer.errorStatus, answer);
   const { prompt } = usageOf(state);
   return jsonResponse({ ...answer, usage: { prompt_tokens: prompt, total_tokens: prompt } });
 }
@@ -100,12 +100,17 @@ async function delayOrReject(state: ProviderState, request: Request): Promise<Re
   const { behaviour } = state;
   if (behaviour.kind === 'slow') await state.wait(behaviour.ms, request.signal);
   if (behaviour.kind === 'hang') await state.wait(Number.POSITIVE_INFINITY, request.signal);
-  return behaviour.kind === 'status' ? statusResponse(state, behaviour.status, behaviour.retryAfter) : undefined;
+  return behaviour.kind === 'status' ? statusResponse(state, behaviour.status, { retryAfter: behaviour.retryAfter }) : undefined;
 }
 
-function statusResponse(state: ProviderState, status: number, retryAfter?: number): Response {
+interface ErrorDetails {
+  readonly text?: string;
+  readonly retryAfter?: number | undefined;
+}
+
+function statusResponse(state: ProviderState, status: number, { text, retryAfter }: ErrorDetails): Response {
   return jsonResponse(
-    { error: { message: `${state.name} answers ${status}`, type: 'upstream_error', code: status } },
+    { error: { message: text || `${state.name} answers ${status}`, type: 'upstream_error', code: status } },
     status,
     retryAfter === undefined ? {} : { 'retry-after': String(retryAfter) },
   );

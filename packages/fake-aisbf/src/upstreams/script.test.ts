@@ -122,11 +122,30 @@ describe('embeddings', () => {
 
 test.each([
   [[{ text: 'a', json: 1 }], 'script[0]: a rule needs exactly one of text, json, toolCall, toolCalls, embedding'],
+  [[{ status: 400, json: 1 }], 'status, or status with text'],
+  [[{ status: 400, text: 'a', embedding: [1] }], 'status, or status with text'],
+  [[{ times: 1 }], 'status, or status with text'],
   [[{ toolCall: [{ name: 'a' }] }], 'script[0].toolCall: a list of calls belongs under toolCalls'],
   [[{ when: { prompt: 'a' }, text: 'a' }], 'script[0].when: Unrecognized key: "prompt"'],
   [[{ when: { provider: 'omega' }, text: 'a' }], 'there is no provider omega. Please use one of alpha.'],
 ])('the script %j is rejected', (script, message) => {
   expect(() => parseScript(script, ['alpha'])).toThrow(message);
+});
+
+describe.each([
+  ['a chat', '/v1/chat/completions', asking('Hello')],
+  ['a streamed chat', '/v1/chat/completions', { ...asking('Hello'), stream: true }],
+  ['a chat with Ollama', '/api/generate', { prompt: 'Hello' }],
+  ['an embedding', '/v1/embeddings', { input: 'Hello' }],
+])('a rule with a status fails %s', (_, path, body) => {
+  test.each([
+    [{ status: 400, text: 'max_tokens is "too" large' }, 'max_tokens is "too" large'],
+    [{ status: 400 }, 'alpha answers 400'],
+  ])('%j has the message %s', async (rule, message) => {
+    const response = await post(parseScript([rule], ['alpha']), path, body);
+    expect(response.status).toBe(400);
+    expect(await response.json()).toMatchObject({ error: { message } });
+  });
 });
 
 describe('a rule with times', () => {

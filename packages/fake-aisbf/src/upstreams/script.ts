@@ -3,6 +3,9 @@ import { z } from 'zod';
 const MAX_EMBEDDING_SIZE = 16_384;
 const REPLY_KEYS = ['text', 'json', 'toolCall', 'toolCalls', 'embedding', 'status'] as const;
 
+const isOneReply = (keys: readonly (typeof REPLY_KEYS)[number][]): boolean =>
+  keys.length === 1 || (keys.length === 2 && keys.includes('status') && keys.includes('text'));
+
 const conditionSchema = z.strictObject({
   provider: z.string().optional(),
   /** The model that the provider receives, as `MODEL` or `PROVIDER/MODEL`. It is never the name of a rotation or an autoselect. */
@@ -25,7 +28,7 @@ const ruleSchema = z
     when: conditionSchema.optional(),
     /** The rule decides only this many requests, counted over all providers. By default there is no limit. */
     times: z.int().positive().optional(),
-    /** The provider fails with this HTTP status. */
+    /** The provider fails with this HTTP status. `text` is then the message of its error. */
     status: z.int().min(400).max(599).optional(),
     text: z.string().optional(),
     /** The provider replies with this value, serialised as JSON. */
@@ -35,8 +38,8 @@ const ruleSchema = z
     toolCalls: z.array(toolCallSchema).min(1).optional(),
     embedding: z.union([z.array(z.number()), z.strictObject({ size: embeddingSizeSchema })]).optional(),
   })
-  .refine((rule) => REPLY_KEYS.filter((key) => rule[key] !== undefined).length === 1, {
-    error: `a rule needs exactly one of ${REPLY_KEYS.join(', ')}`,
+  .refine((rule) => isOneReply(REPLY_KEYS.filter((key) => rule[key] !== undefined)), {
+    error: `a rule needs exactly one of ${REPLY_KEYS.join(', ')}, or status with text`,
   });
 
 /** The first matching rule decides. A request that matches no rule gets the default response. */
