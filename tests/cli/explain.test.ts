@@ -114,19 +114,29 @@ describe('the command', () => {
   });
 
   test.each(symptomRows.map(({ symptom }) => symptom))(
-    'the page of "%s" names a few findings and faults, and says how to list the others',
+    'the page of "%s" names a few findings, says how to list the others, and lists every fault with its title',
     async (symptom) => {
       const found = await resolveQuery(symptom, pages);
       const text = 'nearest' in found ? '' : (found.pages[0]?.text ?? '');
-      const named = [...text.matchAll(/^- `([\w-]+)`/gm)].map(([, id]) => id);
+      const [beforeFaults = '', faultList = ''] = text.split('Faults that show it:');
+      const named = [...beforeFaults.matchAll(/^- `([\w-]+)`/gm)].map(([, id]) => id);
       expect(named).toHaveLength(5);
       const here = pages.filter((page) => page.kind === 'finding' && page.symptom === symptom).map(({ id }) => id);
       expect(here).toEqual(expect.arrayContaining(named));
       expect(text).toContain(`${here.length - named.length} more: \`aisbf-check explain\` lists them`);
-      expect(/Faults that show it: (.*?)\./.exec(text)?.[1]?.split(', ').length).toBeLessThanOrEqual(5);
-      expect(text.split('\n').length).toBeLessThan(30);
+      expect(beforeFaults.split('\n').length).toBeLessThan(30);
+      const faults = pages.filter((page) => page.kind === 'fault' && page.symptom === symptom);
+      expect(faultList.trim().split('\n')).toEqual(faults.map(({ id, summary }) => `- \`${id}\`: ${summary}`));
     },
   );
+
+  test("a search names the symptoms of its findings, and a symptom's command leads to the ticket's fault", async () => {
+    await using place = await aWorkspace();
+    const { stdout } = await place.run('explain', 'I added a rotation in the dashboard and the API says not found');
+    expect(stdout.match(/^ {2}dashboard change not visible to API\n.*aisbf-check explain change-not-visible$/gm)).toHaveLength(1);
+    expect(stdout).not.toContain('none of the four');
+    expect((await place.run('explain', 'change-not-visible')).stdout).toContain('node-lacks-rotation');
+  });
 
   test('prints the list of pages without an argument', async () => {
     await using place = await aWorkspace();

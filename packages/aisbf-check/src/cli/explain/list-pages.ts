@@ -63,3 +63,12 @@ export const hitLines = (pages: readonly Page[], width: number): string =>
       return line.length > width ? `${line.slice(0, width - 1)}…` : line;
     })
     .join('\n');
+
+/** Names the symptoms of the findings among the hits, in their order. A ticket rarely has the words of the playbook's symptom. */
+export function symptomLines(hits: readonly Page[]): string {
+  const symptoms = new Set(hits.filter(({ kind }) => kind === 'finding').map(({ symptom }) => symptom));
+  const rows = [...symptoms].flatMap((symptom) => symptomRows.filter((row) => row.symptom === symptom));
+  if (rows.length === 0) return '';
+  const lines = rows.map(({ id, symptom }) => `  ${symptom}\n    aisbf-check explain ${id}\n`);
+  return `\nSymptoms of these findings. The page of each lists its faults:\n${lines.join('')}`;
+}

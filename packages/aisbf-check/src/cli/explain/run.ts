@@ -3,7 +3,7 @@ import { styleOf } from '../../report/style.js';
 import { UsageError } from '../../run/exit-codes.js';
 import { type Io, reportStyle } from '../process/io.js';
 import { forTerminal } from './for-terminal.js';
-import { hitLines, listPages } from './list-pages.js';
+import { hitLines, listPages, symptomLines } from './list-pages.js';
 import type { Page } from './page.js';
 import { allPages, joinPages, pagesWithId } from './pages.js';
 import { findingsForError } from './quoted-errors.js';
@@ -100,7 +100,7 @@ export async function runExplain(query: string, { raw = false }: ExplainOptions,
   }
   const found = await resolveQuery(query, pages);
   if ('nearest' in found) {
-    io.stdout.write(`Pages about "${query}", the nearest first:\n${hitLines(found.nearest, width)}\n`);
+    io.stdout.write(`Pages about "${query}", the nearest first:\n${hitLines(found.nearest, width)}\n${symptomLines(found.nearest)}`);
     return;
   }
   if (raw) {

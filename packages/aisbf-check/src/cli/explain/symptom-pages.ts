@@ -74,8 +74,6 @@ const MAIN_FINDINGS: Readonly<Record<Symptom, readonly string[]>> = {
     'balancer-drops-authorization',
   ],
 };
-/** At most this many faults are listed. The fault catalogue begins with the simplest ones. */
-const MAX_FAULTS = 5;
 
 const omittedNote = (count: number, where: string): string => (count <= 0 ? '' : ` ${count} more: ${where}.`);
 
@@ -93,9 +91,7 @@ export function symptomPages(pages: readonly Page[]): readonly Page[] {
     const mainFindings = MAIN_FINDINGS[id]
       .map((findingId) => findings.find((page) => page.id === findingId))
       .filter((page) => page !== undefined);
-    const listedFaults = faults.slice(0, MAX_FAULTS).map(({ id }) => `\`${id}\``);
     const moreFindings = omittedNote(findings.length - mainFindings.length, '`aisbf-check explain` lists them below this symptom');
-    const moreFaults = omittedNote(faults.length - listedFaults.length, '`aisbf-check explain faults` lists all by symptom');
     const text = [
       `# ${symptom}`,
       `Likely layer: ${layer}. First check: ${firstCheck}.`,
@@ -107,7 +103,8 @@ export function symptomPages(pages: readonly Page[]): readonly Page[] {
       '## Reproduce it locally',
       `    aisbf-check lab --fault ${faults[0]?.id} -- aisbf-check diagnose`,
       LAB_NEEDED,
-      `Faults that show it: ${listedFaults.join(', ')}.${moreFaults}`,
+      'Faults that show it:',
+      faults.map((fault) => `- \`${fault.id}\`: ${fault.summary}`).join('\n'),
     ].join('\n\n');
     return { id, kind: 'symptom', summary: `Likely layer: ${layer}. First check: ${firstCheck}.`, symptom, text };
   });
