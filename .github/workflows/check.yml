@@ -15,6 +15,7 @@ on:
       runs-on: { type: string, default: ubuntu-latest, description: "label of a runner that reaches the nodes, or several as JSON" }
     secrets:
       variables: { required: false, description: "variables of the cluster file, one NAME=VALUE a line" }
+      checkout_token: { required: false, description: "token that can read this repository, if it is private" }
     outputs:
       exit-code: { value: "${{ jobs.check.outputs.exit-code }}", description: exit code of aisbf-check }
       verdict: { value: "${{ jobs.check.outputs.verdict }}", description: "pass, warn, fail or unknown" }
@@ -39,6 +40,8 @@ jobs:
           repository: ${{ job.workflow_repository }}
           ref: ${{ job.workflow_sha }}
           path: .aisbf-check
+          # The caller's token cannot read another private repository.
+          token: ${{ secrets.checkout_token || github.token }}
           persist-credentials: false
       - uses: actions/setup-node@v6
         with: { node-version: 22, package-manager-cache: false }

@@ -14,6 +14,7 @@ on:
       SHOP_TOKEN: { required: true }
       READ_ONLY_MYSQL_URL: { required: true }
       REDIS_URL: { required: true }
+      checkout_token: { required: false, description: "token that can read this repository, if it is private" }
 permissions:
   contents: read
 jobs:
@@ -35,6 +36,8 @@ jobs:
           repository: ${{ job.workflow_repository }}
           ref: ${{ job.workflow_sha }}
           path: .aisbf-check
+          # The caller's token cannot read another private repository.
+          token: ${{ secrets.checkout_token || github.token }}
           persist-credentials: false
       - uses: ./.aisbf-check/.github/actions/gate
         with:
