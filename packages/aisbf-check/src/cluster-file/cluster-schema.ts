@@ -182,6 +182,12 @@ export function clusterSchema(sources: ValueSources) {
     authentication: optional(z.boolean()).describe(
       'false: auth.enabled is false on every node, on purpose. A node that requires a token is then a finding. Default: true.',
     ),
+    lab: optional(
+      z.strictObject({
+        options: z.record(z.string(), z.array(z.string())).describe('The values of each option of aisbf-check lab.'),
+        endsWithCommand: optional(z.boolean()).describe('true: the lab runs one command, and then ends.'),
+      }),
+    ).describe('Set by a lab: how it was started. Commands in reports then start such a lab again, and leave out its permissions.'),
     madeUpRoutes: optional(z.boolean()).describe(
       'Set by a lab that runs without --config. The verdict then says that it made up the routes.',
     ),

@@ -1,5 +1,6 @@
 import type { AcceptedDifference } from '../model/configuration-snapshot.js';
 import type { Allowance } from '../model/effect.js';
+import type { LabOrigin } from '../model/lab-origin.js';
 import type { Reprieve } from '../model/reprieve.js';
 import type { Secret } from '../model/secret.js';
 import type { OutageKind, ShortForm, Spec } from '../model/spec.js';
@@ -301,6 +302,8 @@ export interface Cluster {
   readonly release?: string;
   /** False if authentication is disabled on every node, on purpose. */
   readonly authentication?: boolean;
+  /** Present if the cluster is a lab. Suggested commands then leave out its permissions. */
+  readonly lab?: LabOrigin;
   /** True in a lab that made up the members of the routes. */
   readonly madeUpRoutes?: boolean;
   /** The expectations for which a lab could not make up a response. One that is not met has no result. */

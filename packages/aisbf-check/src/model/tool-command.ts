@@ -1,8 +1,31 @@
+import type { Allowance } from './effect.js';
+import { imitatedFile, type LabOrigin, labCommand } from './lab-origin.js';
 import { shellQuote } from './shell-quote.js';
 
+interface CommandTarget {
+  readonly file?: string | undefined;
+  readonly lab?: LabOrigin | undefined;
+}
+
 /**
- * Returns a command line for the cluster file of a run. Without that file, a command from a run on staging would test production.
+ * Returns a command line for the cluster of a run. Without its file, a command from a run on staging would test production.
+ * A lab that has ended is started again. A command that only reads records needs no lab, so its caller passes only `file`.
  * @param words are already quoted for the shell
  */
-export const toolCommand = ({ file }: { readonly file?: string | undefined }, ...words: readonly string[]): string =>
-  ['aisbf-check', ...words, ...(file === undefined ? [] : ['--cluster', shellQuote(file)])].join(' ');
+export function toolCommand({ file, lab }: CommandTarget, ...words: readonly string[]): string {
+  if (lab?.endsWithCommand === true) return [labCommand(lab), ...words].join(' ');
+  return ['aisbf-check', ...words, ...(file === undefined ? [] : ['--cluster', shellQuote(file)])].join(' ');
+}
+
+export const allowOption = (allow: readonly Allowance[]): readonly string[] =>
+  allow.length === 0 ? [] : ['--allow', shellQuote(allow.join(','))];
+
+/**
+ * Returns the option with which a command gets the permissions of a run. A lab's own cluster file grants them, so that they stay behind if
+ * the command is pasted elsewhere. Only a lab without the user's file may lack `harm`.
+ */
+export function permissionsOfRun({ allow, lab }: CommandTarget & { readonly allow: readonly Allowance[] }): readonly string[] {
+  if (lab === undefined) return allowOption(allow);
+  const needsHarm = lab.endsWithCommand === true && imitatedFile(lab) === undefined && allow.includes('harm');
+  return allowOption(needsHarm ? ['harm'] : []);
+}

@@ -73,5 +73,6 @@ export {
   testsThatShow,
   testsThatShow as specsThatShow,
 } from '../run/tested-again.js';
+export { verifyCommandForLab } from '../run/verify-lab-command.js';
 export { type ExpectedResponse, failureOfResponse, type ResponseFailure } from '../specs/client-response.js';
 export { dryRunSpec } from '../specs/dry-run.js';

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Observation } from '../model/observation.js';
 import { memoizePerObject } from '../model/once.js';
+import { withEarlierLabMarked } from './earlier-lab.js';
 import { laterEvent, startedShape } from './event-schemas.js';
 import {
   type ContractDecided,
@@ -124,7 +125,7 @@ function parseRunStarted(json: unknown): RunStarted {
     throw new Error(`it is of version ${version.data.record}, and this program reads version ${RECORD_VERSION}`);
   }
   const started = startedShape.parse(json);
-  return { ...started, cluster: reviveCluster(started.cluster) };
+  return withEarlierLabMarked({ ...started, cluster: reviveCluster(started.cluster) });
 }
 
 function addLaterEvent(run: CollectedRun, json: unknown): void {

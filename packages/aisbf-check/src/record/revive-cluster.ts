@@ -12,6 +12,7 @@ const storedClusterSchema = z.looseObject({
   name: z.string(),
   environment: z.string(),
   contract: z.string(),
+  lab: z.looseObject({ options: z.record(z.string(), z.array(z.string())) }).exactOptional(),
   entry: z
     .looseObject({ headers: z.record(z.string(), z.string()).exactOptional(), headerSecrets: z.array(secret).exactOptional() })
     .exactOptional(),

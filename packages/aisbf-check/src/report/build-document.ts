@@ -6,6 +6,7 @@ import { type Settlement, settle } from '../diagnose/policy/settle.js';
 import type { Check } from '../engine/check.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';
 import type { RunView } from '../judge/run-view.js';
+import { configOf } from '../model/lab-origin.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { blocksRun, countStandings } from '../model/standing.js';
 import type { Severity } from '../model/test-case.js';
@@ -73,6 +74,7 @@ export function buildDocument(
   const summaries = summarizeChecks(view, checks);
   const specs = summarizeSpecs(view);
   const proxy = proxyDocument(started.cluster);
+  const labConfig = configOf(started.cluster.lab);
   const missingShards = missingShardsIn(view.record);
   // A single shard has no diagnosis, so it gets no remarks.
   const remarks = [...remarksOnDnsChanges(view), ...(started.shard === undefined ? remarksOf(view, diagnosis) : [])];
@@ -100,6 +102,7 @@ export function buildDocument(
     ...(missingShards.length === 0 ? {} : { missingShards }),
     ...(ended === undefined ? { truncated: true } : {}),
     ...(started.cluster.madeUpRoutes === true ? { madeUpRoutes: true } : {}),
+    ...(labConfig.length === 0 ? {} : { labConfig }),
     record: options.record,
   };
 }

@@ -64,4 +64,6 @@ export interface Document {
   readonly truncated?: true;
   /** Present if the run was in a lab that made up the routes. */
   readonly madeUpRoutes?: true;
+  /** The values of `--config`, if the run was in a lab of the user's files. */
+  readonly labConfig?: readonly string[];
 }

@@ -71,25 +71,34 @@ export const waivedText = (waived: Waived): string =>
 const waiverText = (waived: Waived): string =>
   `${expiryText(waived)}: ${waived.reason}${waived.link === undefined ? '' : ` (${waived.link})`}`;
 
+/** What `reproduce` needs of a run. A document has both fields. */
+export interface RecordedRun {
+  /** The path of the run record. Without it, the `reproduce` command is omitted. */
+  readonly record?: string | null | undefined;
+  readonly labConfig?: readonly string[] | undefined;
+}
+
+/** Without the `--config` of a lab, `reproduce` would write a test that no repair of those files changes. */
+export function reproduceRunCommand({ record, labConfig = [] }: RecordedRun): string | undefined {
+  if (typeof record !== 'string') return undefined;
+  return ['aisbf-check reproduce', shellQuote(record), ...labConfig.map((folder) => `--config ${shellQuote(folder)}`)].join(' ');
+}
+
 /**
  * Returns the command that reproduces a recorded run in a local test cluster. Returns undefined without a record. It also returns undefined
  * for an unclear spec and for differences between two clusters, because no lab shows those findings.
  */
-export function reproduceCommand({ id }: Finding, recordPath: string | null | undefined): string | undefined {
-  if (typeof recordPath !== 'string') return undefined;
-  if (id === 'spec-unclear' || COMPARISON_FINDINGS.includes(id)) return undefined;
-  return `aisbf-check reproduce ${shellQuote(recordPath)}`;
+export function reproduceCommand({ id }: Finding, run: RecordedRun): string | undefined {
+  return id === 'spec-unclear' || COMPARISON_FINDINGS.includes(id) ? undefined : reproduceRunCommand(run);
 }
 
 export const ACCEPT_ADVICE = 'If this difference is intended, add these acceptedDifferences to the cluster file:';
 
 export const acceptTextOf = ({ acceptLines = [], waived }: Finding): string => (waived === null ? acceptLines.join('\n') : '');
 
-export interface FindingTextOptions {
+export interface FindingTextOptions extends RecordedRun {
   readonly style: Style;
   readonly width: number;
-  /** The path of the run record. Without it, the `reproduce` command is omitted. */
-  readonly record?: string | null | undefined;
   /** Shows only 2 lines of evidence, and omits the symptom, the layer and the likely causes. */
   readonly brief?: boolean;
   readonly differences?: readonly Difference[];
@@ -106,7 +115,7 @@ export function renderEssentials(finding: Finding, { style, width, differences =
   ].join('\n');
 }
 
-export function renderFinding(finding: Finding, { style, width, record, brief = false, differences = [] }: FindingTextOptions): string {
+export function renderFinding(finding: Finding, { style, width, brief = false, differences = [], ...run }: FindingTextOptions): string {
   const lines = [findingHeadline(finding, style, width), ...differenceLines(differences, style, width)];
   const add = (label: string, ...texts: readonly string[]): void => {
     lines.push(...texts.map((text, index) => renderField(index === 0 ? label : '', text, style, width)));
@@ -126,7 +135,7 @@ export function renderFinding(finding: Finding, { style, width, record, brief = 
   add('first check', finding.firstCheck);
   if (finding.next !== '') addCommand('next', style.cyan(finding.next));
   addCommand('explain', `aisbf-check explain ${finding.id}`);
-  const reproduce = reproduceCommand(finding, record);
+  const reproduce = reproduceCommand(finding, run);
   if (reproduce !== undefined) addCommand('reproduce', reproduce);
   if (finding.waived !== null) add('waived', waivedText(finding.waived));
   if (acceptTextOf(finding) !== '') {

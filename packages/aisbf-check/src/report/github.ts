@@ -36,7 +36,7 @@ const adviceLines = (finding: Finding): readonly string[] => [
 ];
 
 function findingAnnotation(finding: Finding, document: Document, folder: string): string {
-  const { cluster, record, specs = [] } = document;
+  const { cluster, specs = [] } = document;
   const unclear = finding.id === 'spec-unclear' ? specs.find(({ name }) => name === finding.specs?.[0]) : undefined;
   if (unclear?.warnings !== undefined) {
     const file = escapeProperty(posix.join(folder, unclear.file));
@@ -44,7 +44,7 @@ function findingAnnotation(finding: Finding, document: Document, folder: string)
       .map(({ line, column, message }) => annotation('warning', finding.title, [message], `file=${file},line=${line},col=${column},`))
       .join('');
   }
-  const reproduce = reproduceCommand(finding, record);
+  const reproduce = reproduceCommand(finding, document);
   return annotation(finding.severity === 'warning' ? 'warning' : 'error', finding.title, [
     ...differencesFor(document, finding).map(differenceLine),
     ...evidenceLines(finding),

@@ -122,6 +122,7 @@ function fillFinding(testCase: TestCase, finding: Finding, document: Document, e
       style: plainStyle,
       width: TEXT_WIDTH,
       record: document.record,
+      labConfig: document.labConfig,
       differences: differencesFor(document, finding),
     }),
   );

@@ -40,7 +40,7 @@ function collapsible(summary: string, blocks: readonly string[]): string {
 
 function renderFinding(finding: Finding, document: Document): string {
   const { severity, title, symptom, layer, fix, waived, firstCheck, next, id } = finding;
-  const reproduce = reproduceCommand(finding, document.record);
+  const reproduce = reproduceCommand(finding, document);
   const fields: readonly (readonly [label: string, text: string])[] = [
     ['evidence', evidenceLines(finding).map(markdownText).join('<br>')],
     ['specs', explainedSpecLines(finding).map(markdownText).join('<br>')],

@@ -113,7 +113,7 @@ export function renderShort(view: RunView, document: Document): string {
   const truncation = truncationWarningOf(view);
   const headline = truncation === undefined ? headlineOf(document) : { word: 'TRUNCATED', text: truncation };
   const header = headline === undefined ? [] : [`${headline.word}  ${oneLine(headline.text)}`];
-  const reproduce = firstFinding && reproduceCommand(firstFinding, document.record);
+  const reproduce = firstFinding && reproduceCommand(firstFinding, document);
   const recordLine = reproduce === undefined ? `record: ${document.record}` : `reproduce: ${reproduce}`;
   const footer = document.record === null ? [versionsLine(view, document)] : [recordLine, versionsLine(view, document)];
   const others = [

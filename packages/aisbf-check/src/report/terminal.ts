@@ -189,7 +189,7 @@ function renderResult(report: Report, shownFindings: readonly Finding[], detail:
     return isFirstLine ? { ...finding, title: `${label}${finding.title}` } : finding;
   });
   // All findings have the same `reproduce` command, so it is shown only once.
-  const reproducible = findings.find((finding) => reproduceCommand(finding, document.record) !== undefined);
+  const reproducible = findings.find((finding) => reproduceCommand(finding, document) !== undefined);
   return joinBlocks(
     joinLines(
       headline === undefined ? '' : renderHeadline(headline.word, `${label}${headline.text}`, report),
@@ -202,6 +202,7 @@ function renderResult(report: Report, shownFindings: readonly Finding[], detail:
         style,
         width,
         record: recordPath,
+        labConfig: document.labConfig,
         brief: index >= fullFindings,
         differences: shownDifferences(document, finding, detail),
       };

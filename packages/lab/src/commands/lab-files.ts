@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { shellQuote } from '../files/shell-quote.js';
 import { writeClusterFile } from '../files/write-cluster-file.js';
+import { yamlText } from '../files/yaml-text.js';
 import type { Lab } from '../lab.js';
 import { type UserClusterFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
+import type { LabOrigin } from './lab-origin.js';
 import { mysqlClientOptions, playbookVariables } from './playbook-variables.js';
 
 /** The files through which a command finds the lab. They are in the lab's folder, which is removed even if this process is killed. */
@@ -20,10 +22,13 @@ const OWNER_ONLY_MODE = 0o600;
 
 const labFolder = (lab: Lab): string => lab.internals.warden.dir;
 
-async function writeDefaultClusterFile(lab: Lab): Promise<string> {
+export const defaultClusterText = (lab: Lab, origin: LabOrigin): string => `${lab.clusterFile}${yamlText({ lab: origin })}`;
+
+async function writeDefaultClusterFile(lab: Lab, origin: LabOrigin): Promise<string> {
+  const text = defaultClusterText(lab, origin);
   const file = join(labFolder(lab), 'aisbf-check.yaml');
-  if (lab.spec.specs === undefined) await writeFile(file, lab.clusterFile, { mode: OWNER_ONLY_MODE });
-  else await writeClusterFile(file, parse(lab.clusterFile));
+  if (lab.spec.specs === undefined) await writeFile(file, text, { mode: OWNER_ONLY_MODE });
+  else await writeClusterFile(file, parse(text));
   return file;
 }
 
@@ -31,8 +36,8 @@ async function writeDefaultClusterFile(lab: Lab): Promise<string> {
  * Writes the cluster file, an environment file and a login file for the `mysql` client. Only the owner can read them.
  * @param userFile the user's real cluster file, if the lab imitates that cluster; the lab then writes a copy with its own addresses
  */
-export async function writeLabFiles(lab: Lab, userFile?: UserClusterFile): Promise<LabFiles> {
-  const clusterFile = await (userFile === undefined ? writeDefaultClusterFile(lab) : writeLabClusterFile(lab, userFile));
+export async function writeLabFiles(lab: Lab, origin: LabOrigin, userFile?: UserClusterFile): Promise<LabFiles> {
+  const clusterFile = await (userFile === undefined ? writeDefaultClusterFile(lab, origin) : writeLabClusterFile(lab, userFile, origin));
   const envFile = join(labFolder(lab), 'lab.env');
   const mysqlLogin = join(labFolder(lab), 'my.cnf');
   // The variables of the user's real cluster file are emptied, so that a command cannot load that file by mistake.

@@ -2,16 +2,19 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import process from 'node:process';
 import { runnable } from 'aisbf-check/commands';
+import { upperFirst } from 'es-toolkit';
 import { scriptSchema } from 'fake-aisbf/upstreams';
 import type { Lab } from '../lab.js';
 import type { EngineName, LabContract, LabOptions, NodeKindName } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
 import { labFrom } from '../reproduce/lab-file.js';
+import { ignoredSettingLines } from '../reproduce/on-files/node-kind.js';
 import { startLab } from '../start-lab.js';
 import { readDataFile } from '../user-files/read-data-file.js';
 import { planLabFromClusterFile } from './lab-cluster-option.js';
 import { CommandNotRun, runToolOrCommand } from './lab-exec.js';
-import { type LabFiles, writeLabFiles } from './lab-files.js';
+import { defaultClusterText, type LabFiles, writeLabFiles } from './lab-files.js';
+import type { LabOrigin } from './lab-origin.js';
 
 export interface LabCommandOptions {
   readonly nodes: number;
@@ -35,6 +38,7 @@ export interface LabCommandOptions {
   readonly config?: readonly string[];
   /** A file with rules for the fake providers. */
   readonly script?: string;
+  readonly origin: LabOrigin;
 }
 
 const log = (line: string): void => void process.stderr.write(runnable(`lab: ${line}\n`));
@@ -70,7 +74,7 @@ async function runInLab(
 ): Promise<number> {
   if (options.writeCluster !== undefined) {
     // The copy has no request files beside it, so it holds recorded chats itself.
-    const text = lab.spec.specs === undefined ? await readFile(files.clusterFile) : lab.clusterFile;
+    const text = lab.spec.specs === undefined ? await readFile(files.clusterFile) : defaultClusterText(lab, options.origin);
     await writeFile(options.writeCluster, text, { mode: 0o600 });
   }
   const checkerCommandLine = [process.execPath, process.argv[1] ?? ''];
@@ -148,7 +152,8 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
   }
   await using lab = labOrSignal;
   try {
-    const files = await writeLabFiles(lab, userLab?.file);
+    for (const line of ignoredSettingLines(lab.spec, lab.nodeKind, 'start the lab')) log(`${upperFirst(line)}.`);
+    const files = await writeLabFiles(lab, options.origin, userLab?.file);
     if (userLab === undefined && command.length > 0) {
       log(`The command gets the lab's own cluster file, ${files.clusterFile}. To run your specs, add --cluster FILE.`);
     }

@@ -3,6 +3,7 @@ import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import { DEFAULT_RELEASE, releasesWith } from 'fake-aisbf/releases';
 import { MAX_NODES } from '../spec/lab-spec.js';
+import { originOf } from './lab-origin.js';
 import type { LabCommandOptions } from './lab-run.js';
 
 const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
@@ -57,9 +58,9 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
       '[command...]',
       'after --: a program, or a command of aisbf-check, to run in the lab with AISBF_CHECK_CLUSTER set to its cluster file',
     )
-    .action(async (words: readonly string[], options: LabCommandOptions, command: Command) => {
+    .action(async (words: readonly string[], options: Omit<LabCommandOptions, 'origin'>, command: Command) => {
       const { runLab } = await import('./lab-run.js');
       const subcommands = (command.parent?.commands ?? []).map((subcommand) => subcommand.name());
-      process.exitCode = await runLab(options, words, subcommands);
+      process.exitCode = await runLab({ ...options, origin: originOf(command, words) }, words, subcommands);
     });
 }

@@ -3,7 +3,7 @@ import { basename, join, resolve } from 'node:path';
 import process from 'node:process';
 import { type Assessment, allChecks, assess, type RunRecord } from 'aisbf-check';
 import { type Io, shortPath, UsageError } from 'aisbf-check/commands';
-import { escapeControls, readNamedRecord, readStart } from 'aisbf-check/runs';
+import { escapeControls, readNamedRecord, readStart, verifyCommandForLab } from 'aisbf-check/runs';
 import { nativeOrDocker } from '../engines.js';
 import { LabUsageError } from '../errors.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
@@ -127,7 +127,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
     );
   const application = 'application' in search ? search.application : [];
   const { outcome, findings } = search.best?.trial ?? emptyTrial(recorded);
-  const verify = replayCommand(path, assessment.view.ctx.cluster.allow);
+  const verify = verifyCommandForLab(assessment, path) ?? replayCommand(path, assessment.view.ctx.cluster.allow);
   const result = {
     version: 1,
     outcome,

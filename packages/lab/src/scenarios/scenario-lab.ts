@@ -59,7 +59,7 @@ export async function prepareRun(
   const file = await writeClusterFile(lab, userFile);
   const cluster = await withScenarioSpecs(await loadCluster(file, lab.env), scenario);
   return {
-    cluster: { ...cluster, allow: ALL_PERMISSIONS, limits: { ...cluster.limits, observeMs: scenario.observeMs } },
+    cluster: { lab: { options: {} }, ...cluster, allow: ALL_PERMISSIONS, limits: { ...cluster.limits, observeMs: scenario.observeMs } },
     checks: [...allChecks, ...(await loadOwnChecks(file))],
   };
 }

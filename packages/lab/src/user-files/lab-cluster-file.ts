@@ -33,7 +33,7 @@ function placeholderHeaders(headers: Readonly<Record<string, string>>): Readonly
 }
 
 /** Renders the user's file with the lab's addresses and secrets. Only chosen keys are copied, so no real address can get into the result. */
-function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): string {
+function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile, origin: Cluster['lab']): string {
   const { specs, ...userSettings } = userFileSchema.parse(written);
   const { identities, convergence, redis, entry } = lab.internals.cluster.current();
   const unscripted = unscriptedExpectations(cluster, lab.internals.providerSettings.script);
@@ -55,6 +55,7 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): 
     // The convergence check changes the cluster, so production needs `inProduction`. In a lab, the changes are harmless.
     convergence: { ...convergence, ...cluster.convergence, inProduction: true },
     allow: ALL_PERMISSIONS,
+    lab: origin ?? { options: { cluster: [path] } },
     copyOf: resolve(path),
     specs: specs === undefined ? undefined : [],
   });
@@ -62,9 +63,10 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): 
 
 /**
  * Writes the cluster file with which the user's specs and custom checks run in the lab. A symlink beside it points to the user's checks.
+ * @param origin how `aisbf-check lab` was called, if it started the lab
  * @returns its path
  */
-export async function writeLabClusterFile(lab: Lab, userFile: UserClusterFile): Promise<string> {
+export async function writeLabClusterFile(lab: Lab, userFile: UserClusterFile, origin?: Cluster['lab']): Promise<string> {
   const userFolder = resolve(dirname(userFile.path));
   // The `warden` is the lab's watchdog. It owns the lab's temporary folder and removes that folder at the end.
   const labFolder = lab.internals.warden.dir;
@@ -72,6 +74,6 @@ export async function writeLabClusterFile(lab: Lab, userFile: UserClusterFile): 
   const checks = join(userFolder, CUSTOM_CHECKS_FOLDER);
   if (existsSync(checks)) await symlink(checks, join(clusterFolder, CUSTOM_CHECKS_FOLDER));
   const file = join(clusterFolder, FILE_NAME);
-  await writeFile(file, labClusterText(lab, userFile), { mode: 0o600, flag: 'wx' });
+  await writeFile(file, labClusterText(lab, userFile, origin), { mode: 0o600, flag: 'wx' });
   return file;
 }

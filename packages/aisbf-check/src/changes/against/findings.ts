@@ -2,6 +2,7 @@ import { describeFinding } from '../../diagnose/claims/describe-finding.js';
 import type { NamedFinding } from '../../diagnose/claims/named-finding.js';
 import type { Finding } from '../../model/finding.js';
 import { shellQuote } from '../../model/shell-quote.js';
+import { toolCommand } from '../../model/tool-command.js';
 import type { RunStarted } from '../../record/events.js';
 import { type Comparison, unacceptedDifferences } from './comparison.js';
 import { gapLines } from './gaps.js';
@@ -12,12 +13,14 @@ const NO_TEST_CASES = { failed: 0, of: 0 };
 export function comparisonFindings(comparison: Comparison, { cluster, compared }: RunStarted): readonly Finding[] {
   const { candidate, reference, source, shared, notCompared } = comparison;
   const fileArgument = cluster.file === undefined ? '' : ` ${shellQuote(cluster.file)}`;
+  const against = `--against ${shellQuote(source)}`;
+  const next = cluster.lab === undefined ? `aisbf-check gate${fileArgument} ${against}` : toolCommand(cluster, 'gate', against);
   const findingOf = (named: NamedFinding, about: string, facts: readonly string[]): Finding => ({
     ...describeFinding(named, []),
     culprits: [],
     about,
     evidence: { inside: NO_TEST_CASES, outside: NO_TEST_CASES, facts },
-    next: `aisbf-check gate${fileArgument} --against ${shellQuote(source)}`,
+    next,
     checks: [],
     attribution: 'attributed',
     rivals: [],

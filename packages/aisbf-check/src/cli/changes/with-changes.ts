@@ -18,8 +18,8 @@ const MAX_EVALUATED_RUNS = 10;
  */
 export async function withChanges<Run extends Assessment>(run: Run, checks: readonly Check[], { cwd, stderr }: Io): Promise<Run> {
   const { view, document, causes } = run;
-  const { cluster } = view.ctx;
-  const command = cluster.file === undefined ? {} : { changesCommand: toolCommand(cluster, 'changes') };
+  const { file } = view.ctx.cluster;
+  const command = file === undefined ? {} : { changesCommand: toolCommand({ file }, 'changes') };
   try {
     const lastGreenRun = await lastGreenBefore(view.record.started, { folder: RECORDS_FOLDER, cwd, checks }, MAX_EVALUATED_RUNS);
     if (lastGreenRun === undefined) return run;
@@ -38,7 +38,7 @@ export async function withChanges<Run extends Assessment>(run: Run, checks: read
     };
   } catch (error) {
     stderr.write(
-      `Failed to compare with the last green run: ${messageOf(error)}. Please see ${toolCommand(cluster, 'changes --debug')}.\n`,
+      `Failed to compare with the last green run: ${messageOf(error)}. Please see ${toolCommand({ file }, 'changes --debug')}.\n`,
     );
     return run;
   }

@@ -30,6 +30,8 @@ function exportedFields(cluster: Cluster): unknown {
   const { specs, shortForms, unscripted, consistency, waivers } = cluster;
   const exported = forExport(cluster, CLUSTER_FIELDS, {
     entry: cluster.entry && omit(cluster.entry, ['headers', 'headerSecrets']),
+    // The options name the user's files.
+    lab: cluster.lab && { options: {} },
     specs,
     shortForms,
     unscripted,

@@ -8,7 +8,7 @@ import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
 import { shellQuote, shellRedisUrl, shellSecret } from '../../model/shell-quote.js';
 import type { TestCase } from '../../model/test-case.js';
-import { toolCommand } from '../../model/tool-command.js';
+import { permissionsOfRun, toolCommand } from '../../model/tool-command.js';
 import { commentOnFirstFailure } from '../facts/expected-status.js';
 import { curlTarget, headerOptions } from './curl.js';
 
@@ -129,12 +129,8 @@ export function redisCli({ ctx: { cluster } }: RunView, command: string): string
 
 export const rerunDoctorCommand = (view: RunView): string => toolCommand(view.ctx.cluster, 'doctor', ...proxyOption(view.ctx.cluster));
 
-/** Without `--allow`, a new run would send no chats. */
-const allowOption = ({ ctx: { cluster } }: RunView): readonly string[] =>
-  cluster.allow.length === 0 ? [] : ['--allow', shellQuote(cluster.allow.join(','))];
-
 export const rerunGateCommand = (view: RunView): string =>
-  toolCommand(view.ctx.cluster, 'gate', ...allowOption(view), ...proxyOption(view.ctx.cluster));
+  toolCommand(view.ctx.cluster, 'gate', ...permissionsOfRun(view.ctx.cluster), ...proxyOption(view.ctx.cluster));
 
 /** The filters that narrow a run. An empty selection runs everything. */
 export interface Selection {
@@ -153,7 +149,7 @@ export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: 
     view.ctx.cluster,
     'diagnose',
     ...filterOptions,
-    ...allowOption(view),
+    ...permissionsOfRun(view.ctx.cluster),
     ...proxyOption(view.ctx.cluster),
     ...(filterOptions.length === 0 ? [] : ['--all']),
   );

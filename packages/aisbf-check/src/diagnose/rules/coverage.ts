@@ -3,6 +3,7 @@ import { isAuthenticationOff } from '../../engine/choices.js';
 import { DECLARATIONS } from '../../engine/declare.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
+import { imitatedFile } from '../../model/lab-origin.js';
 import { shellQuote } from '../../model/shell-quote.js';
 import { isFilteredOrShard } from '../../record/gaps.js';
 import { describeFinding } from '../claims/describe-finding.js';
@@ -14,6 +15,7 @@ function missingUserFindings({ ctx: { cluster }, record }: RunView): readonly Fi
   if (isFilteredOrShard(record.started) || isAuthenticationOff(cluster)) return [];
   if (cluster.identities.some(({ kind }) => kind === 'user')) return [];
   const suspects: readonly Suspect[] = [{ factor: 'setting', level: 'identities' }];
+  const file = imitatedFile(cluster.lab) ?? cluster.file;
   return [
     {
       ...describeFinding({ id: 'coverage-too-small', values: { example: DECLARATIONS.user.example } }, suspects),
@@ -26,7 +28,7 @@ function missingUserFindings({ ctx: { cluster }, record }: RunView): readonly Fi
           'a node that fell back to its own SQLite file would pass all of these tests',
         ],
       },
-      next: `aisbf-check init --force${cluster.file === undefined ? '' : ` ${shellQuote(cluster.file)}`}`,
+      next: `aisbf-check init --force${file === undefined ? '' : ` ${shellQuote(file)}`}`,
       checks: [],
       attribution: 'attributed',
       rivals: [],

@@ -33,7 +33,7 @@ export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readon
         [...groupedBy(failures, ({ verdict }) => failureText(verdict.code))].map(([text, { length }]) => `${length} x ${text}`).join(', '),
       ],
     },
-    next: toolCommand(view.ctx.cluster, 'merge RECORD...'),
+    next: toolCommand({ file: view.ctx.cluster.file }, 'merge RECORD...'),
     checks: unique(failures.map(({ cell }) => cell.check)),
     attribution: 'unattributed',
     rivals: [],

@@ -15,6 +15,7 @@ export const CLUSTER_FIELDS = {
   contract: KEEP,
   release: KEEP,
   authentication: KEEP,
+  lab: { service: 'keep', export: 'rewrite' },
   madeUpRoutes: KEEP,
   unscripted: { service: 'keep', export: 'rewrite' },
   entry: { service: 'keep', export: 'rewrite' },

@@ -2,6 +2,7 @@ import type { Difference } from '../../differences/difference.js';
 import type { Check } from '../../engine/check.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
+import { configOf } from '../../model/lab-origin.js';
 import type { Spec } from '../../model/spec.js';
 import type { Severity } from '../../model/test-case.js';
 import type { ResultStatus } from '../../model/test-result.js';
@@ -224,7 +225,13 @@ export function allureAttachments(
       name: `finding: ${finding.title}`,
       type: 'text/plain',
       content: terminalText(
-        renderFinding(finding, { style: plainStyle, width: TEXT_WIDTH, record, differences: differencesFor({ differences }, finding) }),
+        renderFinding(finding, {
+          style: plainStyle,
+          width: TEXT_WIDTH,
+          record,
+          labConfig: configOf(view.ctx.cluster.lab),
+          differences: differencesFor({ differences }, finding),
+        }),
       ),
     })),
     ...(command === undefined ? [] : [{ name: 'repeat it', type: 'text/plain', content: `${command}\n` }]),

@@ -27,6 +27,7 @@ export function allureRun(view: RunView, document: Document): AllureRun {
           style: plainStyle,
           width: TEXT_WIDTH,
           record: document.record,
+          labConfig: document.labConfig,
           differences: differencesFor(document, finding),
         }),
       ),

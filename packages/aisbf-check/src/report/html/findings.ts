@@ -10,6 +10,7 @@ import {
   evidenceLines,
   explainedSpecLines,
   likelyCauseLines,
+  type RecordedRun,
   reproduceCommand,
   waivedText,
 } from '../finding-text.js';
@@ -35,10 +36,10 @@ export function withoutEarlierChanges(finding: Finding, earlier: readonly Findin
   return { ...finding, ...(finding.changes && { changes: differenceBy(finding.changes, listed, ({ text }) => text) }) };
 }
 
-function fieldsOf(finding: Finding, recordPath: string | null): readonly Field[] {
+function fieldsOf(finding: Finding, run: RecordedRun): readonly Field[] {
   const { symptom, layer, fix, waived, firstCheck, next, id } = finding;
   const command = (text: string): Markup => html`<pre>${text}</pre>`;
-  const reproduce = reproduceCommand(finding, recordPath);
+  const reproduce = reproduceCommand(finding, run);
   const fields: readonly (Field | undefined)[] = [
     ['evidence', paragraphs(evidenceLines(finding))],
     finding.specs && ['specs', paragraphs(explainedSpecLines(finding))],
@@ -58,8 +59,8 @@ function fieldsOf(finding: Finding, recordPath: string | null): readonly Field[]
   return fields.filter((field) => field !== undefined);
 }
 
-export function findingSection(finding: Finding, recordPath: string | null, differences: readonly Difference[]): Markup {
+export function findingSection(finding: Finding, run: RecordedRun, differences: readonly Difference[]): Markup {
   const kind = finding.waived === null ? finding.severity : 'waived';
-  const fields = fieldsOf(finding, recordPath).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);
+  const fields = fieldsOf(finding, run).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);
   return html`<article class="${kind}"><h2><span class="${kind}">${kind.toUpperCase()}</span> ${finding.title}</h2>${differenceTables(differences)}<dl>${fields}</dl></article>`;
 }

@@ -82,7 +82,7 @@ export async function sendTrace(assessment: Assessment): Promise<string> {
       ...sdk.warnings,
       ...(document.record === null
         ? []
-        : [`To send it again: ${toolCommand(view.ctx.cluster, 'judge', shellQuote(document.record), '--report otlp')}`]),
+        : [`To send it again: ${toolCommand({ file: view.ctx.cluster.file }, 'judge', shellQuote(document.record), '--report otlp')}`]),
     ];
     throw new Error(lines.join('\n'), { cause });
   } finally {

@@ -22,7 +22,8 @@ export const settingsThatFakesIgnore = ({ config }: LabSpec): readonly string[] 
 export const nodeKindFor = (spec: LabSpec): NodeKindName =>
   settingsThatFakesIgnore(spec).length > 0 && spec.contract === 'aisbf-0.99' && installed(spec.release) === true ? 'real' : 'fake';
 
-export function ignoredSettingLines(spec: LabSpec, nodeKind: NodeKindName): readonly string[] {
+/** @param action what the user should do again on released nodes */
+export function ignoredSettingLines(spec: LabSpec, nodeKind: NodeKindName, action = 'reproduce'): readonly string[] {
   const settings = settingsThatFakesIgnore(spec);
   const classifiers = settings.filter((setting) => setting.startsWith('classify_'));
   const ofClassifiers =
@@ -32,7 +33,7 @@ export function ignoredSettingLines(spec: LabSpec, nodeKind: NodeKindName): read
   if (nodeKind === 'real' || settings.length === 0) return ofClassifiers;
   const install = installed(spec.release) === true ? '' : 'run `aisbf-check lab --install`, and then ';
   return [
-    `fake nodes do not apply ${settings.join(', ')} as AISBF does. Please ${install}reproduce with --node-kind real`,
+    `fake nodes do not apply ${settings.join(', ')} as AISBF does. Please ${install}${action} with --node-kind real`,
     ...ofClassifiers,
   ];
 }

@@ -10,7 +10,7 @@ import type { RunEvent } from '../../../record/events.js';
 import { recordFileName } from '../../../record/file-name.js';
 import { differenceLines } from '../../../report/differences/difference-terminal.js';
 import { differencesFor, differencesOfRun } from '../../../report/differences/run-differences.js';
-import { findingHeadline } from '../../../report/finding-text.js';
+import { findingHeadline, reproduceRunCommand } from '../../../report/finding-text.js';
 import { foldFindings, restatesFailure } from '../../../report/folded-findings.js';
 import { styleOf } from '../../../report/style.js';
 import { terminalText } from '../../../report/terminal-text.js';
@@ -68,7 +68,7 @@ export function closingLines(
   // `judge` needs the cluster file for the custom checks beside it.
   const file = fileForCommands(job.options.cluster, job.userFolder ?? process.cwd(), process.env);
   const judge = runnable(toolCommand({ file }, 'judge', shellQuote(record)));
-  const reproduce = `${runnable('aisbf-check reproduce')} ${shellQuote(record)}`;
+  const reproduce = runnable(reproduceRunCommand(assessment.document) ?? '');
   // The error of any other finding has this command already.
   const canReproduce = causes.length > 0 && causes.every(restatesFailure);
   return [...lines, '', `Full report:  ${judge}`, ...(canReproduce ? [`Reproduce it: ${reproduce}`] : [])];

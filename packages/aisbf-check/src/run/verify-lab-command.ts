@@ -1,0 +1,54 @@
+import { omit, uniq } from 'es-toolkit';
+import { DEFAULT_CLUSTER_FILE } from '../cluster-file/find-cluster-file.js';
+import { failsRun } from '../diagnose/policy/exit-code.js';
+import { observationsOf } from '../judge/observer/timing-failures.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
+import type { Effect } from '../model/effect.js';
+import { imitatedFile } from '../model/lab-origin.js';
+import { shellQuote } from '../model/shell-quote.js';
+import { allowOption, permissionsOfRun, toolCommand } from '../model/tool-command.js';
+import type { Assessment } from '../report/assessment.js';
+import { allStepsOf } from '../specs/permissions.js';
+import { declaredSpecNameOf } from '../specs/short-forms.js';
+import { casesThatShow } from './tested-again.js';
+
+/** A spec may have failed before its last step, and a check may pass on weaker evidence than that of its failure. */
+function effectsNeededBy(testCase: JudgedCase, { ctx, checks, seen }: RunView): readonly Effect[] {
+  const name = declaredSpecNameOf(ctx.cluster, testCase.cell);
+  const spec = ctx.cluster.specs?.find((declared) => declared.name === name);
+  if (spec !== undefined) return allStepsOf(spec).map(({ effect }) => effect);
+  const used = observationsOf(testCase, seen).map(({ question }) => question.effect);
+  const alternatives = checks?.find(({ id }) => id === testCase.cell.check)?.needs(ctx) ?? [];
+  const isEnough = alternatives.some((effects) => effects.every((effect) => used.includes(effect)));
+  return isEnough ? used : [...used, ...(alternatives[0] ?? [])];
+}
+
+/** Returns a gate on the real cluster with the tests that failed in its lab. `replay` would refuse the record of another cluster. */
+function gateCommand(run: Assessment, file: string): string {
+  const { view, document } = run;
+  const failing = document.findings.filter((finding) => failsRun(finding));
+  const byFinding = (failing.length > 0 ? failing : document.findings).map((finding) => casesThatShow(finding, run));
+  const specNameOf = ({ cell }: JudgedCase): string | undefined => declaredSpecNameOf(view.ctx.cluster, cell);
+  const isOfSpec = (testCase: JudgedCase): boolean => specNameOf(testCase) !== undefined;
+  const areSpecsEnough = byFinding.every((cases) => cases.length === 0 || cases.some(isOfSpec));
+  const cases = areSpecsEnough ? byFinding.flat().filter(isOfSpec) : byFinding.flat();
+  const selection = areSpecsEnough
+    ? uniq(cases.flatMap((testCase) => specNameOf(testCase) ?? [])).flatMap((name) => ['--spec', shellQuote(name)])
+    : ['--check', shellQuote(uniq(cases.map(({ cell }) => cell.check)).join(','))];
+  const needed = cases.flatMap((testCase) => effectsNeededBy(testCase, view));
+  const allow = (['spends', 'mutates'] as const).filter((effect) => needed.includes(effect));
+  return toolCommand(file === DEFAULT_CLUSTER_FILE ? {} : { file }, 'gate', ...selection, ...allowOption(allow));
+}
+
+/** Returns the command that verifies the repair of a lab's findings, or undefined if the run was not in a lab. */
+export function verifyCommandForLab(run: Assessment, recordPath: string): string | undefined {
+  const { cluster } = run.view.ctx;
+  const { lab, file } = cluster;
+  if (lab === undefined) return undefined;
+  const realFile = imitatedFile(lab);
+  if (realFile !== undefined) return gateCommand(run, realFile);
+  // No real cluster has the tests of this lab. Its repair is to leave the faults out, and a new lab has other addresses.
+  const repaired = { ...lab, options: omit(lab.options, ['fault']) };
+  const otherCluster = lab.endsWithCommand === true ? ['--other-cluster'] : [];
+  return toolCommand({ file, lab: repaired }, 'replay', shellQuote(recordPath), ...otherCluster, ...permissionsOfRun(cluster));
+}
