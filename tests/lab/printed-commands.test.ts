@@ -16,8 +16,7 @@ const FILES = {
   'shop.yaml': {
     nodes: ['http://n1.invalid:17765'],
     identities: [{ id: 'ops', kind: 'global', token: '${OPS_TOKEN}' }],
-    // No single curl command repeats two steps.
-    specs: [{ name: 'ticket', as: 'ops', steps: [{ request: 'GET /health' }, { chat: { model: 'main/large', prompt: 'order 4711' } }] }],
+    specs: [{ name: 'ticket', as: 'ops', chat: { model: 'main/large', prompt: 'order 4711' } }],
   },
 };
 
@@ -38,10 +37,10 @@ test('the lab names the setting that its fake nodes ignore', () => {
   expect(first.stderr).toMatch(/^lab: Fake nodes do not apply default_max_tokens .*start the lab with --node-kind real\.$/m);
 });
 
-test('the next command starts the same lab, which fails in the same way', async () => {
-  const next = printed('next', first.stdout);
-  expect(next).toBe(`${LAB} --node-kind fake -- diagnose --spec ticket --all`);
-  for (const { exitCode, stdout } of [first, await run(next)]) {
+test('the command that repeats the spec starts the same lab, which fails in the same way', async () => {
+  const repeat = printed('repeat', first.stdout);
+  expect(repeat).toBe(`${LAB} --node-kind fake -- diagnose --spec ticket --all`);
+  for (const { exitCode, stdout } of [first, await run(repeat)]) {
     expect(exitCode).toBe(1);
     expect(stdout.replace(/\s+/g, ' ')).toContain(ERROR);
   }

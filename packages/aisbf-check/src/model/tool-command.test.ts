@@ -5,7 +5,7 @@ import { permissionsOfRun, toolCommand } from './tool-command.js';
 const ALL = ['spends', 'mutates', 'harm'] as const;
 const ended = (options: LabOrigin['options']) => ({ lab: { options, endsWithCommand: true } });
 
-test.each([
+test.each<[string, Parameters<typeof permissionsOfRun>[0], string]>([
   ['a real cluster', { allow: ALL }, 'gate --allow spends,mutates,harm'],
   ['a real cluster with another file', { file: 'staging.yaml', allow: ['spends'] }, 'gate --allow spends --cluster staging.yaml'],
   ['a real cluster that is only read', { allow: [] }, 'gate'],
@@ -23,6 +23,6 @@ test.each([
     { ...ended({ '': ['echo'], 'write-cluster': ['a.yaml'], repair: ['echo'], script: ['$HOME; a'] }), allow: [] },
     "lab --script '$HOME; a' --repair -- gate",
   ],
-] as const)('the command for %s', (_, cluster, command) => {
+])('the command for %s', (_, cluster, command) => {
   expect(toolCommand(cluster, 'gate', ...permissionsOfRun(cluster))).toBe(`aisbf-check ${command}`);
 });

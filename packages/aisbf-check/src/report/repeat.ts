@@ -1,7 +1,7 @@
 import type { Cluster } from '../cluster-file/cluster.js';
 import { redisCommandOf, sqlTextOf } from '../diagnose/describe/store-commands.js';
 import { isSafeToSendByHand } from '../diagnose/facts/cooldown-risk.js';
-import { safeCurlCommand, safeRerunCommand } from '../diagnose/phrases/safe-commands.js';
+import { isOfEndedLab, safeCurlCommand, safeRerunCommand } from '../diagnose/phrases/safe-commands.js';
 import { withCacheComment } from '../diagnose/phrases/uncached-body.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-request.js';
@@ -63,6 +63,7 @@ const rank = (request: ProbeRequest, judged: JudgedCase): number => {
 export function repeatCommand(judged: JudgedCase, view: RunView): string | undefined {
   const observations = judged.verdict.evidence.map((key) => view.seen.get(key)).filter((observation) => observation !== undefined);
   const requests = observations.map(({ question }) => question);
+  if (isOfEndedLab(view) && hasSpecResult(judged) && requests.length > 0) return safeRerunCommand(view, { spec: judged.cell.part ?? '' });
   // The evidence begins with the request that decided the result. The sort is stable, so that request stays first among those of equal
   // rank. Of a spec, only that request shows the failure.
   const candidates = hasSpecResult(judged) ? requests.slice(0, 1) : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));

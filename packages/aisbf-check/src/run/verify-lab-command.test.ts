@@ -20,9 +20,11 @@ test('a real cluster has no command of a lab', () => {
   expect(verifyCommand('node-on-sqlite@current', undefined)).toBeUndefined();
 });
 
-test("a lab of the user's cluster is verified on that cluster, with the permissions that its failed checks need", () => {
-  expect(verifyCommand('node-on-sqlite@current', labOf('staging.yaml'))).toMatchInlineSnapshot();
-  expect(verifyCommand('ttl-too-long@current', labOf('aisbf-check.yaml'))).toMatchInlineSnapshot();
+test("a lab of the user's cluster is verified on that cluster, with the permissions that its failed specs or checks need", () => {
+  expect(verifyCommand('node-on-sqlite@current', labOf('staging.yaml'))).toMatch(
+    /^aisbf-check gate (--spec 'route \w+' )+--allow spends --cluster staging.yaml$/,
+  );
+  expect(verifyCommand('ttl-too-long@current', labOf('aisbf-check.yaml'))).toBe('aisbf-check gate --check shared-cache --allow spends');
 });
 
 test.each([

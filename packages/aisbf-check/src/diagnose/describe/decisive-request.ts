@@ -9,7 +9,7 @@ import { CONTROL_CHARACTER, shellQuote } from '../../model/shell-quote.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { isSafeToSendByHand } from '../facts/cooldown-risk.js';
 import { involvesSuspects } from '../facts/factors.js';
-import { isRepeatableByHand, repeatRequestCommand, safeCurlCommand, safeRerunCommand } from '../phrases/safe-commands.js';
+import { isOfEndedLab, isRepeatableByHand, repeatRequestCommand, safeCurlCommand, safeRerunCommand } from '../phrases/safe-commands.js';
 import type { Claim } from '../rule.js';
 import { redisCommandOf, sqlTextOf } from './store-commands.js';
 
@@ -105,6 +105,8 @@ export function decisiveRequestCommand(view: RunView, { explains, finding: { id,
     // If MySQL or Redis is suspected, requests to it come before requests to nodes, because its own error says more.
     ({ cell }) => Number(isAboutStore && (cell.node !== undefined || cell.entry !== undefined)),
   ]);
+  const spec = cases.find(({ cell }) => cell.check === SPECS_CHECK)?.cell.part;
+  if (spec !== undefined && isOfEndedLab(view)) return safeRerunCommand(view, { spec }) ?? '';
   for (const testCase of cases.filter((candidate) => !dependsOnTestData(view, candidate))) {
     // Each vantage point has its own addresses for the cluster.
     const viewOfLocation = view.vantages?.find(({ vantage }) => vantage === testCase.cell.vantage) ?? view;
@@ -115,7 +117,6 @@ export function decisiveRequestCommand(view: RunView, { explains, finding: { id,
     const command = request && commandOf({ view: viewOfLocation, testCase, suspects: culprits }, request);
     if (command !== undefined && !holdsRedacted(command)) return command;
   }
-  const spec = cases.find(({ cell }) => cell.check === SPECS_CHECK)?.cell.part;
   if (spec !== undefined) return safeRerunCommand(view, { spec }) ?? '';
   return `aisbf-check explain ${shellQuote(cases[0]?.cell.check ?? id)}`;
 }

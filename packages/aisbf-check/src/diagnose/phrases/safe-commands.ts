@@ -22,9 +22,12 @@ export function cooldownWarningOf(view: RunView): string | undefined {
   return `Another failing run can put ${providers} into cooldown on all nodes, so repair or restart ${nodes} first.`;
 }
 
+/** Such a lab's ports are closed when its report is read, and the lab that a command starts in its place has no failures yet. */
+export const isOfEndedLab = (view: RunView): boolean => view.ctx.cluster.lab?.endsWithCommand === true;
+
 /** Even a run of one spec sends further chats to explain a failure, so no selection is safe while a warning applies. */
 export const safeRerunCommand = (view: RunView, selection: Selection): string | undefined =>
-  countedFailuresOf(view).length === 0 ? rerunDiagnoseCommand(view, selection) : undefined;
+  isOfEndedLab(view) || countedFailuresOf(view).length === 0 ? rerunDiagnoseCommand(view, selection) : undefined;
 
 interface RepeatOptions extends CurlOptions {
   readonly maxLength?: number;

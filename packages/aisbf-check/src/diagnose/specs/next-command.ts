@@ -1,6 +1,6 @@
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { specOfCase } from '../facts/spec-cases.js';
-import { repeatRequestCommand, safeRerunCommand } from '../phrases/safe-commands.js';
+import { isOfEndedLab, repeatRequestCommand, safeRerunCommand } from '../phrases/safe-commands.js';
 
 /** A curl command with more characters, as for a long prompt, would fill the screen. */
 export const MAX_COMMAND_LENGTH = 800;
@@ -9,6 +9,7 @@ export const MAX_COMMAND_LENGTH = 800;
 function curlCommandFor(view: RunView, test: JudgedCase): string | undefined {
   // If several machines (`vantages`) probed the cluster, the failure may not show from the user's machine.
   if (view.vantages !== undefined) return undefined;
+  if (isOfEndedLab(view)) return undefined;
   // The first evidence of a result is the request that failed.
   const [requestKey] = test.verdict.evidence;
   const request = requestKey === undefined ? undefined : view.seen.get(requestKey)?.question;
