@@ -46,7 +46,7 @@ test("the file supplies a ticket's credential and its variable, without a warnin
   expect(received.filter(({ node, method }) => node === 'balancer' && method === 'POST').map(declaredIn)).toEqual([DECLARED]);
 });
 
-const CLIENT_KEYS = ', headers: { X-Client-Id: "${VISA}", X-Client-Secret: "${GATE}" }';
+const CLIENT_KEYS = ', headers: { X-Client-Id: "${VISA}", X-Client-Secret: "${GATE}", Cookie: canary=always }';
 
 async function runTicket(headers: readonly string[], balancer: Respond = () => completion({ content: 'yes' })) {
   const body = JSON.stringify({ model: 'beta/m', messages: [{ role: 'user', content: 'Hi' }] });
@@ -63,6 +63,8 @@ test.each([
   { id: 'theirs', secret: ['X-Client-Secret: <redacted>'], atBalancer: env.VISA, isWarned: true },
   { id: env.VISA, secret: ['X-Client-Secret: <redacted>'], atBalancer: env.VISA, isWarned: false },
   { id: '<redacted>', secret: ['X-Client-Secret: theirs'], atBalancer: env.VISA, isWarned: false },
+  { id: '<redacted>', secret: [], atBalancer: env.VISA, isWarned: false },
+  { id: 'theirs', secret: ['Cookie: theme=dark'], atBalancer: 'theirs', isWarned: false },
   { id: 'theirs', secret: [], atBalancer: 'theirs', isWarned: false },
 ])('a ticket with the client id $id and $secret sends $atBalancer to the balancer', async ({ id, secret, atBalancer, isWarned }) => {
   const { received, document } = await runTicket([`X-Client-Id: ${id}`, ...secret]);
@@ -75,7 +77,7 @@ test.each([
 
 test("a ticket's chat at the balancer is compared with that at the nodes, although its client id differs", async () => {
   const { document } = await runTicket(['X-Client-Id: theirs', 'X-Client-Secret: theirs'], () => ({ status: 502, text: 'Bad Gateway' }));
-  expect(document.differences?.[0]).toSatisfy((difference) => /"n1"/.test(JSON.stringify(difference)));
+  expect(document.differences?.map((difference) => JSON.stringify(difference))).toEqual([expect.stringMatching(/(?=.*"n1")(?=.*502)/)]);
 });
 
 test('doctor names entry.headers only while the proxy rejects the run', async ({ signal }) => {

@@ -78,8 +78,10 @@ export function readHeaders(args: readonly Argument[], host: string, body: Word,
     const isCredential = CREDENTIAL_NAME.test(name) || isMisplacedToken(header, authorization);
     const cannotBeSent = isCredential || unresolvedIn(text) !== undefined;
     const declaredValue = declared.get(name);
-    if (cannotBeSent && declaredValue !== undefined) prefersEntryHeaders ||= isCredential || declaredValue.search(REFERENCE) !== -1;
-    else if (isCredential) credentials.push({ ...header, place: 'header' });
+    // The cluster file takes each secret from a variable.
+    if (declaredValue?.match(REFERENCE) && (cannotBeSent || MASK.test(text))) prefersEntryHeaders = true;
+    if (cannotBeSent && declaredValue !== undefined) continue;
+    if (isCredential) credentials.push({ ...header, place: 'header' });
     else if (ROUTING_HEADER.test(name)) warn(offset, 'the spec does not send this header, which may change the response; remove it');
     else addHeader(headers, header, warn);
   }
