@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
 import manifest from '../../../packages/aisbf-check/package.json' with { type: 'json' };
+import labManifest from '../../../packages/lab/package.json' with { type: 'json' };
 import { OWN_VITEST, type VitestVersion } from './versions.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -27,13 +28,15 @@ async function installPackages(modules: string, version: VitestVersion): Promise
     for (const name of ['aisbf-check', 'allure-vitest']) await link(name);
     return;
   }
-  // A linked aisbf-check would import the Vitest of the checkout.
-  for (const part of ['package.json', 'dist'])
-    await cp(join(root, 'packages/aisbf-check', part), join(modules, 'aisbf-check', part), {
-      recursive: true,
-      filter: (path) => !path.endsWith('.d.ts'),
-    });
-  for (const name of Object.keys(manifest.dependencies)) await link(name);
+  // A linked package would import the Vitest of the checkout.
+  const copied = [manifest.name, labManifest.name];
+  for (const name of copied)
+    for (const part of ['package.json', 'dist'])
+      await cp(join(root, 'node_modules', name, part), join(modules, name, part), {
+        recursive: true,
+        filter: (path) => !path.endsWith('.d.ts'),
+      });
+  for (const name of Object.keys({ ...manifest.dependencies, ...labManifest.dependencies })) if (!copied.includes(name)) await link(name);
 }
 
 /** Makes a project outside the checkout that has aisbf-check and Vitest. It is removed when the test ends. */
