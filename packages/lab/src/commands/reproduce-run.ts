@@ -15,8 +15,9 @@ import { optionsOf } from '../reproduce/lab-file.js';
 import { minimiseReproduction } from '../reproduce/minimise.js';
 import { describeNodeRoutes } from '../reproduce/node-routes.js';
 import { receivedLines } from '../reproduce/on-files/call-text.js';
+import { noTestLines } from '../reproduce/on-files/check-text.js';
 import { reproduceOnFiles } from '../reproduce/on-files/reproduce-on-files.js';
-import { onFilesLines } from '../reproduce/on-files/result-text.js';
+import { EXPORT_ADVICE, onFilesLines } from '../reproduce/on-files/result-text.js';
 import { planReproduction, type ReproductionPlan } from '../reproduce/plan-reproduction.js';
 import { replayCommand, searchLines, trialLine } from '../reproduce/result-text.js';
 import { searchFaults } from '../reproduce/search.js';
@@ -126,6 +127,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
       "if Vitest's include matches the new test, a run without the plugin aisbfCheck has it too; add 'reports/reproduce-*/**' to test.exclude",
     );
   const application = 'application' in search ? search.application : [];
+  if (options.json && onFiles?.isExport) log(EXPORT_ADVICE);
   const { outcome, findings } = search.best?.trial ?? emptyTrial(recorded);
   const verify = verifyCommandForLab(assessment, path) ?? replayCommand(path, assessment.view.ctx.cluster.allow);
   const result = {
@@ -138,6 +140,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
     routes: describeNodeRoutes(search.spec),
     ...(onFiles?.best?.calls && { received: receivedLines(onFiles.best.calls) }),
     application: application.map(applicationJson),
+    ...(onFiles && { noTest: noTestLines(onFiles.checks), warnings: onFiles.warnings }),
     leftOut,
     madeUp,
     folder: search.test === undefined ? null : folder,

@@ -80,3 +80,7 @@ export function fieldsWithoutLimit(
     .filter(lacksLimit)
     .map(({ name }) => name);
 }
+
+/** Whether a recorded error names none of the fields that the node changed. {@link responseHolds} then takes any change for a repair. */
+export const namesNoChangedField = (response: ReplayedResponse, recorded: RequestChanges): boolean =>
+  response.status !== 200 && dependsOnRequest(response) && namedIn(response.body ?? '', fieldsOf(recorded, recorded)).length === 0;

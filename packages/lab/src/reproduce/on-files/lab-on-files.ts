@@ -12,15 +12,21 @@ import { upstreamNames } from '../../upstreams/upstream-hosts.js';
 import { labFileSchema } from '../lab-file.js';
 import { listedChatModels } from './assumptions.js';
 import { nodeKindFor } from './node-kind.js';
+import { testedFindingSchema } from './run-checks.js';
 
 const recordedProviderSchema = providerRuleSchema.omit({ nodes: true }).extend({
   /** The digest of the recorded endpoint. A node whose files name another endpoint does not get the response. */
   endpoint: z.string().optional(),
 });
 
-const recordedSchema = labFileSchema
-  .omit({ faults: true, replay: true })
-  .extend({ providers: z.array(recordedProviderSchema), assumptions: assumptionsSchema.optional() });
+const recordedSchema = labFileSchema.omit({ faults: true, replay: true }).extend({
+  providers: z.array(recordedProviderSchema),
+  assumptions: assumptionsSchema.optional(),
+  /** Plain chats that declare the routes on which checks chat. They have no test of their own. */
+  specsForChecks: z.array(z.record(z.string(), z.unknown())).optional(),
+  /** The findings that have a test, by their fingerprints. */
+  findings: z.record(z.string(), testedFindingSchema).optional(),
+});
 
 export type RecordedProvider = z.infer<typeof recordedProviderSchema>;
 export type RecordedCluster = z.infer<typeof recordedSchema>;
@@ -65,11 +71,12 @@ export function labOnFiles({ config, from, specs, recorded, ...options }: LabOnF
     const why = z.prettifyError(error).replaceAll('\n', ' ');
     throw new LabUsageError(`Failed to read the recorded cluster: ${why}. Please write the test again with reproduce.`, { cause: error });
   }
-  const { undeclared, upstreamHeader, script = [], providers, assumptions } = data;
+  const { undeclared, upstreamHeader, script = [], providers, assumptions, specsForChecks = [] } = data;
+  const allSpecs = [...(specs ?? data.spec.specs ?? []), ...specsForChecks];
   const folders = config.map((entry) => findFolder(entry, from));
   const stores = (['mysql', 'redis'] as const).filter((store) => !undeclared.includes(store));
   // A lab has no real provider to protect, so it sends a spec even after a provider has failed.
-  const spec = withConfig({ ...data.spec, ...(specs && { specs }), allowsHarm: true }, folders, { nodeKind: options.nodeKind, stores });
+  const spec = withConfig({ ...data.spec, specs: allSpecs, allowsHarm: true }, folders, { nodeKind: options.nodeKind, stores });
   const nodesOf = createEndpointFinder(folders, spec);
   const rules = providers.map((rule) => (rule.endpoint === undefined ? rule : { ...rule, nodes: nodesOf(rule) }));
   // A node with another endpoint has a fake provider of its own, named `PROVIDER@NODE`.

@@ -3,6 +3,7 @@ import { describeMatch, findingRows, lostToolsLines, MAX_LISTED, rows } from '..
 import { isSpecCase } from '../spec-failures.js';
 import { testCommand } from '../test-file.js';
 import { callRows } from './call-text.js';
+import { checkNotes, noTestLines } from './check-text.js';
 import { ignoredSettingLines } from './node-kind.js';
 import type { SearchOnFiles } from './reproduce-on-files.js';
 import { failureLines } from './run-spec.js';
@@ -10,11 +11,16 @@ import { failureLines } from './run-spec.js';
 const WHAT_A_LAB_LACKS =
   "the cause may still be in your files. The lab lacks your applications' traffic, your stored data, your network and real models";
 
-function whyNotReproduced({ best, test }: SearchOnFiles): string {
-  if (best === undefined) return 'the record has no failed spec to run on your files. Please write one, or omit --config';
+export const EXPORT_ADVICE =
+  'an export has no texts of specs, and other names than your files, so --config needs the run record. Please name the record that it was exported from, or omit --config';
+
+function whyNotReproduced({ best, test, isExport }: SearchOnFiles): string {
+  if (isExport) return EXPORT_ADVICE;
+  if (best === undefined) return 'the record has no failed spec or check that a lab can run. Please write a spec, or omit --config';
   const { failed } = best.trial;
   if (failed !== undefined) return `the specs could not run in the lab. ${failed.replaceAll(/\s*\n\s*/g, ' ')}`;
   if (test !== undefined) return "the lab's failures match the record only in part";
+  if (best.view === undefined) return 'a lab of your files does not have the recorded finding';
   const hasFailures = best.view?.cells.some(({ verdict }) => verdict.status === 'fail');
   return hasFailures ? 'the specs fail in the lab, but not as in the record' : 'the lab did not show the recorded failure';
 }
@@ -24,7 +30,7 @@ function failureRows({ best, missing }: SearchOnFiles): readonly string[] {
   return [...rows('recorded', failureLines(missing), MAX_LISTED), ...rows('in the lab', failureLines(inLab), MAX_LISTED)];
 }
 
-function notes({ best, otherNodes, unscripted, spec, nodeKind }: SearchOnFiles): readonly string[] {
+function notes({ best, otherNodes, unscripted, spec, nodeKind, checks }: SearchOnFiles): readonly string[] {
   if (best === undefined) return [];
   const ofOtherNodes = otherNodes.map((node) => `"${node}" ran other rotations than these files have. Please add --config ${node}=DIR`);
   const mayDiffer = best.trial.likeness.more > 0 && otherNodes.length === 0;
@@ -34,6 +40,7 @@ function notes({ best, otherNodes, unscripted, spec, nodeKind }: SearchOnFiles):
   return [
     ...ignoredSettingLines(spec, nodeKind),
     ...unscripted.map((name) => `the lab cannot make up a right answer for "${name}". Please add one under "script" in regression.json`),
+    ...checkNotes(checks, spec),
     ...(best.trial.outcome === 'not-reproduced' ? [...ofOtherNodes, ...ofPassingNodes, WHAT_A_LAB_LACKS] : []),
   ];
 }
@@ -54,10 +61,12 @@ export function onFilesLines(search: SearchOnFiles, verify: string): readonly st
   return [
     headlines[outcome],
     ...rows('cause', causes[outcome]),
-    ...rows('routes', describeNodeRoutes(search.spec)),
+    ...rows('routes', search.isExport ? [] : describeNodeRoutes(search.spec)),
     ...(best?.calls === undefined ? [] : callRows(best.calls)),
     ...(best === undefined ? [] : [...rows('matches', [describeMatch(best.trial)]), ...findingRows(best.trial)]),
     ...failureRows(search),
+    ...rows('no test', noTestLines(search.checks)),
+    ...rows('warning', search.warnings),
     ...rows('note', notes(search)),
     ...rows('test it', test === undefined ? [] : [`${testCommand(test)}   # fails until your files avoid the failure`]),
     ...rows('verify', [`${verify}   # on the cluster, after the repair`]),
