@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { Lab } from '../../packages/lab/src/lab.js';
-import { labFrom, labOnFiles, runSpec } from '../../packages/lab/src/reproduce/index.js';
+import { labFrom, labOnFiles, readSpecs, runSpec } from '../../packages/lab/src/reproduce/index.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { aWorkspace, inChildProcess } from '../cli/command-line.js';
 
@@ -110,7 +110,8 @@ test('writes a test for a large logged request that was held back because its ro
   expect(stdout, stderr).toMatch(/^REPLAYED .*the node dropped cache.*returns the recorded 401/s);
 
   const recorded: unknown = JSON.parse(await readFile(join(workspace.folder, 'repro/regression.json'), 'utf8'));
-  await using written = await startLab(labOnFiles({ config, from: workspace.folder, recorded, engine: 'native' }));
+  const specsOfTest = readSpecs(join(workspace.folder, 'repro'), 'regression.yaml');
+  await using written = await startLab(labOnFiles({ config, from: workspace.folder, specs: specsOfTest, recorded, engine: 'native' }));
   expect(await runSpec(written, 'logged')).toEqual({ status: 'failed', report: expect.stringMatching(/401.*dropped cache/s) });
   expect(JSON.stringify((await written.upstreams.requests('beta')).map(({ body }) => body))).toContain('{{name}} a');
 });
@@ -144,6 +145,7 @@ test('follows an autoselect to the rotation that gave the recorded response', as
   expect(stdout, stderr).toMatch(/"gamma\/chat-model" returns the recorded answer.*takes "chat-thorough"/s);
 
   const recorded: unknown = JSON.parse(await readFile(join(place.folder, 'repro/regression.json'), 'utf8'));
+  const options = { config, from: place.folder, specs: readSpecs(join(place.folder, 'repro'), 'regression.yaml'), recorded };
   const { rotations } = JSON.parse(await readFile(join(place.folder, 'aisbf/rotations.json'), 'utf8'));
   await place.write('aisbf/aisbf.json', JSON.stringify({ classify_nsfw: true }));
   for (const [changed, status] of [
@@ -151,7 +153,7 @@ test('follows an autoselect to the rotation that gave the recorded response', as
     ['chat-thorough', 'passed'],
   ] as const) {
     await place.write('aisbf/rotations.json', JSON.stringify({ rotations: { ...rotations, [changed]: rotation('alpha') } }));
-    await using written = await startLab(labOnFiles({ config, from: place.folder, recorded, engine: 'native', nodeKind: 'fake' }));
+    await using written = await startLab(labOnFiles({ ...options, engine: 'native', nodeKind: 'fake' }));
     expect(await runSpec(written, 'bird')).toEqual({
       status,
       report: expect.stringMatching(/--node-kind real.*no local model for classify_nsfw/s),
