@@ -7,8 +7,8 @@ function describeNoTest(why: NoTest): string {
   switch (why.kind) {
     case 'does-not-decide':
       return 'it is a warning or is waived, and the record also has an error';
-    case 'no-built-in-check':
-      return 'it rests on no failed built-in check, and a lab runs no custom checks';
+    case 'custom-check':
+      return 'the lab of reproduce runs no custom checks';
     case 'passes':
       return 'its checks pass in a lab of your files';
     case 'not-run':

@@ -42,7 +42,7 @@ describe('a finding of checks gets a test', () => {
 });
 
 test.each([
-  ['the check passes', {}, 'passed', /^identities passed/],
+  ['the check passes', {}, 'passed', /^The check identities passed/],
   ['the finding remains', { edits: [rejectsAdmin('aisbf-2')] }, 'failed', /did not pass.*finding .*aisbf-2.*advice/s],
   ['the failure moves to another node', { edits: [rejectsAdmin('aisbf-3')] }, 'failed', /did not pass.*aisbf-3/s],
   ['another failure hides the finding', { edits: [down(2)] }, 'failed', /did not/],

@@ -11,7 +11,7 @@ import { nodesWithSettings, runChecksById, type TestedFinding } from './run-chec
 
 /** Why a finding of checks gets no test. */
 export type NoTest =
-  | { readonly kind: 'does-not-decide' | 'no-built-in-check' | 'passes' | 'not-run' }
+  | { readonly kind: 'does-not-decide' | 'custom-check' | 'passes' | 'not-run' }
   | { readonly kind: 'fails-otherwise'; readonly cases: readonly JudgedCase[]; readonly titles: readonly string[] };
 
 export type CheckOutcome =
@@ -27,7 +27,7 @@ export interface ChecksOnFiles {
 const isOpen = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail' || verdict.status === 'unknown';
 const checkCasesOf = ({ cases }: RecordedFinding): readonly JudgedCase[] => cases.filter((one) => !isSpecCase(one));
 
-export const restsOnChecks = (recorded: RecordedFinding): boolean => checkCasesOf(recorded).length > 0 || recorded.cases.length === 0;
+export const restsOnChecks = (recorded: RecordedFinding): boolean => checkCasesOf(recorded).length > 0;
 
 /** A lab does not have the team's own checks. */
 const builtInChecksOf = (recorded: RecordedFinding): string[] =>
@@ -114,7 +114,7 @@ export async function tryChecksOnFiles(view: RunView, recorded: RecordedResults,
   const tried = recorded.findings.filter((one) => one.isMain && builtInChecksOf(one).length > 0);
   const untried = recorded.findings
     .filter((one) => !tried.includes(one))
-    .map(({ finding, isMain }): CheckOutcome => ({ finding, why: { kind: isMain ? 'no-built-in-check' : 'does-not-decide' } }));
+    .map(({ finding, isMain }): CheckOutcome => ({ finding, why: { kind: isMain ? 'custom-check' : 'does-not-decide' } }));
   if (tried.length === 0) return { outcomes: untried, trial: undefined };
 
   await using lab = await start();

@@ -37,7 +37,7 @@ export const caseLine = ({ id, verdict }: JudgedCase): string => `${readableCase
 export function judgeRepair({ title, mustPass, tests }: Pick<TestedFinding, 'title' | 'mustPass' | 'tests'>, run: Assessment): SpecResult {
   const cases = run.view.cells.filter(({ cell }) => mustPass.includes(cell.check));
   const withStatus = (...statuses: readonly string[]) => cases.filter(({ verdict }) => statuses.includes(verdict.status));
-  const names = mustPass.join(', ');
+  const names = `${mustPass.length === 1 ? 'The check' : 'The checks'} ${mustPass.join(', ')}`;
   const result = (status: SpecResult['status'], lines: readonly string[]): SpecResult => ({
     status,
     report: `${lines.map(escapeControls).join('\n')}\n`,
