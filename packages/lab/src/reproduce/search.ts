@@ -1,5 +1,5 @@
 import type { Suspect } from 'aisbf-check';
-import { difference, isEqual, omit, orderBy, uniq, uniqBy, uniqWith } from 'es-toolkit';
+import { difference, isEqual, omit, orderBy, union, uniq, uniqBy, uniqWith } from 'es-toolkit';
 import { routeFiles } from '../files/build-setup.js';
 import type { Lab } from '../lab.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
@@ -33,6 +33,8 @@ export interface Search {
 
 /** This many likely faults are tried for each finding before its responses are replayed, and all that give the finding itself. */
 const FAULTS_BEFORE_REPLAY = 3;
+
+const LISTINGS_CHECK = 'same-inventory';
 
 function symptomsOf({ finding, failures }: RecordedFinding, spec: LabSpec, byFinding: boolean): RecordedSymptoms {
   const { culprits, rivals, specs } = finding;
@@ -83,11 +85,10 @@ function bestMatch(attempts: readonly Attempt[], kept: Attempt | undefined): Att
 /** The fault that gives the nodes their recorded routes was tried for every finding, so one of them is enough to name it. */
 async function withFaultBehindRoutes(lab: Lab, plain: Attempt, fault: string, recorded: RecordedResults): Promise<Attempt> {
   const hasSameFinding = ({ states }: Attempt): boolean => states.some(({ isMain, match }) => isMain && match === 'same');
-  // The variant of a finding may need the checks that pass.
-  const full = hasSameFinding(plain) ? plain : await runTrial(lab, plain.setup, { ...recorded, failingChecks: recorded.checks });
-  const isCause = hasSameFinding(full) && isShown(full.trial);
-  const attempt = isCause ? full : plain;
-  return { ...attempt, trial: { ...attempt.trial, faults: [fault], causes: isCause ? [fault] : [] } };
+  // The variant may need the checks that pass, or a listing that the recorded run read only to detect the release.
+  const withListings = { ...recorded, failingChecks: union(recorded.checks, [LISTINGS_CHECK]) };
+  const isCause = hasSameFinding(plain) || hasSameFinding(await runTrial(lab, plain.setup, withListings));
+  return { ...plain, trial: { ...plain.trial, faults: [fault], causes: isCause ? [fault] : [] } };
 }
 
 interface SearchSetup extends TrialSetup {
