@@ -31,7 +31,7 @@ export const TOPICS: Topics = {
   proxy: ['network#A proxy', 'cluster-keys#Proxies'],
   'reading-the-report': ['diagnose#Read the report'],
   'released-nodes': ['lab#Released nodes', 'compatibility#AISBF releases'],
-  reproduce: ['reproduce', 'reproduce-without-files', 'incident#Run records', 'incident#Verify the fix'],
+  reproduce: ['reproduce', 'find-a-setting', 'reproduce-without-files', 'incident#Run records', 'incident#Verify the fix'],
   rotation: ['how-it-works#Routes'],
   shards: ['shards', 'deploy#Shards', 'deploy#Shards in Kubernetes', 'incident#Vantage points'],
   specs: ['specs', 'recipes', 'spec-keys'],
