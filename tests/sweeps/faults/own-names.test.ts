@@ -27,15 +27,16 @@ const refuses = (options: LabOptions) => {
 
 const [containerFaults, nativeFaults] = partition([...knownFaults, ...outageFaults], ({ engine }) => engine === 'docker');
 
-/** A fault that works even in this lab reads nothing of a team's files, so one team's lab is enough for it. */
+/** A fault that works even in this lab, and takes no route, reads nothing of a team's files. One team's lab is enough for it. */
 const BARE: Team = { nodes: 3, files: { providers: { providers: provider('legacy', { type: 'openai' }) }, aisbf: {} } };
-const faultsOfFiles = nativeFaults.filter(refuses(await optionsOf('bare', BARE)));
+const needsFiles = refuses(await optionsOf('bare', BARE));
+const faultsOfFiles = nativeFaults.filter((fault) => fault.at === 'route' || needsFiles(fault));
 
 /** `refusals` rises if a fault stops working in such a lab. Raise it only for a new fault that the lab cannot show. */
 const SWEEPS = [
   { name: 'shop', team: TEAMS.shop, engine: 'native', faults: nativeFaults, refusals: 1 },
   { name: 'solo', team: TEAMS.solo, engine: 'native', faults: faultsOfFiles, refusals: 22 },
-  { name: 'open', team: TEAMS.open, engine: 'native', faults: faultsOfFiles, refusals: 40 },
+  { name: 'open', team: TEAMS.open, engine: 'native', faults: faultsOfFiles, refusals: 41 },
   { name: 'containers', team: { ...TEAMS.shop, nodes: 2 }, engine: 'docker', faults: containerFaults, refusals: 0 },
 ] as const;
 

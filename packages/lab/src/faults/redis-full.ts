@@ -6,7 +6,8 @@ export const redisFull = defineFault({
   title: 'the shared Redis is full and refuses writes',
   worksOnRealNodes: true,
   targetKind: 'none',
-  requires: [needs.redis, needs.workingProvider],
+  // Without a response cache, a chat writes nothing that needs memory.
+  requires: [needs.responsesInRedis],
   randomParameters: { timesOverLimit: { min: 1.5, max: 12 } },
   async injectAfterNodesStart({ lab, parameter }) {
     const memoryInfo = String(await lab.redis.command('INFO', 'memory'));
