@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { routeMatrix } from '../../../packages/aisbf-check/src/checks/verify/route-matrix/check.js';
 import { recordedResults } from '../../../packages/lab/src/reproduce/recorded-findings.js';
 import { completion, type Received, type Reply, runSpecs } from './scripted-cluster.js';
 
@@ -24,6 +25,7 @@ const endsWith = (reason: string): Reply => ({
   json: { choices: [{ message: { content: 'her' }, finish_reason: reason }], usage: { completion_tokens: 20 } },
 });
 const error = (detail: string): Reply => ({ status: 500, json: { detail } });
+const BLOCKED = 'Prompt blocked by local security policy';
 const JSON_MODE = ', response_format: { type: json_object }';
 
 test.each([
@@ -31,7 +33,9 @@ test.each([
   ['with a cut-off reply', ', max_tokens: 20', endsWith('stop'), /^Raise max_tokens/],
   ['with a filtered reply', '', endsWith('content_filter'), /content filter/],
   ['after nodes split its request', '', completion({ content: '' }, { aisbf_chunked: true, aisbf_total_chunks: 3 }), /max_request_tokens/],
-  ['with an error of the nodes', '', error('400: Prompt blocked by local security policy'), /node's log/],
+  ['with an error of the nodes', '', error('508: Rotation delegation loop detected'), /node's log/],
+  ["on the nodes' prompt scanner", '', error(`400: ${BLOCKED}`), /prompt_security/],
+  ["on the nodes' prompt scanner", ', stream: true', { status: 400, json: { detail: BLOCKED } }, /prompt_security/],
 ])('a spec that fails %s blames no provider', async (seen, fields, reply, firstCheck) => {
   const respond = nodes(() => reply);
   const { document } = await runSpecs(spec('alpha/large', fields), respond, { allow, balancer: respond });
@@ -93,6 +97,52 @@ test.each([
   const respond = nodes(() => error('Error code: 400 - max_tokens is too large'));
   const { document } = await runSpecs(spec('alpha/large', fields), respond, { allow });
   expect(document.findings[0]?.firstCheck).toMatch(firstCheck);
+});
+
+test.each([
+  ["Client error '400 Bad Request' for url 'http://llm_gateway/main_eu/v1'", /^Compare the request/],
+  ['Error code: 400 - main_eu rejects this request', /^Compare the request/],
+  ['Error code: 400 - small_model rejects this request', /^Compare the request/],
+  ['Error code: 400 - main_eu: max_tokens is too large', /^The error names max_tokens,/],
+])('the name of a provider or model is not taken for a field: %s', async (detail, firstCheck) => {
+  const respond = (request: Received): Reply =>
+    JSON.parse(
+      JSON.stringify(nodes(() => error(detail))(request))
+        .replaceAll('alpha', 'main_eu')
+        .replaceAll('"small"', '"small_model"'),
+    );
+  const { document } = await runSpecs(spec('rotation:r'), respond, { allow });
+  expect(document.findings[0]?.firstCheck).toMatch(firstCheck);
+});
+
+test.each([
+  ['one node blocks it', (node: string) => (node === 'n2' ? `400: ${BLOCKED}` : undefined), true],
+  ['the provider blocks it', () => `Error code: 400 - ${BLOCKED}`, false],
+])('prompt_security is named only for the scanner of the nodes: %s', async (_, errorOn, isNamed) => {
+  const respond = (request: Received): Reply => {
+    const detail = errorOn(request.node);
+    return nodes(() => (detail === undefined ? completion({ content: 'heron' }) : error(detail)))(request);
+  };
+  const { document } = await runSpecs(spec('alpha/large'), respond, { allow });
+  expect(document.findings.map(({ firstCheck }) => firstCheck.includes('prompt_security'))).toEqual([isNamed]);
+});
+
+test("a declared route whose prompt the nodes' scanner blocks names prompt_security", async () => {
+  const clusterKeys = 'routes: [{ id: x, model: alpha/large, identities: [ops], expect: { prompt: "which bird?" } }]';
+  const respond = nodes(() => error(`400: ${BLOCKED}`));
+  const { document } = await runSpecs('- { name: a, request: GET / }', respond, { allow, clusterKeys, checks: [routeMatrix] });
+  expect(document.findings).toMatchObject([{ firstCheck: expect.stringContaining('prompt_security') }]);
+});
+
+test.each([
+  'chat: { model: alpha/meta/large, prompt: Hi }',
+  'request: POST /api/u/alice/chat/completions, json: { model: alpha/meta/large, messages: [{ role: user, content: Hi }] }',
+])("a second slash in a model is a market reference on a user's path: %s", async (step) => {
+  const others = nodes(() => completion({ content: 'ok' }));
+  const respond = (request: Received): Reply =>
+    request.url === '/api/u/alice/chat/completions' ? { status: 404, json: { detail: 'Not found' } } : others(request);
+  const { document } = await runSpecs(`- { name: a, as: [alice], ${step} }`, respond, { allow });
+  expect(document.findings).toMatchObject([{ title: expect.stringContaining('market reference') }]);
 });
 
 test('a route whose member is not found is not called missing', async () => {

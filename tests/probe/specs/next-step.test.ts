@@ -23,6 +23,30 @@ test.each([
   for (const text of [JSON.stringify(run.document.findings), messageInVitest(run)]) expect(text.includes('as: IDENTITY')).toBe(isTold);
 });
 
+const answersPreflights: Respond = (request) => (request.method === 'OPTIONS' ? { status: 204, text: '' } : demandsToken(request));
+const demandsLogin: Respond = () => ({ status: 401, headers: { 'content-type': 'text/html' }, text: '<html>Log in</html>' });
+
+test.each([
+  ['on: balancer', demandsToken, /^Have the balancer answer OPTIONS/],
+  ['on: balancer', demandsLogin, /^Have the balancer answer OPTIONS/],
+  ['on: all', demandsLogin, /^Have the balancer answer OPTIONS.*`on: balancer`/],
+  ['on: all', demandsToken, /^Have the balancer answer OPTIONS.*`on: balancer`/],
+  ['on: n1', demandsToken, /^Have the balancer answer OPTIONS.*`on: balancer`/],
+  ['on: all', answersPreflights, /^Have the balancer answer OPTIONS.*`on: balancer`/],
+])('after a 401 for OPTIONS with { %s }, the balancer is to answer preflights (%#)', async (keys, balancer, advice) => {
+  const run = await runSpecs(`- { name: a, request: OPTIONS /api/v1/chat/completions, ${keys} }`, demandsToken, { balancer });
+  expect(run.document.findings).toMatchObject([{ firstCheck: expect.stringMatching(advice) }]);
+  expect(messageInVitest(run)).not.toContain('as: IDENTITY');
+});
+
+test('another status for OPTIONS gets no advice about preflights', async () => {
+  const run = await runSpecs('- { name: a, request: OPTIONS /api/models }', () => ({
+    status: 405,
+    json: { detail: 'Method Not Allowed' },
+  }));
+  expect(run.document.findings).toMatchObject([{ firstCheck: expect.not.stringContaining('preflight') }]);
+});
+
 test('a withheld stream says what to write', async () => {
   const node: Respond = () => ({ json: { providers: [] } });
   const spec = '- { name: a, as: alice, chat: { model: user-rotation/mine, prompt: Hi, stream: true } }';

@@ -66,3 +66,6 @@ export const meaningOfDetail = (status: number, detail: string): TextRule | unde
 const OWN_REJECTION = /^(400|508): |^(rotation )?delegation (loop|depth limit)/i;
 
 export const isOwnRejection = ({ lastError, detail }: ChatMeaning): boolean => OWN_REJECTION.test(lastError ?? detail);
+
+/** True for the error of a node's own prompt scanner. Only a streamed chat gets it with status 400, and so without the prefix. */
+export const isBlockedPrompt = (errorText: string): boolean => /^(400: )?Prompt blocked by local security policy/.test(errorText);

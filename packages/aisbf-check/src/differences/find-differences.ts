@@ -13,6 +13,8 @@ export interface Failure {
   /** The fingerprint of the finding that explains them, or null. */
   readonly finding: string | null;
   readonly tests: readonly JudgedCase[];
+  /** The providers whose direct chats the report shows under other findings. */
+  readonly otherProviders?: readonly string[];
 }
 
 const MAX_PER_FAILURE = 3;
@@ -44,7 +46,7 @@ function decidingChatOf({ seen }: RunView, { verdict }: JudgedCase): HttpRequest
   return request?.kind === 'http' ? request.chat : undefined;
 }
 
-function candidatesFor({ tests }: Failure, groups: readonly RequestGroup[], view: RunView): readonly Candidate[] {
+function candidatesFor({ tests, otherProviders = [] }: Failure, groups: readonly RequestGroup[], view: RunView): readonly Candidate[] {
   const ids = new Set(tests.map(({ id }) => id));
   const chats = tests.flatMap((test) => decidingChatOf(view, test) ?? []);
   const providers = new Set([...tests.flatMap(providersOf), ...chats.flatMap((chat) => chat.providers ?? [])]);
@@ -63,6 +65,7 @@ function candidatesFor({ tests }: Failure, groups: readonly RequestGroup[], view
     const isOwn = samples.some(isCited);
     if (isOwn && spec !== undefined) return RELEVANCE.specRequest;
     if (!isOwn && (hasFailure(variant) || failuresOfOthers.has(signature))) return undefined;
+    if (!isOwn && request.chat?.kind === 'direct' && otherProviders.includes(request.factors.provider ?? '')) return undefined;
     if (isControl(request)) return RELEVANCE.control;
     if (isOwn) return RELEVANCE.testRequest;
     const isOnFailingTarget = samples.flatMap(nodesAndTargetOf).some((name) => targets.has(name));

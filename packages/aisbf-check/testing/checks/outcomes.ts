@@ -14,6 +14,12 @@ export const answered = (status: number, body: unknown, more: Partial<HttpRespon
   },
 });
 
+/** The refusal that an ordinary user gets for a global route. */
+export const adminsOnly: Outcome = answered(400, {
+  detail:
+    "Model must be in format 'provider/model', 'rotation/name', or 'autoselect/name'. Global configurations are only available to admin users.",
+});
+
 export const unanswered = (errorClass: 'refused' | 'reset' | 'observer' | 'store-refused' | 'store-denied' | 'store-error'): Outcome => ({
   kind: 'unanswered',
   class: errorClass,

@@ -21,6 +21,7 @@ import { denialAdvice, knownAdvice } from './known-advice.js';
 import { withObservedExtent } from './observed-extent.js';
 import { observedSymptom } from './observed-symptom.js';
 import { quotedErrorOf } from './quoted-error.js';
+import { requestAdvice } from './request-advice.js';
 import { specFailuresIn } from './spec-failures.js';
 import { storeFacts } from './store-facts.js';
 import { timeoutFacts } from './timeout-facts.js';
@@ -51,7 +52,7 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
   const { quote = claim.quote, advice } = quotedErrorOf(ownView, claim, ownFacts) ?? {};
   const { pattern, fact: patternFact } = isSpecClaim(claim) ? {} : patternOfClaim(ruleView, claim);
   const facts = [quote, ...ownFacts, patternFact, ...timeoutFacts(view, claim), ...sparedTargetFacts(view, claim)];
-  const denied = rejectedHeadersAdvice(view, claim) ?? denialAdvice(ownView, claim);
+  const denied = rejectedHeadersAdvice(view, claim) ?? requestAdvice(ownView, claim) ?? denialAdvice(ownView, claim);
   const usualAdvice = () => advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck };
   const chosenAdvice = denied === undefined ? usualAdvice() : { firstCheck: denied };
   const next = once(() => withCacheComment(claim.finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim)));

@@ -8,11 +8,12 @@ import { hasStockAdvice } from '../claims/describe-finding.js';
 import { balancerErrorsOf } from '../facts/balancer-errors.js';
 import { missingMemberOf } from '../facts/chat-members.js';
 import { decisiveChat, modelOfChat } from '../facts/chats.js';
-import { denialOfCase } from '../facts/denials.js';
+import { denialOfCase, wronglyDeniedPermission } from '../facts/denials.js';
 import { decisiveExchange } from '../facts/exchanges.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { isBareServerError } from '../facts/stated-error.js';
-import { DENIAL_ADVICE } from '../phrases/denial-advice.js';
+import { DENIAL_ADVICE, grantedPermissionAdvice } from '../phrases/denial-advice.js';
+import { identityNames } from '../phrases/fact-text.js';
 import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import { failuresOf, suspectsOf } from '../resolve/claim-helpers.js';
 import type { Claim } from '../rule.js';
@@ -134,7 +135,10 @@ export function denialAdvice(view: RunView, claim: Claim): string | undefined {
   const nodes = joinAllNames(suspectsOf(claim, 'node'));
   if (denial === 'missing-authorization' && nodes === '' && failuresOf(view, claim).every((failure) => isSpecWithoutToken(view, failure)))
     return adviceToNameIdentity(view);
-  return denial && `${nodes === '' ? '' : `Compare ${nodes} with the other nodes. `}${DENIAL_ADVICE[denial]}`;
+  if (denial === undefined) return undefined;
+  const granted = common(failuresOf(view, claim), (failure) => wronglyDeniedPermission(view, failure));
+  const advice = granted === undefined ? DENIAL_ADVICE[denial] : grantedPermissionAdvice(identityNames(failuresOf(view, claim)), granted);
+  return `${nodes === '' ? '' : `Compare ${nodes} with the other nodes. `}${advice}`;
 }
 
 /** A stock first check gives way to one that follows from the responses: their status, their author, or how they were lost. */

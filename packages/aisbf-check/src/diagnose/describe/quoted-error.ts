@@ -1,11 +1,13 @@
-import { maxBy } from 'es-toolkit';
+import { difference, maxBy } from 'es-toolkit';
 import type { Author } from '../../contracts/author.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { casesWithIds, didNotPass, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
 import type { FactorName, Fix } from '../../model/finding.js';
+import { reachableProvidersOf } from '../facts/chats.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
+import { configuredNames } from '../facts/node-listings.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
 import { isWrongSettingRuledOut } from '../facts/responding-providers.js';
 import { hasError } from '../facts/spec-cases.js';
@@ -42,11 +44,17 @@ function errorsOf(view: RunView, claim: Claim): readonly ExchangeWithResponse[] 
       .filter(isFailedCase)
       .filter(hasError),
   );
-  if (errorsOfCases.length > 0 || isSpecClaim(claim)) return errorsOfCases;
-  const nodes = suspectsOf(claim, 'node');
-  return suspectsOf(claim, 'provider')
+  if (isSpecClaim(claim)) return errorsOfCases;
+  const [nodes, providers] = [suspectsOf(claim, 'node'), suspectsOf(claim, 'provider')];
+  const directErrors = providers
     .flatMap((provider) => failedCallsTo(view, provider))
     .filter(({ request }) => nodes.length === 0 || nodes.includes(request.factors.node ?? ''));
+  if (directErrors.length === 0) return errorsOfCases;
+  // A rotation quotes only its last error, which may be that of another failing member.
+  const mayBeOfOtherProvider = (error: ExchangeWithResponse): boolean =>
+    difference(reachableProvidersOf(error), providers).some((other) => failedCallsTo(view, other).length > 0);
+  const ownErrors = errorsOfCases.filter((error) => !mayBeOfOtherProvider(error));
+  return ownErrors.length > 0 ? ownErrors : directErrors;
 }
 
 function commonName(names: readonly (string | undefined)[]): string | undefined {
@@ -61,7 +69,12 @@ function commonName(names: readonly (string | undefined)[]): string | undefined 
 const areRelayed = (errorClass: QuotedError['errorClass'], errors: readonly ExchangeWithResponse[]): boolean =>
   errorClass !== 'proxy' && errors.every((error) => quotedStatusIn(errorTextOf(error)) > 0);
 
-function partiesOf(errorClass: QuotedError['errorClass'], errors: readonly ExchangeWithResponse[], suspect = 'a node'): Parties {
+function partiesOf(
+  view: RunView,
+  errorClass: QuotedError['errorClass'],
+  errors: readonly ExchangeWithResponse[],
+  suspect = 'a node',
+): Parties {
   const node = commonName(errors.map(({ request, http }) => request.factors.node ?? http.servedBy?.node)) ?? suspect;
   const provider =
     commonName(errors.map(({ request }) => request.factors.provider)) ??
@@ -78,7 +91,7 @@ function partiesOf(errorClass: QuotedError['errorClass'], errors: readonly Excha
         target: `the endpoint of ${name}`,
         reporter: areRelayed(errorClass, errors) ? name : node,
         isProvider: true,
-        unsentField: commonName(errors.map(unsentFieldOf)),
+        unsentField: commonName(errors.map((error) => unsentFieldOf(error, configuredNames(view)))),
         param: commonName(fields.map(({ param }) => param)),
       };
     }
@@ -121,7 +134,7 @@ function errorOfResponses(view: RunView, claim: Claim): QuotedError | undefined 
     isVague: majority === undefined,
     words: response?.challenge ?? response?.quotation ?? `HTTP ${response?.status}`,
     fact: `responses: ${quoteResponses(majority === undefined ? errors : responses)}`,
-    parties: partiesOf(id, errors, suspectsOf(claim, 'node')[0]),
+    parties: partiesOf(view, id, errors, suspectsOf(claim, 'node')[0]),
     isRelayed: areRelayed(id, errors),
     isRuledOut: finding.culprits.every(({ factor }) => factor === 'provider') && isWrongSettingRuledOut(view, errors),
   };

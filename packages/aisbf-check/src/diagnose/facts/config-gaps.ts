@@ -1,7 +1,15 @@
 import { groupBy } from 'es-toolkit';
 import { directChatsOn, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { type ConfigItem, declaredItems, itemName, itemStateIn, type NodeListings, nodeListings } from './node-listings.js';
+import {
+  type ConfigItem,
+  declaredItems,
+  itemName,
+  itemStateIn,
+  kindsThatNodeLacks,
+  type NodeListings,
+  nodeListings,
+} from './node-listings.js';
 
 // Each node has its own configuration files, so nodes can drift apart. An item is one entry of these files: a provider, a rotation
 // (whose members are providers) or an autoselect (whose members are rotations). A declared route is one that the cluster file lists.
@@ -15,29 +23,34 @@ export interface ConfigGap {
   readonly having: readonly string[];
   /** Ids of the declared routes that need the items. */
   readonly routes: readonly string[];
+  /** Set if the nodes in `lacking` have no item of this kind at all. */
+  readonly emptyKind: ConfigItem['kind'] | undefined;
 }
 
-/** One node lacks one item that one route needs. */
+/** One node lacks one item. */
 interface Absence {
   readonly node: string;
-  readonly route: string;
+  /** The declared route that needs the item. */
+  readonly route: string | undefined;
   readonly item: ConfigItem;
   readonly isEmpty: boolean;
+  readonly emptyKind?: ConfigGap['emptyKind'];
 }
 
 /**
  * Finds the items that declared routes need and only some nodes have. The route needs the item, so the nodes without it are at fault even
- * if they are the majority. Items that the same nodes lack form one gap.
+ * if they are the majority. Items that the same nodes lack form one gap. A node without any rotation has a gap of its own, even if no
+ * declared route needs one.
  *
  * @example
  * A route calls the rotation `support`, whose members are alpha and beta. aisbf-3 lists that rotation, but no provider beta.
  * The gap has the item `provider beta`, with `lacking: ['aisbf-3']` and `having: ['aisbf-1', 'aisbf-2']`.
  */
 export function configGaps(view: RunView): readonly ConfigGap[] {
-  const absences = nodeListings(view).flatMap((listings) => absencesOn(view, listings));
-  const absencesByItem = groupBy(absences, ({ item }) => itemName(item));
+  const absences = nodeListings(view).flatMap((listings) => withEmptyKind(view, listings, absencesOn(view, listings)));
+  const absencesByItem = groupBy(absences, ({ item, emptyKind }) => JSON.stringify([itemName(item), emptyKind]));
   const gaps = Object.values(absencesByItem).flatMap((absencesOfItem) => gapOfItem(view, absencesOfItem) ?? []);
-  const gapsByLackingNodes = groupBy(gaps, ({ lacking }) => JSON.stringify(lacking));
+  const gapsByLackingNodes = groupBy(gaps, ({ lacking, emptyKind }) => JSON.stringify([lacking, emptyKind]));
   return Object.values(gapsByLackingNodes).flatMap((gapsOfSameNodes) => mergeGaps(gapsOfSameNodes) ?? []);
 }
 
@@ -55,6 +68,18 @@ function absencesOn(view: RunView, listings: NodeListings): readonly Absence[] {
     }
   }
   return absences;
+}
+
+/** Marks the absences of a node that has no item of their kind at all. */
+function withEmptyKind(view: RunView, listings: NodeListings, absences: readonly Absence[]): readonly Absence[] {
+  const { node } = listings;
+  const emptyKinds = kindsThatNodeLacks(view, listings);
+  const emptyKind = emptyKinds.find((kind) => absences.some(({ item }) => item.kind === kind));
+  if (emptyKind !== undefined) return absences.map((absence) => ({ ...absence, emptyKind }));
+  const servesRotation = declaredItems(view).some(({ route, item }) => item.kind === 'rotation' && hasCompletedChat(view, node, route));
+  const [id] = nodeListings(view).flatMap(({ ids }) => ids?.rotation ?? []);
+  if (!emptyKinds.includes('rotation') || servesRotation || id === undefined) return absences;
+  return [...absences, { node, route: undefined, item: { kind: 'rotation', id }, isEmpty: false, emptyKind: 'rotation' }];
 }
 
 const hasCompletedChat = (view: RunView, node: string, route: string): boolean =>
@@ -86,7 +111,8 @@ function gapOfItem(view: RunView, absences: readonly Absence[]): ConfigGap | und
     items: [{ ...item, isEmpty }],
     having: listingsWithItem.map(({ node }) => node),
     lacking: unique(absences.map(({ node }) => node)),
-    routes: unique(absences.map(({ route }) => route)),
+    routes: unique(absences.flatMap(({ route }) => route ?? [])),
+    emptyKind: absences[0]?.emptyKind,
   };
 }
 

@@ -1,9 +1,11 @@
 import { type Denial, denialOf } from '../../contracts/denials.js';
 import { responseView } from '../../contracts/http-response.js';
+import { unknownMarketReferenceIn } from '../../contracts/market-reference.js';
 import { isUnservedPath } from '../../contracts/unserved-path.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange } from './exchanges.js';
 import { misspeltModelOf } from './logged-model.js';
+import { hasScopeInMysql, isAdminInMysql } from './stored-permissions.js';
 
 /**
  * Returns why a node denied the request that decided a test case. Returns undefined if the response is no known denial, or came from
@@ -33,3 +35,26 @@ const DENIALS_OF_KNOWN_TOKEN: readonly (Denial | undefined)[] = [
 /** True if the node knows the token, and denies it this endpoint. */
 export const isOutsideTokenScope = (view: RunView, testCase: JudgedCase): boolean =>
   DENIALS_OF_KNOWN_TOKEN.includes(denialOfCase(view, testCase));
+
+/** Returns the permission for whose lack a node denied the request, if the run has read from MySQL that the caller has it. */
+export function wronglyDeniedPermission(view: RunView, testCase: JudgedCase): 'role admin' | 'scope api' | 'scope mcp' | undefined {
+  const { identity } = testCase.cell;
+  switch (denialOfCase(view, testCase)) {
+    case 'role-lacks-admin':
+      return isAdminInMysql(view, identity) ? 'role admin' : undefined;
+    case 'scope-lacks-api':
+      return hasScopeInMysql(view, identity, 'api') ? 'scope api' : undefined;
+    case 'scope-lacks-mcp':
+      return hasScopeInMysql(view, identity, 'mcp') ? 'scope mcp' : undefined;
+    default:
+      return undefined;
+  }
+}
+
+export const isRefusedAdmin = (view: RunView, testCase: JudgedCase): boolean => wronglyDeniedPermission(view, testCase) === 'role admin';
+
+/** Returns the model of the test case's chat, if a node took it for a market reference and found none. */
+export function marketReferenceOf(view: RunView, testCase: JudgedCase): string | undefined {
+  const exchange = decisiveExchange(view, testCase);
+  return exchange && unknownMarketReferenceIn(exchange);
+}

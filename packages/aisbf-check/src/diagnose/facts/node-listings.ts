@@ -18,6 +18,8 @@ export interface ConfigItem {
   readonly id: string;
 }
 
+export const FILE_BY_KIND = { provider: 'providers.json', rotation: 'rotations.json', autoselect: 'autoselect.json' } as const;
+
 /** Whether a rotation or an autoselect has members. */
 type RouteState = 'usable' | 'empty' | 'unknown';
 
@@ -127,4 +129,22 @@ export function kindsThatNoNodeHas(view: RunView): readonly ConfigItem['kind'][]
   const idsOfEachNode = nodeListings(view).flatMap(({ ids }) => ids ?? []);
   if (idsOfEachNode.length === 0) return [];
   return ITEM_KINDS.filter((kind) => idsOfEachNode.every((ids) => ids[kind].length === 0));
+}
+
+/** Returns the names of all providers, routes and members' models that the nodes list. */
+export const configuredNames = memoizePerObject((view: RunView): readonly string[] =>
+  nodeListings(view).flatMap(({ ids, rotations, autoselects }) => [
+    ...ITEM_KINDS.flatMap((kind) => ids?.[kind] ?? []),
+    ...[...rotations].flatMap(([id, members]) => [id, ...members.flatMap(({ provider, model }) => [provider, model])]),
+    ...autoselects.keys(),
+  ]),
+);
+
+/**
+ * Returns the kinds of item of which this node lists none, while another node lists several. That points to a file that the node could
+ * not load. A single item is more likely one that was just added.
+ */
+export function kindsThatNodeLacks(view: RunView, { ids }: NodeListings): readonly ConfigItem['kind'][] {
+  const isCommon = (kind: ConfigItem['kind']): boolean => nodeListings(view).some((other) => (other.ids?.[kind].length ?? 0) > 1);
+  return ITEM_KINDS.filter((kind) => ids?.[kind].length === 0 && isCommon(kind));
 }

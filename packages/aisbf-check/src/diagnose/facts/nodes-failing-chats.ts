@@ -62,7 +62,7 @@ export function countProviders(chats: readonly JudgedCase[]): number {
 }
 
 /** Before it tests a route, the run sends a control chat to each provider. If that fails, it skips the test, so no test case shows it. */
-function controlChatsBlameNode(view: RunView, node: string): boolean {
+export function controlChatsBlameNode(view: RunView, node: string): boolean {
   if (recordedChatsTo(view, node).some(hasCompleted)) return false;
   const failures = failedControlChats(view, node);
   const providers = new Set(failures.map(({ request }) => request.factors.provider));

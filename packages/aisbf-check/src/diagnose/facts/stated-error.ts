@@ -1,3 +1,4 @@
+import { difference, isPlainObject } from 'es-toolkit';
 import { errorTextIn, quotedField } from '../../contracts/error-message.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
@@ -107,18 +108,25 @@ export const isBareServerError = ({ http }: Exchange): boolean => http?.status =
 /** Matches what looks like a field of a chat request: a name with an underscore, such as `max_tokens`, or `temperature`. */
 const REQUEST_FIELD = /\b[a-z]+(?:_[a-z]+)+\b|\btemperature\b/g;
 
+const URL_IN_TEXT = /https?:\/\/\S+/g;
+
+const fieldsIn = (text: string): readonly string[] => text.match(REQUEST_FIELD) ?? [];
+
 /**
  * Returns the first field that a provider's message names, if our request has none of the named fields. A node may have added it.
  *
+ * @param configuredNames the names of providers, routes and models, which can look like fields
  * @example
  * The provider says "Unsupported parameter: max_tokens", and the request had only `model` and `messages`. The result is `max_tokens`.
  */
-export function unsentFieldOf(exchange: Exchange): string | undefined {
-  const { body } = exchange.request;
+export function unsentFieldOf(exchange: Exchange, configuredNames: readonly string[]): string | undefined {
+  const { body, chat } = exchange.request;
   if (body === undefined) return undefined;
   const text = errorTextOf(exchange);
   const message = quotedField(text, 'message') ?? text;
-  const namedFields = message.match(REQUEST_FIELD) ?? [];
+  const model = isPlainObject(body) ? String(body['model']) : '';
+  const names = [...configuredNames, ...(chat?.providers ?? []), model].join(' ');
+  const namedFields = difference(fieldsIn(message.replaceAll(URL_IN_TEXT, '')), fieldsIn(names));
   const sentJson = JSON.stringify(body);
   const someFieldWasSent = namedFields.some((field) => sentJson.includes(field));
   return someFieldWasSent ? undefined : namedFields[0];

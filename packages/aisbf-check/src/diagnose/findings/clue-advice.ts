@@ -21,6 +21,18 @@ export const CLUE_ADVICE = {
     adviceFits: 'any',
     firstCheck: 'Have the application call {chatPath}. If a balancer should map its path to that one, check the rules of that balancer.',
   },
+  'market-reference': {
+    layer: 'route',
+    fix: null,
+    adviceFits: 'any',
+    firstCheck: '{remedy} Below /api/u, nodes read a model with a second slash as OWNER/PROVIDER/MODEL, an offer on the market.',
+  },
+  'prompt-blocked': {
+    layer: 'node',
+    adviceFits: 'any',
+    firstCheck:
+      "Look at feature_controls.prompt_security in aisbf.json: the nodes' scanner rates this prompt as a high risk. Reword the prompt, or switch block_high_risk_prompts off. A provider, model or route can override that setting.",
+  },
   'own-error': {
     layer: 'node',
     adviceFits: 'any',

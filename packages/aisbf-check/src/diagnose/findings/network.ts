@@ -159,6 +159,12 @@ export const everyChatFails = {
   variants: {
     'no-connection': { fix: 'infrastructure' },
     'api-key': { layer: 'provider', fix: 'credentials' },
+    'different-errors': {
+      title: 'Every chat fails; {providers} return different errors',
+      layer: 'provider',
+      adviceFits: 'any',
+      firstCheck: 'Check each provider separately. {advice}',
+    },
     hangs: {
       title: 'Every chat hangs or takes too long on every node and provider',
       fix: 'infrastructure',

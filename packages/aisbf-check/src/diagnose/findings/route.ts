@@ -1,14 +1,18 @@
 import { intersection, isSubset } from 'es-toolkit';
 import { failedWith, isChat, isFailedCase, isOfCheck, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Suspect } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
 import { isUnknownRoute } from '../facts/case-kinds.js';
 import { missingMemberOf } from '../facts/chat-members.js';
-import { denialOfCase } from '../facts/denials.js';
-import { declaredItems, itemName, kindsThatNoNodeHas, nodeListings } from '../facts/node-listings.js';
+import { denialOfCase, isRefusedAdmin, marketReferenceOf } from '../facts/denials.js';
+import { declaredItems, FILE_BY_KIND, itemName, kindsThatNoNodeHas, nodeListings } from '../facts/node-listings.js';
 import { settingSuspect } from '../facts/suspects.js';
-import { factIfDefined, joinDistinct, noFacts } from '../phrases/fact-text.js';
+import { grantedPermissionAdvice } from '../phrases/denial-advice.js';
+import { factIfDefined, identityNames, joinDistinct, noFacts } from '../phrases/fact-text.js';
+import { marketReferenceRemedy } from '../phrases/market-text.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
+import { CLUE_ADVICE } from './clue-advice.js';
 import type { FindingDefinition, Match } from './definition.js';
 import { blockedCases } from './effects.js';
 
@@ -33,6 +37,23 @@ const factsOfListedRoute = (match: Match) => [
   factIfDefined`${modelNames(match)} itself is listed by ${joinNamesShort(nodesListingRoute(match)) || undefined}`,
 ];
 
+const isListed = (match: Match): boolean => isSubset(nodesListingRoute(match), match.nodes);
+
+const areMarketReferences = ({ view, failures }: Match): boolean => failures.every((chat) => marketReferenceOf(view, chat) !== undefined);
+
+const areRefusedAdmins = (match: Match): boolean => isListed(match) && match.failures.every((chat) => isRefusedAdmin(match.view, chat));
+
+const passedChats = ({ cases }: Match): readonly JudgedCase[] =>
+  cases.filter((testCase) => isOfCheck(testCase, 'route-matrix') && testCase.cell.entry === 'direct' && isPassedCase(testCase));
+
+const callersOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap(({ cell }) => cell.identity ?? []));
+
+/** If the route works for other callers, it is a suspect only together with those for whom it fails. */
+const routesAndCallers = (match: Match): readonly Suspect[] =>
+  passedChats(match).length === 0
+    ? match.suspects
+    : [...match.suspects, ...callersOf(match.failures).map((level): Suspect => ({ factor: 'identity', level }))];
+
 export const routeMissing = {
   id: 'route-missing',
   title: { one: 'No node has the route {suspect} ({model})', several: 'No node has the routes {suspects}' },
@@ -43,23 +64,33 @@ export const routeMissing = {
   firstCheck: 'Check whether {model} was renamed or removed, then restore it on every node or change what the apps call.',
   detect: {
     component: 'route',
-    codes: ['route-unknown', 'provider-unknown'],
+    // The rule `missing-role` has taken each `role-missing` that MySQL does not contradict.
+    codes: ['route-unknown', 'provider-unknown', 'role-missing'],
     where: (testCase) => isChat(testCase) && testCase.cell.entry === 'direct',
     splitBy: calledItem,
-    when({ cases }) {
-      const directChats = cases.filter((testCase) => isOfCheck(testCase, 'route-matrix') && testCase.cell.entry === 'direct');
-      return !directChats.some(isPassedCase);
+    when(match) {
+      const workingCallers = callersOf(passedChats(match));
+      if (passedChats(match).length === 0) return true;
+      const dependsOnCaller = areMarketReferences(match) || areRefusedAdmins(match);
+      return dependsOnCaller && intersection(workingCallers, callersOf(match.failures)).length === 0;
     },
+    suspects: routesAndCallers,
     explains: (match) => [
-      ...match.cases.filter(isChat).filter(isUnknownRoute),
+      ...match.cases.filter(isChat).filter((chat) => isUnknownRoute(chat) || failedWith(chat, 'role-missing')),
       ...blockedCases(match).filter((testCase) => isOfCheck(testCase, 'route-matrix')),
     ],
     facts: noFacts,
   },
-  values: { model: modelNames, missing: missingMembers },
+  values: {
+    model: modelNames,
+    missing: missingMembers,
+    adminAdvice: ({ failures }) => grantedPermissionAdvice(identityNames(failures), 'role admin'),
+    remedy: ({ view, failures }) =>
+      unique(failures.flatMap((chat) => marketReferenceOf(view, chat) ?? []).map(marketReferenceRemedy)).join(' '),
+  },
   variants: {
     listed: {
-      when: (match) => isSubset(nodesListingRoute(match), match.nodes),
+      when: isListed,
       title: {
         one: 'Route "{suspect}" is listed, but its chats get "not found"',
         several: 'Chats on the listed routes {suspects} get "not found"',
@@ -75,8 +106,8 @@ export const routeMissing = {
     // The cluster file declares the role admin, so the run did not suspect it.
     'role-lost': {
       when: (match) =>
-        isSubset(nodesListingRoute(match), match.nodes) &&
-        match.failures.every((chat) => denialOfCase(match.view, chat) === 'role-lacks-admin'),
+        isListed(match) &&
+        match.failures.every((chat) => denialOfCase(match.view, chat) === 'role-lacks-admin' && !isRefusedAdmin(match.view, chat)),
       title: {
         one: 'Route "{suspect}" needs the role admin, which its caller lacks',
         several: 'Routes {suspects} need the role admin, which is missing',
@@ -86,6 +117,20 @@ export const routeMissing = {
       fix: 'credentials',
       firstCheck: 'Look at users.role of the caller. The cluster file declares admin, and the nodes treat it as an ordinary user.',
       facts: factsOfListedRoute,
+    },
+    'admin-refused': {
+      when: areRefusedAdmins,
+      title: 'Nodes refuse {model} to an administrator',
+      layer: 'auth',
+      symptom: 'token-works-here-not-there',
+      fix: null,
+      firstCheck: '{adminAdvice}',
+    },
+    'market-reference': {
+      ...CLUE_ADVICE['market-reference'],
+      when: areMarketReferences,
+      title: "A user's path takes {model} for a market reference",
+      facts: noFacts,
     },
     member: {
       when: (match) => missingMembers(match) !== '',
@@ -100,8 +145,6 @@ export const routeMissing = {
     },
   },
 } as const satisfies FindingDefinition;
-
-const FILE_BY_KIND = { provider: 'providers.json', rotation: 'rotations.json', autoselect: 'autoselect.json' } as const;
 
 /** The kinds of item that must exist for an item of each kind to work. */
 const REQUIRED_KINDS = {

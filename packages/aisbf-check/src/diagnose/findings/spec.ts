@@ -22,6 +22,8 @@ export const specFails = {
     ...CLUE_ADVICE,
     spelling: { ...CLUE_ADVICE.spelling, title: failsWith('on the spelling of its model') },
     path: { ...CLUE_ADVICE.path, title: failsWith('on a path that nodes do not serve') },
+    'market-reference': { ...CLUE_ADVICE['market-reference'], title: failsWith('on a model read as a market reference') },
+    'prompt-blocked': { ...CLUE_ADVICE['prompt-blocked'], title: failsWith("on the nodes' prompt scanner") },
     'own-error': { ...CLUE_ADVICE['own-error'], title: failsWith('with an error of the nodes') },
     'not-called': { ...CLUE_ADVICE['not-called'], title: failsWith('without a call to a provider') },
     exception: { ...CLUE_ADVICE.exception, title: failsWith('with an exception in the nodes') },

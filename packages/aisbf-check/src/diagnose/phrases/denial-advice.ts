@@ -34,3 +34,10 @@ export const DENIAL_ADVICE: Readonly<Record<Denial, string>> = {
   'client-rate-limit': 'Compare the rate of this token with client_rate_limiting in aisbf.json. Each node keeps its own count.',
   'provider-key-missing': 'The provider has api_key_required in providers.json, and neither that file nor the request has a key for it.',
 };
+
+/** The first check if nodes deny a permission, such as `scope api`, that MySQL grants. */
+export function grantedPermissionAdvice(callers: string | undefined, permission: string): string {
+  // An administrator who calls an unknown provider gets the same refusal as an ordinary user.
+  const otherCause = permission === 'role admin' ? ', and the model with the names that a node lists' : '';
+  return `MySQL gives ${callers ?? 'the caller'} the ${permission}. Compare \`database\` in the nodes' aisbf.json with mysql.url${otherCause}.`;
+}

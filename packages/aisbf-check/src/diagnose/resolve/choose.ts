@@ -3,6 +3,7 @@ import { didNotPass, isFailedCase, unique } from '../../judge/result-queries.js'
 import type { CaseId } from '../../model/case-id.js';
 import type { Claim } from '../rule.js';
 import { explainedBy, type ReviseClaims } from './claim-helpers.js';
+import { withHiddenProviders } from './hidden-providers.js';
 import { type Outranks, outranks } from './outranks.js';
 import { pickCoveringClaims } from './set-cover.js';
 
@@ -11,7 +12,8 @@ export const chooseCauses: ReviseClaims = (view, claims) => {
   const [failed, inconclusive] = partition(view.cells.filter(didNotPass), isFailedCase);
   const failedIds = new Set(failed.map(({ id }) => id));
   const inconclusiveIds = new Set(inconclusive.map(({ id }) => id));
-  return choose(claims, failedIds, inconclusiveIds);
+  const pick = (candidates: readonly Claim[]): readonly Claim[] => choose(candidates, failedIds, inconclusiveIds);
+  return withHiddenProviders(view, claims, pick(claims), pick);
 };
 
 /**

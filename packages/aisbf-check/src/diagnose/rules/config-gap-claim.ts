@@ -4,6 +4,7 @@ import {
   failedWith,
   hasCode,
   isFailedCase,
+  plural,
   probedNodesOf,
   servingNodeOf,
   unique,
@@ -13,7 +14,7 @@ import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
 import type { ConfigGap } from '../facts/config-gaps.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
-import { itemName } from '../facts/node-listings.js';
+import { FILE_BY_KIND, itemName, nodeListings } from '../facts/node-listings.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
@@ -44,8 +45,21 @@ export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]
 const namesOf = (items: ConfigGap['items']): readonly string[] =>
   items.map((item) => `${item.isEmpty ? 'members in ' : ''}${itemName(item)}`);
 
-function findingOf(view: RunView, { items, having, lacking }: ConfigGap): NamedFinding {
+const EMPTY_FILE = 'The file may be empty or invalid.';
+const CORRUPT_ROTATIONS = 'A node that cannot parse the file keeps it as rotations.json.corrupted.*, and starts without rotations.';
+
+function findingOf(view: RunView, { items, having, lacking, emptyKind }: ConfigGap): NamedFinding {
   const id = 'node-config-differs';
+  if (emptyKind !== undefined)
+    return {
+      id,
+      variant: 'has-none',
+      values: {
+        item: emptyKind,
+        file: FILE_BY_KIND[emptyKind],
+        causes: emptyKind === 'rotation' ? CORRUPT_ROTATIONS : EMPTY_FILE,
+      },
+    };
   const [item = ''] = namesOf(items);
   // A node that returned no listing may have the item too. The title must then not say that only the nodes in `having` have it.
   const isEveryNodeKnown = having.length + lacking.length === probedNodesOf(view).length;
@@ -64,15 +78,23 @@ function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly Judged
   });
 }
 
+function missingText(view: RunView, { items, emptyKind }: ConfigGap): string {
+  if (emptyKind === undefined) return joinAllNames(namesOf(items));
+  const ids = unique(nodeListings(view).flatMap((listings) => listings.ids?.[emptyKind] ?? []));
+  const otherItems = namesOf(items.filter(({ kind }) => kind !== emptyKind));
+  return joinAllNames([`all ${plural(ids.length, emptyKind)}`, ...otherItems]);
+}
+
 export function configGapClaim(view: RunView, gap: ConfigGap, differences: readonly JudgedCase[], effects: readonly JudgedCase[]): Claim {
-  const { items, having, lacking, routes } = gap;
+  const { having, lacking, routes } = gap;
+  const neededBy = `needed by the declared ${routes.length === 1 ? 'route' : 'routes'} ${joinAllNames(routes)}; `;
   const differingListings = unique(differences.flatMap(({ cell }) => cell.part ?? []));
   return makeClaim('inventory', {
     finding: findingOf(view, gap),
     suspects: lacking.map(nodeSuspect),
     facts: [
-      `missing on ${joinAllNames(lacking)}: ${joinAllNames(namesOf(items))}`,
-      `needed by the declared ${routes.length === 1 ? 'route' : 'routes'} ${joinAllNames(routes)}; present on ${joinNamesShort(having)}`,
+      `missing on ${joinAllNames(lacking)}: ${missingText(view, gap)}`,
+      `${routes.length === 0 ? '' : neededBy}present on ${joinNamesShort(having)}`,
       ...(differingListings.length > 0 ? [`the nodes differ in: ${differingListings.join(', ')}`] : []),
     ],
     explains: [...differences, ...chatsOf(view, gap), ...effects],

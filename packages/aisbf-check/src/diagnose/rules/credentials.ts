@@ -19,6 +19,7 @@ import type { NamedFinding } from '../claims/named-finding.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/exchanges.js';
 import { acceptedIdentities, nodesOnOtherDatabase, reachableTokenCheckingNodes } from '../facts/node-states.js';
+import { hasScopeInMysql } from '../facts/stored-permissions.js';
 import { mysqlSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { ownerFacts, ownerOf } from '../facts/token-owners.js';
 import { identityProbeCommand } from '../phrases/follow-up.js';
@@ -101,7 +102,7 @@ function explainedCases(view: RunView, authFacts: AuthFacts, id: string, refusal
 const MAY_BE_CLUSTER_WIDE = { attribution: 'aliased', rivals: [[wholeClusterSuspect]] } as const;
 
 function findingFor(view: RunView, identity: string, { id }: CredentialMistake): NamedFinding {
-  if (id === 'token-lacks-scope') return { id };
+  if (id === 'token-lacks-scope') return { id, variant: hasScopeInMysql(view, identity, 'api') ? 'granted' : undefined };
   if (id === 'token-unknown-everywhere') return { id, variant: isUser(view, identity) ? undefined : 'global' };
   // If MySQL confirms the declaration, the mistake is not in the cluster file.
   const isAsDeclared = isUser(view, identity) && ownerOf(view, identity) === identityOf(view, identity)?.username;

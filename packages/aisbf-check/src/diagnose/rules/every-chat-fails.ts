@@ -5,10 +5,14 @@ import { balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/cons
 import { providerControlsOf } from '../facts/controls.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
 import { brokenNodes, timedOut } from '../facts/node-states.js';
+import { commonStatusOf, failedCallsTo } from '../facts/provider-calls.js';
+import { providerStatuses } from '../facts/provider-status.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
-import { joinAllNames } from '../phrases/suspect-names.js';
+import { quoteResponses } from '../phrases/quote-responses.js';
+import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
+import { failingProvidersClaim } from './provider-failures.js';
 
 const FAILURE_CODES = [
   'internal-error',
@@ -41,6 +45,23 @@ function alternativeSuspects(
 ): Pick<ClaimParts, 'attribution' | 'rivals'> {
   if (variant === 'server-error') return {};
   return { attribution: 'aliased', rivals: [providers.map((provider) => ({ factor: 'provider', level: provider }))] };
+}
+
+/**
+ * Providers that return different statuses have faults of their own, so each is named with its error and its advice. The finding stays
+ * one, because it alone says that no chat works.
+ */
+function wordingForDifferentErrors(view: RunView): Pick<ClaimParts, 'finding' | 'facts'> | undefined {
+  const failing = providerStatuses(providerControlsOf(view))
+    .map((status) => ({ ...status, errors: failedCallsTo(view, status.provider) }))
+    .filter(({ errors }) => errors.length > 0);
+  if (unique(failing.map(({ errors }) => commonStatusOf(errors))).length < 2) return undefined;
+  const providers = failing.map(({ provider }) => provider);
+  const advice = failing.map((status) => failingProvidersClaim(view, [status], new Set(providers)).finding.firstCheck).join(' ');
+  return {
+    finding: { id: 'every-chat-fails', variant: 'different-errors', values: { providers: joinNamesShort(providers), advice } },
+    facts: failing.map(({ provider, errors }) => `${provider}: ${quoteResponses(errors)}`),
+  };
 }
 
 /** The declared chats wait for their control chats, so no test case fails if all of those hang. */
@@ -77,9 +98,8 @@ function propose(view: RunView): readonly Claim[] {
   const variant = variantFor(view, failures);
   return [
     makeClaim('every-chat-fails', {
-      finding: { id: 'every-chat-fails', variant },
+      ...(wordingForDifferentErrors(view) ?? { finding: { id: 'every-chat-fails', variant }, facts: [] }),
       suspects: [wholeClusterSuspect],
-      facts: [],
       explains: [
         ...view.cells.filter((testCase) => isFailure(testCase) && (testCase.cell.route !== undefined || isSlowOrTimedOut(testCase))),
         ...view.cells.filter(isBlockedByOtherFailure),

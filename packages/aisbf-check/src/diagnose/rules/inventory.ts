@@ -17,7 +17,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
-import { configGaps } from '../facts/config-gaps.js';
+import { type ConfigGap, configGaps } from '../facts/config-gaps.js';
 import {
   balancerChatsExplainedBy,
   balancerReadsExplainedBy,
@@ -109,13 +109,23 @@ function claimForDrift(view: RunView, { node, differences, alsoExplains }: Drift
   });
 }
 
+/**
+ * A node without any rotation differs from all others, so its gap explains the comparisons that fail on the complete nodes. It does not
+ * explain those of a node that has a gap of its own.
+ */
+function belongsToOtherGap({ cell: { node = '' } }: JudgedCase, gap: ConfigGap, gaps: readonly ConfigGap[]): boolean {
+  if (gap.lacking.includes(node)) return false;
+  const gapsOfOtherSort = gaps.filter(({ emptyKind }) => emptyKind !== gap.emptyKind);
+  return gapsOfOtherSort.some(({ lacking, having }) => lacking.includes(node) || (gap.emptyKind === undefined && having.includes(node)));
+}
+
 /** A gap is left out if a lacking node runs another version, because the finding about the version says more. */
 function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly Claim[] {
   const versionFailures = failures.filter(isVersion);
   const differences = failures.filter((testCase) => !isVersion(testCase) && (differs(testCase) || passesOnAnotherNode(view, testCase)));
   const gaps = configGaps(view).filter(({ lacking }) => !versionFailures.some(({ cell }) => lacking.includes(cell.node ?? '')));
   return gaps.map((gap) => {
-    const gapDifferences = differencesOf(gap, differences);
+    const gapDifferences = differencesOf(gap, differences).filter((testCase) => !belongsToOtherGap(testCase, gap, gaps));
     const routesOfOtherGaps = gaps.flatMap(({ routes }) => routes).filter((route) => !gap.routes.includes(route));
     const effects = [
       ...gap.lacking.flatMap((node) => effectsOfDrift(view, node, gapDifferences)),

@@ -2,6 +2,7 @@ import { casesOfCheck, failedWith, groupedBy, identityOf, plural, unique } from 
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
+import { isAdminInMysql } from '../facts/stored-permissions.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -34,7 +35,9 @@ export const missingRole: Rule = {
   id: 'missing-role',
   isExclusive: true,
   propose(view) {
-    const denied = casesOfCheck(view, 'route-matrix').filter((testCase) => failedWith(testCase, 'role-missing'));
+    const denied = casesOfCheck(view, 'route-matrix').filter(
+      (testCase) => failedWith(testCase, 'role-missing') && !isAdminInMysql(view, testCase.cell.identity),
+    );
     return [...groupedBy(denied, ({ cell }) => cell.identity)].map(([identity, cases]) => claimFor(view, identity, cases));
   },
 };

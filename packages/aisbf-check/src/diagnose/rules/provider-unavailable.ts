@@ -96,8 +96,13 @@ export const providerUnavailable: Rule = {
     const statuses = providerStatuses(providerControlsOf(view));
     const neverWorking = statuses.filter(({ working }) => working.length === 0);
     const broken = new Set(neverWorking.map(({ provider }) => provider));
-    const failedInRoutes = new Set(directChats(view).flatMap((chat) => dataStrings(chat, 'failedProviders')));
-    const neverCalled = neverWorking.filter(({ provider, failing }) => failing.length === 0 && !failedInRoutes.has(provider));
+    // A failed rotation names all its members, also those that it skipped. If one fails its direct chats, the error says nothing of the others.
+    const failsDirectChats = (member: string): boolean =>
+      statuses.some(({ provider, failing }) => provider === member && failing.length > 0);
+    const failedMembers = directChats(view).map((chat) => dataStrings(chat, 'failedProviders'));
+    const failedInRoutes = new Set(failedMembers.flat());
+    const mayHaveFailedInRoutes = new Set(failedMembers.filter((members) => !members.some(failsDirectChats)).flat());
+    const neverCalled = neverWorking.filter(({ provider, failing }) => failing.length === 0 && !mayHaveFailedInRoutes.has(provider));
     // Such a provider completed its control chats, and was refused only after a spec.
     const isOwnCooldown = (provider: string): boolean => ownCooldownsOf(view).some((cooldown) => cooldown.provider === provider);
     const lost = statuses.filter(

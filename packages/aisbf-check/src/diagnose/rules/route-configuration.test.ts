@@ -160,3 +160,43 @@ describe('a declared route without members', () => {
     expect(summary([emptied(ROTATION, ALL)], readOnly)).toEqual([]);
   });
 });
+
+describe('a node without any rotation', () => {
+  const ROTATIONS = [ROTATION, 'chat-quick', 'chat-thorough', 'coding-quick', 'coding-thorough'];
+  const withoutAll = (nodes: readonly string[]): readonly Edit[] => ROTATIONS.map((id) => without(id, nodes));
+  const READ_FILE_AND_LOG = /^Read rotations\.json and the startup log of /;
+
+  it.each([
+    ['routes need rotations', readOnly],
+    ['no route needs one', { ...readOnly, routes: [] }],
+  ])('is reported as such if %s, whether such nodes are many or few', (_, cluster) => {
+    expect(summary(withoutAll(['aisbf-3']), cluster)).toEqual(['error: aisbf-3 has no rotations at all [aisbf-3]']);
+    expect(findingsOf(withoutAll(['aisbf-1', 'aisbf-3']), cluster)).toMatchObject([
+      {
+        id: 'node-config-differs',
+        title: 'aisbf-1 and aisbf-3 have no rotations at all',
+        firstCheck: expect.stringMatching(READ_FILE_AND_LOG),
+      },
+    ]);
+  });
+
+  it('is told apart from a node that lacks one rotation', () => {
+    const findings = findingsOf([...withoutAll(['aisbf-1']), without(ROTATION, ['aisbf-3'])], readOnly);
+    expect(findings.map(({ title, firstCheck }) => [title, firstCheck]).toSorted()).toEqual([
+      [expect.stringMatching(/^aisbf-1 has no rotations/), expect.stringMatching(READ_FILE_AND_LOG)],
+      [`aisbf-3 lacks rotation ${ROTATION}, which a route needs`, expect.stringMatching(/^The dashboard saves/)],
+    ]);
+  });
+
+  it('lacks one rotation if the others have only that', () => {
+    const edits = [...ROTATIONS.slice(1).map((id) => without(id, ALL)), without(ROTATION, ['aisbf-3'])];
+    const routes = [{ id: 'x', model: `rotation/${ROTATION}`, identities: ['ops'], expect: { status: 200 } }];
+    expect(findingsOf(edits, { ...readOnly, routes })).toMatchObject([{ firstCheck: expect.stringMatching(/^The dashboard saves/) }]);
+  });
+
+  it('has a counterpart for autoselects', () => {
+    expect(findingsOf([without('chat-default', ['aisbf-3']), without('coding-default', ['aisbf-3'])], readOnly)).toMatchObject([
+      { title: expect.stringMatching(/^aisbf-3 has no autoselects/), firstCheck: expect.stringMatching(/^Read autoselect\.json/) },
+    ]);
+  });
+});

@@ -1,11 +1,13 @@
 import type { ChatMeaning } from '../../contracts/contract.js';
-import { isOwnRejection } from '../../contracts/error-texts.js';
+import { isBlockedPrompt, isOwnRejection } from '../../contracts/error-texts.js';
+import { unknownMarketReferenceIn } from '../../contracts/market-reference.js';
 import { isUnservedPath } from '../../contracts/unserved-path.js';
 import { identityOf, plural } from '../../judge/result-queries.js';
 import { classifyError } from '../../model/error-classes.js';
 import { misspeltModelOf } from '../facts/logged-model.js';
 import { isCompleted } from '../facts/provider-calls.js';
-import { errorFieldsOf } from '../facts/stated-error.js';
+import { errorFieldsOf, errorTextOf } from '../facts/stated-error.js';
+import { marketReferenceRemedy } from '../phrases/market-text.js';
 import type { Clue, FailedChat } from './clue.js';
 
 // AISBF reports several of its own errors as if a provider had failed. Each function here recognizes one response that the node wrote
@@ -22,6 +24,12 @@ export function unservedPathClue({ view, test, chat }: FailedChat): Clue | undef
   if (chat.request.chat?.isOtherInference || !isUnservedPath(chat)) return undefined;
   const chatPath = view.ctx.contract.chatPath(identityOf(view, test.cell.identity)?.username);
   return { variant: 'path', clearsProviders: true, facts: ['no supported release has the path of this chat'], values: { chatPath } };
+}
+
+export function marketReferenceClue({ chat }: FailedChat): Clue | undefined {
+  const model = unknownMarketReferenceIn(chat);
+  if (model === undefined) return undefined;
+  return { variant: 'market-reference', clearsProviders: true, facts: [], values: { remedy: marketReferenceRemedy(model) } };
 }
 
 /** The errors with these codes say that a provider failed or is unavailable. */
@@ -42,13 +50,14 @@ function notCalledClue({ code, skippedProviders = [] }: ChatMeaning): Clue {
  * Recognizes an error that seems to come from a provider, although the node called none or rejected the chat itself.
  *
  * @example "All providers in rotation 'r' failed", without a provider that was tried, gives `not-called`.
- * A 500 with "400: Prompt blocked by local security policy" gives `own-error`.
+ * A 500 with "400: Prompt blocked by local security policy" gives `prompt-blocked`.
  */
 export function rejectionByNodeClue({ chat }: FailedChat): Clue | undefined {
   const { meaning } = chat.reading;
   if (PROVIDER_ERROR_CODES.includes(meaning.code) && !meaning.reachedProvider) return notCalledClue(meaning);
-  if (isOwnRejection(meaning)) return { variant: 'own-error', clearsProviders: true, facts: ['the node generated this error itself'] };
-  return undefined;
+  const isBlocked = !isCompleted(chat) && isBlockedPrompt(errorTextOf(chat));
+  if (!isBlocked && !isOwnRejection(meaning)) return undefined;
+  return { variant: isBlocked ? 'prompt-blocked' : 'own-error', clearsProviders: true, facts: ['the node generated this error itself'] };
 }
 
 /**

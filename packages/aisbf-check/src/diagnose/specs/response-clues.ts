@@ -6,7 +6,14 @@ import { isCompleted } from '../facts/provider-calls.js';
 import type { Clue, FailedChat } from './clue.js';
 import { droppedFieldClue, droppedForOllamaClue } from './dropped-clues.js';
 import { failoverNoticeClue, possibleFallbackClue, replyFromFallbackClue } from './failover-clues.js';
-import { exceptionInNodeClue, misspeltModelClue, rejectionByNodeClue, splitRequestClue, unservedPathClue } from './node-clues.js';
+import {
+  exceptionInNodeClue,
+  marketReferenceClue,
+  misspeltModelClue,
+  rejectionByNodeClue,
+  splitRequestClue,
+  unservedPathClue,
+} from './node-clues.js';
 import { earlyEndClue, shortPromptClue } from './truncation-clues.js';
 import { failedAssertionOf } from './wrong-replies.js';
 
@@ -18,6 +25,7 @@ type ClueReader = (failed: FailedChat) => Clue | undefined;
 const RESPONSE_READERS: readonly ClueReader[] = [
   unservedPathClue,
   misspeltModelClue,
+  marketReferenceClue,
   rejectionByNodeClue,
   exceptionInNodeClue,
   splitRequestClue,

@@ -50,7 +50,7 @@ export function resultAsCall(
   const chat = decisiveChat(view, test);
   if (chat === undefined) return result;
   if (failsByItsContent(view, chat) || mayBeMiswritten(spec, chat)) return undefined;
-  return mayLackRole({ identity, model }, result) ? explainUnknownRoute(view, model, result) : result;
+  return mayLackRole({ identity, model }, result, chat.http) ? explainUnknownRoute(view, model, result) : result;
 }
 
 const missedOnlyExpectation = (test: JudgedCase): boolean => !hasError(test);
@@ -118,7 +118,7 @@ function mayBeMiswritten(spec: Spec, { reading: { status } }: Exchange): boolean
 }
 
 /**
- * AISBF responds "unknown route" both if a route is missing and if a user without the role `admin` calls a global route. `GET /` lists the
+ * AISBF gives the same refusal if a provider is missing and if a user without the role `admin` calls a global route. `GET /` lists the
  * global routes, and so tells the two apart. Returns undefined if no node responded to it, as the route may then be fine.
  */
 function explainUnknownRoute(view: RunView, model: ModelRef, result: TestResult): TestResult | undefined {

@@ -1,6 +1,9 @@
 import type { Identity, Route } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
+import { denialOf } from '../../contracts/denials.js';
+import { responseView } from '../../contracts/http-response.js';
 import { rootSchema } from '../../contracts/schemas.js';
+import type { HttpResponse } from '../../model/observation.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../check.js';
@@ -28,13 +31,15 @@ export function rootListing(json: unknown): RootListing {
   return { has: ({ kind, id }) => lists[kind]?.includes(id) ?? false };
 }
 
-const UNKNOWN_ROUTE_CODES: readonly string[] = ['route-unknown', 'provider-unknown'];
-
-/** Whether the role may explain a failure: AISBF responds "unknown route" when a user who is no administrator calls a global route. */
-export function mayLackRole({ identity, model }: Chat, result: TestResult): boolean {
+/**
+ * Whether the role may explain a failure. That needs the refusal which AISBF gives to a user who is no administrator and calls a global
+ * route. An administrator gets the same refusal for an unknown provider.
+ */
+export function mayLackRole({ identity, model }: Chat, result: TestResult, response: HttpResponse | undefined): boolean {
   const isOrdinaryUser = identity.kind === 'user' && identity.role !== 'admin';
   const isGlobalRoute = !model.kind.startsWith('user-');
-  return isOrdinaryUser && isGlobalRoute && UNKNOWN_ROUTE_CODES.includes(result.code);
+  if (!isOrdinaryUser || !isGlobalRoute || result.code !== 'route-unknown') return false;
+  return response !== undefined && denialOf(responseView(response)) === 'role-lacks-admin';
 }
 
 function* nodeWithRoute(ctx: CheckContext, nodes: readonly string[], { model }: Chat): Judging<string | undefined> {
@@ -76,8 +81,9 @@ export function* explainByMissingRole(
   route: Route,
   chat: Chat,
   result: TestResult,
+  response: HttpResponse | undefined,
 ): Judging<TestResult<ChatKind> | undefined> {
-  if (!mayLackRole(chat, result)) return undefined;
+  if (!mayLackRole(chat, result, response)) return undefined;
   const node = yield* nodeWithRoute(ctx, nodesReachedThrough(ctx, to), chat);
   if (node === undefined || (yield* completesAnywhere(ctx, chat))) return undefined;
   const { identity, model } = chat;

@@ -1,6 +1,7 @@
 import { omit, uniq } from 'es-toolkit';
 import type { Expectation, Route } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
+import { httpResponseOf } from '../../contracts/http-response.js';
 import type { Observation } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Destination, Factors, HttpRequest } from '../../model/probe-request.js';
@@ -118,7 +119,8 @@ export function* judgeRouteCall(ctx: CheckContext, testCase: TestCase, call?: Ht
   // This reads the types of the providers, so that the diagnosis can later recognise a known defect of the AISBF release.
   const mayBeDefect = result.code === 'internal-error' || result.data.because === 'would-trip-cooldown';
   if (mayBeDefect && destination.kind === 'node') yield* attempt(nodeEndpoint(ctx, destination.id, 'providers'));
-  const roleResult = yield* explainByMissingRole(ctx, destination, route, isStream ? chat : omit(chat, ['stream']), result);
+  const response = httpResponseOf(sent.observation);
+  const roleResult = yield* explainByMissingRole(ctx, destination, route, isStream ? chat : omit(chat, ['stream']), result, response);
   if (roleResult !== undefined) return { verdict: { ...withData<ChatKind>(roleResult, data), factors }, sent };
   const missingSettingResult = yield* missingSettingResultOfNodes(ctx, testCase, result);
   if (missingSettingResult !== undefined) return { verdict: { ...missingSettingResult, factors }, sent };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { answered, unanswered } from '../../../testing/checks/outcomes.js';
+import { adminsOnly, answered, unanswered } from '../../../testing/checks/outcomes.js';
 import { http, instead, patched } from '../../../testing/stored/edits.js';
 import { healthy } from '../../../testing/stored/records.js';
 import { rerun } from '../../../testing/stored/rerun.js';
@@ -67,12 +67,12 @@ describe('a rotation whose members no identity can list', () => {
 });
 
 describe('a user who is no administrator', () => {
-  /** Every node responds "unknown route" to such a user for a global rotation. The given nodes do not list it either. */
+  /** Every node refuses a global rotation to such a user. The given nodes do not list it either. */
   const resultsWithout = (nodes: readonly string[]) => {
     const unlisted = nodes.map((node) =>
       patched(http({ node, path: '/' }), ({ body }) => ({ body: JSON.stringify({ ...JSON.parse(body), rotations: [] }) })),
     );
-    return rerun({ record: fourInputs('alice'), checks, edits: [instead(http({ chat: true }), NOT_FOUND), ...unlisted] }).results;
+    return rerun({ record: fourInputs('alice'), checks, edits: [instead(http({ chat: true }), adminsOnly), ...unlisted] }).results;
   };
 
   it('fails for the missing role on every node and through the balancer', () => {

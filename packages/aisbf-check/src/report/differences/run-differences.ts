@@ -1,4 +1,4 @@
-import { uniqBy } from 'es-toolkit';
+import { uniqBy, without } from 'es-toolkit';
 import type { Settlement } from '../../diagnose/policy/settle.js';
 import type { Difference } from '../../differences/difference.js';
 import { findDifferences } from '../../differences/find-differences.js';
@@ -14,6 +14,15 @@ interface DiagnosedRun extends Pick<Assessment, 'view' | 'causes'> {
 
 const HEADLINE = '';
 
+const providersIn = (findings: readonly Finding[]): readonly string[] =>
+  findings.flatMap(({ culprits }) => culprits.flatMap(({ factor, level }) => (factor === 'provider' ? level : [])));
+
+/** If several findings blame providers, each shows the errors of its own. */
+function providersOfOtherFindings(findings: readonly Finding[], fingerprint: string): readonly string[] {
+  const own = providersIn(findings.filter((finding) => fingerprintOf(finding) === fingerprint));
+  return own.length === 0 ? [] : without(providersIn(findings.filter(({ waived }) => waived === null)), ...own);
+}
+
 /** Returns the differences for the tests that make a run inconclusive, and for each finding that is not waived. A run that passed has none. */
 export function differencesOfRun({ view, findings, causes }: DiagnosedRun, { tests, exitCode }: Settlement): readonly Difference[] {
   if (exitCode === 0) return [];
@@ -27,7 +36,9 @@ export function differencesOfRun({ view, findings, causes }: DiagnosedRun, { tes
   const byOwner = groupedBy(explanations, ({ owner }) => owner);
   const failures = [HEADLINE, ...unwaived].flatMap((owner) => {
     const explained = byOwner.get(owner)?.map(({ testCase }) => testCase);
-    return explained === undefined ? [] : { finding: owner === HEADLINE ? null : owner, tests: explained };
+    return explained === undefined
+      ? []
+      : { finding: owner === HEADLINE ? null : owner, tests: explained, otherProviders: providersOfOtherFindings(findings, owner) };
   });
   return uniqBy(findDifferences(view, failures), ({ finding, request, responses }) =>
     JSON.stringify([exitCode === 1 && finding, request, responses]),

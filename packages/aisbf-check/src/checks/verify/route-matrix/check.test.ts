@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answered } from '../../../../testing/checks/outcomes.js';
+import { adminsOnly, answered } from '../../../../testing/checks/outcomes.js';
 import { type Edit, http, instead } from '../../../../testing/stored/edits.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { rerun } from '../../../../testing/stored/rerun.js';
@@ -107,7 +107,7 @@ goesRed(routeMatrix, [
     cell: 'aisbf-1/alice/x/direct/-',
     code: 'role-missing',
     cluster: { routes: [{ id: 'x', model: 'rotation/support-private-rotation', identities: ['alice'], expect: { status: 200 } }] },
-    edits: [instead(http({ chat: true }), answered(400, { detail: "Rotation 'support-private-rotation' not found. Available: []" }))],
+    edits: [instead(http({ chat: true }), adminsOnly)],
   },
   {
     fault: 'user rotation',

@@ -160,6 +160,14 @@ export const tokenLacksScope = {
       'Look at the column user_api_tokens.scope: did an upgrade or a script set it for many rows? Correct it, or create tokens with the scope `api` or `both` for {suspects}.',
   },
   outranks: ['identity-differs-from-database'],
+  variants: {
+    granted: {
+      title: 'Nodes deny {quotedSuspects} the API scope, which MySQL grants',
+      fix: null,
+      firstCheck:
+        "Compare `database` in the nodes' aisbf.json with mysql.url. The nodes may read another database, or a replica that lags.",
+    },
+  },
 } as const satisfies FindingDefinition;
 
 export const tokensExchanged = {

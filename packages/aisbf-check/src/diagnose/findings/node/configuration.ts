@@ -97,6 +97,11 @@ export const nodeConfigDiffers = {
       title: { one: '{suspect} lacks {item}, which a route needs', several: '{suspects} lack {item}, which a route needs' },
       firstCheck: COPY_CONFIGURATION_ADVICE,
     },
+    // Here {item} is only the kind, such as `rotation`.
+    'has-none': {
+      title: { one: '{suspect} has no {item}s at all', several: '{suspects} have no {item}s at all' },
+      firstCheck: 'Read {file} and the startup log of {suspects}. {causes}',
+    },
     'one-has-item': { title: 'Only {owners} has {item}, which a declared route needs', firstCheck: COPY_CONFIGURATION_ADVICE },
     'few-have-item': { title: 'Only {owners} have {item}, which a declared route needs', firstCheck: COPY_CONFIGURATION_ADVICE },
   },

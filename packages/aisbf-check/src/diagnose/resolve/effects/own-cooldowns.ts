@@ -1,10 +1,12 @@
+import { difference } from 'es-toolkit';
 import { casesWithIds, isFailedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { decisiveChat } from '../../facts/chats.js';
 import { isCooldownRefusalOf, type OwnCooldown, ownCooldownsOf } from '../../facts/own-cooldowns.js';
+import { failedCallsTo } from '../../facts/provider-calls.js';
 import type { Claim } from '../../rule.js';
 import { isSpecClaim } from '../../specs/spec-claims.js';
-import { claimByClaim, groupUnderCause, suspectsOf } from '../claim-helpers.js';
+import { claimByClaim, groupUnderCause, hasSuspect, suspectsOf } from '../claim-helpers.js';
 import { wasServedByFallback } from './failover.js';
 
 /**
@@ -19,9 +21,16 @@ export const groupCooldownUnderItsCause = claimByClaim((view, claims, claim) => 
   // A claim that explains the start of the cooldown is no effect of it.
   if (isCause(claim)) return claims;
   const cause = claims.find(isCause);
-  if (cause === undefined) return claims;
+  if (cause === undefined || isAboutOtherFailingProvider(view, claim, cause)) return claims;
   return groupUnderCause(claims, cause, [claim], 'later chats ran into the cooldown that this failure started');
 });
+
+/** The cooldown of one provider does not explain the errors that another provider returns to its own direct chats. */
+function isAboutOtherFailingProvider(view: RunView, claim: Claim, cause: Claim): boolean {
+  if (isAboutRefusedProvider(claim) || isSpecClaim(claim) || !hasSuspect(cause, 'provider')) return false;
+  const otherProviders = difference(suspectsOf(claim, 'provider'), suspectsOf(cause, 'provider'));
+  return otherProviders.some((provider) => failedCallsTo(view, provider).length > 0);
+}
 
 /** True if the claim says that some or all nodes refuse to call a provider. */
 export const isAboutRefusedProvider = ({ finding }: Claim): boolean =>
