@@ -1,6 +1,7 @@
 import type { Assessment, Finding, RunView } from 'aisbf-check';
+import { contradictedFacts } from './contradicted-facts.js';
 
-// The five invariants of docs/internals/diagnosis.md, as properties. They read the report as a user does, and share no code with their enforcement.
+// The six invariants of docs/internals/diagnosis.md, as properties. They read the report as a user does, and share no code with their enforcement.
 
 type Case = RunView['cells'][number];
 
@@ -115,6 +116,12 @@ const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     ),
   '5: has a stock first check, although all requests were lost alike': ({ finding, failures }) =>
     STOCK_CHECKS.test(finding.firstCheck) && isLostAlike(failures),
+  '6: states the opposite of a role, state or scope that the run has read': ({ finding, view, failures }) =>
+    contradictedFacts(
+      view,
+      finding,
+      failures.flatMap(({ cell }) => cell.identity ?? []),
+    ).length > 0,
 };
 
 /** Returns one line for each invariant that a finding of the run breaks. */
