@@ -4,6 +4,7 @@ import { named } from '../../../testing/stored/diagnosed.js';
 import { type Edit, http, instead, patched, type Where } from '../../../testing/stored/edits.js';
 import { both, lost, withModel } from '../../../testing/stored/scenarios/parts.js';
 import { type Changes, diagnosedWith } from '../../../testing/stored/scenarios/scenario.js';
+import { rewritten } from '../../../testing/stored/store-responses.js';
 import { fingerprintOf, includesFinding } from '../../model/fingerprint.js';
 import { applyBaseline } from '../policy/baseline.js';
 import { isBeyondChance } from './controls/significance.js';
@@ -107,8 +108,14 @@ describe('nodes are stale if the stores disagree with them', () => {
 });
 
 describe('one cause is one finding', () => {
-  const noScope = (user: string): Edit =>
-    patched(http({ identity: user }), () => ({ status: 403, body: '{"error":"This token does not have API access."}' }));
+  const noScope = (user: string): Edit => {
+    const refused = patched(http({ identity: user }), () => ({ status: 403, body: '{"error":"This token does not have API access."}' }));
+    const storedAsMcp = rewritten(
+      ({ key }) => key.includes(`whose token ${user} has`),
+      (response) => (response.kind === 'sql' ? { ...response, rows: response.rows.map((row) => ({ ...row, scope: 'mcp' })) } : undefined),
+    );
+    return (stored) => refused(stored) ?? storedAsMcp(stored);
+  };
   const waiverFor = (culprit: string) => ({ finding: 'token-lacks-scope', culprits: [culprit], reason: 'known', expires: '2999-01-01' });
   const users = (names: readonly string[], waived: readonly string[] = []) =>
     findingsWith(names.map(noScope), { checks: ['identities'], cluster: () => ({ waivers: waived.map(waiverFor) }) });
