@@ -29,7 +29,7 @@ function rowsByLayer(pages: readonly Page[], width: number): readonly string[] {
 }
 
 /** At most this many faults are listed below a symptom. `explain faults` lists all of them. */
-const MAX_LISTED_FAULTS = 4;
+const MAX_LISTED_FAULTS = 3;
 
 /** Renders the index of `explain`: findings and faults grouped by symptom, then the checks by layer, then the guides. */
 export function listPages(pages: readonly Page[], width: number, bold: (text: string) => string): string {
