@@ -187,7 +187,7 @@ export function clusterSchema(sources: ValueSources) {
         options: z.record(z.string(), z.array(z.string())).describe('The values of each option of aisbf-check lab.'),
         endsWithCommand: optional(z.boolean()).describe('true: the lab runs one command, and then ends.'),
       }),
-    ).describe('Set by a lab: how it was started. Commands in reports then start such a lab again, and leave out its permissions.'),
+    ).describe('Set by a lab: how it was started. Commands in reports then start such a lab again, and omit its permissions.'),
     madeUpRoutes: optional(z.boolean()).describe(
       'Set by a lab that runs without --config. The verdict then says that it made up the routes.',
     ),

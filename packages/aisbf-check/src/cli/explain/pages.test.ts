@@ -46,7 +46,7 @@ test('a topic prints its sections with their subsections, and nothing after them
 });
 
 test.each([
-  ['cluster-file', '`acceptedDifferences[]`'],
+  ['cluster-file', '`acceptedDifferences[].reason`'],
   ['specs', '`finishReason`'],
   ['init', '`AISBF_CHECK_NODES`'],
   ['own-checks', '`severity`'],
