@@ -102,6 +102,7 @@ consistency:
 const RED_KEYS = `
 specs: [§specs/§passing.yaml, §specs/§failing.yaml]
 unscripted: [{ spec: §, line: 1, column: 1 }]
+lab: { options: { cluster: [§], config: [§], §: [§] }, endsWithCommand: true }
 routes: [{ id: chat, model: beta/chat-model, identities: [ops], expect: { prompt: §, content: § } }]
 consistency:
   - { id: value, as: ops, request: GET /health, value: { §: §, name: §, id: § } } # §
