@@ -1,5 +1,5 @@
 import type { Cluster, Route } from '../../../src/cluster-file/cluster.js';
-import { answered } from '../../checks/outcomes.js';
+import { adminsOnly, answered } from '../../checks/outcomes.js';
 import { type Edit, http, instead, patched, taking, type Where } from '../edits.js';
 import { both, serverError, withModel } from './parts.js';
 import { edited, type Scenario } from './scenario.js';
@@ -30,7 +30,7 @@ export const ofRoutes: readonly Scenario[] = [
   edited('a user without the role admin is listed for a global route', 'route-needs-admin: identity bob', {
     checks: ROUTES,
     cluster: withRouteChanged('support-private', { model: 'rotation:chat-quick', identities: ['bob'], listsIdentities: true }),
-    edits: [instead(both(withModel(/rotation/), http({ identity: 'bob' })), answered(400, { detail: "Rotation 'chat-quick' not found" }))],
+    edits: [instead(both(withModel(/rotation/), http({ identity: 'bob' })), adminsOnly)],
   }),
   edited('a provider has a type that the release cannot call', 'release-defect: provider beta', {
     checks: ROUTES,
