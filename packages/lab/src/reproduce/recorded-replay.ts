@@ -1,19 +1,16 @@
 import type { Observation, RunView } from 'aisbf-check';
-import { isEqual, partition, sortBy, uniq } from 'es-toolkit';
+import { partition, sortBy, uniq } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import type { Replay, ReplayedResponse, RequestKind } from '../replay/replay.js';
 import type { AnsweredCall } from '../replay/replayer.js';
 import { requestKindOf } from '../replay/request-kind.js';
 import { promptOf } from '../user-files/expected-responses.js';
 import { modelCallsInSpecs, type Spec } from '../user-files/spec-calls.js';
-import { balancerPart } from './origins/balancer-part.js';
-import { failedScopes } from './origins/failed-scopes.js';
-import { createFailureFinder } from './origins/node-failures.js';
-import { providerOutages } from './origins/provider-outages.js';
-import { errorOf, hasFailed, providersOf, type SentRequest } from './origins/sent-request.js';
+import { findOrigins } from './origins/find-origins.js';
+import { errorOf, type SentRequest } from './origins/sent-request.js';
 import { writeReplay } from './origins/write-replay.js';
-import { createAddressRemover, readingOf, responseOfProvider, responseToClient } from './recorded-response.js';
-import { decisiveObservation, failsOnTime, isFailedChat, type JudgedCase } from './spec-failures.js';
+import { createAddressRemover, responseOfProvider, responseToClient } from './recorded-response.js';
+import { decisiveObservation, failsOnTime, type JudgedCase } from './spec-failures.js';
 
 /** Who returns a response that a provider made: the provider, or the node that passed it on. */
 export type ReplayDepth = 'provider' | 'node';
@@ -74,23 +71,6 @@ function sentRequests(view: RunView, failed: readonly JudgedCase[], depth: Repla
   });
 }
 
-/** If providers failed a spec on every node that sent it, they would have failed it on the nodes where it was withheld. */
-function withheldAtProviders({ record }: RunView, direct: readonly SentRequest[]): readonly SentRequest[] {
-  const callOf = ({ question }: Observation) => (question.kind === 'http' ? question.chat?.declared?.call : undefined);
-  const isProviderError = (request: SentRequest): boolean =>
-    hasFailed(request) && isFailedChat(request.observation) && readingOf(request.observation).author === 'provider';
-  return record.observations.flatMap((withheld) => {
-    const { outcome, question } = withheld;
-    const { node } = question.factors;
-    const isHeldBack = outcome.kind === 'withheld' && outcome.because === 'would-trip-cooldown';
-    if (!isHeldBack || node === undefined || callOf(withheld) === undefined) return [];
-    const sent = direct.filter(({ observation }) => callOf(observation) === callOf(withheld));
-    const example = sent.filter(isProviderError).find(({ observation }) => isEqual(providersOf(observation), providersOf(withheld)));
-    const isUntried = sent.every((request) => hasFailed(request) && request.kind.node !== node);
-    return example !== undefined && isUntried ? [{ ...example, kind: { ...example.kind, node } }] : [];
-  });
-}
-
 /**
  * Builds the replay of some failed test cases, in which each failure stands where it arose: at a provider, a node or the balancer.
  * Each kind of request keeps its recorded order of right and wrong responses, and so their rate.
@@ -99,11 +79,5 @@ function withheldAtProviders({ record }: RunView, direct: readonly SentRequest[]
 export function recordedReplay(view: RunView, failed: readonly JudgedCase[], specs: readonly Spec[], depth: ReplayDepth): Replay {
   const nodes = view.ctx.cluster.nodes.map(({ id }) => id);
   const sent = sentRequests(view, failed, depth);
-  const [toBalancer, toNodes] = partition(sent, ({ kind }) => kind.node === undefined);
-  const direct = [...toNodes, ...withheldAtProviders(view, toNodes)];
-  const outages = providerOutages(sent, nodes);
-  const nodeScopes = failedScopes(direct);
-  const balancer = balancerPart(toBalancer, nodes.length, createFailureFinder(nodes, direct, nodeScopes, outages));
-  const scopes = [...nodeScopes, ...failedScopes(balancer.requests)];
-  return writeReplay({ direct, balancer, scopes, outages }, specPrompts(specs), createAddressRemover(view));
+  return writeReplay(findOrigins(sent, view.record.observations, nodes), specPrompts(specs), createAddressRemover(view));
 }

@@ -1,20 +1,10 @@
 import { groupBy, uniq } from 'es-toolkit';
 import { omitUndefined } from '../../omit-undefined.js';
 import type { ProviderRule, Replay, ReplayedResponse, TurnRule } from '../../replay/replay.js';
-import type { BalancerPart } from './balancer-part.js';
-import type { FailedScope } from './failed-scopes.js';
+import type { Origins } from './find-origins.js';
 import { intermittentCycle } from './intermittent.js';
 import { keyOfKind } from './node-failures.js';
-import type { Outage } from './provider-outages.js';
 import { hasFailed, type SentRequest } from './sent-request.js';
-
-/** The failures of a record, sorted by where they arose. */
-export interface Origins {
-  readonly direct: readonly SentRequest[];
-  readonly balancer: BalancerPart;
-  readonly scopes: readonly FailedScope[];
-  readonly outages: readonly Outage[];
-}
 
 type RemoveAddresses = (response: ReplayedResponse) => ReplayedResponse;
 

@@ -1,0 +1,44 @@
+import type { Observation } from 'aisbf-check';
+import { isEqual, partition } from 'es-toolkit';
+import { readingOf } from '../recorded-response.js';
+import { isFailedChat } from '../spec-failures.js';
+import { type BalancerPart, balancerPart } from './balancer-part.js';
+import { type FailedScope, failedScopes } from './failed-scopes.js';
+import { createFailureFinder } from './node-failures.js';
+import { type Outage, providerOutages } from './provider-outages.js';
+import { hasFailed, providersOf, type SentRequest } from './sent-request.js';
+
+/** The failures of a record, sorted by where they arose. */
+export interface Origins {
+  readonly direct: readonly SentRequest[];
+  readonly balancer: BalancerPart;
+  readonly scopes: readonly FailedScope[];
+  readonly outages: readonly Outage[];
+}
+
+/** If providers failed a spec on every node that sent it, they would have failed it on the nodes where it was withheld. */
+function withheldAtProviders(observations: readonly Observation[], direct: readonly SentRequest[]): readonly SentRequest[] {
+  const callOf = ({ question }: Observation) => (question.kind === 'http' ? question.chat?.declared?.call : undefined);
+  const isProviderError = (request: SentRequest): boolean =>
+    hasFailed(request) && isFailedChat(request.observation) && readingOf(request.observation).author === 'provider';
+  return observations.flatMap((withheld) => {
+    const { outcome, question } = withheld;
+    const { node } = question.factors;
+    const isHeldBack = outcome.kind === 'withheld' && outcome.because === 'would-trip-cooldown';
+    if (!isHeldBack || node === undefined || callOf(withheld) === undefined) return [];
+    const sent = direct.filter(({ observation }) => callOf(observation) === callOf(withheld));
+    const example = sent.filter(isProviderError).find(({ observation }) => isEqual(providersOf(observation), providersOf(withheld)));
+    const isUntried = sent.every((request) => hasFailed(request) && request.kind.node !== node);
+    return example !== undefined && isUntried ? [{ ...example, kind: { ...example.kind, node } }] : [];
+  });
+}
+
+/** @param observations all of the record, with the requests that the run withheld */
+export function findOrigins(sent: readonly SentRequest[], observations: readonly Observation[], nodes: readonly string[]): Origins {
+  const [toBalancer, toNodes] = partition(sent, ({ kind }) => kind.node === undefined);
+  const direct = [...toNodes, ...withheldAtProviders(observations, toNodes)];
+  const outages = providerOutages(sent, nodes);
+  const nodeScopes = failedScopes(direct);
+  const balancer = balancerPart(toBalancer, nodes.length, createFailureFinder(nodes, direct, nodeScopes, outages));
+  return { direct, balancer, outages, scopes: [...nodeScopes, ...failedScopes(balancer.requests)] };
+}
