@@ -67,7 +67,12 @@ function sentRequests(view: RunView, failed: readonly JudgedCase[], depth: Repla
   const prompts = specPrompts(view.ctx.cluster.specs ?? []);
   return sortBy(view.record.observations, ['atMs']).flatMap((observation) => {
     const kind = kindOf(observation, prompts);
-    return kind === undefined ? [] : [{ observation, kind, failure: failureOf(observation) }];
+    if (kind === undefined) return [];
+    const { step, factors } = observation.question;
+    const hasUsersPrompt =
+      kind.model !== undefined && view.ctx.cluster.routes.some(({ id, prompt }) => id === factors.route && prompt !== undefined);
+    const isControl = step === undefined && kind.contains === undefined && kind.isLarge === undefined && !hasUsersPrompt;
+    return [{ observation, kind, failure: failureOf(observation), isControl }];
   });
 }
 

@@ -2,7 +2,7 @@ import { sortBy, uniq, uniqBy } from 'es-toolkit';
 import type { Scope } from '../../replay/replay.js';
 import { isInScope } from '../../replay/request-kind.js';
 import { readingOf } from '../recorded-response.js';
-import { errorOf, hasFailed, isControl, type SentRequest } from './sent-request.js';
+import { errorOf, hasFailed, type SentRequest } from './sent-request.js';
 
 /** Every request of the scope failed, so a request that the run withheld, or never had, is taken to fail too. */
 export interface FailedScope {
@@ -34,7 +34,7 @@ function scopesAround({ kind, observation }: SentRequest): readonly Scope[] {
 
 /** Returns the narrowest scopes first. A spec shows only that its own request fails, so a scope needs a control. */
 export function failedScopes(sent: readonly SentRequest[]): readonly FailedScope[] {
-  const controls = sent.filter((request) => hasFailed(request) && isControl(request) && errorOf(request.observation) !== undefined);
+  const controls = sent.filter((request) => hasFailed(request) && request.isControl && errorOf(request.observation) !== undefined);
   const candidates = uniqBy(
     controls.flatMap((control) => scopesAround(control).map((scope): FailedScope => ({ scope, control }))),
     ({ scope }) => JSON.stringify(scope),

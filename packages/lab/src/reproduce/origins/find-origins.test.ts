@@ -78,7 +78,9 @@ function replayOf(observations: readonly Observation[]): Replay {
     if (kind === undefined) return [];
     const ofProvider = responseOfProvider(observation);
     const response = ofProvider === undefined ? responseToClient(observation) : { ...ofProvider, isFromProvider: true as const };
-    return [{ observation, kind, failure: errorOf(observation) === undefined ? undefined : response }];
+    return [
+      { observation, kind, failure: errorOf(observation) === undefined ? undefined : response, isControl: kind.contains === undefined },
+    ];
   });
   return writeReplay(findOrigins(sent, observations, NODES), [TICKET], identity);
 }

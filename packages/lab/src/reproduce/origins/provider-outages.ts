@@ -3,7 +3,7 @@ import { groupBy, uniq } from 'es-toolkit';
 import type { ProviderRule, ReplayedResponse } from '../../replay/replay.js';
 import { dependsOnRequest } from '../../replay/response-holds.js';
 import { readingOf, responseOfProvider } from '../recorded-response.js';
-import { isControl, nodeOf, providersOf, type SentRequest } from './sent-request.js';
+import { nodeOf, providersOf, type SentRequest } from './sent-request.js';
 
 /** A provider fails the calls of one node: all of them, or those for one model, or streams. */
 export interface Outage extends Pick<ProviderRule, 'provider' | 'model' | 'stream' | 'response'> {
@@ -35,17 +35,19 @@ function successOf(request: SentRequest): readonly Success[] {
   return provider === undefined ? [] : [{ provider, node: nodeOf(request), model: member?.model, stream: request.kind.stream === true }];
 }
 
-/** A timeout names no author. It is the provider's if the node has completed a chat with another provider. */
-function failureOfProvider(control: SentRequest, successes: readonly Success[]): ReplayedResponse | undefined {
+/** A timeout names no author. It is the provider's if the node has completed chats, and none of them may have reached that provider. */
+function failureOfProvider(control: SentRequest, completed: readonly SentRequest[]): ReplayedResponse | undefined {
   const { outcome } = control.observation;
   if (outcome.kind !== 'unanswered') return responseOfProvider(control.observation);
-  const servesOthers = successes.some(({ node, provider }) => node === control.kind.node && provider !== memberOf(control)?.id);
+  const ofNode = completed.filter((chat) => nodeOf(chat) === nodeOf(control));
+  const servesOthers =
+    ofNode.length > 0 && !ofNode.some(({ observation }) => providersOf(observation).includes(memberOf(control)?.id ?? ''));
   return outcome.class === 'headers-timeout' && servesOthers ? { ending: 'hang' } : undefined;
 }
 
 /** Returns the widest outage that the record does not contradict. It is undefined if the provider failed only some equal calls. */
-function outageShownBy(control: SentRequest, successes: readonly Success[]): Outage | undefined {
-  const [member, node, response] = [memberOf(control), nodeOf(control), failureOfProvider(control, successes)];
+function outageShownBy(control: SentRequest, completed: readonly SentRequest[], successes: readonly Success[]): Outage | undefined {
+  const [member, node, response] = [memberOf(control), nodeOf(control), failureOfProvider(control, completed)];
   if (member === undefined || node === undefined || response === undefined) return undefined;
   const { id: provider, model } = member;
   const stream = control.kind.stream;
@@ -58,10 +60,11 @@ function outageShownBy(control: SentRequest, successes: readonly Success[]): Out
 
 /** Returns the outages of the providers that failed a control chat, whether or not a finding names them. */
 export function providerOutages(sent: readonly SentRequest[], nodes: readonly string[]): readonly Outage[] {
-  const successes = sent.filter(isCompleted).flatMap(successOf);
+  const completed = sent.filter(isCompleted);
+  const successes = completed.flatMap(successOf);
   const shown = sent
-    .filter((request) => isControl(request) && request.kind.model !== undefined && !isCompleted(request))
-    .flatMap((control) => outageShownBy(control, successes) ?? []);
+    .filter((request) => request.isControl && request.kind.model !== undefined && !isCompleted(request))
+    .flatMap((control) => outageShownBy(control, completed, successes) ?? []);
   return Object.values(groupBy(shown, ({ provider, model, stream }) => JSON.stringify([provider, model, stream]))).flatMap((alike) => {
     const [first] = alike;
     if (first === undefined) return [];

@@ -8,15 +8,13 @@ export interface SentRequest {
   readonly kind: RequestKind;
   /** What the lab must return for it. It is undefined if the recorded response was right. */
   readonly failure: ReplayedResponse | undefined;
+  /** A control is a request of the checker's own. Its content is trivial, so that cannot be what a component refuses. */
+  readonly isControl: boolean;
 }
 
 export const hasFailed = ({ failure }: SentRequest): boolean => failure !== undefined;
 
 export const isLate = ({ failure }: SentRequest): boolean => failure?.delayMs !== undefined;
-
-/** A control is a request of the checker's own. Its content is trivial, so it cannot be what a component refuses. */
-export const isControl = ({ observation: { question }, kind }: SentRequest): boolean =>
-  question.step === undefined && kind.contains === undefined && kind.isLarge === undefined;
 
 /** Returns the providers that a chat may reach. The list is empty if they are unknown, and for any other request. */
 export const providersOf = ({ question }: Observation): readonly string[] =>

@@ -1,6 +1,6 @@
-import { groupBy, uniq } from 'es-toolkit';
+import { groupBy, isEqual, omit, uniq } from 'es-toolkit';
 import { omitUndefined } from '../../omit-undefined.js';
-import type { ProviderRule, Replay, ReplayedResponse, TurnRule } from '../../replay/replay.js';
+import type { ProviderRule, Replay, ReplayedResponse, Scope, TurnRule } from '../../replay/replay.js';
 import type { Origins } from './find-origins.js';
 import { intermittentCycle } from './intermittent.js';
 import { keyOfKind } from './node-failures.js';
@@ -16,6 +16,16 @@ function providerRules({ outages, balancer }: Origins, removeAddresses: RemoveAd
   return Object.values(groupBy(ofNodes, ({ rule }) => JSON.stringify(rule))).flatMap((alike) =>
     alike.slice(0, 1).map(({ rule }) => ({ ...rule, nodes: alike.map(({ node }) => node) })),
   );
+}
+
+type ScopeRule = TurnRule & { readonly scope: Scope };
+
+/** A scope adds nothing if a later one contains it, and all later ones of its place give the same responses. */
+function isRedundant({ scope, ...rule }: ScopeRule, later: readonly ScopeRule[]): boolean {
+  const rivals = later.filter((other) => other.scope.node === scope.node && other.scope.method === scope.method);
+  const fields = { ...scope, ...(scope.model !== undefined && { isChat: true }) };
+  const contains = (other: ScopeRule): boolean => isEqual({ ...fields, ...other.scope }, fields);
+  return rivals.some(contains) && rivals.every((other) => isEqual(omit(other, ['scope']), rule));
 }
 
 /** @param labPrompts those of the specs that run in the lab. The prompts of other specs stay out of the replay. */
@@ -51,7 +61,9 @@ export function writeReplay(origins: Origins, labPrompts: readonly string[], rem
   const passing = labPrompts
     .filter((prompt) => !replayed.some(({ kind }) => kind.contains === prompt))
     .flatMap((prompt) => requests.find(({ kind }) => kind.contains === prompt) ?? []);
-  const scopes = origins.scopes.map(({ scope, control }) => ({ scope, ...ruleOf([control]) }));
+  const scopes = origins.scopes
+    .map(({ scope, control }) => ({ scope, ...ruleOf([control]) }))
+    .filter((rule, index, all) => !isRedundant(rule, all.slice(index + 1)));
   const providers = providerRules(origins, removeAddresses);
   return {
     isAtOrigin: true,
