@@ -70,7 +70,7 @@ function sentRequests(view: RunView, failed: readonly JudgedCase[], depth: Repla
     if (kind === undefined) return [];
     const { step, factors } = observation.question;
     const hasUsersPrompt =
-      kind.model !== undefined && view.ctx.cluster.routes.some(({ id, prompt }) => id === factors.route && prompt !== undefined);
+      kind.model !== undefined && view.ctx.cluster.routes.some(({ id, expect }) => id === factors.route && expect.prompt !== undefined);
     const isControl = step === undefined && kind.contains === undefined && kind.isLarge === undefined && !hasUsersPrompt;
     return [{ observation, kind, failure: failureOf(observation), isControl }];
   });
