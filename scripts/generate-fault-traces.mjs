@@ -21,7 +21,7 @@ const rows = Object.entries(groupBy(records, ({ faults }) => idOf(faults[0]))).m
 });
 
 writeGenerated({
-  'packages/lab/src/reproduce/fault-traces.ts': `// Written by \`scripts/generate.mjs\` from fixtures/corpus.
+  'packages/lab/src/uses/reproduce/fault-traces.ts': `// Written by \`scripts/generate.mjs\` from fixtures/corpus.
 
 /** By fault: the ids of its findings, and \`CHECK CODE\` of its failing test cases. */
 export const faultTraces: Readonly<Record<string, Readonly<Record<'findings' | 'failures', readonly string[]>>>> = {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
 import { storedText } from '../../packages/aisbf-check/testing/stored/records.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { aWorkspace } from './command-line.js';
 import { inTerminal } from './terminal.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from './tiny-node.js';

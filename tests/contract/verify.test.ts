@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { REAL_TIMEOUT_MS } from '../lab/released/released.js';
 import { AS_ALICE, verify } from './support/command.js';
 import { nodeKinds } from './support/kinds.js';

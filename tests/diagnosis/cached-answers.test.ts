@@ -5,8 +5,8 @@ import { afterAll, afterEach, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { notTestedSentences } from '../../packages/aisbf-check/src/report/not-tested.js';
-import { send } from '../../packages/lab/src/send.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import { send } from '../../packages/lab/src/support/send.js';
 import { runAndReplay } from '../support/live-and-replay.js';
 
 const lab = await startLab({ engine: 'native', nodes: 2, identities: ['ops', 'admin'], routes: ['direct-beta'] });

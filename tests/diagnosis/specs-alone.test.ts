@@ -9,12 +9,12 @@ import { z } from 'zod';
 import { headlineOf } from '../../packages/aisbf-check/src/report/headline.js';
 import type { RunChecksOptions } from '../../packages/aisbf-check/src/run/run-checks.js';
 import { runSpecs } from '../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
-import { startReplication } from '../../packages/lab/src/faults/node-on-lagging-replica.js';
-import type { AisbfJson } from '../../packages/lab/src/files/node-files.js';
-import type { LabNode } from '../../packages/lab/src/lab-parts.js';
-import { send } from '../../packages/lab/src/send.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
-import { startMariadb } from '../../packages/lab/src/stores/mariadb.js';
+import type { LabNode } from '../../packages/lab/src/api/lab-parts.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import { startMariadb } from '../../packages/lab/src/components/stores/mariadb.js';
+import { startReplication } from '../../packages/lab/src/faults/catalogue/node-on-lagging-replica.js';
+import type { AisbfJson } from '../../packages/lab/src/generated-files/node-files.js';
+import { send } from '../../packages/lab/src/support/send.js';
 import { runAndReplay } from '../support/live-and-replay.js';
 import { SPELLINGS, spelledWith, suspectsIn } from './spellings.js';
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
 import { definitionOf } from '../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
 import { SYMPTOM_WORDS } from '../../packages/aisbf-check/src/report/words.js';
-import { containerFaults } from '../../packages/lab/src/docker/faults/registry.js';
+import { containerFaults } from '../../packages/lab/src/faults/catalogue/containers/registry.js';
 import { allFaults } from '../../packages/lab/src/faults/registry.js';
 import { aWorkspace } from '../cli/command-line.js';
 

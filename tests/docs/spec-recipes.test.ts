@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
 import { conditionsSchema, expectSchema, specSchema } from '../../packages/aisbf-check/src/specs/file/spec-schema.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { aWorkspace } from '../cli/command-line.js';
 import { observedBriefly } from '../support/observed-briefly.js';
 

@@ -1,7 +1,7 @@
 import { type Fault, type LabOptions, startLab } from 'aisbf-check/lab';
 import { isEqual } from 'es-toolkit';
-import { labSpec } from '../../packages/lab/src/spec/lab-spec.js';
-import { RELEASE_COOLDOWN_SECONDS } from '../../packages/lab/src/spec/spec.js';
+import { labSpec } from '../../packages/lab/src/topology/lab-spec.js';
+import { RELEASE_COOLDOWN_SECONDS } from '../../packages/lab/src/topology/spec.js';
 import { failingCalls, workingCalls } from './support/application.js';
 import { blindFile, readmeFile, SPEC } from './support/cluster-files.js';
 import { commandsIn, nodesToRestart, untrueStatements } from './support/printed-commands.js';

@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import type { Replay } from '../../packages/lab/src/replay/replay.js';
-import { replayFault } from '../../packages/lab/src/replay/replay-fault.js';
-import { send } from '../../packages/lab/src/send.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import type { Replay } from '../../packages/lab/src/components/replay/replay.js';
+import { replayFault } from '../../packages/lab/src/components/replay/replay-fault.js';
+import { send } from '../../packages/lab/src/support/send.js';
 import { applicationGets, DISK_FULL, fillDisk, reproducedLab } from '../support/application-oracle.js';
 
 let lab: Lab;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import { type Reply, send } from '../../packages/lab/src/send.js';
-import { identityOf } from '../../packages/lab/src/spec/spec.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import { type Reply, send } from '../../packages/lab/src/support/send.js';
+import { identityOf } from '../../packages/lab/src/topology/spec.js';
 
 /** Sends a chat request as an app does: to /api/v1 with a global token, or to the user's own path. */
 export function chatAs(lab: Lab, url: string, identity: string, model: string, prompt: string = randomUUID()): Promise<Reply> {

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mapValues, pick, sortBy } from 'es-toolkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type DrillOptions, planDrill } from '../../packages/lab/src/drill/plan.js';
-import { renderText } from '../../packages/lab/src/drill/render.js';
-import type { DrillReport } from '../../packages/lab/src/drill/report.js';
-import { runDrill } from '../../packages/lab/src/drill/run-drill.js';
-import { seededRandom } from '../../packages/lab/src/spec/seeded-random.js';
+import { seededRandom } from '../../packages/lab/src/topology/seeded-random.js';
+import { type DrillOptions, planDrill } from '../../packages/lab/src/uses/drill/plan.js';
+import { renderText } from '../../packages/lab/src/uses/drill/render.js';
+import type { DrillReport } from '../../packages/lab/src/uses/drill/report.js';
+import { runDrill } from '../../packages/lab/src/uses/drill/run-drill.js';
 import { SEED } from '../support/seed.js';
 
 const TYPES = { first: 'kilo', spare: 'kilo', local: 'ollama', login: 'claude' };

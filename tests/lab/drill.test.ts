@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { DrillReport } from '../../packages/lab/src/drill/report.js';
+import type { DrillReport } from '../../packages/lab/src/uses/drill/report.js';
 
 const ROOT = join(import.meta.dirname, '../..');
 const BIN = join(ROOT, 'packages/aisbf-check/bin/aisbf-check.js');

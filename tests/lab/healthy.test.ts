@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { send } from '../../packages/lab/src/send.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import { send } from '../../packages/lab/src/support/send.js';
 import { chatAs, modelsOf } from './client.js';
 
 describe.each([

@@ -4,8 +4,8 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { publicImage } from '../../packages/lab/src/docker/images.js';
-import { places } from '../../packages/lab/src/real/places.js';
+import { places } from '../../packages/lab/src/components/nodes/released/places.js';
+import { publicImage } from '../../packages/lab/src/engines/docker/images.js';
 import { aWorkspace } from '../cli/command-line.js';
 
 test('where a registry responds, npm run images pulls the public images and needs no package tools', async () => {

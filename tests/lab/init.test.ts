@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { aWorkspace } from '../cli/command-line.js';
 import { observedBriefly } from '../support/observed-briefly.js';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { minimiseReproduction } from '../../packages/lab/src/reproduce/minimise.js';
-import { labSpec } from '../../packages/lab/src/spec/lab-spec.js';
+import { labSpec } from '../../packages/lab/src/topology/lab-spec.js';
+import { minimiseReproduction } from '../../packages/lab/src/uses/reproduce/minimise.js';
 
 const spec = labSpec({ nodes: 2 });
 const shape = { spec, undeclared: [], upstreamHeader: true, madeUp: [] };

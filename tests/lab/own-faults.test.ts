@@ -15,8 +15,8 @@ afterAll(() => rmSync(project, { recursive: true }));
 
 /** The copy lies outside the repository, where only the exports of the built packages resolve. */
 async function copyOf(id: string): Promise<Fault> {
-  const source = readFileSync(join(root, `packages/lab/src/faults/${id}.ts`), 'utf8');
-  const copy = source.replace('./toolkit.js', 'aisbf-check/lab/faults').replaceAll(`'${id}'`, `'my-${id}'`);
+  const source = readFileSync(join(root, `packages/lab/src/faults/catalogue/${id}.ts`), 'utf8');
+  const copy = source.replace('../toolkit.js', 'aisbf-check/lab/faults').replaceAll(`'${id}'`, `'my-${id}'`);
   expect(copy).not.toMatch(/from '(\.|fake-aisbf)/);
   const file = join(project, `${id}.mts`);
   writeFileSync(file, copy);

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { isRemoteHost } from '../../packages/lab/src/docker/remote-engine.js';
+import { isRemoteHost } from '../../packages/lab/src/engines/docker/remote-engine.js';
 
 const BIN = join(import.meta.dirname, '../../packages/aisbf-check/bin/aisbf-check.js');
 /** An address that is reserved for documentation, so this machine does not have it. Nothing is sent there. */

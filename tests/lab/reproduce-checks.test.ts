@@ -2,8 +2,8 @@ import { readFile, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { labOnFiles, readSpecs, runChecksOf } from '../../packages/lab/src/reproduce/index.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import { labOnFiles, readSpecs, runChecksOf } from '../../packages/lab/src/uses/reproduce/index.js';
 import { aWorkspace, inChildProcess, type Workspace } from '../cli/command-line.js';
 
 const root = join(import.meta.dirname, '../..');

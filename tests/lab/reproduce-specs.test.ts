@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import { labFrom, labOnFiles, readSpecs, runSpec } from '../../packages/lab/src/reproduce/index.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import { labFrom, labOnFiles, readSpecs, runSpec } from '../../packages/lab/src/uses/reproduce/index.js';
 import { aWorkspace, inChildProcess } from '../cli/command-line.js';
 
 const NODE_MODULES = join(import.meta.dirname, '../../node_modules');

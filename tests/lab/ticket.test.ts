@@ -5,8 +5,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { aWorkspace, inChildProcess } from '../cli/command-line.js';
 
 const guide = await readFile(join(import.meta.dirname, '../../docs/reproduce.md'), 'utf8');

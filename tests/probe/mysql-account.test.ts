@@ -7,7 +7,7 @@ import { LockedTables } from '../../packages/aisbf-check/src/probe/transports/st
 import { MysqlAccount } from '../../packages/aisbf-check/src/probe/transports/stores/mysql-account.js';
 import { classifyStoreError } from '../../packages/aisbf-check/src/probe/transports/stores/store-outcome.js';
 import { StoreReachability } from '../../packages/aisbf-check/src/probe/transports/stores/store-reachability.js';
-import { startProxysqlStandIn } from '../../packages/lab/src/net/proxysql-stand-in.js';
+import { startProxysqlStandIn } from '../../packages/lab/src/components/net/proxysql-stand-in.js';
 import { aWorkspace } from '../cli/command-line.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../cli/tiny-node.js';
 import { type Stores, startStores } from './support/stores.js';

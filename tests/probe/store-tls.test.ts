@@ -9,9 +9,9 @@ import type { Outcome } from '../../packages/aisbf-check/src/model/observation.j
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';
 import { clusterOf, LIMITS, outcomesOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { holdPort, type PortHold } from '../../packages/fake-aisbf/src/net/port-hold.js';
-import { type LabWatchdog, startLabWatchdog } from '../../packages/lab/src/process/warden.js';
-import { type Mariadb, startMariadb } from '../../packages/lab/src/stores/mariadb.js';
-import { type RedisServer, startRedis } from '../../packages/lab/src/stores/redis.js';
+import { type Mariadb, startMariadb } from '../../packages/lab/src/components/stores/mariadb.js';
+import { type RedisServer, startRedis } from '../../packages/lab/src/components/stores/redis.js';
+import { type LabWatchdog, startLabWatchdog } from '../../packages/lab/src/engines/process/warden.js';
 import { certificateFor } from '../support/certificates.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'store-tls-'));

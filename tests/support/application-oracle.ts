@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import type { EngineName } from '../../packages/lab/src/lab-options.js';
-import { createHttpForwarder } from '../../packages/lab/src/net/http-proxy.js';
-import { listenOnLoopback } from '../../packages/lab/src/net/http-server.js';
-import { labFrom } from '../../packages/lab/src/reproduce/index.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import type { EngineName } from '../../packages/lab/src/api/lab-options.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import { createHttpForwarder } from '../../packages/lab/src/components/net/http-proxy.js';
+import { listenOnLoopback } from '../../packages/lab/src/components/net/http-server.js';
+import { labFrom } from '../../packages/lab/src/uses/reproduce/index.js';
 import { aWorkspace, inChildProcess } from '../cli/command-line.js';
 import { chatAs } from '../lab/client.js';
 

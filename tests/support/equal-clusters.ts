@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { escapeRegExp, sum, uniq } from 'es-toolkit';
 import { expect } from 'vitest';
 import { z } from 'zod';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import type { LabOptions } from '../../packages/lab/src/lab-options.js';
-import { harmLabOptions } from '../../packages/lab/src/score/harm.js';
-import { send } from '../../packages/lab/src/send.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import type { LabOptions } from '../../packages/lab/src/api/lab-options.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import { send } from '../../packages/lab/src/support/send.js';
+import { harmLabOptions } from '../../packages/lab/src/uses/score/harm.js';
 
 /** Two equal clusters, of which only `tested` gets a run. Their cooldowns last as long as those of the release. */
 export async function startEqualClusters(options: LabOptions) {

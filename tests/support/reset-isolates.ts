@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Lab } from 'aisbf-check-lab';
 import { expect, test, vi } from 'vitest';
-import { send } from '../../packages/lab/src/send.js';
+import { send } from '../../packages/lab/src/support/send.js';
 
 /** Defines the tests of `lab.reset()`. The lab needs two nodes. */
 export function resetIsolatesTests(getLab: () => Lab): void {

@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
-import type { LabOptions } from '../../packages/lab/src/lab-options.js';
-import { planLabFor } from '../../packages/lab/src/user-files/user-lab.js';
+import type { LabOptions } from '../../packages/lab/src/api/lab-options.js';
+import { planLabFor } from '../../packages/lab/src/team-files/cluster-file/user-lab.js';
 
 export interface Team {
   /** The content of AISBF's files, by their names without `.json`. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { places } from '../../packages/lab/src/real/places.js';
+import { places } from '../../packages/lab/src/components/nodes/released/places.js';
 
 /** This is `ip link set lo up`, for machines without iproute2. */
 const LOOPBACK_UP = `import fcntl, os, socket, struct, sys

@@ -1,5 +1,5 @@
 import { isPlainObject } from 'es-toolkit';
-import type { FileName } from '../../packages/lab/src/config/loader-rules.js';
+import type { FileName } from '../../packages/lab/src/team-files/aisbf-config/loader-rules.js';
 import { type Draw, KINDS_OF_VALUE } from './draw-values.js';
 
 export const GLOBAL_TOKEN = 'drawn-global-token';

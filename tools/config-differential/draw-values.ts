@@ -1,6 +1,6 @@
 import { mapValues, pickBy } from 'es-toolkit';
-import { alternativesOf, type FieldSchema, type ReleaseModels } from '../../packages/lab/src/config/release-models.js';
-import { seededRandom } from '../../packages/lab/src/spec/seeded-random.js';
+import { alternativesOf, type FieldSchema, type ReleaseModels } from '../../packages/lab/src/team-files/aisbf-config/release-models.js';
+import { seededRandom } from '../../packages/lab/src/topology/seeded-random.js';
 
 /** One value of each kind that people write, right or wrong. */
 export const KINDS_OF_VALUE: readonly unknown[] = [null, true, 0, 7, 1.5, '', 'text', '12', 'true', [], ['a'], [1], {}, { a: 1 }];

@@ -1,4 +1,4 @@
-import { send } from '../../packages/lab/src/send.js';
+import { send } from '../../packages/lab/src/support/send.js';
 
 const CHAT_TIMEOUT_MS = 120_000;
 

@@ -1,11 +1,11 @@
-import { withProviderTypes } from '../../packages/lab/src/config/provider-types.js';
-import { withConfig } from '../../packages/lab/src/config/with-config.js';
-import { LabConfigError } from '../../packages/lab/src/errors.js';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import type { NodeKindName } from '../../packages/lab/src/lab-options.js';
-import { labSpec } from '../../packages/lab/src/spec/lab-spec.js';
-import type { LabSpec } from '../../packages/lab/src/spec/spec.js';
-import { labSpecForOptions, startLab } from '../../packages/lab/src/start-lab.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import type { NodeKindName } from '../../packages/lab/src/api/lab-options.js';
+import { labSpecForOptions, startLab } from '../../packages/lab/src/api/start-lab.js';
+import { LabConfigError } from '../../packages/lab/src/support/errors.js';
+import { withProviderTypes } from '../../packages/lab/src/team-files/aisbf-config/provider-types.js';
+import { withConfig } from '../../packages/lab/src/team-files/aisbf-config/with-config.js';
+import { labSpec } from '../../packages/lab/src/topology/lab-spec.js';
+import type { LabSpec } from '../../packages/lab/src/topology/spec.js';
 import { type Outcomes, REJECTED, sendFirstChats } from './first-chats.js';
 
 /** Whether a chat with this model can call a provider that the lab declares a stand-in. */

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { execa } from 'execa';
-import { launcherFile, places } from '../../packages/lab/src/real/places.js';
-import { send } from '../../packages/lab/src/send.js';
+import { launcherFile, places } from '../../packages/lab/src/components/nodes/released/places.js';
+import { send } from '../../packages/lab/src/support/send.js';
 import { GLOBAL_TOKEN } from './draw-files.js';
 import { type Outcomes, REJECTED, sendFirstChats } from './first-chats.js';
 

@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isEqual } from 'es-toolkit';
 import { RELEASES } from '../../packages/fake-aisbf/src/releases.js';
-import { generateModels } from '../../packages/lab/src/config/release-loader.js';
+import { generateModels } from '../../packages/lab/src/team-files/aisbf-config/release-loader.js';
 
 /** Writes a JSON Schema for each release whose models differ from those of the release before it. */
 export function main(_args: readonly string[], root: string): number {

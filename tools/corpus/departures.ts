@@ -1,5 +1,5 @@
 import { type Finding, fingerprintOf } from 'aisbf-check';
-import { componentsOf } from '../../packages/lab/src/score/judge-component.js';
+import { componentsOf } from '../../packages/lab/src/uses/score/judge-component.js';
 import type { Wanted, WantedFinding } from './wanted.js';
 
 interface Report {

@@ -1,4 +1,4 @@
-import { seededRandom } from '../../packages/lab/src/spec/seeded-random.js';
+import { seededRandom } from '../../packages/lab/src/topology/seeded-random.js';
 import { type Effect, type Failure, isOfProvider, type Pattern, protocolOf, type Site, type Which } from './failure.js';
 
 type NonEmpty<T> = readonly [T, ...T[]];

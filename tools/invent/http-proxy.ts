@@ -1,7 +1,7 @@
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
-import type { Endpoint } from '../../packages/lab/src/net/endpoint.js';
-import { createHttpForwarder } from '../../packages/lab/src/net/http-proxy.js';
-import { type ListeningServer, listenOnLoopback } from '../../packages/lab/src/net/http-server.js';
+import type { Endpoint } from '../../packages/lab/src/components/net/endpoint.js';
+import { createHttpForwarder } from '../../packages/lab/src/components/net/http-proxy.js';
+import { type ListeningServer, listenOnLoopback } from '../../packages/lab/src/components/net/http-server.js';
 import { type Failure, isOfProvider, type Which } from './failure.js';
 import type { Gate } from './gate.js';
 

@@ -1,9 +1,9 @@
 import { mapValues } from 'es-toolkit';
 import { LOOPBACK } from 'fake-aisbf/net';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import type { Endpoint } from '../../packages/lab/src/net/endpoint.js';
-import type { StartedTcpFaultProxy } from '../../packages/lab/src/net/wire.js';
-import { providerOf } from '../../packages/lab/src/spec/spec.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import type { Endpoint } from '../../packages/lab/src/components/net/endpoint.js';
+import type { StartedTcpFaultProxy } from '../../packages/lab/src/components/net/wire.js';
+import { providerOf } from '../../packages/lab/src/topology/spec.js';
 import { type Failure, protocolOf } from './failure.js';
 import type { Gate } from './gate.js';
 import { startHttpProxy } from './http-proxy.js';

@@ -1,5 +1,5 @@
 import { memoize } from 'es-toolkit';
-import { seededRandom } from '../../packages/lab/src/spec/seeded-random.js';
+import { seededRandom } from '../../packages/lab/src/topology/seeded-random.js';
 import { type Failure, isOfProvider, type Pattern } from './failure.js';
 
 /** A request in the scope of an injected failure, as the fault-injecting proxy sees it. */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { canBind, LOOPBACK, portOf } from 'fake-aisbf/net';
-import type { Endpoint } from '../../packages/lab/src/net/endpoint.js';
+import type { Endpoint } from '../../packages/lab/src/components/net/endpoint.js';
 import type { Which } from './failure.js';
 import type { Gate } from './gate.js';
 

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import { runChecksOnLab } from '../../packages/lab/src/score/diagnose-lab.js';
-import type { ReusableLab } from '../../packages/lab/src/score/reusable-lab.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import { runChecksOnLab } from '../../packages/lab/src/uses/shared/diagnose-lab.js';
+import type { ReusableLab } from '../../packages/lab/src/uses/shared/reusable-lab.js';
 import { type Failure, isOfProvider } from './failure.js';
 import { Gate } from './gate.js';
 import { install } from './install.js';

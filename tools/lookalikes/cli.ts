@@ -1,9 +1,9 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import { runChecksOnLab } from '../../packages/lab/src/score/diagnose-lab.js';
-import { ReusableLab } from '../../packages/lab/src/score/reusable-lab.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import { runChecksOnLab } from '../../packages/lab/src/uses/shared/diagnose-lab.js';
+import { ReusableLab } from '../../packages/lab/src/uses/shared/reusable-lab.js';
 import { snapshotOf } from '../corpus/snapshot.js';
 import { cleanUpScript, SMALL_LAB, untilReady } from '../invent/small-lab.js';
 import { Injector } from './injector.js';

@@ -1,13 +1,13 @@
 import { mapValues } from 'es-toolkit';
 import { LOOPBACK } from 'fake-aisbf/net';
-import { repeatInBackground } from '../../packages/lab/src/faults/repeat-in-background.js';
-import type { ClusterDocument } from '../../packages/lab/src/files/cluster-document.js';
-import type { NodeSetup } from '../../packages/lab/src/files/node-files.js';
-import type { Lab } from '../../packages/lab/src/lab.js';
-import type { LabNode } from '../../packages/lab/src/lab-parts.js';
-import type { Endpoint } from '../../packages/lab/src/net/endpoint.js';
-import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../../packages/lab/src/net/wire.js';
-import { providerOf } from '../../packages/lab/src/spec/spec.js';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import type { LabNode } from '../../packages/lab/src/api/lab-parts.js';
+import type { Endpoint } from '../../packages/lab/src/components/net/endpoint.js';
+import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../../packages/lab/src/components/net/wire.js';
+import { repeatInBackground } from '../../packages/lab/src/faults/helpers/repeat-in-background.js';
+import type { ClusterDocument } from '../../packages/lab/src/generated-files/cluster-document.js';
+import type { NodeSetup } from '../../packages/lab/src/generated-files/node-files.js';
+import { providerOf } from '../../packages/lab/src/topology/spec.js';
 import { forgetFailures } from '../invent/small-lab.js';
 import { type ProxyRule, startRuleProxy } from './rule-proxy.js';
 

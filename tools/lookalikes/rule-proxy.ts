@@ -1,9 +1,9 @@
 import { request as httpRequest, type OutgoingHttpHeaders, type ServerResponse, STATUS_CODES } from 'node:http';
 import { pipeline } from 'node:stream';
 import { omit } from 'es-toolkit';
-import type { Endpoint } from '../../packages/lab/src/net/endpoint.js';
-import { bufferRequest, type Passed } from '../../packages/lab/src/net/hop.js';
-import { type ListeningServer, listenOnLoopback } from '../../packages/lab/src/net/http-server.js';
+import type { Endpoint } from '../../packages/lab/src/components/net/endpoint.js';
+import { bufferRequest, type Passed } from '../../packages/lab/src/components/net/hop.js';
+import { type ListeningServer, listenOnLoopback } from '../../packages/lab/src/components/net/http-server.js';
 
 /** A response that the proxy makes itself. */
 export interface ProxyResponse {

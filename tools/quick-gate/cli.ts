@@ -5,8 +5,8 @@ import { Command } from 'commander';
 import { median } from 'es-toolkit';
 import { execa } from 'execa';
 import { parse, stringify } from 'yaml';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import type { FaultId } from '../../packages/lab/src/faults/fault-id.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
 
 const ROUTES = ['autoselect:chat-default', 'rotation:support-private-rotation', 'autoselect:coding-default'];
 const TOOL = 'packages/aisbf-check/bin/aisbf-check.js';

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { runChecks } from 'aisbf-check/runs';
 import { parse } from 'yaml';
 import { z } from 'zod';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { findFault } from '../../packages/lab/src/faults/find-fault.js';
 import { withFaults } from '../../packages/lab/src/faults/with-faults.js';
-import type { FaultCase } from '../../packages/lab/src/score/case.js';
-import { storeFault } from '../../packages/lab/src/score/stored-faults.js';
-import { startLab } from '../../packages/lab/src/start-lab.js';
+import type { FaultCase } from '../../packages/lab/src/uses/score/case.js';
+import { storeFault } from '../../packages/lab/src/uses/score/stored-faults.js';
 
 /** README's file gets these addresses from the lab's own file. It gets no account that can write to MySQL. */
 const addressesSchema = z.object({

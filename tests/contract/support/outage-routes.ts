@@ -1,4 +1,4 @@
-import type { AutoselectJson, NodeSetup, ProviderJson, RotationJson } from '../../../packages/lab/src/files/node-files.js';
+import type { AutoselectJson, NodeSetup, ProviderJson, RotationJson } from '../../../packages/lab/src/generated-files/node-files.js';
 
 /**
  * Each test has a provider of its own, because it leaves that provider in cooldown. All share the endpoint of `FAILING`.

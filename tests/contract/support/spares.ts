@@ -1,4 +1,4 @@
-import type { NodeSetup, ProviderJson, RotationJson } from '../../../packages/lab/src/files/node-files.js';
+import type { NodeSetup, ProviderJson, RotationJson } from '../../../packages/lab/src/generated-files/node-files.js';
 
 /**
  * Spare providers that are added on every node. Each is for one test, which puts it into cooldown and leaves it there, because waiting for

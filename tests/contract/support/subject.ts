@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { expect } from 'vitest';
 import { z } from 'zod';
 import { releaseName } from '../../../packages/fake-aisbf/src/conformance/releases.js';
-import type { Lab } from '../../../packages/lab/src/lab.js';
-import type { LabNode } from '../../../packages/lab/src/lab-parts.js';
-import { type Reply, send } from '../../../packages/lab/src/send.js';
-import { identityOf, providerOf } from '../../../packages/lab/src/spec/spec.js';
+import type { Lab } from '../../../packages/lab/src/api/lab.js';
+import type { LabNode } from '../../../packages/lab/src/api/lab-parts.js';
+import { type Reply, send } from '../../../packages/lab/src/support/send.js';
+import { identityOf, providerOf } from '../../../packages/lab/src/topology/spec.js';
 import type { Kind } from './kinds.js';
 
 export interface Chat {

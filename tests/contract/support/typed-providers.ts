@@ -1,4 +1,4 @@
-import type { NodeSetup } from '../../../packages/lab/src/files/node-files.js';
+import type { NodeSetup } from '../../../packages/lab/src/generated-files/node-files.js';
 
 const server = (id: string, type: string) => ({
   id,

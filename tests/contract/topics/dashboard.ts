@@ -8,10 +8,10 @@ import {
   methodOrder,
   releasedDashboard,
 } from '../../../packages/aisbf-check/src/contracts/dashboard.js';
-import { logInToDashboard } from '../../../packages/lab/src/dashboard.js';
-import type { LabNode } from '../../../packages/lab/src/lab-parts.js';
-import { type SendOptions, send } from '../../../packages/lab/src/send.js';
-import { identityOf } from '../../../packages/lab/src/spec/spec.js';
+import type { LabNode } from '../../../packages/lab/src/api/lab-parts.js';
+import { logInToDashboard } from '../../../packages/lab/src/components/nodes/dashboard.js';
+import { type SendOptions, send } from '../../../packages/lab/src/support/send.js';
+import { identityOf } from '../../../packages/lab/src/topology/spec.js';
 import type { Subject } from '../support/subject.js';
 
 /** Tests when a change on the dashboard of one node shows in the API of another (docs/internals/aisbf 1.9, 8). */

@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cacheKey } from '../../../packages/aisbf-check/src/contracts/cache-key.js';
-import type { NodeSetup } from '../../../packages/lab/src/files/node-files.js';
+import type { NodeSetup } from '../../../packages/lab/src/generated-files/node-files.js';
 import { REAL_TIMEOUT_MS } from '../../lab/released/released.js';
 import type { Subject } from '../support/subject.js';
 

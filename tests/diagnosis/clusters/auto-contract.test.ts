@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { diagnoseBriefly } from './diagnose-lab.js';
 

@@ -6,9 +6,9 @@ import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js'
 import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
 import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
 import { PLANTED } from '../../../packages/aisbf-check/testing/record/planted-secrets.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import { nodeOtherUpstream } from '../../../packages/lab/src/faults/catalogue/node-other-upstream.js';
 import { defineFault } from '../../../packages/lab/src/faults/define-fault.js';
-import { nodeOtherUpstream } from '../../../packages/lab/src/faults/node-other-upstream.js';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 

@@ -1,8 +1,8 @@
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { type BalancerMiddleware, bufferRequest } from '../../../packages/lab/src/net/hop.js';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import { type BalancerMiddleware, bufferRequest } from '../../../packages/lab/src/components/net/hop.js';
 import { diagnoseBriefly } from './diagnose-lab.js';
 
 const HELD_BACK_MS = 900;

@@ -2,9 +2,9 @@ import { allChecks, assess } from 'aisbf-check';
 import { MARKER_IN_JSON } from 'aisbf-check/runs';
 import { expect, test } from 'vitest';
 import { stored } from '../../../packages/aisbf-check/testing/stored/records.js';
-import { anonymise } from '../../../packages/lab/src/reproduce/anonymise.js';
-import { applicationRequests } from '../../../packages/lab/src/reproduce/application/application-requests.js';
-import { planReproduction } from '../../../packages/lab/src/reproduce/plan-reproduction.js';
+import { anonymise } from '../../../packages/lab/src/uses/reproduce/anonymise.js';
+import { applicationRequests } from '../../../packages/lab/src/uses/reproduce/application/application-requests.js';
+import { planReproduction } from '../../../packages/lab/src/uses/reproduce/plan-reproduction.js';
 
 const assessed = (name: string) => assess(stored(name), allChecks, { now: new Date() });
 const CHAT = { method: 'POST', path: '/api/u/admin/chat/completions', identity: 'admin', expected: { chat: 'plain' } };

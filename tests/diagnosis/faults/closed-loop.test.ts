@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { SEED } from '../../support/seed.js';
 import { diagnoseLab } from '../clusters/diagnose-lab.js';

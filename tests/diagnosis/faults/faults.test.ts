@@ -1,6 +1,6 @@
 // The symptom tests have a fault of a node, the database, the cache and a token. `aisbf-check score` runs the whole catalogue.
 import { afterAll, it } from 'vitest';
-import { ReusableLab } from '../../../packages/lab/src/score/reusable-lab.js';
+import { ReusableLab } from '../../../packages/lab/src/uses/shared/reusable-lab.js';
 import { SEED } from '../../support/seed.js';
 import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 

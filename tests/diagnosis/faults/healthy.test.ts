@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { diagnoseLab } from '../clusters/diagnose-lab.js';
 
 // from-the-shell.test.ts has the usual three nodes.

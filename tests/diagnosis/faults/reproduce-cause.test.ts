@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { pick } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { readPacks } from '../../../tools/corpus/store.js';
 import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 

@@ -11,5 +11,5 @@ export const ALLOWED: readonly AllowedPhrase[] = [
     text: ', asked for on every node',
     why: 'part of a key that stored records hold',
   },
-  { file: 'packages/lab/src/start-lab.ts', text: 'disguise', why: 'a key of the options of startLab' },
+  { file: 'packages/lab/src/api/start-lab.ts', text: 'disguise', why: 'a key of the options of startLab' },
 ];

@@ -4,8 +4,8 @@ import { holdPort } from 'fake-aisbf/net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { parseCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
-import { startRedis } from '../../../packages/lab/src/stores/redis.js';
+import { startRedis } from '../../../packages/lab/src/components/stores/redis.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
 import { startService } from './services.js';
 
 const CHAT = {

@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { Agent, request } from 'undici';
 import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
-import { type BalancerOptions, startBalancer } from '../../../packages/lab/src/net/balancer.js';
+import { type BalancerOptions, startBalancer } from '../../../packages/lab/src/components/net/balancer.js';
 import { closedEndpoint, startRequestEchoServer, streamingServer } from './support/http-server.js';
 
 const echoSchema = z.object({ name: z.string(), url: z.string(), headers: z.record(z.string(), z.unknown()) });

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type ChildOptions, type LabChildProcess, startChild } from '../../../packages/lab/src/process/child.js';
-import { labScript } from '../../../packages/lab/src/process/package-files.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
-import { findBinary } from '../../../packages/lab/src/stores/find-binary.js';
+import { findBinary } from '../../../packages/lab/src/components/stores/find-binary.js';
+import { type ChildOptions, type LabChildProcess, startChild } from '../../../packages/lab/src/engines/process/child.js';
+import { labScript } from '../../../packages/lab/src/engines/process/package-files.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
 import { processesOf } from './support/own-lab.js';
 
 let warden: LabWatchdog;

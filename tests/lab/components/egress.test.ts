@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { ProxyAgent, request } from 'undici';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
-import { type OutboundProxy, startOutboundProxy } from '../../../packages/lab/src/net/egress.js';
+import { type OutboundProxy, startOutboundProxy } from '../../../packages/lab/src/components/net/egress.js';
 import { startRequestEchoServer } from './support/http-server.js';
 
 const echoSchema = z.object({ name: z.string(), url: z.string(), headers: z.record(z.string(), z.unknown()) });

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { installStores } from '../../../packages/lab/src/stores/install-stores.js';
+import { installStores } from '../../../packages/lab/src/components/stores/install-stores.js';
 
 let folder: string;
 const system = (...programs: readonly string[]) => ({

@@ -1,8 +1,8 @@
 import { createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
-import { type Mariadb, startMariadb } from '../../../packages/lab/src/stores/mariadb.js';
-import { type RedisServer, startRedis } from '../../../packages/lab/src/stores/redis.js';
+import { type Mariadb, startMariadb } from '../../../packages/lab/src/components/stores/mariadb.js';
+import { type RedisServer, startRedis } from '../../../packages/lab/src/components/stores/redis.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
 import { tcpClient } from './support/tcp-client.js';
 
 let warden: LabWatchdog;

@@ -2,8 +2,8 @@ import { request } from 'undici';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Behaviour } from '../../../packages/fake-aisbf/src/upstreams/behaviour.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
-import { startUpstreams, type Upstreams } from '../../../packages/lab/src/upstreams/start-upstreams.js';
+import { startUpstreams, type Upstreams } from '../../../packages/lab/src/components/providers/start-upstreams.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
 
 let warden: LabWatchdog;
 let upstreams: Upstreams;

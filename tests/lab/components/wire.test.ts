@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../../../packages/lab/src/net/wire.js';
+import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../../../packages/lab/src/components/net/wire.js';
 import { echoServer } from './support/echo-server.js';
 import { tcpClient } from './support/tcp-client.js';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { applicationGets, DISK_FULL, fillDisk, reproducedLab } from '../../support/application-oracle.js';
 import { describeDocker } from './support/when-docker.js';
 

@@ -1,12 +1,12 @@
 import { basename } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { connectDocker } from '../../../packages/lab/src/docker/connect.js';
-import { labContainers } from '../../../packages/lab/src/docker/faults/lab-containers.js';
-import { LAB_LABEL } from '../../../packages/lab/src/docker/labels.js';
+import type { Lab } from '../../../packages/lab/src/api/lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import { connectDocker } from '../../../packages/lab/src/engines/docker/connect.js';
+import { LAB_LABEL } from '../../../packages/lab/src/engines/docker/labels.js';
+import { labContainers } from '../../../packages/lab/src/faults/helpers/lab-containers.js';
 import { acceptsConnections } from '../../../packages/lab/src/faults/observe/tcp.js';
-import type { Lab } from '../../../packages/lab/src/lab.js';
-import { send } from '../../../packages/lab/src/send.js';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { send } from '../../../packages/lab/src/support/send.js';
 import { resetIsolatesTests } from '../../support/reset-isolates.js';
 import { chatAs, modelsOf, streamAs } from '../client.js';
 import { describeDocker } from './support/when-docker.js';

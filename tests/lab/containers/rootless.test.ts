@@ -5,9 +5,9 @@ import { fileURLToPath } from 'node:url';
 import { execa, type Options } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { aFinding } from '../../../packages/aisbf-check/testing/report/a-view.js';
-import type { DrillReport } from '../../../packages/lab/src/drill/report.js';
-import { writeReproduction } from '../../../packages/lab/src/reproduce/write-reproduction.js';
-import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
+import { labSpec } from '../../../packages/lab/src/topology/lab-spec.js';
+import type { DrillReport } from '../../../packages/lab/src/uses/drill/report.js';
+import { writeReproduction } from '../../../packages/lab/src/uses/reproduce/write-reproduction.js';
 import { type RootlessDocker, startRootlessDocker, whyRootlessIsUnavailable } from './support/rootless-docker.js';
 
 const MINUTES = 60_000;

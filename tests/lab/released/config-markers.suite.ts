@@ -7,9 +7,9 @@ import { mapValues, pickBy } from 'es-toolkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { portOf } from '../../../packages/fake-aisbf/src/net/port-hold.js';
 import { DEFAULT_RELEASE } from '../../../packages/fake-aisbf/src/releases.js';
-import { alternativesOf, modelsOf } from '../../../packages/lab/src/config/release-models.js';
-import { send } from '../../../packages/lab/src/send.js';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import { send } from '../../../packages/lab/src/support/send.js';
+import { alternativesOf, modelsOf } from '../../../packages/lab/src/team-files/aisbf-config/release-models.js';
 
 const MODELS = modelsOf(DEFAULT_RELEASE);
 const TYPES = ['kilo', 'ollama', 'google', 'codex', 'coderai', 'claude', 'kiro', 'qwen', 'runpod', 'anthropic', 'groq'];

@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { holdPort } from '../../../packages/fake-aisbf/src/net/port-hold.js';
-import type { Lab } from '../../../packages/lab/src/lab.js';
-import { startChild } from '../../../packages/lab/src/process/child.js';
-import { send } from '../../../packages/lab/src/send.js';
+import type { Lab } from '../../../packages/lab/src/api/lab.js';
+import { startChild } from '../../../packages/lab/src/engines/process/child.js';
+import { send } from '../../../packages/lab/src/support/send.js';
 import { programPath } from '../../../packages/lab/src/variations/programs.js';
 
 export interface Haproxy extends AsyncDisposable {

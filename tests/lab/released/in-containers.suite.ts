@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Lab } from '../../../packages/lab/src/lab.js';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import type { Lab } from '../../../packages/lab/src/api/lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { copyInstalledPackages } from '../../support/tarballs.js';
 

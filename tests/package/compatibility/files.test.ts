@@ -5,8 +5,8 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { loadCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
 import { recordOf } from '../../../packages/aisbf-check/src/record/reader.js';
-import { exitCodeOf } from '../../../packages/lab/src/drill/report.js';
-import { readScenario } from '../../../packages/lab/src/scenarios/index.js';
+import { exitCodeOf } from '../../../packages/lab/src/uses/drill/report.js';
+import { readScenario } from '../../../packages/lab/src/uses/scenarios/index.js';
 
 const RELEASED = join(import.meta.dirname, '../../../fixtures/released');
 const SUITES = join(RELEASED, '6247466b/suites');

@@ -7,7 +7,7 @@ import type { RunView } from '../../../packages/aisbf-check/src/judge/run-view.j
 import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
 import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
 import { runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 
 /** Holds custom checks as users may have written them for 2a6bb79, and their results on a healthy lab at that commit. */
 const RELEASED_FOLDER = join(import.meta.dirname, '../../../fixtures/released/2a6bb79/own-checks');

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { findBinary } from '../../../packages/lab/src/stores/find-binary.js';
+import { findBinary } from '../../../packages/lab/src/components/stores/find-binary.js';
 import { repositoryIn } from '../../support/repository.js';
 import { anOrdinaryUser, type OrdinaryUser } from './ordinary-user.js';
 

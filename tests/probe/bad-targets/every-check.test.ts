@@ -1,6 +1,6 @@
 import { beforeAll, describe, test } from 'vitest';
 import type { Cluster } from '../../../packages/aisbf-check/src/cluster-file/cluster.js';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { expectNoPassAnywhere, expectNoPassOfChats } from './demand.js';
 import { clusterOf } from './run-against.js';
 import { badTargets } from './targets.js';

@@ -21,7 +21,7 @@ import {
   textWithSecret,
   urlWithSecret,
 } from '../../../packages/aisbf-check/testing/record/planted-secrets.js';
-import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
+import { seededRandom } from '../../../packages/lab/src/topology/seeded-random.js';
 import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { SEED } from '../../support/seed.js';
 import { httpServer } from '../support/servers.js';

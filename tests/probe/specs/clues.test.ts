@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { routeMatrix } from '../../../packages/aisbf-check/src/checks/verify/route-matrix/check.js';
-import { recordedResults } from '../../../packages/lab/src/reproduce/recorded-findings.js';
+import { recordedResults } from '../../../packages/lab/src/uses/reproduce/recorded-findings.js';
 import { completion, type Received, type Reply, runSpecs } from './scripted-cluster.js';
 
 const allow = ['spends'] as const;

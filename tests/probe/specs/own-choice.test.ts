@@ -6,8 +6,8 @@ import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { curlCommandFor } from '../../../packages/aisbf-check/src/diagnose/phrases/curl.js';
-import { send } from '../../../packages/lab/src/send.js';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import { send } from '../../../packages/lab/src/support/send.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 
 const lab = await startLab({ engine: 'native', nodes: 1, identities: ['ops', 'admin'], routes: ['direct-beta'] });

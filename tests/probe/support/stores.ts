@@ -1,8 +1,8 @@
 import type { MysqlTarget, RedisTarget } from '../../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { Secret } from '../../../packages/aisbf-check/src/model/secret.js';
-import { startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
-import { type Mariadb, startMariadb } from '../../../packages/lab/src/stores/mariadb.js';
-import { type RedisServer, startRedis } from '../../../packages/lab/src/stores/redis.js';
+import { type Mariadb, startMariadb } from '../../../packages/lab/src/components/stores/mariadb.js';
+import { type RedisServer, startRedis } from '../../../packages/lab/src/components/stores/redis.js';
+import { startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
 
 export interface Stores extends AsyncDisposable {
   readonly mariadb: Mariadb;

@@ -4,7 +4,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import type { Cluster } from '../../../packages/aisbf-check/src/cluster-file/cluster.js';
 import type { ResultStatus } from '../../../packages/aisbf-check/src/model/test-result.js';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { expectNoPassAnywhere } from '../../probe/bad-targets/demand.js';
 import { clusterOf } from '../../probe/bad-targets/run-against.js';
 import { renderTable } from '../../probe/bad-targets/table.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { allFaults } from '../../../packages/lab/src/faults/registry.js';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { diagnoseBriefly, diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
 import { keptRecord } from '../../support/kept-record.js';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe } from 'vitest';
-import type { NodeSetup, ProviderJson, RotationJson } from '../../../packages/lab/src/files/node-files.js';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import type { NodeSetup, ProviderJson, RotationJson } from '../../../packages/lab/src/generated-files/node-files.js';
 import { brokenKinds, type Kind, kindName, kinds } from '../../contract/support/kinds.js';
 import { rotationWithSpare, withSpares } from '../../contract/support/spares.js';
 import { Subject } from '../../contract/support/subject.js';

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { kindName, kinds } from '../../contract/support/kinds.js';
 import { COOLDOWN_SECONDS, FAILING, HEALTHY, withOutageRoutes } from '../../contract/support/outage-routes.js';
 import { Subject, servedBy } from '../../contract/support/subject.js';

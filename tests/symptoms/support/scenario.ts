@@ -5,10 +5,10 @@ import type { Lab } from 'aisbf-check/lab';
 import { readScenario, type Scenario } from 'aisbf-check/lab/scenarios';
 import { sortBy } from 'es-toolkit';
 import { expect } from 'vitest';
-import { dockerEngine } from '../../../packages/lab/src/docker/docker-engine.js';
+import { dockerEngine } from '../../../packages/lab/src/engines/docker/docker-engine.js';
 import { findFault } from '../../../packages/lab/src/faults/find-fault.js';
-import { specResultsOf, toScenarioFinding } from '../../../packages/lab/src/scenarios/differences.js';
-import { prepareRun } from '../../../packages/lab/src/scenarios/scenario-lab.js';
+import { specResultsOf, toScenarioFinding } from '../../../packages/lab/src/uses/scenarios/differences.js';
+import { prepareRun } from '../../../packages/lab/src/uses/scenarios/scenario-lab.js';
 import { runUntilNotBusy } from '../../diagnosis/clusters/diagnose-lab.js';
 
 /** The Vitest project `released` runs the symptoms again, on released nodes. */

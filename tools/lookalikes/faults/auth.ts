@@ -1,8 +1,8 @@
 import { omit } from 'es-toolkit';
-import { logInToDashboard } from '../../../packages/lab/src/dashboard.js';
-import type { Lab, Proof } from '../../../packages/lab/src/lab.js';
-import { send } from '../../../packages/lab/src/send.js';
-import { identityOf } from '../../../packages/lab/src/spec/spec.js';
+import type { Lab, Proof } from '../../../packages/lab/src/api/lab.js';
+import { logInToDashboard } from '../../../packages/lab/src/components/nodes/dashboard.js';
+import { send } from '../../../packages/lab/src/support/send.js';
+import { identityOf } from '../../../packages/lab/src/topology/spec.js';
 import { FAULTY_NODE, HEALTHY_NODE, type Lookalike } from '../lookalike.js';
 import { allOf, chatAsAdmin, listAsAdmin, ownUrl, responds } from '../proofs.js';
 import { isChat } from '../rule-proxy.js';

@@ -1,6 +1,6 @@
+import { startFaultyHttpProxy } from '../../../packages/lab/src/components/net/edge.js';
 import { countStreamChunks } from '../../../packages/lab/src/faults/observe/stream.js';
-import { startFaultyHttpProxy } from '../../../packages/lab/src/net/edge.js';
-import { send } from '../../../packages/lab/src/send.js';
+import { send } from '../../../packages/lab/src/support/send.js';
 import { EDIT_KEY } from '../injector.js';
 import { FAULTY_NODE, type Lookalike } from '../lookalike.js';
 import { responds, sometimesGets } from '../proofs.js';

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { omit, retry } from 'es-toolkit';
 import { z } from 'zod';
+import { withoutKey } from '../../../packages/lab/src/faults/helpers/setup-edits.js';
 import { sendUniqueChat } from '../../../packages/lab/src/faults/observe/chat.js';
 import { keysWrittenBy } from '../../../packages/lab/src/faults/observe/response-keys.js';
-import { withoutKey } from '../../../packages/lab/src/faults/setup-edits.js';
-import { send } from '../../../packages/lab/src/send.js';
+import { send } from '../../../packages/lab/src/support/send.js';
 import { FAULTY_NODE, HEALTHY_NODE, type Lookalike } from '../lookalike.js';
 import { allOf, ownUrl, responds, sometimesGets, takesAtLeast } from '../proofs.js';
 import { everyNth, htmlPage, isChat, jsonResponse } from '../rule-proxy.js';

@@ -1,5 +1,5 @@
 import type { Dialect } from '../../../packages/fake-aisbf/src/upstreams/behaviour.js';
-import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
+import { seededRandom } from '../../../packages/lab/src/topology/seeded-random.js';
 
 /** A healthy cluster with its applications, its cluster file and the machine that runs the gate. */
 export interface Shape {

@@ -1,5 +1,5 @@
-import type { LabInternals } from '../lab-internals.js';
-import { omitUndefined } from '../omit-undefined.js';
+import { omitUndefined } from '../support/omit-undefined.js';
+import type { LabInternals } from './lab-internals.js';
 
 /** The properties that earlier versions had directly on the `Lab` object. They are kept as aliases of the fields of `lab.internals`. */
 export interface DeprecatedNames {

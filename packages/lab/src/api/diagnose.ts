@@ -1,10 +1,10 @@
 import type { Finding } from 'aisbf-check/runs';
 import { groupBy, mapValues } from 'es-toolkit';
 import { z } from 'zod';
-import { chooseById } from '../choose-by-id.js';
-import { LabUsageError } from '../errors.js';
-import type { Lab } from '../lab.js';
+import { chooseById } from '../support/choose-by-id.js';
+import { LabUsageError } from '../support/errors.js';
 import type { DiagnoseOptions, Diagnosis, LabFinding } from './diagnosis.js';
+import type { Lab } from './lab.js';
 import { parseOptions } from './options.js';
 import { unordered } from './unordered-names.js';
 
@@ -17,7 +17,7 @@ const optionsSchema = z.strictObject({
 /** The checker is loaded on first use, so that a lab also runs without it. */
 async function loadChecker() {
   try {
-    const [{ allChecks }, { runChecksOnLab }] = await Promise.all([import('aisbf-check/runs'), import('../score/diagnose-lab.js')]);
+    const [{ allChecks }, { runChecksOnLab }] = await Promise.all([import('aisbf-check/runs'), import('../uses/shared/diagnose-lab.js')]);
     return { allChecks, runChecksOnLab };
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);

@@ -1,12 +1,12 @@
 import { limitAsync } from 'es-toolkit';
-import { LabUsageError } from '../errors.js';
+import { withReplayPaused } from '../components/replay/replay-fault.js';
 import type { Fault } from '../faults/define-fault.js';
-import { clearResponseCaches } from '../faults/delete-redis-keys.js';
 import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault, findTarget, parseRequest } from '../faults/find-fault.js';
+import { clearResponseCaches } from '../faults/helpers/delete-redis-keys.js';
 import { assertFaultIsActive } from '../faults/with-faults.js';
-import type { InjectedFault, Lab, TargetedFault, TargetOptions } from '../lab.js';
-import { omitUndefined } from '../omit-undefined.js';
-import { withReplayPaused } from '../replay/replay-fault.js';
+import { LabUsageError } from '../support/errors.js';
+import { omitUndefined } from '../support/omit-undefined.js';
+import type { InjectedFault, Lab, TargetedFault, TargetOptions } from './lab.js';
 import { parseOptions, targetOptionsSchema } from './options.js';
 
 const nameOf = ({ id, place }: TargetedFault): string => (place === null ? id : `${id} on ${place}`);

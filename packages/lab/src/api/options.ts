@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { LabUsageError } from '../errors.js';
+import { LabUsageError } from '../support/errors.js';
 
 export const targetOptionsSchema = z.strictObject({ on: z.string().optional() });
 

@@ -1,12 +1,12 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sum } from 'es-toolkit';
-import { clearResponseCaches, deleteRedisKeys } from '../faults/delete-redis-keys.js';
-import { hasCooldown } from '../faults/provider-fault.js';
-import type { Lab } from '../lab.js';
-import type { LabNode } from '../lab-parts.js';
-import { ensureStartedNodeReady } from '../ready.js';
+import { ensureStartedNodeReady } from '../components/nodes/ready.js';
+import { clearResponseCaches, deleteRedisKeys } from '../faults/helpers/delete-redis-keys.js';
+import { hasCooldown } from '../faults/helpers/provider-fault.js';
 import type { FaultInjector } from './fault-injector.js';
+import type { Lab } from './lab.js';
+import type { LabNode } from './lab-parts.js';
 
 /** Only this line of its log shows that a node has counted a failure. Some failures never reach a provider. */
 const FAILURE_LINE = 'PROVIDER FAILURE RECORDED';

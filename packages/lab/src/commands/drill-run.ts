@@ -2,12 +2,12 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkWritable, type Io, onInterrupt, terminalText } from 'aisbf-check/commands';
 import { scriptSchema } from 'fake-aisbf/upstreams';
-import { type DrillOptions, planDrill } from '../drill/plan.js';
-import { renderJUnit, renderMarkdown, renderText } from '../drill/render.js';
-import type { DrillReport } from '../drill/report.js';
-import { runDrill } from '../drill/run-drill.js';
-import { omitUndefined } from '../omit-undefined.js';
-import { readDataFile } from '../user-files/read-data-file.js';
+import { omitUndefined } from '../support/omit-undefined.js';
+import { readDataFile } from '../team-files/cluster-file/read-data-file.js';
+import { type DrillOptions, planDrill } from '../uses/drill/plan.js';
+import { renderJUnit, renderMarkdown, renderText } from '../uses/drill/render.js';
+import type { DrillReport } from '../uses/drill/report.js';
+import { runDrill } from '../uses/drill/run-drill.js';
 
 export interface DrillCommandOptions
   extends Pick<DrillOptions, 'config' | 'cluster' | 'engine' | 'nodeKind' | 'release' | 'repair' | 'only' | 'assume'> {

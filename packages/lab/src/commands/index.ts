@@ -1,6 +1,6 @@
 import type { CommandKit, Complaint } from 'aisbf-check/commands';
 import type { Command } from 'commander';
-import { allEngines } from '../engines.js';
+import { allEngines } from '../engines/engines.js';
 import { drillCommand } from './drill.js';
 import { labCommand } from './lab.js';
 import { reproduceCommand } from './reproduce.js';

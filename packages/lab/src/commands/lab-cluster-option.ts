@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { plural } from 'aisbf-check/commands';
 import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
-import { LabUsageError } from '../errors.js';
-import type { LabOptions, NodeKindName } from '../lab-options.js';
-import type { UserClusterFile } from '../user-files/lab-cluster-file.js';
-import { planLabFor } from '../user-files/user-lab.js';
+import type { LabOptions, NodeKindName } from '../api/lab-options.js';
+import { LabUsageError } from '../support/errors.js';
+import type { UserClusterFile } from '../team-files/cluster-file/lab-cluster-file.js';
+import { planLabFor } from '../team-files/cluster-file/user-lab.js';
 
 export interface UserLab {
   readonly file: UserClusterFile;

@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { shellQuote } from '../files/shell-quote.js';
-import { writeClusterFile } from '../files/write-cluster-file.js';
-import { yamlText } from '../files/yaml-text.js';
-import type { Lab } from '../lab.js';
-import { type UserClusterFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
+import type { Lab } from '../api/lab.js';
+import { shellQuote } from '../generated-files/shell-quote.js';
+import { writeClusterFile } from '../generated-files/write-cluster-file.js';
+import { yamlText } from '../generated-files/yaml-text.js';
+import { type UserClusterFile, writeLabClusterFile } from '../team-files/cluster-file/lab-cluster-file.js';
 import type { LabOrigin } from './lab-origin.js';
 import { mysqlClientOptions, playbookVariables } from './playbook-variables.js';
 

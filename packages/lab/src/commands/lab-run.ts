@@ -4,13 +4,13 @@ import process from 'node:process';
 import { runnable } from 'aisbf-check/commands';
 import { upperFirst } from 'es-toolkit';
 import { scriptSchema } from 'fake-aisbf/upstreams';
-import type { Lab } from '../lab.js';
-import type { EngineName, LabContract, LabOptions, NodeKindName } from '../lab-options.js';
-import { omitUndefined } from '../omit-undefined.js';
-import { labFrom } from '../reproduce/lab-file.js';
-import { ignoredSettingLines } from '../reproduce/on-files/node-kind.js';
-import { startLab } from '../start-lab.js';
-import { readDataFile } from '../user-files/read-data-file.js';
+import type { Lab } from '../api/lab.js';
+import type { EngineName, LabContract, LabOptions, NodeKindName } from '../api/lab-options.js';
+import { startLab } from '../api/start-lab.js';
+import { omitUndefined } from '../support/omit-undefined.js';
+import { readDataFile } from '../team-files/cluster-file/read-data-file.js';
+import { labFrom } from '../uses/reproduce/lab-file.js';
+import { ignoredSettingLines } from '../uses/reproduce/on-files/node-kind.js';
 import { planLabFromClusterFile } from './lab-cluster-option.js';
 import { CommandNotRun, runToolOrCommand } from './lab-exec.js';
 import { defaultClusterText, type LabFiles, writeLabFiles } from './lab-files.js';
@@ -96,8 +96,8 @@ function containersOf({ database, cache, balancer }: LabCommandOptions): Pick<La
 }
 
 async function install({ release }: LabCommandOptions): Promise<void> {
-  const { installStores, NoPackageManager } = await import('../stores/install-stores.js');
-  const { installReal } = await import('../real/install.js');
+  const { installStores, NoPackageManager } = await import('../components/stores/install-stores.js');
+  const { installReal } = await import('../components/nodes/released/install.js');
   try {
     await installStores(log);
     log('MariaDB and Redis are ready, so labs of fake nodes can start.');

@@ -2,7 +2,7 @@ import process from 'node:process';
 import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import { DEFAULT_RELEASE, releasesWith } from 'fake-aisbf/releases';
-import { MAX_NODES } from '../spec/lab-spec.js';
+import { MAX_NODES } from '../topology/lab-spec.js';
 import { originOf } from './lab-origin.js';
 import type { LabCommandOptions } from './lab-run.js';
 

@@ -1,4 +1,4 @@
-import type { Lab } from '../lab.js';
+import type { Lab } from '../api/lab.js';
 
 /** Returns the shell variables that the commands in AISBF's debugging playbook use, so that those commands can be run against a lab. */
 export function playbookVariables(lab: Lab): Readonly<Record<string, string>> {

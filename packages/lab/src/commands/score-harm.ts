@@ -1,11 +1,11 @@
 import { type Io, onInterrupt } from 'aisbf-check/commands';
 import { knownFaults } from '../faults/registry.js';
-import { isAllowed } from '../score/allowance.js';
-import { caseName, type FaultCase } from '../score/case.js';
-import { type Harm, harmLabOptions, measureHarm } from '../score/harm.js';
-import { faultCases } from '../score/plan.js';
-import { ReusableLab } from '../score/reusable-lab.js';
-import { drainQueue, labOptions } from '../score/run-score.js';
+import { isAllowed } from '../uses/score/allowance.js';
+import { caseName, type FaultCase } from '../uses/score/case.js';
+import { type Harm, harmLabOptions, measureHarm } from '../uses/score/harm.js';
+import { faultCases } from '../uses/score/plan.js';
+import { drainQueue, labOptions } from '../uses/score/run-score.js';
+import { ReusableLab } from '../uses/shared/reusable-lab.js';
 import { type ScoreCommandOptions, scorePlanOf } from './score-run.js';
 
 interface HarmOutcome extends FaultCase, Partial<Harm> {

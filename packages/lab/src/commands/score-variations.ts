@@ -1,17 +1,17 @@
 import { randomInt } from 'node:crypto';
 import { type Io, onInterrupt } from 'aisbf-check/commands';
-import { LabUsageError } from '../errors.js';
-import { isAllowed } from '../score/allowance.js';
+import { LabUsageError } from '../support/errors.js';
+import { isAllowed } from '../uses/score/allowance.js';
 import {
   notRunVariationOutcome,
   outcomeText,
   type VariationOutcome,
   variationsText,
   variationTotals,
-} from '../score/variations/outcome.js';
-import { type VariationCase, type VariationPlan, variationCases } from '../score/variations/plan.js';
-import { runCases } from '../score/variations/run-cases.js';
-import { StoredCases } from '../score/variations/stored-cases.js';
+} from '../uses/score/variations/outcome.js';
+import { type VariationCase, type VariationPlan, variationCases } from '../uses/score/variations/plan.js';
+import { runCases } from '../uses/score/variations/run-cases.js';
+import { StoredCases } from '../uses/score/variations/stored-cases.js';
 import { concurrentLabCount, type ScoreCommandOptions } from './score-run.js';
 
 const DEFAULT_PAIR_COUNT = 150;

@@ -1,5 +1,5 @@
 import { mapValues } from 'es-toolkit';
-import type { Fault, TargetedFault } from '../lab.js';
+import type { Fault, TargetedFault } from '../api/lab.js';
 import { type FaultRecord, withCurrentKeys } from './deprecated-keys.js';
 import type { FaultContext, FaultDefinition } from './fault-definition.js';
 import { targetFunctions } from './fault-targets.js';

@@ -1,11 +1,11 @@
 import { mapValues, memoize } from 'es-toolkit';
-import { LabUsageError } from '../errors.js';
-import type { ClusterDocument } from '../files/cluster-document.js';
-import type { NodeSetup } from '../files/node-files.js';
-import type { Expected, Lab, Proof } from '../lab.js';
-import type { EngineName } from '../lab-options.js';
-import { omitUndefined } from '../omit-undefined.js';
-import type { LabSpec } from '../spec/spec.js';
+import type { Expected, Lab, Proof } from '../api/lab.js';
+import type { EngineName } from '../api/lab-options.js';
+import type { ClusterDocument } from '../generated-files/cluster-document.js';
+import type { NodeSetup } from '../generated-files/node-files.js';
+import { LabUsageError } from '../support/errors.js';
+import { omitUndefined } from '../support/omit-undefined.js';
+import type { LabSpec } from '../topology/spec.js';
 import type { FaultContext, FaultDefinition, TargetKind } from './fault-definition.js';
 import type { FaultParameterRanges } from './ranges.js';
 

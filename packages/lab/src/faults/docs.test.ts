@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { outageFaults } from './outages.js';
+import { outageFaults } from './helpers/outages.js';
 import { knownFaults } from './registry.js';
 
 it('docs/reference/faults.md has a row for every fault, marked R where released nodes can show it', async () => {

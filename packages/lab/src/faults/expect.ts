@@ -1,5 +1,5 @@
-import type { Expected } from '../lab.js';
-import { identityOf, type LabSpec, nodeOf, routeOf } from '../spec/spec.js';
+import type { Expected } from '../api/lab.js';
+import { identityOf, type LabSpec, nodeOf, routeOf } from '../topology/spec.js';
 
 /** The ids of the 4 symptoms in the troubleshooting table of AISBF's playbook, as the diagnosis reports them. */
 export const symptoms = {

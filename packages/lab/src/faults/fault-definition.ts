@@ -1,8 +1,8 @@
-import type { ClusterDocument } from '../files/cluster-document.js';
-import type { NodeSetup } from '../files/node-files.js';
-import type { Expected, Lab } from '../lab.js';
-import type { EngineName } from '../lab-options.js';
-import type { LabSpec } from '../spec/spec.js';
+import type { Expected, Lab } from '../api/lab.js';
+import type { EngineName } from '../api/lab-options.js';
+import type { ClusterDocument } from '../generated-files/cluster-document.js';
+import type { NodeSetup } from '../generated-files/node-files.js';
+import type { LabSpec } from '../topology/spec.js';
 import type { Requirement } from './requirement.js';
 import type { TargetKind } from './target-kind.js';
 

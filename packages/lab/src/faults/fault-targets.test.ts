@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { LabUsageError } from '../errors.js';
-import { labSpec } from '../spec/lab-spec.js';
-import { narrowLabSpec } from '../spec/narrow.js';
-import type { LabSpec } from '../spec/spec.js';
+import { LabUsageError } from '../support/errors.js';
+import { labSpec } from '../topology/lab-spec.js';
+import { narrowLabSpec } from '../topology/narrow.js';
+import type { LabSpec } from '../topology/spec.js';
 import { findFault } from './find-fault.js';
-import { rankedProviders, streamingProvider } from './lab-providers.js';
-import { rankedRotations } from './lab-rotations.js';
-import { parseRoute } from './parse-route.js';
+import { rankedProviders, streamingProvider } from './helpers/lab-providers.js';
+import { rankedRotations } from './helpers/lab-rotations.js';
+import { parseRoute } from './helpers/parse-route.js';
 import { knownFaults } from './registry.js';
 
 const spec = labSpec({ nodes: 3 });

@@ -1,7 +1,7 @@
-import type { Fault } from '../lab.js';
-import type { LabSpec } from '../spec/spec.js';
+import type { Fault } from '../api/lab.js';
+import type { LabSpec } from '../topology/spec.js';
 import type { FaultDefinition, TargetKind } from './fault-definition.js';
-import { rankedProviders } from './lab-providers.js';
+import { rankedProviders } from './helpers/lab-providers.js';
 import { type Refusal, splitNodeProviderTarget } from './requirement.js';
 
 const TARGETS_BY_KIND: Readonly<Record<TargetKind, (spec: LabSpec) => readonly string[]>> = {

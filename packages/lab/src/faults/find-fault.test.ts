@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { LabUsageError } from '../errors.js';
-import { labSpec } from '../spec/lab-spec.js';
-import { randomizeNames } from '../spec/randomize-names.js';
+import { LabUsageError } from '../support/errors.js';
+import { labSpec } from '../topology/lab-spec.js';
+import { randomizeNames } from '../topology/randomize-names.js';
 import { findFault } from './find-fault.js';
 import { allFaults, faultTargets } from './registry.js';
 

@@ -1,10 +1,10 @@
-import { chooseById, didYouMean } from '../choose-by-id.js';
-import { LabUsageError } from '../errors.js';
-import type { EngineName, FaultRequest, NodeKindName } from '../lab-options.js';
-import type { LabSpec } from '../spec/spec.js';
+import type { EngineName, FaultRequest, NodeKindName } from '../api/lab-options.js';
+import { chooseById, didYouMean } from '../support/choose-by-id.js';
+import { LabUsageError } from '../support/errors.js';
+import type { LabSpec } from '../topology/spec.js';
 import type { Fault } from './define-fault.js';
 import { UNMET_CONDITION } from './fault-targets.js';
-import { outageFaults } from './outages.js';
+import { outageFaults } from './helpers/outages.js';
 import { knownFaults } from './registry.js';
 
 export interface FoundFault {

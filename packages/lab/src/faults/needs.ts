@@ -1,10 +1,10 @@
 /** What faults need of a lab. Without it, a fault would change nothing, or could not be proven. */
-import type { AisbfJson } from '../files/node-files.js';
-import type { LabSpec, SpecIdentity } from '../spec/spec.js';
-import { providerWorks, rankedProviders, streamingProvider, whyProviderFails } from './lab-providers.js';
-import { plannedSetup } from './planned-setup.js';
+import type { AisbfJson } from '../generated-files/node-files.js';
+import type { LabSpec, SpecIdentity } from '../topology/spec.js';
+import { providerWorks, rankedProviders, streamingProvider, whyProviderFails } from './helpers/lab-providers.js';
+import { plannedSetup } from './helpers/planned-setup.js';
+import { allNodes } from './helpers/select-nodes.js';
 import { type Refusal, type Requirement, splitNodeProviderTarget } from './requirement.js';
-import { allNodes } from './select-nodes.js';
 
 /** Returns the node that a target names, or else all nodes. */
 function nodesConcerned(labSpec: LabSpec, target: string): readonly string[] {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { seededRandom } from '../spec/seeded-random.js';
+import { seededRandom } from '../topology/seeded-random.js';
 import { drawFromRanges } from './ranges.js';
 import { knownFaults } from './registry.js';
 

@@ -1,6 +1,6 @@
-import { containerFaults } from '../docker/faults/registry.js';
-import type { FaultRequest } from '../lab-options.js';
-import type { LabSpec } from '../spec/spec.js';
+import type { FaultRequest } from '../api/lab-options.js';
+import type { LabSpec } from '../topology/spec.js';
+import { containerFaults } from './catalogue/containers/registry.js';
 import type { Fault } from './define-fault.js';
 import { faultList } from './fault-list.js';
 

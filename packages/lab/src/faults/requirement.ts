@@ -1,4 +1,4 @@
-import type { LabSpec } from '../spec/spec.js';
+import type { LabSpec } from '../topology/spec.js';
 
 /** Why a lab cannot show a fault. It is printed as `Failed to inject ID: WHY. Please ADVICE.` */
 export interface Refusal {

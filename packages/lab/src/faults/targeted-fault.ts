@@ -1,4 +1,4 @@
-import type { NodeSetup } from '../files/node-files.js';
+import type { NodeSetup } from '../generated-files/node-files.js';
 import type { DrawnParameters } from './ranges.js';
 
 /** The result of testing whether a fault is active. */

@@ -3,23 +3,23 @@
 export { holdPort, type PortHold } from 'fake-aisbf/net';
 export { DEFAULT_RELEASE, releaseBefore } from 'fake-aisbf/releases';
 export { type Behaviour, REVOKED_API_KEY } from 'fake-aisbf/upstreams';
-export { logInToDashboard } from '../dashboard.js';
-export { NODE_PORT, type NodeExtras } from '../docker/docker-node.js';
-export { assertDirectLink, inspectNodeContainer, labContainers, nodeContainerControls } from '../docker/faults/lab-containers.js';
-export { providerJson } from '../files/build-setup.js';
-export { type ClusterIdentity, MAX_BODY_BYTES } from '../files/cluster-document.js';
-export type { NodeSetup, RotationJson } from '../files/node-files.js';
-export { productionSeed, schemaSeed, sqlStringLiteral } from '../files/seed-sql.js';
-export type { Expected, Lab } from '../lab.js';
-export type { LabNode, NodeWorker, SecondMysql } from '../lab-parts.js';
-export { startConcurrencyLimitProxy } from '../net/busy-front.js';
-export { urlCachingMiddleware } from '../net/caching-hop.js';
-export type { Endpoint } from '../net/endpoint.js';
-export { type BalancerMiddleware, bufferRequest } from '../net/hop.js';
-export type { ListeningServer } from '../net/http-server.js';
-export { duplicatingMiddleware } from '../net/repeating-hop.js';
-export { tokenCheckPath } from '../ready.js';
-export { type Reply, send } from '../send.js';
+export type { Expected, Lab } from '../api/lab.js';
+export type { LabNode, NodeWorker, SecondMysql } from '../api/lab-parts.js';
+export { startConcurrencyLimitProxy } from '../components/net/busy-front.js';
+export { urlCachingMiddleware } from '../components/net/caching-hop.js';
+export type { Endpoint } from '../components/net/endpoint.js';
+export { type BalancerMiddleware, bufferRequest } from '../components/net/hop.js';
+export type { ListeningServer } from '../components/net/http-server.js';
+export { duplicatingMiddleware } from '../components/net/repeating-hop.js';
+export { logInToDashboard } from '../components/nodes/dashboard.js';
+export { tokenCheckPath } from '../components/nodes/ready.js';
+export type { Mariadb } from '../components/stores/mariadb.js';
+export { NODE_PORT, type NodeExtras } from '../engines/docker/docker-node.js';
+export { providerJson } from '../generated-files/build-setup.js';
+export { type ClusterIdentity, MAX_BODY_BYTES } from '../generated-files/cluster-document.js';
+export type { NodeSetup, RotationJson } from '../generated-files/node-files.js';
+export { productionSeed, schemaSeed, sqlStringLiteral } from '../generated-files/seed-sql.js';
+export { type Reply, send } from '../support/send.js';
 export {
   identityOf,
   type LabSpec,
@@ -31,14 +31,13 @@ export {
   type SpecProvider,
   type SpecRotation,
   type SpecRoute,
-} from '../spec/spec.js';
-export type { Mariadb } from '../stores/mariadb.js';
-export { type NodeTlsProxy, putBehindTls, removeTlsProxies } from './behind-tls.js';
+} from '../topology/spec.js';
 export { defineFault, type Fault, splitNodeProviderTarget } from './define-fault.js';
-export { deleteRedisKeys } from './delete-redis-keys.js';
-export { editIdentity, findDeclaredIdentity } from './edit-identity.js';
 export { expectedFinding, expectedWarning, suspect, symptoms } from './expect.js';
 export type { FaultContext, FaultDefinition, FaultEvidence } from './fault-definition.js';
+export { type NodeTlsProxy, putBehindTls, removeTlsProxies } from './helpers/behind-tls.js';
+export { deleteRedisKeys } from './helpers/delete-redis-keys.js';
+export { editIdentity, findDeclaredIdentity } from './helpers/edit-identity.js';
 export {
   addBalancerProxy,
   addNodeProxy,
@@ -46,7 +45,7 @@ export {
   removeBalancerProxy,
   removeNodeProxy,
   removeProxiesEverywhere,
-} from './faulty-proxies.js';
+} from './helpers/faulty-proxies.js';
 export {
   countProviderCalls,
   directEndpoint,
@@ -59,10 +58,28 @@ export {
   restoreProvider,
   setBalancerMiddleware,
   setProviderBehaviour,
-} from './lab-access.js';
-export { hasQuirk, hostOfProvider, rankedProviders } from './lab-providers.js';
-export { rankedRotations, rotationIdOf, rotationWorks, sparesFor } from './lab-rotations.js';
-export { createHeldSessions, type HeldSessions, tryNodeLogin } from './mysql-sessions.js';
+} from './helpers/lab-access.js';
+export { assertDirectLink, inspectNodeContainer, labContainers, nodeContainerControls } from './helpers/lab-containers.js';
+export { hasQuirk, hostOfProvider, rankedProviders } from './helpers/lab-providers.js';
+export { rankedRotations, rotationIdOf, rotationWorks, sparesFor } from './helpers/lab-rotations.js';
+export { createHeldSessions, type HeldSessions, tryNodeLogin } from './helpers/mysql-sessions.js';
+export { parseRoute } from './helpers/parse-route.js';
+export { plannedSetup, redisPrefixes } from './helpers/planned-setup.js';
+export { clearProviderCooldown, defineProviderFault } from './helpers/provider-fault.js';
+export { proveRedisRefusesWrites } from './helpers/redis-refuses.js';
+export { defineRefusingProviderFault } from './helpers/refusing-provider.js';
+export { type BackgroundTask, repeatInBackground } from './helpers/repeat-in-background.js';
+export { allNodes, allNodesIfAtLeast, onlyTargetNode } from './helpers/select-nodes.js';
+export {
+  withCacheInSqlite,
+  withoutFallbackFor,
+  withoutKey,
+  withoutProvider,
+  withoutSelectionModelsOn,
+  withResponsePrefix,
+} from './helpers/setup-edits.js';
+export { delayAboveLatencyLimitMs } from './helpers/slowness.js';
+export { cutMysql, restoreMysql, stopAndDeleteSqlite } from './helpers/sqlite-fallback.js';
 export { isApiUser, need, needs } from './needs.js';
 export { tryTlsHandshake } from './observe/certificate.js';
 export { defaultLabProvider, requestWithUserToken, sendUniqueChat, summarizeReply } from './observe/chat.js';
@@ -80,21 +97,4 @@ export { sendsAnyData } from './observe/sends-any-data.js';
 export { countStreamChunks, isStreamComplete } from './observe/stream.js';
 export { acceptsConnections, probeTcpPort } from './observe/tcp.js';
 export { sampleBalancerStatuses } from './observe/through-balancer.js';
-export { parseRoute } from './parse-route.js';
-export { plannedSetup, redisPrefixes } from './planned-setup.js';
-export { clearProviderCooldown, defineProviderFault } from './provider-fault.js';
-export { proveRedisRefusesWrites } from './redis-refuses.js';
-export { defineRefusingProviderFault } from './refusing-provider.js';
-export { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 export type { Refusal, Requirement } from './requirement.js';
-export { allNodes, allNodesIfAtLeast, onlyTargetNode } from './select-nodes.js';
-export {
-  withCacheInSqlite,
-  withoutFallbackFor,
-  withoutKey,
-  withoutProvider,
-  withoutSelectionModelsOn,
-  withResponsePrefix,
-} from './setup-edits.js';
-export { delayAboveLatencyLimitMs } from './slowness.js';
-export { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.js';

@@ -1,5 +1,5 @@
-import { LabNotStarted } from '../errors.js';
-import type { TargetedFault } from '../lab.js';
+import type { TargetedFault } from '../api/lab.js';
+import { LabNotStarted } from '../support/errors.js';
 
 /** A proof with an unexpected result is retried, because a brief stall of this machine can spoil a proof that compares times. */
 const MAX_PROOF_ATTEMPTS = 3;

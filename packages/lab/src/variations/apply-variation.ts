@@ -1,8 +1,8 @@
-import { LabNotStarted } from '../errors.js';
+import type { Lab } from '../api/lab.js';
+import { mapRecordValues } from '../faults/helpers/setup-edits.js';
 import { type DrawnParameters, drawFromRanges, drawnValue } from '../faults/ranges.js';
-import { mapRecordValues } from '../faults/setup-edits.js';
-import type { Lab } from '../lab.js';
-import { seededRandom } from '../spec/seeded-random.js';
+import { LabNotStarted } from '../support/errors.js';
+import { seededRandom } from '../topology/seeded-random.js';
 import { failingRoutes } from './proofs/application.js';
 import type { Variation, VariationContext } from './variation.js';
 

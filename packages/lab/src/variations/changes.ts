@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { ClusterDocument } from '../files/cluster-document.js';
-import type { AisbfJson, NodeSetup } from '../files/node-files.js';
-import type { LabNode } from '../lab-parts.js';
+import type { LabNode } from '../api/lab-parts.js';
+import type { ClusterDocument } from '../generated-files/cluster-document.js';
+import type { AisbfJson, NodeSetup } from '../generated-files/node-files.js';
 import type { VariationContext } from './variation.js';
 
 // Each change is undone when the variation is reverted.

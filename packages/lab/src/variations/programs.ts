@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { LabNotStarted } from '../errors.js';
-import { cacheFolder } from '../real/cache-folder.js';
-import { findBinary } from '../stores/find-binary.js';
+import { cacheFolder } from '../components/nodes/released/cache-folder.js';
+import { findBinary } from '../components/stores/find-binary.js';
+import { LabNotStarted } from '../support/errors.js';
 
 interface Program {
   /** The path at which `scripts/setup-variations.mjs` unpacks it, relative to `programs` in the cache folder. */

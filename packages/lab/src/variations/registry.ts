@@ -1,5 +1,5 @@
 import { closest } from 'fastest-levenshtein';
-import { LabUsageError } from '../errors.js';
+import { LabUsageError } from '../support/errors.js';
 import { balancers } from './catalogue/balancers.js';
 import { caches } from './catalogue/caches.js';
 import { closedPaths } from './catalogue/closed-paths.js';

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import type { RequestListener } from 'node:http';
 import { onTestFinished } from 'vitest';
-import { listenOnLoopback } from '../../../../packages/lab/src/net/http-server.js';
+import { listenOnLoopback } from '../../../../packages/lab/src/components/net/http-server.js';
 
 /** Starts an HTTP server that closes when the test ends. */
 export async function httpServer(listener: RequestListener) {

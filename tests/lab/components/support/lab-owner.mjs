@@ -5,9 +5,9 @@ import { createJiti } from 'jiti';
 
 const then = process.argv[2];
 const lab = createJiti(new URL('../../../../packages/lab/src/', import.meta.url).href);
-const { startLabWatchdog } = await lab.import('./process/warden.js');
-const { startMariadb } = await lab.import('./stores/mariadb.js');
-const { startRedis } = await lab.import('./stores/redis.js');
+const { startLabWatchdog } = await lab.import('./engines/process/warden.js');
+const { startMariadb } = await lab.import('./components/stores/mariadb.js');
+const { startRedis } = await lab.import('./components/stores/redis.js');
 
 const warden = await startLabWatchdog();
 if (then === 'stay') {

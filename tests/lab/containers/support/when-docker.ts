@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { dockerEngine } from '../../../../packages/lab/src/docker/docker-engine.js';
+import { dockerEngine } from '../../../../packages/lab/src/engines/docker/docker-engine.js';
 
 const available = await dockerEngine.available();
 

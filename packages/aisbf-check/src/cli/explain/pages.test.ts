@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { containerFaults } from '../../../../lab/src/docker/faults/registry.js';
+import { containerFaults } from '../../../../lab/src/faults/catalogue/containers/registry.js';
 import { allFaults } from '../../../../lab/src/faults/registry.js';
-import { labSpec } from '../../../../lab/src/spec/lab-spec.js';
+import { labSpec } from '../../../../lab/src/topology/lab-spec.js';
 import { checkPages } from '../../model/package-info.js';
 import { SYMPTOM_WORDS } from '../../report/words.js';
 import { findingPage } from './finding-page.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { seededRandom } from '../../../../lab/src/spec/seeded-random.js';
+import { seededRandom } from '../../../../lab/src/topology/seeded-random.js';
 import { clusterOf } from '../../../testing/probe/clusters.js';
 import { PLANTED, pick, textWithSecret } from '../../../testing/record/planted-secrets.js';
 import { withoutDigests } from '../../model/redacted.js';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:tls';
 import { LOOPBACK } from 'fake-aisbf/net';
-import type { NodeTlsProxy } from '../behind-tls.js';
+import type { NodeTlsProxy } from '../helpers/behind-tls.js';
 
 export interface HandshakeResult {
   /** The node's id in the lab. */

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import type { Lab } from '../../lab.js';
-import type { LabNode } from '../../lab-parts.js';
-import { tokenCheckPath } from '../../ready.js';
-import { type Reply, send } from '../../send.js';
-import { labGlobalToken } from '../lab-access.js';
-import { rankedProviders } from '../lab-providers.js';
+import type { Lab } from '../../api/lab.js';
+import type { LabNode } from '../../api/lab-parts.js';
+import { tokenCheckPath } from '../../components/nodes/ready.js';
+import { type Reply, send } from '../../support/send.js';
+import { labGlobalToken } from '../helpers/lab-access.js';
+import { rankedProviders } from '../helpers/lab-providers.js';
 
 /** A node looks an unknown token up in its database too. */
 const UNKNOWN_TOKEN = 'lab-token-of-no-user';

@@ -1,6 +1,6 @@
-import type { Lab } from '../../lab.js';
-import { send } from '../../send.js';
-import { labGlobalToken } from '../lab-access.js';
+import type { Lab } from '../../api/lab.js';
+import { send } from '../../support/send.js';
+import { labGlobalToken } from '../helpers/lab-access.js';
 
 /** Sends an embedding request with `bytes` of input and returns its status. The model does not exist, so no provider is called. */
 export async function statusOfLargeRequest(lab: Lab, url: string, bytes: number): Promise<number> {

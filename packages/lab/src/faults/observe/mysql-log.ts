@@ -1,4 +1,4 @@
-import type { Mariadb } from '../../stores/mariadb.js';
+import type { Mariadb } from '../../components/stores/mariadb.js';
 
 /** One line of MySQL's general log. */
 export interface Statement {

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { Redis } from 'ioredis';
-import type { Endpoint } from '../../net/endpoint.js';
+import type { Endpoint } from '../../components/net/endpoint.js';
 import { parseMonitorLine, type RedisCommand } from './monitor-line.js';
 
 /**

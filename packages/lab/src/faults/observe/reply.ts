@@ -1,4 +1,4 @@
-import { type Reply, send } from '../../send.js';
+import { type Reply, send } from '../../support/send.js';
 
 /** Sends a GET request. Returns undefined if it fails or times out. */
 export async function replyWithin(url: string, timeoutMs: number): Promise<Reply | undefined> {

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import type { Endpoint } from '../../net/endpoint.js';
+import type { Endpoint } from '../../components/net/endpoint.js';
 
 /**
  * Connects to a server and returns whether it sends any data before the timeout.

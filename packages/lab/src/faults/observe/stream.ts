@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { Agent, request } from 'undici';
-import type { Lab } from '../../lab.js';
-import { labGlobalToken } from '../lab-access.js';
-import { streamingProvider } from '../lab-providers.js';
+import type { Lab } from '../../api/lab.js';
+import { labGlobalToken } from '../helpers/lab-access.js';
+import { streamingProvider } from '../helpers/lab-providers.js';
 
 const TIMEOUT_MS = 10_000;
 

@@ -1,5 +1,5 @@
-import type { Lab } from '../../lab.js';
-import { send } from '../../send.js';
+import type { Lab } from '../../api/lab.js';
+import { send } from '../../support/send.js';
 
 /** A request that gets no response is recorded with this made-up status, so that callers count it among the 5xx failures. */
 const NO_RESPONSE_STATUS = 599;

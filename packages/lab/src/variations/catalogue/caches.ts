@@ -1,5 +1,5 @@
+import { startRedis } from '../../components/stores/redis.js';
 import { keysWrittenBy } from '../../faults/observe/response-keys.js';
-import { startRedis } from '../../stores/redis.js';
 import { configureResponseCache, declareRedis } from '../changes.js';
 import { RESPONSE_CACHE_FAULTS } from '../fault-families.js';
 import { noResponseInRedis } from '../proofs/stores.js';

@@ -1,6 +1,6 @@
 import { LOOPBACK } from 'fake-aisbf/net';
 import { mysqlAccountsUsedBy } from '../../faults/observe/database.js';
-import { READ_ONLY_MYSQL_ACCOUNT, WRITING_MYSQL_ACCOUNT } from '../../files/secrets.js';
+import { READ_ONLY_MYSQL_ACCOUNT, WRITING_MYSQL_ACCOUNT } from '../../generated-files/secrets.js';
 import { changeDatabase, declareNodes } from '../changes.js';
 import { GALERA_LIBRARY } from '../programs.js';
 import { databaseConfirms } from '../proofs/stores.js';

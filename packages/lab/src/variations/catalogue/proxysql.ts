@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { mapValues } from 'es-toolkit';
 import { createConnection } from 'mysql2/promise';
-import { startProxysqlStandIn } from '../../net/proxysql-stand-in.js';
+import { startProxysqlStandIn } from '../../components/net/proxysql-stand-in.js';
 import { editClusterFile } from '../changes.js';
 import type { Variation } from '../variation.js';
 

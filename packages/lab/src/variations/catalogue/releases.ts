@@ -1,5 +1,5 @@
 import { DEFAULT_RELEASE, RELEASES } from 'fake-aisbf/releases';
-import type { NodeSetup } from '../../files/node-files.js';
+import type { NodeSetup } from '../../generated-files/node-files.js';
 import { changeDatabase, configureNodes, declareNoContract } from '../changes.js';
 import { nodesRespond } from '../proofs/responses.js';
 import { databaseConfirms } from '../proofs/stores.js';

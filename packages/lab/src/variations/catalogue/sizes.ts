@@ -1,5 +1,5 @@
 import { range } from 'es-toolkit';
-import { mapRecordValues } from '../../faults/setup-edits.js';
+import { mapRecordValues } from '../../faults/helpers/setup-edits.js';
 import { changeDatabase, configureNodes } from '../changes.js';
 import { sendAsApplication } from '../proofs/application.js';
 import { nodesRespond } from '../proofs/responses.js';

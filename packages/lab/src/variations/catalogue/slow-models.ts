@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Lab } from '../../lab.js';
-import { identityOf } from '../../spec/spec.js';
+import type { Lab } from '../../api/lab.js';
+import { identityOf } from '../../topology/spec.js';
 import { editClusterFile } from '../changes.js';
 import { type Address, CHAT_PATH, clusterEntryAddress, sendAsApplication, uniqueChatBody } from '../proofs/application.js';
 import type { Variation, VariationContext, VariationGroup, VariationProof } from '../variation.js';

@@ -1,8 +1,8 @@
 import type { Dialect } from 'fake-aisbf/upstreams';
+import { mapRecordValues } from '../../faults/helpers/setup-edits.js';
 import { summarizeReply } from '../../faults/observe/chat.js';
-import { mapRecordValues } from '../../faults/setup-edits.js';
-import { send } from '../../send.js';
-import { RELEASE_COOLDOWN_SECONDS } from '../../spec/spec.js';
+import { send } from '../../support/send.js';
+import { RELEASE_COOLDOWN_SECONDS } from '../../topology/spec.js';
 import { configureNodes, editClusterFile } from '../changes.js';
 import { uniqueChatBody } from '../proofs/application.js';
 import type { VariationContext, VariationGroup, VariationProof } from '../variation.js';

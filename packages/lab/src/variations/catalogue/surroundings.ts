@@ -1,8 +1,8 @@
+import type { Lab } from '../../api/lab.js';
+import type { LabNode } from '../../api/lab-parts.js';
+import type { TcpFaultProxy } from '../../components/net/wire.js';
 import { sendUniqueChat } from '../../faults/observe/chat.js';
-import type { Lab } from '../../lab.js';
-import type { LabNode } from '../../lab-parts.js';
-import type { TcpFaultProxy } from '../../net/wire.js';
-import { providerOf } from '../../spec/spec.js';
+import { providerOf } from '../../topology/spec.js';
 import { sendAsApplication } from '../proofs/application.js';
 import type { VariationContext, VariationGroup, VariationProof } from '../variation.js';
 

@@ -1,7 +1,7 @@
-import { mapRecordValues } from '../../faults/setup-edits.js';
-import { providerJson } from '../../files/build-setup.js';
-import type { NodeSetup } from '../../files/node-files.js';
-import { providerOf } from '../../spec/spec.js';
+import { mapRecordValues } from '../../faults/helpers/setup-edits.js';
+import { providerJson } from '../../generated-files/build-setup.js';
+import type { NodeSetup } from '../../generated-files/node-files.js';
+import { providerOf } from '../../topology/spec.js';
 import { changeDatabase, configureNodes } from '../changes.js';
 import { nodesRespond } from '../proofs/responses.js';
 import type { Variation, VariationContext, VariationGroup } from '../variation.js';

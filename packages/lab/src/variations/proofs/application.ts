@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import type { Lab } from '../../api/lab.js';
 import { summarizeReply } from '../../faults/observe/chat.js';
-import type { Lab } from '../../lab.js';
-import { omitUndefined } from '../../omit-undefined.js';
-import { type Reply, type SendOptions, send } from '../../send.js';
-import { identityOf, type SpecRoute } from '../../spec/spec.js';
+import { omitUndefined } from '../../support/omit-undefined.js';
+import { type Reply, type SendOptions, send } from '../../support/send.js';
+import { identityOf, type SpecRoute } from '../../topology/spec.js';
 
 export const CHAT_PATH = '/api/v1/chat/completions';
 

@@ -1,5 +1,5 @@
-import type { Lab } from '../../lab.js';
-import type { Reply } from '../../send.js';
+import type { Lab } from '../../api/lab.js';
+import type { Reply } from '../../support/send.js';
 import type { VariationProof } from '../variation.js';
 import { clusterEntryAddress, sendAsApplication } from './application.js';
 

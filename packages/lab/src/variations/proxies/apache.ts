@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { UPSTREAM_HEADER } from '../../balancer-upstreams.js';
+import { UPSTREAM_HEADER } from '../../components/net/balancer-upstreams.js';
 import type { ProxyConfig, Upstream } from './start-proxy.js';
 
 export const APACHE_EXAMPLE = 'https://httpd.apache.org/docs/2.4/howto/reverse_proxy.html';

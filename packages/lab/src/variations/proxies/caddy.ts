@@ -1,5 +1,5 @@
 import { LOOPBACK } from 'fake-aisbf/net';
-import { UPSTREAM_HEADER } from '../../balancer-upstreams.js';
+import { UPSTREAM_HEADER } from '../../components/net/balancer-upstreams.js';
 import { IDLE_SECONDS, type ProxyConfig } from './start-proxy.js';
 
 export const CADDY_EXAMPLE = 'https://caddyserver.com/docs/caddyfile/directives/reverse_proxy#examples';

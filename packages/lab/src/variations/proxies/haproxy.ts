@@ -1,4 +1,4 @@
-import { UPSTREAM_HEADER } from '../../balancer-upstreams.js';
+import { UPSTREAM_HEADER } from '../../components/net/balancer-upstreams.js';
 import type { ProxyConfig, Upstream } from './start-proxy.js';
 
 export const HAPROXY_EXAMPLE = 'https://github.com/haproxy/haproxy/blob/master/examples/basic-config-edge.cfg';

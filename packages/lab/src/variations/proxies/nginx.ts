@@ -1,4 +1,4 @@
-import { UPSTREAM_HEADER } from '../../balancer-upstreams.js';
+import { UPSTREAM_HEADER } from '../../components/net/balancer-upstreams.js';
 import type { ProxyConfig, Upstream } from './start-proxy.js';
 
 export const NGINX_EXAMPLE = 'https://nginx.org/en/docs/http/load_balancing.html';

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createCertificateAuthority } from '../../net/certificate.js';
+import { createCertificateAuthority } from '../../components/net/certificate.js';
 import type { VariationContext } from '../variation.js';
 import { nginx } from './nginx.js';
 import type { ProxyConfig } from './start-proxy.js';

@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { send } from '../../send.js';
+import { send } from '../../support/send.js';
 import { IDLE_SECONDS, type ProxyConfig } from './start-proxy.js';
 
 export const TRAEFIK_EXAMPLE = 'https://doc.traefik.io/traefik/routing/services/';

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { LOOPBACK } from 'fake-aisbf/net';
-import { UPSTREAM_HEADER } from '../../balancer-upstreams.js';
-import { send } from '../../send.js';
+import { UPSTREAM_HEADER } from '../../components/net/balancer-upstreams.js';
+import { send } from '../../support/send.js';
 import { IDLE_SECONDS, type ProxyConfig } from './start-proxy.js';
 
 export const VARNISH_EXAMPLE = 'https://varnish-cache.org/docs/trunk/users-guide/vcl-backends.html';

@@ -1,0 +1,134 @@
+import { withRouteRuleWarnings } from '../components/providers/route-rules.js';
+import type { StartedUpstreams } from '../components/providers/start-upstreams.js';
+import { withSharedEndpoints } from '../components/providers/upstream-hosts.js';
+import type { Mariadb } from '../components/stores/mariadb.js';
+import type { RedisServer } from '../components/stores/redis.js';
+import type { DockerHandles } from '../engines/docker/handles.js';
+import type { LabPlan, RunningLab } from '../engines/engine.js';
+import type { LabWatchdog } from '../engines/process/warden.js';
+import { clusterDocument, clusterEnv, clusterText, type LabAddresses } from '../generated-files/cluster-document.js';
+import { chooseById } from '../support/choose-by-id.js';
+import { createEditableValue } from '../support/edits.js';
+import { omitUndefined } from '../support/omit-undefined.js';
+import { clientOptions, identityToken } from './clients.js';
+import { deprecatedNames } from './deprecated-names.js';
+import { diagnose } from './diagnose.js';
+import { FaultInjector } from './fault-injector.js';
+import type { Expected, TargetedFault } from './lab.js';
+import type { LabInternals } from './lab-internals.js';
+import type { EngineName } from './lab-options.js';
+import type { LabBalancer, LabNode, SecondMysql } from './lab-parts.js';
+import { resetLab } from './reset-lab.js';
+
+export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
+  readonly engine: EngineName;
+  readonly plan: LabPlan;
+  readonly warden: LabWatchdog;
+  readonly mysql: Mariadb;
+  /** The SQL that creates the database tables. */
+  readonly tables: string;
+  readonly redis: RedisServer;
+  readonly upstreams: StartedUpstreams;
+  readonly nodes: readonly LabNode[];
+  readonly staging: LabNode;
+  readonly balancer: LabBalancer;
+  /** Servers in this process that must be closed when the lab stops. The nodes' TCP proxies are closed separately. */
+  readonly serversToClose: readonly { close(): Promise<void> }[];
+  /** Runs after those servers are closed, and before the watchdog kills the remaining processes. */
+  readonly removeContainers?: () => Promise<void>;
+  readonly docker?: DockerHandles;
+}
+
+function addressesOf({ plan, mysql, redis, nodes, staging, balancer }: LabParts): LabAddresses {
+  return {
+    entry: balancer.url,
+    ...omitUndefined({ upstreamHeader: plan.upstreamHeader }),
+    nodes: Object.fromEntries([...nodes, staging].map((node) => [node.spec.id, node.url])),
+    mysql: mysql.endpoint,
+    redis: redis.endpoint,
+  };
+}
+
+/** The nodes do not run yet. */
+export function assembleLab(parts: LabParts): RunningLab {
+  const { plan, warden, nodes, staging } = parts;
+  const addresses = addressesOf(parts);
+  const cluster = createEditableValue(clusterDocument(plan.spec, addresses));
+  const upstreams = withSharedEndpoints(parts.upstreams, plan.spec);
+  const everyNode = [...nodes, staging];
+  const extraDatabases: SecondMysql[] = [];
+  const startFaults: TargetedFault[] = [];
+  const expectedFindings: Expected[] = [];
+  let stopPromise: Promise<void> | undefined;
+
+  async function stop(): Promise<void> {
+    const reverted = await Promise.allSettled([injector.close()]);
+    // Each node and each extra database has TCP proxies in this process. The later steps run even if one of them fails to close.
+    const databaseProxies = extraDatabases.map(({ wire }) => wire);
+    const servers = [...everyNode, ...databaseProxies, ...parts.serversToClose];
+    const closed = await Promise.allSettled(servers.map((server) => server.close()));
+    await parts.removeContainers?.();
+    await warden.release();
+    const failed = [...reverted, ...closed].find((result) => result.status === 'rejected');
+    if (failed !== undefined)
+      throw new Error('Failed to stop the lab cleanly: a fault or a connection did not end. Please report this.', { cause: failed.reason });
+  }
+
+  const internals: LabInternals = {
+    secrets: plan.secrets,
+    warden,
+    tables: parts.tables,
+    async secondMysql(node, name) {
+      const second = await parts.secondMysql(node, name);
+      extraDatabases.push(second);
+      return second;
+    },
+    ...omitUndefined({ docker: parts.docker }),
+    cluster,
+    providerSettings: parts.upstreams.settings,
+    loadScript: upstreams.script,
+    startFaults,
+    expected: expectedFindings,
+    activeFaults: new Set(),
+  };
+
+  const lab: RunningLab = {
+    inject: (fault, options) => injector.inject(fault, options),
+    revert: () => injector.revertAll(),
+    reset: () => resetLab(lab, injector),
+    diagnose: (options) => diagnose(lab, options),
+    token: (identity) => identityToken(lab, identity),
+    clientOptions: (identity, options) => clientOptions(lab, identity, options),
+    stop: () => {
+      stopPromise ??= stop();
+      return stopPromise;
+    },
+    [Symbol.asyncDispose]: () => lab.stop(),
+    nodes,
+    node(id) {
+      const nodesWithIds = everyNode.map((node) => ({ id: node.spec.id, node }));
+      return chooseById('node', id, nodesWithIds).node;
+    },
+    staging,
+    balancer: parts.balancer,
+    mysql: parts.mysql,
+    redis: parts.redis,
+    upstreams: withRouteRuleWarnings(upstreams, plan.spec),
+    get clusterFile() {
+      return clusterText(cluster.current(), plan.undeclared);
+    },
+    env: clusterEnv(plan.spec, plan.secrets, addresses),
+    spec: plan.spec,
+    engine: parts.engine,
+    nodeKind: plan.nodeKind.name,
+    contract: plan.spec.contract,
+    internals,
+    ...deprecatedNames(internals),
+    place(faults) {
+      startFaults.push(...faults);
+      expectedFindings.push(...faults.map((fault) => fault.expected));
+    },
+  };
+  const injector = new FaultInjector(lab);
+  return lab;
+}

@@ -1,0 +1,110 @@
+import { noop } from 'es-toolkit';
+import type { Lab } from '../../api/lab.js';
+import { defineFault, type Fault } from '../../faults/define-fault.js';
+import { expectedFinding } from '../../faults/expect.js';
+import { send } from '../../support/send.js';
+import { routesOfNode } from '../../topology/spec.js';
+import type { Endpoint } from '../net/endpoint.js';
+import type { Interceptable } from '../net/interceptor.js';
+import { fakeProvidersByHostName } from '../providers/upstream-hosts.js';
+import type { Replay, RequestKind } from './replay.js';
+import { type ChooseResponse, type ProxiedRequest, replayInterceptor } from './replay-proxy.js';
+import { type AnsweredCall, type Entry, Replayer } from './replayer.js';
+
+type Undo = () => unknown;
+
+const EDIT_KEY = 'replay-proxies';
+
+const COPY_TIMEOUT_MS = 2_000;
+
+const replayers = new WeakMap<Lab, Replayer>();
+
+const pausedLabs = new WeakSet<Lab>();
+
+/** The proof of a fault must meet the fault alone, and must not use up recorded responses. */
+export async function withReplayPaused(lab: Lab, work: () => Promise<void>): Promise<void> {
+  pausedLabs.add(lab);
+  await work().finally(() => pausedLabs.delete(lab));
+}
+
+/** Returns the calls that nodes have made since the last time. Only a replay with `assumptions` collects them. */
+export const takeProviderCalls = (lab: Lab): readonly AnsweredCall[] => replayers.get(lab)?.calls.splice(0) ?? [];
+
+/** The fake provider gets a copy of a call that the proxy answers, so that `lab.upstreams.requests()` lists it. */
+async function sendCopy({ host, port }: Endpoint, { url, json }: ProxiedRequest): Promise<void> {
+  await send(`http://${host}:${port}${url}`, { json, timeoutMs: COPY_TIMEOUT_MS }).catch(noop);
+}
+
+function tokenOf(lab: Lab, { headers: { authorization } }: ProxiedRequest): RequestKind['token'] {
+  return lab.spec.identities.find(({ id }) => authorization === `Bearer ${lab.token(id)}`)?.id ?? authorization !== undefined;
+}
+
+/** An address at which requests may get a recorded response. */
+interface Place {
+  readonly at: Interceptable;
+  readonly choose: ChooseResponse;
+}
+
+function clientPlaces(lab: Lab, replay: Replay, replayer: Replayer): readonly Place[] {
+  const { requests = [], providers = [], assumptions, isAtOrigin } = replay;
+  const hasHiddenProvider = providers.some(({ isHidden }) => isHidden);
+  const isReplayed = (node: string | undefined): boolean =>
+    assumptions !== undefined ||
+    (node !== undefined && hasHiddenProvider) ||
+    requests.some(({ kind }) => kind.node === node) ||
+    replay.scopes?.some(({ scope }) => scope.node === node) === true;
+  const place = (at: Interceptable, node?: string, entry?: Entry): Place => ({
+    at,
+    choose: async (request) => replayer.toClient(request, node, tokenOf(lab, request), entry),
+  });
+  const ofNodes = lab.nodes
+    .filter(({ spec }) => isReplayed(spec.id))
+    .flatMap(({ spec, wires }) => [place(wires.client, spec.id), ...(isAtOrigin ? [place(wires.balancer, spec.id, 'balancer')] : [])]);
+  return [...ofNodes, ...(isReplayed(undefined) ? [place(lab.balancer)] : [])];
+}
+
+function providerPlaces(lab: Lab, { assumptions, providers: rules, responses }: Replay, replayer: Replayer): readonly Place[] {
+  if (assumptions === undefined && rules === undefined && !responses?.some(({ isFromProvider }) => isFromProvider)) return [];
+  const userProviders = lab.spec.identities.flatMap(({ own }) => own ?? []);
+  return lab.nodes.flatMap(({ spec, egress }) =>
+    Object.entries(fakeProvidersByHostName(spec, lab)).map(([host, fakeProvider]): Place => {
+      const providers = [...routesOfNode(lab.spec, spec.id).providers, ...userProviders].filter((provider) => provider.host === host);
+      return {
+        at: egress.wire(host),
+        async choose(request) {
+          const response = await replayer.toNode(request, spec.id, providers);
+          if (assumptions !== undefined && response !== undefined) await sendCopy(fakeProvider, request);
+          return response;
+        },
+      };
+    }),
+  );
+}
+
+async function startProxies(lab: Lab, replay: Replay): Promise<readonly Undo[]> {
+  const replayer = new Replayer(replay, () => lab.internals.providerSettings.script);
+  replayers.set(lab, replayer);
+  // With one chat at a time, every call of a provider belongs to that chat, however the node has changed it.
+  if (replay.assumptions !== undefined) lab.internals.cluster.put(EDIT_KEY, (file) => ({ ...file, limits: { inAll: 1 } }));
+  const places = [...clientPlaces(lab, replay, replayer), ...providerPlaces(lab, replay, replayer)];
+  const removals = await Promise.all(
+    places.map(({ at, choose }) => at.intercept(replayInterceptor(async (request) => (pausedLabs.has(lab) ? undefined : choose(request))))),
+  );
+  return [() => lab.internals.cluster.drop(EDIT_KEY), ...removals];
+}
+
+/** A replay is injected and reverted like a fault. Each injection starts at the first recorded response. */
+export const replayFault = (replay: Replay): Fault =>
+  defineFault<readonly Undo[]>({
+    id: 'recorded-responses',
+    title: 'providers, nodes or the balancer return the responses of a run record',
+    worksOnRealNodes: true,
+    targetKind: 'none',
+    injectAndReturnState: ({ lab }) => startProxies(lab, replay),
+    async revert(_context, undo = []) {
+      await Promise.all(undo.map((step) => step()));
+    },
+    // A request would use up a recorded response.
+    proveActive: async (_context, undo) => ({ isActive: undo !== undefined, observed: undo ? 'its proxies listen' : 'it has no proxy' }),
+    expectedDiagnosis: () => expectedFinding({ faultyLayer: 'unknown', fixCategory: 'unknown', suspects: [] }),
+  });

@@ -1,0 +1,87 @@
+import type { Behaviour } from 'fake-aisbf/upstreams';
+import type { Lab } from '../../api/lab.js';
+import { omitUndefined } from '../../support/omit-undefined.js';
+import type { Reply } from '../../support/send.js';
+import { send } from '../../support/send.js';
+import type { LabSpec } from '../../topology/spec.js';
+import { providerOf } from '../../topology/spec.js';
+import { defineFault, type Fault } from '../define-fault.js';
+import { expectedFinding, suspect } from '../expect.js';
+import { needs } from '../needs.js';
+import { countNodesWithFallback } from '../observe/fallback-providers.js';
+import { providerEndpoint, restoreProvider, setProviderBehaviour } from './lab-access.js';
+import { hostOfProvider } from './lab-providers.js';
+import { redisPrefixes } from './planned-setup.js';
+import { allNodes } from './select-nodes.js';
+import { withoutFallbackFor } from './setup-edits.js';
+
+function callProviderDirectly(lab: Lab, provider: string, timeoutMs = 5000): Promise<Reply | undefined> {
+  const { type, model } = providerOf(lab.spec, provider);
+  const { host, port } = providerEndpoint(lab, provider);
+  const ollamaRequest = { path: '/api/generate', json: { model, prompt: 'user: lab', stream: false } };
+  const openAiRequest = { path: '/v1/chat/completions', json: { model, messages: [{ role: 'user', content: 'lab' }] } };
+  const { path, json } = type === 'ollama' ? ollamaRequest : openAiRequest;
+  return send(`http://${host}:${port}${path}`, { json, timeoutMs }).catch(() => undefined);
+}
+
+function describeReply(reply: Reply | undefined): string {
+  return reply === undefined ? 'nothing in time' : `${reply.status} ${reply.text.slice(0, 80)}`;
+}
+
+interface ProviderFault {
+  readonly id: string;
+  readonly title: string;
+  readonly behaviour: Behaviour | ((spec: LabSpec) => Behaviour);
+  /** Returns whether the provider's direct response shows the fault. `reply` is undefined after a timeout. */
+  replyShowsFault(reply: Reply | undefined): boolean;
+  readonly proofTimeoutMs?: number;
+  readonly slowToDiagnose?: true;
+}
+
+/**
+ * Defines a fault in which a fake provider misbehaves for all callers. The nodes are restarted with no fallback for it, so that its
+ * failures reach clients. The proof calls the provider directly.
+ */
+export function defineProviderFault({ id, title, behaviour, replyShowsFault, proofTimeoutMs, slowToDiagnose }: ProviderFault): Fault {
+  return defineFault({
+    id,
+    title,
+    worksOnRealNodes: true,
+    targetKind: 'provider',
+    requires: [needs.workingTargetProvider],
+    ...omitUndefined({ slowToDiagnose }),
+    nodesToRestart: allNodes,
+    editNodeConfig: (config, { target }) => withoutFallbackFor(config, target),
+    async injectAfterNodesStart({ lab, target }) {
+      await setProviderBehaviour(lab, target, typeof behaviour === 'function' ? behaviour(lab.spec) : behaviour);
+    },
+    async revert({ lab, target }) {
+      await restoreProvider(lab, target);
+      await clearProviderCooldown(lab, target);
+    },
+    async proveActive({ lab, target }) {
+      const reply = await callProviderDirectly(lab, target, proofTimeoutMs);
+      const nodesWithFallback = await countNodesWithFallback(lab, target);
+      return {
+        isActive: replyShowsFault(reply) && nodesWithFallback === 0,
+        observed: `${target} itself returns ${describeReply(reply)}; on ${nodesWithFallback} nodes a rotation has a second member beside it`,
+      };
+    },
+    expectedDiagnosis: (_labSpec, target) =>
+      expectedFinding({ faultyLayer: 'provider', fixCategory: 'route-policy', suspects: [suspect.provider(target)] }),
+  });
+}
+
+export async function hasCooldown({ redis }: Pick<Lab, 'redis'>): Promise<boolean> {
+  const keys = await redis.command('KEYS', '*aisbf:provider_disabled:*');
+  return Array.isArray(keys) && keys.length > 0;
+}
+
+/** Deletes the provider's cooldown from Redis, where it would outlast the fault. Providers on the same server have failed with it. */
+export async function clearProviderCooldown({ redis, spec }: Pick<Lab, 'redis' | 'spec'>, provider: string): Promise<void> {
+  const onSameServer = spec.providers.filter(({ host }) => host === hostOfProvider(spec, provider)).map(({ id }) => id);
+  const keys = spec.nodes.flatMap((node) =>
+    [provider, ...onSameServer].map((id) => `${redisPrefixes(spec, node.id).cachePrefix}aisbf:provider_disabled:${id}`),
+  );
+  await redis.command('DEL', ...new Set(keys));
+}

@@ -1,0 +1,30 @@
+/** Runs the loader of an installed release, with `docker/aisbf/load_config.py`. */
+import { join } from 'node:path';
+import { execaSync } from 'execa';
+import { z } from 'zod';
+import { places } from '../../components/nodes/released/places.js';
+import { pathInDockerFolder } from '../../engines/process/package-files.js';
+import { LabNotStarted } from '../../support/errors.js';
+import { FILE_NAMES, type FileName } from './loader-rules.js';
+import { parseModels, type ReleaseModels } from './release-models.js';
+
+const TIMEOUT_MS = 120_000;
+
+const rejectionSchema = z.object({ file: z.enum(FILE_NAMES), message: z.string() }).nullable();
+
+function runLoader(release: string, action: 'judge' | 'schema', input = ''): string {
+  const { python, release: folderOf } = places();
+  const words = ['-I', '-B', pathInDockerFolder('aisbf', 'load_config.py'), join(folderOf(release), 'aisbf', 'config.py'), action];
+  try {
+    return execaSync(python, words, { input, timeout: TIMEOUT_MS }).stdout;
+  } catch (cause) {
+    const message = `Failed to run the loader of AISBF ${release}: its Python ended with an error. Please install the release again.`;
+    throw new LabNotStarted(message, { cause });
+  }
+}
+
+/** Returns the first error of the release's loader, or null if it loads the files. */
+export const rejectionBy = (release: string, texts: Readonly<Partial<Record<FileName, string>>>): z.infer<typeof rejectionSchema> =>
+  rejectionSchema.parse(JSON.parse(runLoader(release, 'judge', JSON.stringify(texts))));
+
+export const generateModels = (release: string): ReleaseModels => parseModels(runLoader(release, 'schema'));

@@ -1,0 +1,131 @@
+import type { Route } from 'aisbf-check';
+import type { EngineName, NodeKindName } from '../../api/lab-options.js';
+import type { StandIn } from '../../topology/spec.js';
+
+export type OutageKind = NonNullable<Route['survives']>[number];
+
+export interface Outage {
+  /** The heading of its column, such as `alpha down`. */
+  readonly name: string;
+  readonly kind: OutageKind;
+  /** The provider or node. It is empty for a store. */
+  readonly target: string;
+  /** The value of `lab --fault` that injects it. */
+  readonly fault: string;
+}
+
+export const isProviderOutage = ({ kind }: Outage): boolean => kind === 'provider' || kind === 'provider-429' || kind === 'provider-hang';
+
+/** The chat that decided an outcome. */
+export interface SentChat {
+  readonly path: string;
+  readonly model: string;
+  readonly identity: string;
+  /** The variable that holds the identity's token in a lab. */
+  readonly tokenVariable: string;
+}
+
+export interface Outcome {
+  readonly status: 'pass' | 'fail' | 'unknown';
+  readonly failure?: 'no-answer' | 'error' | 'expectation';
+  readonly reason: string;
+  /** The chat failed because nodes drop this part of it for the provider's type. */
+  readonly dropped?: 'tools' | 'images';
+  readonly httpStatus?: number;
+  readonly streamed?: boolean;
+  /** The members that answered, as `provider/model`. Only a provider's outage has them. */
+  readonly servedBy?: readonly string[];
+  /** Only released nodes have it, and only for a chat that was sent alone. */
+  readonly latencyMs?: number;
+  /** The spares that were called and returned 404, because providers.json does not list their model. */
+  readonly unlisted?: readonly { readonly provider: string; readonly model: string; readonly fault: string }[];
+  /** Set if this spec was not sent: the spec of the same route whose pass stands for it. */
+  readonly measuredWith?: string;
+  /** The node behind the balancer, if the nodes have different files. */
+  readonly node?: string;
+  readonly chat?: SentChat;
+  /** Set if there is no result because the chat could reach these stand-ins. */
+  readonly standIns?: readonly string[];
+}
+
+export interface DrillCell extends Outcome {
+  readonly outage: string;
+  /** Whether `survives` names this kind of outage. */
+  readonly required: boolean;
+  readonly advice?: string;
+  /** The `lab` command that shows a failure. */
+  readonly command?: string;
+}
+
+export interface DrillRow {
+  /** The name of a spec, or `route ID`. */
+  readonly name: string;
+  /** The name of a spec, or the model of a route. */
+  readonly label: string;
+  readonly severity: 'error' | 'warning';
+  /** The targets of the provider outages that its routes use. */
+  readonly providers: readonly string[];
+  /** The name of the first row that calls the same models. */
+  readonly sameRouteAs?: string;
+  readonly healthy: Outcome & Pick<DrillCell, 'command' | 'advice'>;
+  /** Set if a plain spec fails as a stream without any outage, or the reverse. A spec's cells then cover only its own mode. */
+  readonly otherMode?: Outcome;
+  /** It is empty for a spec that fails without an outage, is not in the lab, or has neither a chat nor `survives`. */
+  readonly cells: readonly DrillCell[];
+}
+
+export interface SymptomResult {
+  readonly symptom: string;
+  readonly fault: string;
+  /** The specs that passed before the fault and failed with it. */
+  readonly noticedBy: readonly string[];
+  /** Why this lab cannot show the symptom. */
+  readonly notTried?: string;
+}
+
+export interface ReportedStandIn extends StandIn {
+  /** Whether `--assume` names it. The chats that could reach it then have results. */
+  readonly isAccepted: boolean;
+}
+
+/** What `aisbf-check drill --json` prints. */
+export interface DrillReport {
+  readonly exitCode: 0 | 1 | 2;
+  readonly lab: {
+    readonly nodeKind: NodeKindName;
+    readonly release: string;
+    readonly engine: EngineName;
+    readonly nodes: number;
+    readonly balancer: 'lab';
+  };
+  readonly notes: readonly string[];
+  readonly standIns: readonly ReportedStandIn[];
+  /** A sentence for each name in the drilled routes that the files do not define. */
+  readonly unknownNames: readonly string[];
+  readonly outages: readonly Outage[];
+  readonly rows: readonly DrillRow[];
+  readonly symptoms: readonly SymptomResult[];
+  readonly durationMs: number;
+}
+
+export const NO_OUTAGE = 'no outage';
+
+/** Returns a row's tests: the one without an outage, and its cells. Only the `required` ones decide the exit code. */
+export function testsOf({ healthy, cells, severity }: DrillRow): readonly DrillCell[] {
+  const tests = [{ ...healthy, outage: NO_OUTAGE, required: true }, ...cells];
+  return severity === 'error' ? tests : tests.map((test) => ({ ...test, required: false }));
+}
+
+export function exitCodeOf(rows: readonly DrillRow[]): DrillReport['exitCode'] {
+  const required = rows.flatMap(testsOf).filter((test) => test.required);
+  if (required.some(({ status }) => status === 'fail')) return 1;
+  return required.some(({ status }) => status === 'unknown') ? 2 : 0;
+}
+
+export const failureText = ({ reason, advice, command }: DrillCell): string => [reason, advice, command].filter(Boolean).join('\n');
+
+/** Returns the first failure, or else the first outcome without a result, or else the first pass. */
+export function worstOf(outcomes: readonly Outcome[]): Outcome {
+  const worst = outcomes.find(({ status }) => status === 'fail') ?? outcomes.find(({ status }) => status === 'unknown') ?? outcomes[0];
+  return worst ?? { status: 'unknown', reason: 'it was not sent' };
+}

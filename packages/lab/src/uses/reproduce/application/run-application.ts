@@ -1,0 +1,54 @@
+import { MARKER_IN_JSON } from 'aisbf-check/runs';
+import type { Lab } from '../../../api/lab.js';
+import type { LabOptions } from '../../../api/lab-options.js';
+import { startLab } from '../../../api/start-lab.js';
+import type { ApplicationRequest } from './application-requests.js';
+import { type ApplicationResult, cacheBypass, resultOf } from './plain-client.js';
+
+/** With two rounds, a balancer that takes its nodes in turn reaches each of them. */
+const REQUESTS_PER_NODE = 2;
+
+export interface ApplicationRun {
+  readonly request: ApplicationRequest;
+  readonly results: readonly ApplicationResult[];
+  /** Why the request was not sent. */
+  readonly error?: string;
+}
+
+export const failuresIn = ({ results }: Pick<ApplicationRun, 'results'>): readonly ApplicationResult[] =>
+  results.filter(({ failure }) => failure !== null);
+
+async function sendToBalancer(lab: Lab, request: ApplicationRequest): Promise<readonly ApplicationResult[]> {
+  const { identity, method, path, headers, json, text, expected, timeoutMs } = request;
+  const { baseURL, apiKey } = lab.clientOptions(identity);
+  const send = (): Promise<Response> =>
+    fetch(`${new URL(baseURL).origin}${path}`, {
+      method,
+      headers: { ...(identity !== undefined && { authorization: `Bearer ${apiKey}` }), ...headers },
+      body:
+        json === undefined ? (text ?? null) : JSON.stringify(json).split(MARKER_IN_JSON).join(JSON.stringify(cacheBypass()).slice(1, -1)),
+      redirect: 'manual',
+      signal: AbortSignal.timeout(timeoutMs),
+    });
+  const results: ApplicationResult[] = [];
+  for (let count = 0; count < REQUESTS_PER_NODE * lab.nodes.length; count += 1) results.push(await resultOf(send, expected));
+  return results;
+}
+
+/** Sends each request to a new lab, as the written test will. An error is returned, because the search's result holds without this step. */
+export async function runApplication(options: LabOptions, requests: readonly ApplicationRequest[]): Promise<readonly ApplicationRun[]> {
+  if (requests.length === 0) return [];
+  const runs: ApplicationRun[] = [];
+  try {
+    await using lab = await startLab(options);
+    for (const request of requests) {
+      // The failures of one request may have started a cooldown, which the next one would meet.
+      if (runs.length > 0) await lab.reset();
+      runs.push({ request, results: await sendToBalancer(lab, request) });
+    }
+    return runs;
+  } catch (cause) {
+    const error = cause instanceof Error ? cause.message : String(cause);
+    return [...runs, ...requests.slice(runs.length).map((request) => ({ request, results: [], error }))];
+  }
+}

@@ -1,0 +1,14 @@
+/** The entry point for the tests that `aisbf-check reproduce` generates. */
+
+import { findingsOf as findingsOfLab } from './findings-of.js';
+
+export { nativeOrDocker } from '../../engines/engines.js';
+export { cacheBypass, resultOf } from './application/plain-client.js';
+export { labFrom } from './lab-file.js';
+export { labOnFiles } from './on-files/lab-on-files.js';
+export { runChecksOf } from './on-files/run-checks.js';
+export { failuresOfSpec, runSpec } from './on-files/run-spec.js';
+export { readSpecs } from './on-files/spec-file.js';
+
+/** @deprecated Use `lab.diagnose({ checks, observeMs })`. */
+export const findingsOf = findingsOfLab;

@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import { knownFaults } from '../../faults/registry.js';
+import { causesAmong, type FindingState, isProgress } from './kept-faults.js';
+import { isSameKind } from './same-diagnosis.js';
+
+type Match = FindingState['match'];
+
+/** The first two findings are errors, and a third is a warning. */
+const statesOf = (matches: readonly Match[]): readonly FindingState[] => matches.map((match, index) => ({ isMain: index < 2, match }));
+
+test.each<[string, Match[], Match[], boolean]>([
+  ['gives its finding', ['missing', 'missing'], ['same', 'missing'], true],
+  ['gives similar failures', ['missing', 'missing'], ['similar', 'missing'], true],
+  ['gives two findings', ['missing', 'missing'], ['same', 'same'], true],
+  ['gives only another finding', ['missing', 'missing'], ['missing', 'same'], false],
+  ['gives nothing', ['missing', 'missing'], ['missing', 'missing'], false],
+  ['hides an error that the lab had', ['missing', 'same', 'missing'], ['same', 'missing', 'same'], false],
+  ['hides a warning, and gives two errors', ['missing', 'missing', 'same'], ['same', 'same', 'missing'], true],
+  ['gives the finding for which the lab had similar failures', ['similar', 'same'], ['same', 'same'], true],
+  ['gives similar failures again', ['similar', 'same'], ['similar', 'same'], false],
+  ['gives its finding again, and also an open one', ['same', 'missing'], ['same', 'same'], true],
+])('the search and a fault that was tried for the first finding and %s', (_name, before, after, isKept) => {
+  expect(isProgress(statesOf(before), statesOf(after), 0)).toBe(isKept);
+});
+
+test('a replay is kept if it gives any open finding', () => {
+  expect(isProgress(statesOf(['missing', 'missing']), statesOf(['missing', 'similar']))).toBe(true);
+  expect(isProgress(statesOf(['same', 'missing']), statesOf(['same', 'missing']))).toBe(false);
+});
+
+test.each<[string, number[], Match[], boolean]>([
+  ['gives that finding', [0], ['same', 'missing'], true],
+  ['gives two findings', [0, 1], ['same', 'same'], true],
+  ['gives that finding, and similar failures for another', [0], ['same', 'similar'], true],
+  ['gives similar failures, and another error that it is known for', [0, 1], ['similar', 'same'], true],
+  ['gives similar failures', [0], ['similar', 'missing'], false],
+  ['gives similar failures, beside an error that it is not known for', [0], ['similar', 'same'], false],
+  ['gives similar failures, and a warning', [0, 2], ['similar', 'same', 'same'], false],
+  ['gives only another finding', [0, 1], ['missing', 'same'], false],
+])('the cause and a fault that was tried for the first finding and %s', (_name, candidateFor, matches, isCause) => {
+  const fault = knownFaults.find(({ id }) => id === 'node-errors') ?? expect.unreachable();
+  expect(causesAmong([{ fault, target: 'n1', triedFor: 0, candidateFor }], statesOf(matches))).toEqual(isCause ? ['node-errors:n1'] : []);
+});
+
+test.each([
+  ['cache-refuses-writes full', 'cache-refuses-writes full', true],
+  ['balancer-fails login every-request', 'balancer-fails every-request login', true],
+  ['node-completions-fail by-controls', 'node-completions-fail', true],
+  ['node-disabled-provider unconfirmed', 'node-disabled-provider', true],
+  ['node-comes-and-goes once', 'node-comes-and-goes', true],
+  ['node-comes-and-goes once for-good', 'node-comes-and-goes', false],
+  ['cache-refuses-writes full', 'cache-refuses-writes read-only', false],
+  ['balancer-fails every-request', 'balancer-fails every-request login', false],
+  ['node-unreachable', 'node-comes-and-goes', false],
+])('the recorded "%s" and the lab\'s "%s" are the same finding: %s', (recorded, inLab, isSame) => {
+  const kindOf = (text: string) => {
+    const [id = '', ...variants] = text.split(' ');
+    return { id, variants };
+  };
+  expect(isSameKind(kindOf(recorded), kindOf(inLab))).toBe(isSame);
+});

@@ -1,0 +1,86 @@
+import type { RunView } from 'aisbf-check';
+import { parseModel } from 'aisbf-check/runs';
+import { isEqual, keyBy, maxBy } from 'es-toolkit';
+import { listingsOfNode, type NodeListings } from '../../team-files/run-record/recorded-listings.js';
+import { type LabSpec, type NodeRoutes, routesOfNode, type SpecAutoselect, type SpecRotation } from '../../topology/spec.js';
+
+type Kind = 'providers' | 'rotations' | 'autoselects';
+
+function listedRotations({ rotations }: NodeListings): readonly SpecRotation[] {
+  // A member that names no model is not listed, so an empty list says nothing.
+  return [...rotations]
+    .filter(([, members]) => members.length > 0)
+    .map(([id, members]) => ({ id, members: members.map(({ provider, model, weight = 1 }) => ({ provider, model, weight })) }));
+}
+
+function listedAutoselects({ autoselects, rotations, fallbacks }: NodeListings, { providers }: LabSpec): readonly SpecAutoselect[] {
+  if (rotations.size === 0) return [];
+  const selectionModel = `${providers[0]?.id}/${providers[0]?.model}`;
+  return [...autoselects].map(([id, listed]) => {
+    const fallback = fallbacks?.get(id);
+    return { id, selectionModel, choices: listed.rotations, ...(fallback && fallback !== listed.rotations[0] && { fallback }) };
+  });
+}
+
+const byId = <T extends { readonly id: string }>(items: readonly T[]): Record<string, T> => keyBy(items, ({ id }) => id);
+
+/**
+ * Returns the routes of each node whose recorded listings differ from the healthy lab.
+ * @param calledModels the models that routes and specs name; the healthy lab has them even if no node does
+ */
+export function recordedNodeRoutes(view: RunView, healthy: LabSpec, calledModels: readonly string[]): readonly NodeRoutes[] {
+  const nodes = healthy.nodes.map(({ id }) => ({ node: id, listings: listingsOfNode(view, id) }));
+  const called = calledModels.flatMap((model) => parseModel(model) ?? []);
+  // Anything else was invented to complete a route, and must stay.
+  const isOfCluster = (kind: Kind, id: string): boolean =>
+    called.some((model) => `${model.kind}s` === kind && model.id === id) || nodes.some(({ listings }) => listings.ids[kind]?.includes(id));
+
+  return nodes.flatMap(({ node, listings }) => {
+    const onNode = <T extends { readonly id: string }>(kind: Kind, items: readonly T[]): readonly T[] =>
+      Object.values(byId(items)).filter(({ id }) => (listings.ids[kind]?.includes(id) ?? true) || !isOfCluster(kind, id));
+    const providers = onNode('providers', healthy.providers);
+    const rotations = onNode('rotations', [...healthy.rotations, ...listedRotations(listings)]);
+    const autoselects = onNode('autoselects', [...healthy.autoselects, ...listedAutoselects(listings, healthy)]);
+    const differences = {
+      ...(providers.length < healthy.providers.length && { providers }),
+      ...(!isEqual(byId(rotations), byId(healthy.rotations)) && { rotations }),
+      ...(!isEqual(byId(autoselects), byId(healthy.autoselects)) && { autoselects }),
+    };
+    return Object.keys(differences).length === 0 ? [] : [{ node, ...differences }];
+  });
+}
+
+/** Returns the provider and model that a node prefers for a rotation or an autoselect. */
+export function preferredMember(spec: LabSpec, node: string, model: string): { provider: string; model: string } | undefined {
+  const { rotations, autoselects } = routesOfNode(spec, node);
+  const route = parseModel(model);
+  if (route?.kind !== 'rotation' && route?.kind !== 'autoselect') return undefined;
+  const rotationId = route.kind === 'rotation' ? route.id : autoselects.find(({ id }) => id === route.id)?.choices[0];
+  const member = maxBy(rotations.find(({ id }) => id === rotationId)?.members ?? [], ({ weight }) => weight);
+  return member && { provider: member.provider, model: member.model };
+}
+
+/** Returns one line for each route in which a node differs, such as `n2 has rotation local with lite/fast (weight 1)`. */
+export function describeNodeRoutes(spec: LabSpec): readonly string[] {
+  const contentsOf = ({ providers, rotations, autoselects }: Pick<LabSpec, Kind>) =>
+    new Map<string, string>([
+      ...providers.map(({ id }) => [`provider ${id}`, ''] as const),
+      ...rotations.map(
+        ({ id, members }) =>
+          [`rotation ${id}`, members.map((one) => `${one.provider}/${one.model} (weight ${one.weight})`).join(', ')] as const,
+      ),
+      ...autoselects.map(
+        ({ id, choices, fallback = choices[0] }) => [`autoselect ${id}`, `${choices.join(', ')} (fallback ${fallback})`] as const,
+      ),
+    ]);
+  const usual = contentsOf(spec);
+  return (spec.nodeRoutes ?? []).flatMap(({ node }) => {
+    const own = contentsOf(routesOfNode(spec, node));
+    return [
+      ...[...usual.keys()].filter((route) => !own.has(route)).map((route) => `${node} lacks ${route}`),
+      ...[...own]
+        .filter(([route, content]) => usual.get(route) !== content)
+        .map(([route, content]) => `${node} has ${route} with ${content}`),
+    ];
+  });
+}

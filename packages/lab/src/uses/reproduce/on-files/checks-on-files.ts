@@ -1,0 +1,133 @@
+import { type Assessment, allChecks, type Finding, fingerprintOf, type RunView, suspectsName } from 'aisbf-check';
+import { testsThatShow } from 'aisbf-check/runs';
+import { intersection, union, uniq } from 'es-toolkit';
+import type { Lab } from '../../../api/lab.js';
+import { compareFailures, failureOf, similarityOf } from '../likeness.js';
+import type { RecordedFinding, RecordedResults } from '../recorded-findings.js';
+import { diagnosisKindOf, isSameKind } from '../same-diagnosis.js';
+import { isSpecCase, type JudgedCase, SPECS_CHECK } from '../spec-failures.js';
+import { emptyTrial, type ReproductionTrial } from '../trial.js';
+import { nodesWithSettings, runChecksById, type TestedFinding } from './run-checks.js';
+
+/** Why a finding of checks gets no test. */
+export type NoTest =
+  | { readonly kind: 'does-not-decide' | 'custom-check' | 'passes' | 'not-run' }
+  | { readonly kind: 'fails-otherwise'; readonly cases: readonly JudgedCase[]; readonly titles: readonly string[] };
+
+export type CheckOutcome =
+  | { readonly finding: Finding; readonly test: TestedFinding; readonly inLab: Finding; readonly extra: readonly JudgedCase[] }
+  | { readonly finding: Finding; readonly test?: undefined; readonly why: NoTest };
+
+export interface ChecksOnFiles {
+  readonly outcomes: readonly CheckOutcome[];
+  /** It is undefined if no check had to run. */
+  readonly trial: ReproductionTrial | undefined;
+}
+
+const isOpen = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail' || verdict.status === 'unknown';
+const checkCasesOf = ({ cases }: RecordedFinding): readonly JudgedCase[] => cases.filter((one) => !isSpecCase(one));
+
+export const restsOnChecks = (recorded: RecordedFinding): boolean => checkCasesOf(recorded).length > 0;
+
+/** A lab does not have the team's own checks. */
+const builtInChecksOf = (recorded: RecordedFinding): string[] =>
+  intersection(
+    allChecks.map(({ id }) => id).filter((id) => id !== SPECS_CHECK),
+    checkCasesOf(recorded).map(({ cell }) => cell.check),
+  );
+
+/** Returns the lab's finding if it has the recorded id, variant and suspects, and one of its tests fails in a recorded way. */
+function sameFindingIn(run: Assessment, view: RunView, recorded: RecordedFinding): Finding | undefined {
+  const { culprits } = recorded.finding;
+  const waysOf = (of: RunView, cases: readonly JudgedCase[]) => cases.map((one) => `${one.cell.check} ${failureOf(of, one).signature}`);
+  return run.document.findings.find(
+    (other) =>
+      isSameKind(recorded.kind, diagnosisKindOf(run.wordings, other)) &&
+      suspectsName(other.culprits) === suspectsName(culprits) &&
+      intersection(waysOf(run.view, casesOf(other, run)), waysOf(view, checkCasesOf(recorded))).length > 0,
+  );
+}
+
+const casesOf = (finding: Finding, { view, causes }: Assessment): readonly JudgedCase[] =>
+  view.cells.filter(({ id }) => causes.get(id)?.some((cause) => fingerprintOf(cause) === fingerprintOf(finding)));
+
+function whyNotInLab(run: Assessment, recorded: RecordedFinding): NoTest {
+  const checks = builtInChecksOf(recorded);
+  const cases = run.view.cells.filter((one) => checks.includes(one.cell.check) && isOpen(one));
+  const titles = uniq(cases.flatMap(({ id }) => run.causes.get(id) ?? []).map(({ title }) => title));
+  if (cases.length > 0) return { kind: 'fails-otherwise', cases, titles };
+  const hasPassed = run.view.cells.some(({ cell, verdict }) => checks.includes(cell.check) && verdict.status === 'pass');
+  return { kind: hasPassed ? 'passes' : 'not-run' };
+}
+
+interface CheckRun {
+  readonly checks: readonly string[];
+  readonly run: Assessment;
+}
+
+/** Compares a recorded finding with a run on the team's files. */
+export function outcomeIn({ run, checks }: CheckRun, view: RunView, recorded: RecordedFinding, files: Lab['spec']): CheckOutcome {
+  const { finding } = recorded;
+  const inLab = sameFindingIn(run, view, recorded);
+  if (inLab === undefined) return { finding, why: whyNotInLab(run, recorded) };
+  const explained = casesOf(inLab, run).filter(isOpen);
+  const mustPass = intersection(builtInChecksOf(recorded), uniq(explained.map(({ cell }) => cell.check)));
+  const tests = testsThatShow(inLab, run);
+  const passed = new Set(view.cells.filter(({ verdict }) => verdict.status === 'pass').map(({ id }) => id));
+  const extra = run.view.cells.filter(
+    (one) => mustPass.includes(one.cell.check) && isOpen(one) && !explained.includes(one) && passed.has(one.id),
+  );
+  const test = { title: finding.title, checks: [...checks], mustPass, tests, nodesWithSettings: nodesWithSettings(files) };
+  return { finding, inLab, extra, test };
+}
+
+function trialOf({ run, checks }: CheckRun, recorded: RecordedResults, outcomes: readonly CheckOutcome[]): ReproductionTrial {
+  const failures = recorded.findings.flatMap((one) => one.failures);
+  const inLab = run.view.cells.filter(isOpen).map((one) => failureOf(run.view, one));
+  const comparison = compareFailures(failures, inLab, recorded.passed);
+  const empty = emptyTrial(recorded);
+  const findings = empty.findings.map((summary, index) => ({
+    ...summary,
+    outcome: outcomes[index]?.test === undefined ? summary.outcome : ('reproduced' as const),
+    same: similarityOf(recorded.findings[index]?.failures ?? [], comparison).same,
+    missing: summary.missing.filter((id) => !comparison.shown.has(id)),
+  }));
+  const labFindings = outcomes.flatMap((outcome) => (outcome.test === undefined ? [] : outcome.inLab));
+  const findsTheSame = labFindings.length === outcomes.length;
+  return {
+    ...empty,
+    outcome: findsTheSame ? 'reproduced' : 'not-reproduced',
+    likeness: similarityOf(failures, comparison),
+    findings,
+    findsTheSame,
+    found: run.document.findings.map(({ title }) => title),
+    finding: labFindings[0],
+    checks,
+  };
+}
+
+/**
+ * Runs the failed checks of some recorded findings on a lab of the team's files, whose providers are healthy.
+ * @param start starts that lab. It is not called if no finding can get a test.
+ */
+export async function tryChecksOnFiles(view: RunView, recorded: RecordedResults, start: () => Promise<Lab>): Promise<ChecksOnFiles> {
+  const tried = recorded.findings.filter((one) => one.isMain && builtInChecksOf(one).length > 0);
+  const untried = recorded.findings
+    .filter((one) => !tried.includes(one))
+    .map(({ finding, isMain }): CheckOutcome => ({ finding, why: { kind: isMain ? 'custom-check' : 'does-not-decide' } }));
+  if (tried.length === 0) return { outcomes: untried, trial: undefined };
+
+  await using lab = await start();
+  const runOnly = async (checks: readonly string[]): Promise<CheckRun> => ({ checks, run: await runChecksById(lab, checks) });
+  let last = await runOnly(recorded.failingChecks);
+  let outcomes = tried.map((one) => outcomeIn(last, view, one, lab.spec));
+  const allRecorded = union(recorded.failingChecks, recorded.checks);
+  // A check may need the chats of another one, and the diagnosis may need the checks that pass.
+  if (outcomes.some(({ test }) => test === undefined) && allRecorded.length > last.checks.length) {
+    const first = outcomes;
+    await lab.reset();
+    last = await runOnly(allRecorded);
+    outcomes = tried.map((one, index) => (first[index]?.test === undefined ? outcomeIn(last, view, one, lab.spec) : first[index]));
+  }
+  return { outcomes: [...outcomes, ...untried], trial: trialOf(last, { ...recorded, findings: tried }, outcomes) };
+}

@@ -1,0 +1,117 @@
+import type { RunView } from 'aisbf-check';
+import { difference, intersection, omit, partition, uniq } from 'es-toolkit';
+import type { Lab } from '../../../api/lab.js';
+import type { Replay } from '../../../components/replay/replay.js';
+import { listingsOfNode } from '../../../team-files/run-record/recorded-listings.js';
+import type { LabSpec } from '../../../topology/spec.js';
+import type { ReproductionPlan } from '../plan-reproduction.js';
+import type { RecordedFinding, RecordedResults } from '../recorded-findings.js';
+import { isSpecCase, isUnsent, type JudgedCase, SPECS_CHECK, specFailureOf } from '../spec-failures.js';
+import { type Attempt, type Outcome, type ReproductionTrial, runTrial } from '../trial.js';
+import { cutAnswersIn, modelsInUse } from './assumptions.js';
+import { createEndpointFinder, type RecordedCluster, type RecordedProvider } from './lab-on-files.js';
+import { choicesIn } from './recorded-chats.js';
+import { failsOnResponse, forRequestsAsReceived, recordedProviders } from './recorded-providers.js';
+
+/** How the providers of a lab respond. */
+export type ProviderBehaviour = Pick<RecordedCluster, 'providers' | 'assumptions'>;
+
+export interface SpecLab {
+  /** The folders of `--config`. */
+  readonly config: readonly string[];
+  readonly files: LabSpec;
+  /** The names of the specs for which the lab can make up an answer that passes. */
+  readonly scriptedSpecs: readonly string[];
+  start(): Promise<Lab>;
+  replayOf(behaviour: ProviderBehaviour): Replay | undefined;
+}
+
+export interface SpecsOnFiles {
+  readonly best: Attempt;
+  readonly trials: readonly ReproductionTrial[];
+  /** The recorded failures that the lab did not show. */
+  readonly missing: readonly JudgedCase[];
+  /** The names of the specs that failed as recorded. */
+  readonly shown: readonly string[];
+  readonly behaviour: ProviderBehaviour;
+}
+
+export function failuresOfSpecs({ recorded, failedSpecs }: ReproductionPlan): RecordedResults {
+  const isRun = (testCase: JudgedCase): boolean =>
+    isSpecCase(testCase) &&
+    (testCase.verdict.status === 'fail' || isUnsent(testCase)) &&
+    failedSpecs.some(({ name }) => name === testCase.cell.part);
+  const findings = recorded.findings.flatMap(({ finding, failures, ...all }): readonly RecordedFinding[] => {
+    const [unsent, sent] = partition(all.cases.filter(isRun), isUnsent);
+    const cases = [...sent, ...unsent];
+    // A spec that was held back might have passed, so it decides the outcome only if no spec was sent.
+    const ids = (sent.length > 0 ? sent : unsent).map(({ id }) => id);
+    return cases.length === 0 ? [] : [{ ...all, finding, isMain: true, cases, failures: failures.filter(({ id }) => ids.includes(id)) }];
+  });
+  return { findings, passed: recorded.passed, checks: [SPECS_CHECK], failingChecks: [SPECS_CHECK] };
+}
+
+/** Says what it means for the files that a test case fails once the providers behave as recorded. */
+function outcomeWithProviders(view: RunView, testCase: JudgedCase): Outcome {
+  // The lab's nodes differ in nothing but their files.
+  if (view.cells.some(({ cell, verdict }) => cell.part === testCase.cell.part && verdict.status === 'pass')) return 'reproduced';
+  const restsOnProvider =
+    isUnsent(testCase) || specFailureOf(view, testCase)?.assertion?.kind === 'answeredBy' || failsOnResponse(view, testCase);
+  return restsOnProvider ? 'replayed' : 'reproduced';
+}
+
+const worstOf = (outcomes: readonly Outcome[]): Outcome =>
+  (['not-reproduced', 'replayed'] as const).find((outcome) => outcomes.includes(outcome)) ?? 'reproduced';
+
+function judgeFiles(view: RunView, recorded: RecordedResults, attempt: Attempt): Attempt {
+  const findings = attempt.trial.findings.map((summary, index) => {
+    const cases = recorded.findings[index]?.cases ?? [];
+    return summary.outcome === 'replayed' ? { ...summary, outcome: worstOf(cases.map((one) => outcomeWithProviders(view, one))) } : summary;
+  });
+  return { ...attempt, trial: { ...attempt.trial, findings, outcome: worstOf(findings.map(({ outcome }) => outcome)) } };
+}
+
+export const specNamesOf = (cases: readonly JudgedCase[]): readonly string[] => uniq(cases.flatMap(({ cell }) => cell.part ?? []));
+
+function missingIn({ findings }: RecordedResults, { trial }: Attempt): readonly JudgedCase[] {
+  const ids = trial.findings.flatMap(({ missing }) => missing);
+  return uniq(findings.flatMap(({ cases }) => cases)).filter(({ id }) => ids.includes(id));
+}
+
+/** A deployment may fill in the endpoints. The provider's id is then all that the files and the record share. */
+function withoutUnknownEndpoints(rules: readonly RecordedProvider[], view: RunView, config: readonly string[], spec: LabSpec) {
+  const nodesOf = createEndpointFinder(config, spec);
+  const isUniform = ({ provider }: RecordedProvider): boolean =>
+    uniq(spec.nodes.flatMap(({ id }) => listingsOfNode(view, id).providers.get(provider)?.endpoint ?? [])).length < 2;
+  return rules.map((rule) => (isUniform(rule) && nodesOf(rule).length === 0 ? omit(rule, ['endpoint']) : rule));
+}
+
+/** Runs the failed specs on the team's files: first with providers that return what the specs expect, then with those of the record. */
+export async function trySpecsOnFiles(view: RunView, recorded: RecordedResults, specLab: SpecLab): Promise<SpecsOnFiles> {
+  const { config, files, scriptedSpecs } = specLab;
+  const failed = recorded.findings.flatMap(({ cases }) => cases);
+  await using lab = await specLab.start();
+  const setup = { faults: [], scriptedSpecs };
+  const choices = choicesIn(view, files, failed);
+  const assumedOnly = { assumptions: { cutAnswers: cutAnswersIn(view, failed, []), choices } };
+  const plain = await runTrial(lab, { ...setup, replay: assumedOnly }, recorded);
+
+  const { calls = [] } = plain;
+  const open = missingIn(recorded, plain);
+  const cutAnswers = cutAnswersIn(view, failed, calls);
+  const rules = open.length === 0 ? [] : withoutUnknownEndpoints(recordedProviders(view, files, open, calls), view, config, files);
+  const replayed = recorded.findings.filter(({ cases }) => intersection(cases, open).length > 0);
+  const replay = rules.length === 0 ? undefined : specLab.replayOf({ providers: rules, assumptions: { cutAnswers, choices } });
+  const best = replay === undefined ? plain : judgeFiles(view, recorded, await runTrial(lab, { ...setup, replay, replayed }, recorded));
+
+  const missing = missingIn(recorded, best);
+  const failedInLab = (best.view?.cells ?? []).filter(({ verdict }) => verdict.status === 'fail');
+  const models = modelsInUse(files, [...calls, ...(best.calls ?? [])]);
+  return {
+    best,
+    trials: uniq([plain, best]).map(({ trial }) => trial),
+    missing,
+    shown: intersection(specNamesOf(difference(failed, missing)), specNamesOf(failedInLab)),
+    behaviour: { providers: [...forRequestsAsReceived(rules, best.calls ?? [])], assumptions: { models, cutAnswers, choices } },
+  };
+}

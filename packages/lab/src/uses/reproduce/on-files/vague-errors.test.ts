@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import type { ReplayedResponse } from '../../../components/replay/replay.js';
+import { responseHolds } from '../../../components/replay/response-holds.js';
+import { vagueErrors } from './vague-errors.js';
+
+const changesWith = (temperature: number) => ({
+  fields: { max_tokens: { to: 100_000 }, temperature: { to: temperature } },
+  lostMessages: 0,
+  lostAttachments: 0,
+  addedMessages: 0,
+});
+const rule = (response: ReplayedResponse) => ({ provider: 'main', model: 'large', response, changes: changesWith(1) });
+const error = (message: string, status = 400) => ({ status, body: JSON.stringify({ error: { message } }) });
+
+test.each([
+  ['has no text', { status: 400 }, true],
+  ['says only that the request is bad', error('Bad request'), true],
+  ['says that the request is too large', error('Payload too large', 413), true],
+  ['names a field that the node did not change', error('tools is not supported', 422), true],
+  ['names a field that the node added', error('max_tokens is too large: 100000. The maximum is 16384'), false],
+])('warns of an error exactly if an unrelated change ends it: one that %s', (_case, response, isVague) => {
+  expect(responseHolds(response, changesWith(1), changesWith(0.5))).toBe(!isVague);
+  expect(vagueErrors([rule(response), rule(response)])).toEqual(isVague ? [expect.stringMatching(/"main\/large".*any change/)] : []);
+});
+
+test.each([
+  ['an outage', rule(error('Unavailable', 503))],
+  ['a rejected key', rule(error('Unauthorized', 401))],
+  ['a wrong answer', rule({ status: 200, text: 'No idea.' })],
+  ['a failure that was only inferred', { ...rule({ status: 400 }), isInferred: true as const }],
+  ['an error that holds for any request', { ...rule({ status: 400 }), changes: undefined }],
+])('does not warn of %s', (_case, recorded) => {
+  expect(vagueErrors([recorded])).toEqual([]);
+});

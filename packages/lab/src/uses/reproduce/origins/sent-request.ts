@@ -1,0 +1,35 @@
+import type { Observation } from 'aisbf-check';
+import type { ReplayedResponse, RequestKind } from '../../../components/replay/replay.js';
+import { httpResponseOf, readingOf } from '../recorded-response.js';
+
+/** An HTTP request that the recorded run sent to a node or to the balancer. */
+export interface SentRequest {
+  readonly observation: Observation;
+  readonly kind: RequestKind;
+  /** What the lab must return for it. It is undefined if the recorded response was right. */
+  readonly failure: ReplayedResponse | undefined;
+  /** A control is a request of the checker's own. Its content is trivial, so that cannot be what a component refuses. */
+  readonly isControl: boolean;
+}
+
+export const hasFailed = ({ failure }: SentRequest): boolean => failure !== undefined;
+
+export const isLate = ({ failure }: SentRequest): boolean => failure?.delayMs !== undefined;
+
+/** Returns the providers that a chat may reach. The list is empty if they are unknown, and for any other request. */
+export const providersOf = ({ question }: Observation): readonly string[] =>
+  (question.kind === 'http' ? question.chat?.providers : undefined) ?? [];
+
+/** Returns the node that got the request, directly or as the balancer's header says. */
+export const nodeOf = ({ kind, observation }: SentRequest): string | undefined => kind.node ?? httpResponseOf(observation)?.servedBy?.node;
+
+/** Returns a text that equal errors share, or undefined for a well-formed success. */
+export function errorOf(observation: Observation): string | undefined {
+  const { question, outcome } = observation;
+  if (outcome.kind === 'unanswered') return outcome.class;
+  const http = httpResponseOf(observation);
+  if (http === undefined || question.kind !== 'http') return undefined;
+  const { isFromGateway, meaning, words } = readingOf(observation);
+  const isError = http.status >= 400 || http.incomplete || isFromGateway || (question.chat !== undefined && meaning.code !== 'completed');
+  return isError ? `${http.status} ${words}` : undefined;
+}

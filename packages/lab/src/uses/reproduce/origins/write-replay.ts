@@ -1,0 +1,75 @@
+import { groupBy, isEqual, omit, uniq } from 'es-toolkit';
+import type { ProviderRule, Replay, ReplayedResponse, Scope, TurnRule } from '../../../components/replay/replay.js';
+import { omitUndefined } from '../../../support/omit-undefined.js';
+import type { Origins } from './find-origins.js';
+import { intermittentCycle } from './intermittent.js';
+import { keyOfKind } from './node-failures.js';
+import { hasFailed, type SentRequest } from './sent-request.js';
+
+type RemoveAddresses = (response: ReplayedResponse) => ReplayedResponse;
+
+function providerRules({ outages, balancer }: Origins, removeAddresses: RemoveAddresses): ProviderRule[] {
+  const ofNodes = outages.map(({ node, control, response, ...calls }) => {
+    const isHidden = balancer.responseFor(node, control) === null;
+    return { node, rule: { ...calls, ...(isHidden && { isHidden }), response: removeAddresses(response) } };
+  });
+  return Object.values(groupBy(ofNodes, ({ rule }) => JSON.stringify(rule))).flatMap((alike) =>
+    alike.slice(0, 1).map(({ rule }) => ({ ...rule, nodes: alike.map(({ node }) => node) })),
+  );
+}
+
+type ScopeRule = TurnRule & { readonly scope: Scope };
+
+/** A scope adds nothing if a later one contains it, and all later ones of its place give the same responses. */
+function isRedundant({ scope, ...rule }: ScopeRule, later: readonly ScopeRule[]): boolean {
+  const rivals = later.filter((other) => other.scope.node === scope.node && other.scope.method === scope.method);
+  const fields = { ...scope, ...(scope.model !== undefined && { isChat: true }) };
+  const contains = (other: ScopeRule): boolean => isEqual({ ...fields, ...other.scope }, fields);
+  return rivals.some(contains) && rivals.every((other) => isEqual(omit(other, ['scope']), rule));
+}
+
+/** @param labPrompts those of the specs that run in the lab. The prompts of other specs stay out of the replay. */
+export function writeReplay(origins: Origins, labPrompts: readonly string[], removeAddresses: RemoveAddresses): Replay {
+  const { direct, balancer } = origins;
+  const responses: ReplayedResponse[] = [];
+  const indexes = new Map<string, number>();
+  function turnOf(response: ReplayedResponse | null | undefined): number | null {
+    if (response === undefined || response === null) return null;
+    const index = indexes.get(JSON.stringify(response)) ?? responses.push(removeAddresses(response)) - 1;
+    indexes.set(JSON.stringify(response), index);
+    return index;
+  }
+
+  const inLab = [...direct, ...balancer.requests].filter(({ kind }) => kind.contains === undefined || labPrompts.includes(kind.contains));
+  const kinds = Object.values(groupBy(inLab, ({ kind }) => keyOfKind(kind)));
+  function ruleOf(alike: readonly SentRequest[]): TurnRule {
+    const example = alike.find(hasFailed);
+    if (example === undefined) return { turns: [null] };
+    const turns = alike.map(({ failure }) => turnOf(failure));
+    const cycle = alike.every(hasFailed) ? intermittentCycle(example, kinds) : undefined;
+    const replacement = example.kind.node === undefined ? undefined : balancer.responseFor(example.kind.node, example);
+    return {
+      turns: cycle === undefined && uniq(turns).length === 1 ? turns.slice(0, 1) : turns,
+      ...omitUndefined({ laterTurns: cycle?.map((fails) => (fails ? turnOf(example.failure) : null)) }),
+      ...(replacement !== undefined && { throughBalancer: turnOf(replacement) }),
+    };
+  }
+
+  const requests = kinds.flatMap((alike) => alike.slice(0, 1).map(({ kind }) => ({ kind, ...ruleOf(alike) })));
+  const replayed = requests.filter(({ turns }) => turns.some((turn) => turn !== null));
+  // Without a rule that names its prompt, a spec that passed would take the turns of other chats.
+  const passing = labPrompts
+    .filter((prompt) => !replayed.some(({ kind }) => kind.contains === prompt))
+    .flatMap((prompt) => requests.find(({ kind }) => kind.contains === prompt) ?? []);
+  const scopes = origins.scopes
+    .map(({ scope, control }) => ({ scope, ...ruleOf([control]) }))
+    .filter((rule, index, all) => !isRedundant(rule, all.slice(index + 1)));
+  const providers = providerRules(origins, removeAddresses);
+  return {
+    isAtOrigin: true,
+    responses,
+    requests: [...replayed, ...passing],
+    ...(scopes.length > 0 && { scopes }),
+    ...(providers.length > 0 && { providers }),
+  };
+}

@@ -1,0 +1,88 @@
+import type { Observation, RunView } from 'aisbf-check';
+import { partition, sortBy, uniq } from 'es-toolkit';
+import { readCompletion } from 'fake-aisbf/upstreams';
+import type { Replay, ReplayedResponse, RequestKind } from '../../components/replay/replay.js';
+import type { AnsweredCall } from '../../components/replay/replayer.js';
+import { requestKindOf } from '../../components/replay/request-kind.js';
+import { promptOf } from '../../team-files/cluster-file/expected-responses.js';
+import { modelCallsInSpecs, type Spec } from '../../team-files/cluster-file/spec-calls.js';
+import { findOrigins } from './origins/find-origins.js';
+import { errorOf, type SentRequest } from './origins/sent-request.js';
+import { writeReplay } from './origins/write-replay.js';
+import { createAddressRemover, responseOfProvider, responseToClient } from './recorded-response.js';
+import { decisiveObservation, failsOnTime, type JudgedCase } from './spec-failures.js';
+
+/** Who returns a response that a provider made: the provider, or the node that passed it on. */
+export type ReplayDepth = 'provider' | 'node';
+
+export const specPrompts = (specs: readonly Spec[]): readonly string[] =>
+  uniq(modelCallsInSpecs(specs).flatMap(({ messages }) => promptOf(messages) || []));
+
+/** Leaves out the calls for the checker's own control chats. */
+export function callsOfSpecs({ ctx }: RunView, calls: readonly AnsweredCall[]): readonly AnsweredCall[] {
+  const prompts = modelCallsInSpecs(ctx.cluster.specs ?? []).flatMap(({ messages }) => (messages.length > 0 ? promptOf(messages) : []));
+  return calls.filter(({ sent }) => prompts.length === 0 || prompts.some((prompt) => readCompletion(sent).text.includes(prompt)));
+}
+
+export function kindOf({ question, outcome }: Observation, prompts: readonly string[]): RequestKind | undefined {
+  if (question.kind !== 'http' || question.to.kind === 'neighbour' || outcome.kind === 'withheld') return undefined;
+  const { to, method, path, bearer, body, bodyBytes = Buffer.byteLength(JSON.stringify(body ?? '')) } = question;
+  const token = bearer.kind === 'identity' ? bearer.id : bearer.kind !== 'none';
+  return requestKindOf({ node: to.kind === 'node' ? to.id : undefined, method, url: path, token, json: body, bytes: bodyBytes }, prompts);
+}
+
+/** Returns the observations with the errors on which the test cases failed, also where another test case met the same error. */
+function wrongResponses(view: RunView, failed: readonly JudgedCase[]): ReadonlySet<Observation> {
+  // A success is wrong only if it alone decided the result, as a model's text or a listing does.
+  const decisive = failed.flatMap((testCase) => decisiveObservation(view, testCase) ?? []);
+  const evidence = failed.flatMap(({ verdict }) => verdict.evidence).flatMap((key) => view.seen.get(key) ?? []);
+  const errors = [...decisive, ...evidence].filter((observation) => errorOf(observation) !== undefined);
+  const texts = new Set(errors.map(errorOf));
+  // On a healthy node, the same error is the right response, such as 403 to an invalid token. The balancer passes on any node's errors.
+  const nodes = new Set([undefined, ...errors.map(({ question }) => question.factors.node)]);
+  const keys = new Set(decisive.map(({ question }) => question.key));
+  const hasSameError = (observation: Observation): boolean =>
+    nodes.has(observation.question.factors.node) && texts.has(errorOf(observation));
+  return new Set(view.record.observations.filter((one) => keys.has(one.question.key) || hasSameError(one)));
+}
+
+/** Returns how long the responses took that were late for these test cases, with the repeats that confirmed them. */
+function delays(view: RunView, late: readonly JudgedCase[]): ReadonlyMap<Observation, number> {
+  const keys = new Set(late.flatMap(({ verdict }) => verdict.evidence));
+  const isLate = ({ question }: Observation): boolean =>
+    keys.has(question.key) || (question.kind === 'http' && keys.has(question.chat?.confirms ?? ''));
+  return new Map(view.record.observations.filter(isLate).map((one) => [one, Math.round(one.durationMs)]));
+}
+
+/** Returns the HTTP requests of the record in their order, each with the response that the lab must return if it failed. */
+function sentRequests(view: RunView, failed: readonly JudgedCase[], depth: ReplayDepth): readonly SentRequest[] {
+  const [late, others] = partition(failed, (testCase) => failsOnTime(view, testCase));
+  const delayOf = delays(view, late);
+  const wrong = wrongResponses(view, others);
+  function failureOf(observation: Observation): ReplayedResponse | undefined {
+    if (!wrong.has(observation)) return delayOf.has(observation) ? { delayMs: delayOf.get(observation) } : undefined;
+    const ofProvider = depth === 'provider' ? responseOfProvider(observation) : undefined;
+    return ofProvider === undefined ? responseToClient(observation) : { ...ofProvider, isFromProvider: true };
+  }
+  const prompts = specPrompts(view.ctx.cluster.specs ?? []);
+  return sortBy(view.record.observations, ['atMs']).flatMap((observation) => {
+    const kind = kindOf(observation, prompts);
+    if (kind === undefined) return [];
+    const { step, factors } = observation.question;
+    const hasUsersPrompt =
+      kind.model !== undefined && view.ctx.cluster.routes.some(({ id, expect }) => id === factors.route && expect.prompt !== undefined);
+    const isControl = step === undefined && kind.contains === undefined && kind.isLarge === undefined && !hasUsersPrompt;
+    return [{ observation, kind, failure: failureOf(observation), isControl }];
+  });
+}
+
+/**
+ * Builds the replay of some failed test cases, in which each failure stands where it arose: at a provider, a node or the balancer.
+ * Each kind of request keeps its recorded order of right and wrong responses, and so their rate.
+ * @param specs those that run in the lab
+ */
+export function recordedReplay(view: RunView, failed: readonly JudgedCase[], specs: readonly Spec[], depth: ReplayDepth): Replay {
+  const nodes = view.ctx.cluster.nodes.map(({ id }) => id);
+  const sent = sentRequests(view, failed, depth);
+  return writeReplay(findOrigins(sent, view.record.observations, nodes), specPrompts(specs), createAddressRemover(view));
+}

@@ -1,0 +1,197 @@
+import type { Suspect } from 'aisbf-check';
+import { difference, isEqual, omit, orderBy, union, uniq, uniqBy, uniqWith } from 'es-toolkit';
+import type { Lab } from '../../api/lab.js';
+import type { EngineName, NodeKindName } from '../../api/lab-options.js';
+import { routeFiles } from '../../generated-files/build-setup.js';
+import type { LabSpec } from '../../topology/spec.js';
+import { ReusableLab } from '../shared/reusable-lab.js';
+import { type Candidate, faultName, listCandidateFaults, possibleFaults, type RecordedSymptoms } from './candidates.js';
+import { causesAmong, isProgress, type TriedFault } from './kept-faults.js';
+import type { ReproductionPlan } from './plan-reproduction.js';
+import type { RecordedFinding, RecordedResults } from './recorded-findings.js';
+import { isSpecCase } from './spec-failures.js';
+import { type Attempt, nothingShown, type ReproductionTrial, runTrial, type TrialSetup } from './trial.js';
+
+export interface SearchOptions {
+  readonly engine: EngineName;
+  readonly nodeKind: NodeKindName;
+  /** The time limit. No further fault is tried after it. */
+  readonly withinMs: number;
+  /** If false, faults are matched only by what fails and where, not by the ids of the findings. The default is true. */
+  readonly byFinding?: boolean;
+}
+
+export interface Search {
+  /** It is undefined if no trial resembles the record. */
+  readonly best: Attempt | undefined;
+  /** The lab into which the faults of `best` are injected. */
+  readonly spec: LabSpec;
+  readonly trials: readonly ReproductionTrial[];
+  /** How many trials were left when the time ran out. */
+  readonly untried: number;
+}
+
+/** This many likely faults are tried for each finding before its responses are replayed, and all that give the finding itself. */
+const FAULTS_BEFORE_REPLAY = 3;
+
+const LISTINGS_CHECK = 'same-inventory';
+
+function symptomsOf({ finding, failures }: RecordedFinding, spec: LabSpec, byFinding: boolean): RecordedSymptoms {
+  const { culprits, rivals, specs } = finding;
+  // The finding of a spec may name the spec or its route beside the component that is at fault, or in its place.
+  const nodes = uniq(failures.map(({ id }) => decodeURIComponent(id.split('/')[1] ?? '-'))).filter((id) => id !== '-');
+  const place: readonly Suspect[] =
+    nodes.length === 0 ? [{ factor: 'entry', level: 'balancer' }] : nodes.map((level) => ({ factor: 'node', level }));
+  const failsEverywhere = nodes.length > 1 && nodes.length >= spec.nodes.length;
+  const atPlace = failsEverywhere ? [] : [place, ...culprits.map((one) => [one, ...place])];
+  return {
+    finding: byFinding ? finding : undefined,
+    suspects: [culprits, ...rivals, ...(specs === undefined ? [] : [...culprits.map((one) => [one]), ...atPlace])],
+    failures: failures.map(({ id, code }) => ({ check: id.split('/')[0] ?? '', code })),
+  };
+}
+
+/** Returns the fault that turns the files of a healthy lab into exactly those that the nodes have. */
+function faultBehindRoutes(lab: Lab): string | undefined {
+  if (lab.spec.nodeRoutes === undefined) return undefined;
+  const healthyFiles = routeFiles(lab.spec);
+  const match = possibleFaults(omit(lab.spec, ['nodeRoutes']), lab).find(({ fault, target }) => {
+    const { touches, previewSetup } = fault.on(lab, target);
+    return lab.nodes.every(({ spec, setup }) => {
+      const healthy = { ...setup.current(), ...healthyFiles };
+      return isEqual(touches.includes(spec.id) ? previewSetup?.(healthy) : healthy, setup.current());
+    });
+  });
+  return match && faultName(match);
+}
+
+const isShown = ({ outcome }: Pick<ReproductionTrial, 'outcome'>): boolean => outcome !== 'not-reproduced';
+
+/** A tie goes to the trial that the search kept, and then to the earlier, likelier one. */
+function bestMatch(attempts: readonly Attempt[], kept: Attempt | undefined): Attempt | undefined {
+  const resembling = attempts.filter(({ trial }) => trial.findings.some((finding) => isShown(finding) || finding.same > 0));
+  return orderBy(
+    resembling,
+    [
+      ({ trial }) => Number(isShown(trial)),
+      ({ trial }) => trial.findings.filter(isShown).length,
+      (one) => Number(one === kept),
+      ({ trial }) => trial.likeness.share,
+    ],
+    ['desc'],
+  )[0];
+}
+
+/** The fault that gives the nodes their recorded routes was tried for every finding, so one of them is enough to name it. */
+async function withFaultBehindRoutes(lab: Lab, plain: Attempt, fault: string, recorded: RecordedResults): Promise<Attempt> {
+  const hasSameFinding = ({ states }: Attempt): boolean => states.some(({ isMain, match }) => isMain && match === 'same');
+  // The variant may need the checks that pass, or a listing that the recorded run read only to detect the release.
+  const withListings = { ...recorded, failingChecks: union(recorded.checks, [LISTINGS_CHECK]) };
+  const isCause = hasSameFinding(plain) || hasSameFinding(await runTrial(lab, plain.setup, withListings));
+  return { ...plain, trial: { ...plain.trial, faults: [fault], causes: isCause ? [fault] : [] } };
+}
+
+interface SearchSetup extends TrialSetup {
+  readonly faults: readonly TriedFault[];
+}
+
+/**
+ * Runs the recorded routes and specs first. For each finding that they do not show, it tries the likeliest faults, and keeps one that fits.
+ * It replays the responses of the findings that remain.
+ */
+export async function searchFaults(
+  plan: ReproductionPlan,
+  options: SearchOptions,
+  onTrial: (trial: ReproductionTrial) => void,
+): Promise<Search> {
+  const { recorded, shape } = plan;
+  const { spec, undeclared, upstreamHeader, script = [] } = shape;
+  const { engine, nodeKind, withinMs, byFinding = true } = options;
+  await using reusableLab = new ReusableLab({ shape: { spec, undeclared }, upstreamHeader, script, engine, nodeKind });
+  const endsAt = performance.now() + withinMs;
+  const attempts: Attempt[] = [];
+  let untried = 0;
+  let kept: SearchSetup = { faults: [] };
+  let keptAttempt: Attempt | undefined;
+  const states = () => keptAttempt?.states ?? nothingShown(recorded);
+  const openFindings = () => recorded.findings.filter((_, index) => states()[index]?.match === 'missing');
+  const hasOpenMain = (): boolean => openFindings().some(({ isMain }) => isMain);
+
+  /** A fault may be a candidate for several findings. Its trial runs once, and is judged again for each. */
+  async function attempt(setup: SearchSetup, triedFor?: number): Promise<void> {
+    const earlier = attempts.find(({ trial }) => triedFor !== undefined && isEqual(trial.faults, setup.faults.map(faultName)));
+    if (earlier !== undefined && earlier.setup.replay !== setup.replay) return;
+    if (earlier === undefined && attempts.length > 0 && performance.now() > endsAt) {
+      untried += 1;
+      return;
+    }
+    const ran = earlier ?? (await runTrial(await reusableLab.get(), setup, recorded));
+    const isKept = isProgress(states(), ran.states, triedFor);
+    if (earlier !== undefined && !isKept) return;
+    const result = { ...ran, trial: { ...ran.trial, causes: causesAmong(setup.faults, ran.states) } };
+    attempts[earlier === undefined ? attempts.length : attempts.indexOf(earlier)] = result;
+    if (earlier === undefined) onTrial(result.trial);
+    if (isKept) [kept, keptAttempt] = [setup, result];
+  }
+
+  /** Returns the kept faults that a candidate replaces, or undefined if the candidate is not needed. */
+  function replacedBy({ faults: [first], givesFinding }: Candidate, triedFor: number, hasTime: boolean): readonly TriedFault[] | undefined {
+    const match = states()[triedFor]?.match;
+    if (match === 'missing') return [];
+    // The same fault with another provider may also give the findings that are still open.
+    const withOtherProvider = kept.faults.filter(({ fault }) => fault.at === 'node/provider' && fault === first?.fault);
+    if (withOtherProvider.length > 0 && hasOpenMain()) return withOtherProvider;
+    // Another fault may give the finding itself, where the kept one gives only similar failures.
+    const similar = kept.faults.filter((fault) => fault.triedFor === triedFor);
+    return match === 'similar' && similar.length > 0 && givesFinding && hasTime ? similar : undefined;
+  }
+
+  async function tryFaults(findings: readonly RecordedFinding[], which: 'likely' | 'all'): Promise<void> {
+    const lists = findings.map((finding) => ({
+      triedFor: recorded.findings.indexOf(finding),
+      all: listCandidateFaults(symptomsOf(finding, spec, byFinding), spec, options),
+    }));
+    const findingsWith = (fault: string): readonly number[] =>
+      lists.filter(({ all }) => all.some(({ faults }) => faults.map(faultName).includes(fault))).map(({ triedFor }) => triedFor);
+    for (const { triedFor, all } of lists) {
+      for (const [index, candidate] of all.filter(({ isLikely }) => isLikely || which === 'all').entries()) {
+        // Half of the time is kept for the replay.
+        const hasTime = performance.now() < endsAt - withinMs / 2;
+        if (which === 'likely' && index >= FAULTS_BEFORE_REPLAY && !(candidate.givesFinding && hasTime)) break;
+        const replaced = replacedBy(candidate, triedFor, hasTime);
+        if (replaced === undefined) continue;
+        const added = candidate.faults.map((fault) => ({ ...fault, triedFor, candidateFor: findingsWith(faultName(fault)) }));
+        await attempt({ ...kept, faults: uniqBy([...difference(kept.faults, replaced), ...added], faultName) }, triedFor);
+      }
+    }
+  }
+
+  async function tryReplay(): Promise<void> {
+    const replayed = openFindings();
+    const replays = uniqWith([plan.replayOf(replayed, 'provider'), plan.replayOf(replayed, 'node')], isEqual);
+    for (const replay of replays.filter(({ responses = [], providers = [] }) => responses.length + providers.length > 0)) {
+      if (hasOpenMain()) await attempt({ faults: kept.faults, replay, replayed });
+    }
+  }
+
+  if (spec.specs !== undefined || spec.nodeRoutes !== undefined) await attempt(kept);
+  const [plain] = attempts;
+  if (plain?.trial.failed !== undefined) {
+    if (spec.specs === undefined || recorded.findings.every(({ cases }) => cases.every(isSpecCase)))
+      return { best: undefined, spec, trials: [plain.trial], untried };
+    // The lab rejects a spec, such as one that names a drained node. The checks can still lead to the fault.
+    await reusableLab.drop();
+    return searchFaults({ ...plan, shape: { ...shape, spec: omit(spec, ['specs']) } }, options, onTrial);
+  }
+  const fault = openFindings().length === 0 ? faultBehindRoutes(await reusableLab.get()) : undefined;
+  if (plain !== undefined && fault !== undefined) {
+    const best = await withFaultBehindRoutes(await reusableLab.get(), plain, fault, recorded);
+    return { best, spec: omit(spec, ['nodeRoutes']), trials: [best.trial], untried };
+  }
+
+  await tryFaults(openFindings(), 'likely');
+  await tryReplay();
+  const openMain = openFindings().filter(({ isMain }) => isMain);
+  await tryFaults(openMain, 'all');
+  return { best: bestMatch(attempts, keptAttempt), spec, trials: attempts.map(({ trial }) => trial), untried };
+}

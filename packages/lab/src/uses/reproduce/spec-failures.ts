@@ -1,0 +1,63 @@
+import type { Observation, RunView } from 'aisbf-check';
+import { droppedPartOf } from 'aisbf-check/runs';
+import { hasTrait } from '../../team-files/cluster-file/assertion-traits.js';
+import type { Assertion, Spec, Step } from '../../team-files/cluster-file/spec-calls.js';
+import { readingOf } from './recorded-response.js';
+
+export const SPECS_CHECK = 'specs';
+
+export type JudgedCase = RunView['cells'][number];
+
+export interface SpecFailure {
+  readonly testCase: JudgedCase;
+  readonly spec: Spec;
+  /** Both are undefined if the step failed as a whole, for example without a response. */
+  readonly step: Step | undefined;
+  readonly assertion: Assertion | undefined;
+}
+
+export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPECS_CHECK;
+
+export function specFailureOf({ ctx }: RunView, testCase: JudgedCase): SpecFailure | undefined {
+  const { status, data } = testCase.verdict;
+  if (status !== 'fail' || !isSpecCase(testCase)) return undefined;
+  const spec = ctx.cluster.specs?.find(({ name }) => name === testCase.cell.part);
+  if (spec === undefined) return undefined;
+  const hasFailed = ({ at }: Assertion): boolean => at.line === data.line && at.column === data.column;
+  const step = spec.steps.find(({ expect }) => expect.some(hasFailed));
+  return { testCase, spec, step, assertion: step?.expect.find(hasFailed) };
+}
+
+/** Whether the node delivered a completion, and the spec rejected what the model had written. */
+export const failsOnWords = ({ testCase, assertion }: SpecFailure): boolean =>
+  testCase.verdict.code === 'unmet-expectation' && assertion !== undefined && hasTrait(assertion, 'model-output');
+
+/** Whether the spec rejected a part of a response that may depend on the cluster's data. */
+export const failsOnData = ({ testCase, assertion }: SpecFailure): boolean =>
+  testCase.verdict.code === 'unmet-expectation' && ['json', 'body', 'header', 'schema'].includes(assertion?.kind ?? '');
+
+export function failsOnTime(view: RunView, testCase: JudgedCase): boolean {
+  const assertion = specFailureOf(view, testCase)?.assertion;
+  return testCase.verdict.code === 'too-slow' || (assertion !== undefined && hasTrait(assertion, 'time'));
+}
+
+/** Whether a spec was held back because an earlier chat had failed. */
+export const isUnsent = (testCase: JudgedCase): boolean => isSpecCase(testCase) && testCase.verdict.data.because === 'would-trip-cooldown';
+
+export function isFailedChat(observation: Observation): boolean {
+  const { question, outcome } = observation;
+  const isSentChat = question.kind === 'http' && question.chat !== undefined && outcome.kind !== 'withheld';
+  return isSentChat && readingOf(observation).meaning.code !== 'completed';
+}
+
+/** Returns the response that alone decided a test case, if there is one. For an unsent spec, that is the chat that failed before it. */
+export function decisiveObservation({ record, seen }: RunView, testCase: JudgedCase): Observation | undefined {
+  const { evidence } = testCase.verdict;
+  if (!isUnsent(testCase)) return isSpecCase(testCase) || evidence.length === 1 ? seen.get(evidence[0] ?? '') : undefined;
+  const failedChats = record.observations.filter(isFailedChat);
+  return failedChats.find(({ question }) => question.factors.node === testCase.cell.node) ?? failedChats[0];
+}
+
+/** Whether a spec failed because the node did not pass its tools on to the provider. */
+export const lostItsTools = (view: RunView, testCase: JudgedCase): boolean =>
+  specFailureOf(view, testCase)?.assertion?.kind === 'toolCall' && droppedPartOf(view, [testCase]) === 'tools';

@@ -1,0 +1,43 @@
+import type { EngineName, NodeKindName } from '../../api/lab-options.js';
+import { parseRequest } from '../../faults/find-fault.js';
+import { knownFaults } from '../../faults/registry.js';
+
+/** Returns the engine of a fault that only one engine can inject. */
+export const engineOfFault = (id: string): EngineName | undefined => knownFaults.find((fault) => fault.id === id)?.engine;
+
+export interface TestLab {
+  /** The value of `--engine`. */
+  readonly engine: EngineName | undefined;
+  readonly nodeKind: NodeKindName | undefined;
+  /** Each fault has the form `ID[:TARGET]`. */
+  readonly faults?: readonly string[];
+}
+
+/** The parts of a written test's source that depend on its engine. */
+export interface TestEngine {
+  /** The comment that says what CI must install. */
+  readonly needs: string;
+  /** The names to import from `aisbf-check/lab/reproduce`. */
+  readonly imports: readonly string[];
+  /** The lab's option `engine`. */
+  readonly option: string;
+}
+
+const STORES = 'MariaDB and Redis (apt-get install mariadb-server redis-server)';
+const PROGRAMS = { native: STORES, docker: 'Docker', either: `either ${STORES} or Docker` };
+
+/** A test chooses its engine when it runs, unless `--engine` or one of its faults decides. */
+export function testEngine({ engine: chosen, nodeKind, faults = [] }: TestLab): TestEngine {
+  const faultWithEngine = faults.map((name) => parseRequest(name).id).find((id) => engineOfFault(id) !== undefined);
+  const engine = chosen ?? (faultWithEngine === undefined ? undefined : engineOfFault(faultWithEngine));
+  const lines = [
+    `CI must install vitest, aisbf-check with its lab, and ${PROGRAMS[engine ?? 'either']}.`,
+    ...(faultWithEngine === undefined ? [] : [`Only the ${engine} engine can inject the fault ${faultWithEngine}.`]),
+    ...(nodeKind === 'real' ? ['It also needs Python and released AISBF: npx --no-install aisbf-check lab --install'] : []),
+  ];
+  return {
+    needs: lines.map((line) => `// ${line}`).join('\n'),
+    imports: engine === undefined ? ['nativeOrDocker'] : [],
+    option: engine === undefined ? 'engine: await nativeOrDocker()' : `engine: '${engine}'`,
+  };
+}
