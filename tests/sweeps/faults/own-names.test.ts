@@ -55,14 +55,16 @@ for (const { name, team, engine, faults, refusals } of SWEEPS) {
 
   describe(name, () => {
     const reusable = new ReusableLab(options);
-    afterAll(() => reusable.drop());
+    afterAll(async () => {
+      await reusable.drop();
+      vi.unstubAllEnvs();
+    });
 
     function getLab(): Promise<Lab> {
       // The project hides Docker from its labs.
       if (engine === 'docker') vi.stubEnv('DOCKER_HOST', undefined);
       return reusable.get();
     }
-    afterAll(() => vi.unstubAllEnvs());
 
     it(`refuses ${refusals} of ${faults.length} faults, each with a reason and before it changes anything`, async () => {
       expect(refused.map(({ id }) => id)).toHaveLength(refusals);
