@@ -1,5 +1,6 @@
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
+import type { Finding } from '../../model/finding.js';
 import { passesUnchanged } from '../../run/repair/disputed-values.js';
 import { showsRepair } from '../../run/tested-again.js';
 
@@ -10,12 +11,12 @@ export interface ReplayedCase {
   readonly why: string;
 }
 
-export function replayedCase(recorded: JudgedCase, replay: JudgedCase | undefined): ReplayedCase {
+export function replayedCase(recorded: JudgedCase, replay: JudgedCase | undefined, finding?: Finding): ReplayedCase {
   const { id, verdict } = recorded;
   if (replay === undefined)
     return { id, outcome: 'cannot-replay', why: 'this test case no longer exists: compare the cluster file with the recorded one' };
   const { status, code, reason } = replay.verdict;
-  if (passesUnchanged(recorded, replay))
+  if (passesUnchanged(recorded, replay, finding))
     return { id, outcome: 'still-fails', why: 'its value has not changed; most nodes now have it too, and others still differ' };
   if (showsRepair(replay)) return { id, outcome: 'fixed', why: '' };
   if (status !== 'fail') return { id, outcome: 'cannot-replay', why: reason };

@@ -121,7 +121,7 @@ function verifyFinding(chosen: ChosenFinding, runs: Runs): Omit<Verification, 'n
   const unproven: Outcome | undefined = why === undefined ? undefined : { outcome: 'cannot-replay', why };
   const isResolved = found?.state === 'fixed' || found?.state === 'removed';
   const resultOf = (testCase: JudgedCase): ReplayedCase => {
-    const result = replayedCase(testCase, repeatOf(testCase, runs));
+    const result = replayedCase(testCase, repeatOf(testCase, runs), finding);
     if (recurrence !== undefined && !isFailedCase(testCase)) return { ...result, outcome: recurrence.outcome };
     return result.outcome === 'fixed' ? { ...result, ...unproven } : result;
   };

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { failedWith, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Finding } from '../../model/finding.js';
 import { digest } from '../../model/key.js';
 import { type TestsOnNodes, testNameOf } from '../tested-again.js';
 
@@ -25,7 +26,11 @@ function digestOfValue({ cell, verdict: { data } }: JudgedCase): string | undefi
   return own && digest(own.value, DIGEST_LENGTH);
 }
 
-const isOdd = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs', 'differs-no-majority');
+/** In a tie, the nodes with the right value fail too. So a value counts as wrong only if the finding could tell whose it is. */
+function isOdd(testCase: JudgedCase, finding: Finding | undefined): boolean {
+  if (!failedWith(testCase, 'differs-no-majority')) return failedWith(testCase, 'differs');
+  return finding?.attribution === 'attributed' && finding.culprits.some(({ level }) => level === testCase.cell.node);
+}
 
 function valuesOf(view: RunView, testCases: readonly JudgedCase[]): readonly DisputedValue[] {
   return testCases.flatMap((testCase) => {
@@ -35,15 +40,18 @@ function valuesOf(view: RunView, testCases: readonly JudgedCase[]): readonly Dis
 }
 
 /** Returns the values for which nodes failed a comparison. */
-export const oddValuesOf = (view: RunView, testCases: readonly JudgedCase[]): readonly DisputedValue[] =>
-  valuesOf(view, testCases.filter(isOdd));
+export const oddValuesOf = (finding: Finding, view: RunView, testCases: readonly JudgedCase[]): readonly DisputedValue[] =>
+  valuesOf(
+    view,
+    testCases.filter((testCase) => isOdd(testCase, finding)),
+  );
 
 /** Returns the values with which nodes passed a comparison, although other nodes differ. */
 export const majorityValuesOf = (view: RunView): readonly DisputedValue[] => valuesOf(view, view.cells.filter(isPassedCase));
 
 /** True if a test case passes with the value for which it failed, and other nodes still differ. */
-export function passesUnchanged(before: JudgedCase, after: JudgedCase): boolean {
-  const value = isOdd(before) && isPassedCase(after) ? digestOfValue(after) : undefined;
+export function passesUnchanged(before: JudgedCase, after: JudgedCase, finding: Finding | undefined): boolean {
+  const value = isOdd(before, finding) && isPassedCase(after) ? digestOfValue(after) : undefined;
   return value !== undefined && value === digestOfValue(before);
 }
 

@@ -66,7 +66,7 @@ export const runFactsOf = memoizePerObject(({ view, causes }: Assessment): RunFa
 export function findingFactsOf(finding: Finding, run: Assessment): FindingFacts {
   const shown = casesThatShow(finding, run);
   const cases = shown.map(({ cell }) => cell);
-  const oddValues = oddValuesOf(run.view, shown);
+  const oddValues = oddValuesOf(finding, run.view, shown);
   return {
     suspects: finding.culprits,
     nodes: uniq(compact(cases.map(({ node }) => node))),
