@@ -124,6 +124,14 @@ test.each([
     'every-chat-fails: everything *',
   ],
   [
+    'wrong keys, for which each provider has its own status',
+    ['alpha/m', 'beta/m'],
+    ['alpha', 'beta'],
+    { alpha: 'Error code: 400 - API key not valid. Please pass a valid API key.', beta: WRONG_KEY },
+    [['critical every-chat-fails: everything *', /API key/, /^(?!Check each provider separately).*key/]],
+    'every-chat-fails: everything *',
+  ],
+  [
     'a node that reaches no provider',
     ['rotation/r'],
     ['alpha', 'beta'],

@@ -48,7 +48,7 @@ function alternativeSuspects(
 }
 
 /**
- * Providers that return different statuses have faults of their own, so each is named with its error and its advice. The finding stays
+ * Providers that return different errors have faults of their own, so each is named with its error and its advice. The finding stays
  * one, because it alone says that no chat works.
  */
 function wordingForDifferentErrors(view: RunView): Pick<ClaimParts, 'finding' | 'facts'> | undefined {
@@ -56,6 +56,9 @@ function wordingForDifferentErrors(view: RunView): Pick<ClaimParts, 'finding' | 
     .map((status) => ({ ...status, errors: failedCallsTo(view, status.provider) }))
     .filter(({ errors }) => errors.length > 0);
   if (unique(failing.map(({ errors }) => commonStatusOf(errors))).length < 2) return undefined;
+  // Each provider has its own status for a wrong key, for example.
+  const [errorClass = 'unknown', ...otherClasses] = unique(failing.map(({ errors }) => majorityErrorClass(errors)?.id));
+  if (errorClass !== 'unknown' && otherClasses.length === 0) return undefined;
   const providers = failing.map(({ provider }) => provider);
   const advice = failing.map((status) => failingProvidersClaim(view, [status], new Set(providers)).finding.firstCheck).join(' ');
   return {
