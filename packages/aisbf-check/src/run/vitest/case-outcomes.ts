@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { once, upperFirst } from 'es-toolkit';
 import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
-import { cooldownWarningOf } from '../../diagnose/phrases/safe-commands.js';
+import { cooldownWarningOf, isOfEndedLab } from '../../diagnose/phrases/safe-commands.js';
 import type { Settlement, SettleOptions } from '../../diagnose/policy/settle.js';
 import { failureFact } from '../../diagnose/specs/failure-facts.js';
 import type { JudgedCase } from '../../judge/run-view.js';
@@ -126,7 +126,9 @@ export class CaseOutcomes {
   #repeatCommand(judged: JudgedCase): string {
     const { view } = this.assessment;
     const spec = specOrShortFormOf(judged, view);
-    if (spec !== undefined && this.options.commandForSpec) return this.options.commandForSpec(spec.file, spec.at.line);
+    // Once a lab has ended, Vitest's own command would test the real cluster.
+    const commandForSpec = isOfEndedLab(view) ? undefined : this.options.commandForSpec;
+    if (spec !== undefined && commandForSpec) return commandForSpec(spec.file, spec.at.line);
     return runnable(rerunDiagnoseCommand(view, spec && hasSpecResult(judged) ? { spec: spec.name } : { checks: [judged.cell.check] }));
   }
 

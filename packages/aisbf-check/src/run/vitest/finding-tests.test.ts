@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { runOf, specFailsOn } from '../../../testing/stored/incidents.js';
 import { stored } from '../../../testing/stored/records.js';
 import { allChecks } from '../../checks/registry.js';
 import { assessOnItsDay } from '../assess.js';
@@ -39,6 +40,21 @@ test("a check's test case has its time, the command that repeats it, and no labe
   const { state, message, allure } = outcomeWith('fail');
   expect([state, message]).toEqual(['failed', expect.stringMatching(/Repeat it with: aisbf-check diagnose .*--check shared-database/)]);
   expect(allure?.labels.map(({ name }) => name).filter((name) => ['finding', 'framework'].includes(name))).toEqual(['finding']);
+});
+
+test.for([
+  ['a real cluster', {}, 'vitest run'],
+  ['a lab that stays up', { lab: { options: {} } }, 'vitest run'],
+  [
+    'a lab that has ended',
+    { lab: { options: { cluster: ['shop.yaml'] }, endsWithCommand: true } },
+    'aisbf-check lab --cluster shop.yaml -- diagnose --spec',
+  ],
+] as const)('a spec that failed in %s is repeated there', ([, keys, command]) => {
+  const failed = runOf({ ...keys, checks: ['specs'], edits: [specFailsOn({ node: 'aisbf-1' })] });
+  const { id } = failed.view.cells.find(({ verdict }) => verdict.status === 'fail') ?? expect.unreachable();
+  const { message } = new CaseOutcomes(failed, { withAllure: false, commandForSpec: () => 'vitest run' }).outcomeOf(id);
+  expect(message).toContain(`Repeat it with: ${command}`);
 });
 
 test('expectNoFindings lists errors, and warnings on request', () => {
