@@ -16,7 +16,10 @@ const hasMarker = ({ json = null }: ApplicationRequest): boolean => MARKER_IN_JS
 /** In JSON, each marker is inside a string with double quotes, so that string can be closed before it. */
 function bodySource({ json, text }: ApplicationRequest): string | undefined {
   if (json === undefined) return text === undefined ? undefined : JSON.stringify(text);
-  const [first, ...rest] = JSON.stringify(json, null, 2).split(MARKER_IN_JSON);
+  // A deep indentation with spaces would look like a marker. A tab within a string is escaped.
+  const [first, ...rest] = JSON.stringify(json, null, '\t')
+    .split(MARKER_IN_JSON)
+    .map((part) => part.replaceAll('\t', '  '));
   const afterMarkers = rest.map((part) => `" + cacheBypass()${part.startsWith('"') ? part.slice(1) : ` + "${part}`}`);
   return `JSON.stringify(${[first, ...afterMarkers].join('')})`;
 }

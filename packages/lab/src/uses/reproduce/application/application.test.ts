@@ -1,5 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import type { ExpectedResponse } from 'aisbf-check/runs';
+import { range } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import type { ApplicationRequest } from './application-requests.js';
 import { applicationTests } from './application-test.js';
@@ -96,6 +97,12 @@ test('the written test sends unique prompts, and expects the recorded status at 
   expect(prompts.map((prompt) => prompt.trim())).toEqual([PROMPT, PROMPT, PROMPT, PROMPT]);
   await expect(runWritten(source, [200])).rejects.toThrow('to deep equally contain');
   await expect(runWritten(source, [503])).rejects.toThrow('to deep equally contain');
+});
+
+test('the written test keeps a deeply nested field of the request', () => {
+  const parameters = range(20).reduce<object>((schema) => ({ items: schema }), { type: 'string' });
+  const { source } = applicationTests([{ request: { ...request, json: { parameters } }, results: [failedWith(500)] }], false);
+  expect(source.replaceAll(/\s/g, '')).toContain(`body:JSON.stringify(${JSON.stringify({ parameters })})`);
 });
 
 test('the written test sends more requests for a failure that comes by chance', async () => {
