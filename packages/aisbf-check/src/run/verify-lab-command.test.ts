@@ -5,12 +5,13 @@ import type { LabOrigin } from '../model/lab-origin.js';
 import { assess } from './assess.js';
 import { verifyCommandForLab } from './verify-lab-command.js';
 
-function verifyCommand(name: string, lab: LabOrigin | undefined): string | undefined {
+function verifyCommand(name: string, lab: LabOrigin | undefined, isAnonymous = false): string | undefined {
   const { started, ...record } = stored(name);
   const cluster = { ...started.cluster, allow: ['spends', 'mutates', 'harm'] as const, ...(lab && { lab }) };
   return verifyCommandForLab(
     assess({ ...record, started: { ...started, cluster } }, allChecks, { now: new Date(started.at) }),
     'bug.ndjson',
+    { isAnonymous },
   );
 }
 
@@ -25,6 +26,13 @@ test("a lab of the user's cluster is verified on that cluster, with the permissi
     /^aisbf-check gate (--spec 'route \w+' )+--allow spends --cluster staging.yaml$/,
   );
   expect(verifyCommand('ttl-too-long@current', labOf('aisbf-check.yaml'))).toBe('aisbf-check gate --check shared-cache --allow spends');
+});
+
+test('an anonymous command names no spec', () => {
+  expect(verifyCommand('node-errors-with-readme', labOf('aisbf-check.yaml'))).toContain('--spec');
+  expect(verifyCommand('node-errors-with-readme', labOf('aisbf-check.yaml'), true)).toMatch(
+    /^aisbf-check gate --check [\w,-]+ --allow spends$/,
+  );
 });
 
 test.each([

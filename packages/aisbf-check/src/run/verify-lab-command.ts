@@ -24,13 +24,13 @@ function effectsNeededBy(testCase: JudgedCase, { ctx, checks, seen }: RunView): 
 }
 
 /** Returns a gate on the real cluster with the tests that failed in its lab. `replay` would refuse the record of another cluster. */
-function gateCommand(run: Assessment, file: string): string {
+function gateCommand(run: Assessment, file: string, isAnonymous: boolean): string {
   const { view, document } = run;
   const failing = document.findings.filter((finding) => failsRun(finding));
   const byFinding = (failing.length > 0 ? failing : document.findings).map((finding) => casesThatShow(finding, run));
   const specNameOf = ({ cell }: JudgedCase): string | undefined => declaredSpecNameOf(view.ctx.cluster, cell);
   const isOfSpec = (testCase: JudgedCase): boolean => specNameOf(testCase) !== undefined;
-  const areSpecsEnough = byFinding.every((cases) => cases.length === 0 || cases.some(isOfSpec));
+  const areSpecsEnough = !isAnonymous && byFinding.every((cases) => cases.length === 0 || cases.some(isOfSpec));
   const cases = areSpecsEnough ? byFinding.flat().filter(isOfSpec) : byFinding.flat();
   const selection = areSpecsEnough
     ? uniq(cases.flatMap((testCase) => specNameOf(testCase) ?? [])).flatMap((name) => ['--spec', shellQuote(name)])
@@ -40,13 +40,16 @@ function gateCommand(run: Assessment, file: string): string {
   return toolCommand(file === DEFAULT_CLUSTER_FILE ? {} : { file }, 'gate', ...selection, ...allowOption(allow));
 }
 
-/** Returns the command that verifies the repair of a lab's findings, or undefined if the run was not in a lab. */
-export function verifyCommandForLab(run: Assessment, recordPath: string): string | undefined {
+/**
+ * Returns the command that verifies the repair of a lab's findings, or undefined if the run was not in a lab.
+ * With `isAnonymous` it selects checks, because the name of a spec may hold that of a user or a route.
+ */
+export function verifyCommandForLab(run: Assessment, recordPath: string, { isAnonymous = false } = {}): string | undefined {
   const { cluster } = run.view.ctx;
   const { lab, file } = cluster;
   if (lab === undefined) return undefined;
   const realFile = imitatedFile(lab);
-  if (realFile !== undefined) return gateCommand(run, realFile);
+  if (realFile !== undefined) return gateCommand(run, realFile, isAnonymous);
   // No real cluster has the tests of this lab. Its repair is to leave the faults out, and a new lab has other addresses.
   const repaired = { ...lab, options: omit(lab.options, ['fault']) };
   const otherCluster = lab.endsWithCommand === true ? ['--other-cluster'] : [];

@@ -108,8 +108,9 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
       `Failed to reproduce ${path}: ${why}. Please name the record of a run with a finding, or start a healthy lab of its shape with \`aisbf-check lab --from ${path}\`.`,
     );
   }
-  const named = planReproduction(assessment, { sendsAllSpecs: options.config !== undefined, isAnonymous: options.anonymise === true });
-  const plan = options.anonymise ? anonymise(named) : named;
+  const isAnonymous = options.anonymise === true;
+  const named = planReproduction(assessment, { sendsAllSpecs: options.config !== undefined, isAnonymous });
+  const plan = isAnonymous ? anonymise(named) : named;
   const { recorded, shape, leftOut } = plan;
   const { config, nodeKind } = options;
   for (const { finding } of recorded.findings) log(`recorded: ${finding.title}`);
@@ -129,7 +130,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
   const application = 'application' in search ? search.application : [];
   if (options.json && onFiles?.isExport) log(EXPORT_ADVICE);
   const { outcome, findings } = search.best?.trial ?? emptyTrial(recorded);
-  const verify = verifyCommandForLab(assessment, path) ?? replayCommand(path, assessment.view.ctx.cluster.allow);
+  const verify = verifyCommandForLab(assessment, path, { isAnonymous }) ?? replayCommand(path, assessment.view.ctx.cluster.allow);
   const result = {
     version: 1,
     outcome,
