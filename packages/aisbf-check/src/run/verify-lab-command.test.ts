@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { runOf, specFailsOn } from '../../testing/stored/incidents.js';
 import { stored } from '../../testing/stored/records.js';
 import { allChecks } from '../checks/registry.js';
 import type { LabOrigin } from '../model/lab-origin.js';
@@ -33,6 +34,12 @@ test('an anonymous command names no spec', () => {
   expect(verifyCommand('node-errors-with-readme', labOf('aisbf-check.yaml'), true)).toMatch(
     /^aisbf-check gate --check [\w,-]+ --allow spends$/,
   );
+});
+
+test.each([false, true])('a finding that explains no test is verified by a whole gate (anonymous: %s)', (isAnonymous) => {
+  const failed = runOf({ lab: labOf('aisbf-check.yaml'), checks: ['specs'], edits: [specFailsOn({ node: 'aisbf-1' })] });
+  const run = { ...failed, causes: new Map() };
+  expect(verifyCommandForLab(run, 'bug.ndjson', { isAnonymous })).toBe('aisbf-check gate');
 });
 
 test.each([

@@ -30,7 +30,7 @@ function gateCommand(run: Assessment, file: string, isAnonymous: boolean): strin
   const byFinding = (failing.length > 0 ? failing : document.findings).map((finding) => casesThatShow(finding, run));
   const specNameOf = ({ cell }: JudgedCase): string | undefined => declaredSpecNameOf(view.ctx.cluster, cell);
   const isOfSpec = (testCase: JudgedCase): boolean => specNameOf(testCase) !== undefined;
-  const areSpecsEnough = !isAnonymous && byFinding.every((cases) => cases.length === 0 || cases.some(isOfSpec));
+  const areSpecsEnough = byFinding.every((cases) => cases.length === 0 || (!isAnonymous && cases.some(isOfSpec)));
   const cases = areSpecsEnough ? byFinding.flat().filter(isOfSpec) : byFinding.flat();
   const selection = areSpecsEnough
     ? uniq(cases.flatMap((testCase) => specNameOf(testCase) ?? [])).flatMap((name) => ['--spec', shellQuote(name)])
