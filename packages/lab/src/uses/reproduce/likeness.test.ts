@@ -33,7 +33,7 @@ const rotation = (last: string, { count = 2, all = '', signature = 'all-provider
   code: 'all-providers-failed',
   signature,
   error: last,
-  members: count > 1 ? { count, last, all: all === '' ? undefined : all.split(' ') } : undefined,
+  members: count > 1 ? { count, last: last === 'cooldown' ? undefined : last, all: all === '' ? undefined : all.split(' ') } : undefined,
 });
 
 describe.each([false, true])('a rotation whose members all fail (intermittent: %s)', (varies) => {
@@ -43,6 +43,8 @@ describe.each([false, true])('a rotation whose members all fail (intermittent: %
     ['the other member fails last, and only the record knows both', rotation('401', { all: '401 503' }), rotation('503'), true],
     ['the other member fails last, and no run knows both', rotation('401'), rotation('503'), true],
     ['the lab has more members with the same error', rotation('401'), rotation('401', { count: 3 }), true],
+    ['the recorded members were in cooldown after their errors', rotation('cooldown', { all: '401 503' }), rotation('503'), true],
+    ['the recorded members were in cooldown after other errors', rotation('cooldown', { all: '401 503' }), rotation('404'), false],
     ['no recorded member had the error of the lab', rotation('401', { all: '401 503' }), rotation('429'), false],
     ['no member in the lab has the recorded error', rotation('401'), rotation('503', { all: '503' }), false],
     ['its only member has another error', rotation('401', { count: 1 }), rotation('503', { count: 1 }), false],

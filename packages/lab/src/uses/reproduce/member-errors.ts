@@ -1,6 +1,6 @@
 import type { Observation, RunView } from 'aisbf-check';
 import { classifyError } from 'aisbf-check/runs';
-import { uniq } from 'es-toolkit';
+import { compact, uniq } from 'es-toolkit';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { providerStatusOf, readingOf } from './recorded-response.js';
 import { isFailedChat } from './spec-failures.js';
@@ -8,8 +8,8 @@ import { isFailedChat } from './spec-failures.js';
 /** What a run knows about a chat for which several members of a rotation failed. It has no names, because `--anonymise` changes them. */
 export interface MemberErrors {
   readonly count: number;
-  /** The kind of error of the member that failed last. */
-  readonly last: string;
+  /** The kind of error of the member that failed last. It is undefined if the node skipped all members, which were in cooldown. */
+  readonly last: string | undefined;
   /** The kinds of error of all members. It is undefined unless each of them also failed a chat of its own. */
   readonly all: readonly string[] | undefined;
 }
@@ -28,19 +28,21 @@ function errorsOfProvider({ record }: RunView, provider: string): readonly strin
     .flatMap((one) => errorKindOf(one) ?? []);
 }
 
-/** Returns undefined unless the response says that several members of a rotation were tried and failed. */
+/** Returns undefined unless several members of a rotation failed, in this chat or so shortly before it that they were in cooldown. */
 export function memberErrorsOf(view: RunView, observation: Observation): MemberErrors | undefined {
-  const { code, failedProviders = [] } = readingOf(observation).meaning;
-  const last = errorKindOf(observation);
-  if (code !== 'all-providers-failed' || failedProviders.length < 2 || last === undefined) return undefined;
-  const errors = failedProviders.map((provider) => errorsOfProvider(view, provider));
-  return {
-    count: failedProviders.length,
-    last,
-    all: errors.every(({ length }) => length > 0) ? uniq([last, ...errors.flat()]) : undefined,
-  };
+  const { code, failedProviders, skippedProviders = [] } = readingOf(observation).meaning;
+  const members = failedProviders ?? skippedProviders;
+  if (code !== 'all-providers-failed' || members.length < 2) return undefined;
+  const last = failedProviders && errorKindOf(observation);
+  const errors = members.map((provider) => errorsOfProvider(view, provider));
+  const all = errors.every(({ length }) => length > 0) ? uniq(compact([last, ...errors.flat()])) : undefined;
+  // A cooldown alone does not say why the members failed.
+  return (last ?? all) === undefined ? undefined : { count: members.length, last, all };
 }
+
+const allowsLastError = ({ all }: MemberErrors, { last }: MemberErrors): boolean =>
+  last === undefined || all === undefined || all.includes(last);
 
 /** Which member fails last is a race. So two rotations fail differently only if one quotes an error that no member of the other has. */
 export const mayBeSameErrors = (left: MemberErrors, right: MemberErrors): boolean =>
-  left.count === right.count && (left.all?.includes(right.last) ?? true) && (right.all?.includes(left.last) ?? true);
+  left.count === right.count && allowsLastError(left, right) && allowsLastError(right, left);

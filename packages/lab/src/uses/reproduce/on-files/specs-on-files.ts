@@ -4,6 +4,7 @@ import type { Lab } from '../../../api/lab.js';
 import type { Replay } from '../../../components/replay/replay.js';
 import { listingsOfNode } from '../../../team-files/run-record/recorded-listings.js';
 import type { LabSpec } from '../../../topology/spec.js';
+import { failureOf } from '../likeness.js';
 import type { ReproductionPlan } from '../plan-reproduction.js';
 import type { RecordedFinding, RecordedResults } from '../recorded-findings.js';
 import { isSpecCase, isUnsent, type JudgedCase, SPECS_CHECK, specFailureOf } from '../spec-failures.js';
@@ -55,6 +56,8 @@ export function failuresOfSpecs({ recorded, failedSpecs }: ReproductionPlan): Re
 function outcomeWithProviders(view: RunView, testCase: JudgedCase): Outcome {
   // The lab's nodes differ in nothing but their files.
   if (view.cells.some(({ cell, verdict }) => cell.part === testCase.cell.part && verdict.status === 'pass')) return 'reproduced';
+  // A rotation whose members are in cooldown quotes no response of theirs.
+  if (failureOf(view, testCase).members !== undefined) return 'replayed';
   const restsOnProvider =
     isUnsent(testCase) || specFailureOf(view, testCase)?.assertion?.kind === 'answeredBy' || failsOnResponse(view, testCase);
   return restsOnProvider ? 'replayed' : 'reproduced';
