@@ -88,7 +88,7 @@ test('the commands of a failed run repeat the spec, run the checks and show the 
 
 test("the commands of reproduce and of its README run its test, which stays out of the application's suite", async () => {
   await run(`${printed(/(npx --no-install aisbf-check reproduce .*)/)} --engine native`, 0);
-  expect(await run(printed(/test it +(.*)/), 0)).toContain('Tests  1 passed (1)');
+  expect(await run(printed(/test it +(.*)/), 0)).toContain('Tests  2 passed (2)');
   const folder = dirname(printed(/test it .* (\S+)/));
   const inReadme = printed(/(npx vitest run .*?) +#/, await app.read(`${folder}/README.md`));
   expect(await run(`${inReadme.replace(' run ', ' list ')} --filesOnly`, 0, folder)).toBe('repro.test.ts');
