@@ -43,6 +43,15 @@ test.each<[string, number[], Match[], boolean]>([
 });
 
 test.each([
+  ['has the finding already, with fewer failures', true, []],
+  ['lacks the finding', false, ['node-errors:n1']],
+])('the cause if the lab without the fault %s', (_name, hasSameKind, causes) => {
+  const fault = knownFaults.find(({ id }) => id === 'node-errors') ?? expect.unreachable();
+  const tried = [{ fault, target: 'n1', triedFor: 0, candidateFor: [0] }];
+  expect(causesAmong(tried, statesOf(['same']), [{ isMain: true, match: 'missing', hasSameKind }])).toEqual(causes);
+});
+
+test.each([
   ['cache-refuses-writes full', 'cache-refuses-writes full', true],
   ['balancer-fails login every-request', 'balancer-fails every-request login', true],
   ['node-completions-fail by-controls', 'node-completions-fail', true],

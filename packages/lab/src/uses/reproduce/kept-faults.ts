@@ -6,6 +6,8 @@ export interface FindingState {
   readonly isMain: boolean;
   /** `similar` means that the lab has the failures of the finding, and `same` that it also has its id and variant. */
   readonly match: 'missing' | 'similar' | 'same';
+  /** Whether the lab has the id and variant of the finding, even if some of its failures are missing. */
+  readonly hasSameKind?: boolean;
 }
 
 export interface TriedFault extends PlacedFault {
@@ -31,9 +33,17 @@ export function isProgress(before: readonly FindingState[], after: readonly Find
   return is !== 'missing' && (gained > 0 || (gained === 0 && was === 'similar' && is === 'same'));
 }
 
-/** Returns the faults that may be named as a cause. The others only give similar failures. */
-export function causesAmong(faults: readonly TriedFault[], states: readonly FindingState[]): readonly string[] {
+/**
+ * Returns the faults that may be named as a cause. The others only give similar failures.
+ * @param control the states without any fault. No fault is the cause of a finding that the lab has without it.
+ */
+export function causesAmong(
+  faults: readonly TriedFault[],
+  states: readonly FindingState[],
+  control: readonly FindingState[] = [],
+): readonly string[] {
   const isCause = ({ triedFor, candidateFor }: TriedFault): boolean => {
+    if (control[triedFor]?.hasSameKind === true) return false;
     const own = states[triedFor]?.match ?? 'missing';
     const givesOther = states.some(({ isMain, match }, index) => isMain && match === 'same' && candidateFor.includes(index));
     return own === 'same' || (own === 'similar' && givesOther);

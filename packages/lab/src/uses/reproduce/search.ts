@@ -128,7 +128,8 @@ export async function searchFaults(
     const ran = earlier ?? (await runTrial(await reusableLab.get(), setup, recorded));
     const isKept = isProgress(states(), ran.states, triedFor);
     if (earlier !== undefined && !isKept) return;
-    const result = { ...ran, trial: { ...ran.trial, causes: causesAmong(setup.faults, ran.states) } };
+    const control = attempts.find((one) => one.setup.faults.length === 0 && one.setup.replay === undefined)?.states;
+    const result = { ...ran, trial: { ...ran.trial, causes: causesAmong(setup.faults, ran.states, control) } };
     attempts[earlier === undefined ? attempts.length : attempts.indexOf(earlier)] = result;
     if (earlier === undefined) onTrial(result.trial);
     if (isKept) [kept, keptAttempt] = [setup, result];

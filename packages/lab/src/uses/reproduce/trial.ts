@@ -127,6 +127,7 @@ function compareWithRecord({ view, document, causes, wordings }: Assessment, rec
     return {
       isMain,
       match,
+      hasSameKind,
       isSame: restsOnFailedSpecs(one) ? isShown : twin !== undefined,
       inLab: isShown ? (twin ?? explaining[0] ?? namesake ?? document.findings[0]) : undefined,
       summary: { id: finding.id, title: finding.title, severity: finding.severity, outcome, same, ...omitUndefined({ seen }), of, missing },
@@ -138,7 +139,7 @@ function compareWithRecord({ view, document, causes, wordings }: Assessment, rec
     outcome: worst ?? ('reproduced' as const),
     likeness,
     findings: results.map(({ summary }) => summary),
-    states: results.map(({ isMain, match }): FindingState => ({ isMain, match })),
+    states: results.map(({ isMain, match, hasSameKind }): FindingState => ({ isMain, match, hasSameKind })),
     findsTheSame: main.every(({ isSame }) => isSame),
     found: document.findings.map(({ title }) => title),
     labFindings: uniqBy(
