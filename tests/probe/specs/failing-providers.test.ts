@@ -173,13 +173,10 @@ test('a cooldown that the run started is no further cause', async () => {
   ]);
 });
 
-test("the comparison under a provider's finding has its own error, and none of another failing provider", async () => {
+test("the comparison under a provider's finding has no direct chat with another failing provider", async () => {
   const nodes = nodesWith(['alpha', 'beta'], { alpha: OUTAGE, beta: WRONG_KEY });
   const { document } = await runSpecs('- { name: a, as: ops, chat: { model: rotation/r, prompt: Hi } }', nodes, { allow: ['spends'] });
-  const shownFor = (fingerprint: string) => JSON.stringify(document.differences?.filter(({ finding }) => finding === fingerprint));
-  const [ofAlpha, ofBeta] = [shownFor('provider-down: provider alpha'), shownFor('provider-rejects-calls: provider beta')];
-  expect(ofAlpha).toContain('alpha/m');
-  expect(ofAlpha).not.toMatch(/beta\/m|API key/);
-  expect(ofBeta).toMatch(/rotation\/r.*API key.*beta\/m/);
-  expect(ofBeta).not.toMatch(/alpha\/m|unavailable/);
+  const shown = JSON.stringify(document.differences?.filter(({ finding }) => finding === 'provider-down: provider alpha'));
+  expect(shown).toContain('alpha/m');
+  expect(shown).not.toContain('beta/m');
 });

@@ -1,4 +1,4 @@
-import { countBy, difference, minBy, partition, sortBy } from 'es-toolkit';
+import { countBy, minBy, partition, sortBy } from 'es-toolkit';
 import { providersOf, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest } from '../model/probe-request.js';
@@ -13,7 +13,7 @@ export interface Failure {
   /** The fingerprint of the finding that explains them, or null. */
   readonly finding: string | null;
   readonly tests: readonly JudgedCase[];
-  /** The providers whose errors the report shows under other findings. */
+  /** The providers whose direct chats the report shows under other findings. */
   readonly otherProviders?: readonly string[];
 }
 
@@ -46,16 +46,6 @@ function decidingChatOf({ seen }: RunView, { verdict }: JudgedCase): HttpRequest
   return request?.kind === 'http' ? request.chat : undefined;
 }
 
-const directProviderOf = ({ first: { request } }: RequestGroup): string | undefined =>
-  request.chat?.kind === 'direct' ? request.factors.provider : undefined;
-
-/** A rotation quotes only its last error. This returns the errors that the direct chats of these providers got, and those of no other. */
-function errorsOnlyOf(providers: readonly string[], groups: readonly RequestGroup[]): readonly string[] {
-  const direct = groups.filter((group) => directProviderOf(group) !== undefined);
-  const [theirs, others] = partition(direct, (group) => providers.includes(directProviderOf(group) ?? ''));
-  return difference(errorsOf(theirs.flatMap(unexpectedIn)), errorsOf(others.flatMap(unexpectedIn)));
-}
-
 function candidatesFor({ tests, otherProviders = [] }: Failure, groups: readonly RequestGroup[], view: RunView): readonly Candidate[] {
   const ids = new Set(tests.map(({ id }) => id));
   const chats = tests.flatMap((test) => decidingChatOf(view, test) ?? []);
@@ -70,11 +60,9 @@ function candidatesFor({ tests, otherProviders = [] }: Failure, groups: readonly
   const [own, others] = partition(groups.flatMap(unexpectedIn), ({ samples }) => samples.some(isCited));
   const ownSignatures = new Set(signaturesOf(own));
   const failuresOfOthers = new Set(signaturesOf(others.filter(hasFailure)).filter((signature) => !ownSignatures.has(signature)));
-  const errorsOfOtherProviders = errorsOnlyOf(otherProviders, groups);
   const relevanceOf = ({ first: { request, spec }, controls }: RequestGroup, variant: Variant): number | undefined => {
     const { signature, samples } = variant;
     const isOwn = samples.some(isCited);
-    if (errorsOf([variant]).some((error) => errorsOfOtherProviders.includes(error))) return undefined;
     if (isOwn && spec !== undefined) return RELEVANCE.specRequest;
     if (!isOwn && (hasFailure(variant) || failuresOfOthers.has(signature))) return undefined;
     if (!isOwn && request.chat?.kind === 'direct' && otherProviders.includes(request.factors.provider ?? '')) return undefined;
