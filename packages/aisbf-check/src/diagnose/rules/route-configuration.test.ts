@@ -180,7 +180,7 @@ describe('a node without any rotation', () => {
     ]);
   });
 
-  it('is told apart from a node that lacks one rotation', () => {
+  it('is distinguished from a node that lacks one rotation', () => {
     const findings = findingsOf([...withoutAll(['aisbf-1']), without(ROTATION, ['aisbf-3'])], readOnly);
     expect(findings.map(({ title, firstCheck }) => [title, firstCheck]).toSorted()).toEqual([
       [expect.stringMatching(/^aisbf-1 has no rotations/), expect.stringMatching(READ_FILE_AND_LOG)],

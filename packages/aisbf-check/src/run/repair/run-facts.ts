@@ -28,7 +28,7 @@ export interface RunFacts extends Components {
   readonly untestedNodes: readonly string[];
   /** The tests that failed or lack a result on some target. A warning or a waived finding may last, so its tests are left out. */
   readonly openTests: readonly OpenTest[];
-  /** It is absent if all nodes agree. */
+  /** This field is absent if all nodes agree. */
   readonly majorityValues?: readonly DisputedValue[];
 }
 
@@ -38,7 +38,7 @@ export interface FindingFacts {
   readonly nodes: readonly string[];
   readonly identities: readonly string[];
   readonly specs: readonly string[];
-  /** It is absent if no node failed a comparison. */
+  /** This field is absent if no node failed a comparison. */
   readonly oddValues?: readonly DisputedValue[];
 }
 

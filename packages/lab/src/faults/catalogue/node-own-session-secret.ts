@@ -24,7 +24,7 @@ export const nodeOwnSessionSecret = defineFault<string>({
   title: 'a node signs dashboard sessions with a secret of its own',
   worksOnRealNodes: true,
   targetKind: 'node',
-  // It takes 3 nodes to identify the one that differs.
+  // The diagnosis needs 3 nodes to identify the one that differs.
   possibleTargets: allNodesIfAtLeast(3),
   nodesToRestart: onlyTargetNode,
   injectBeforeNodesStart: async () => randomBytes(24).toString('hex'),

@@ -34,7 +34,7 @@ export const nodeShortTtl = defineFault({
   requires: [needs.responsesInRedis, ttlToShorten],
   // The TTL is in seconds. It is at most half of the usual one, which is 600 in the default lab.
   randomParameters: { ttl: { min: 30, max: 300 } },
-  // It takes 3 nodes to identify the one that differs.
+  // The diagnosis needs 3 nodes to identify the one that differs.
   possibleTargets: allNodesIfAtLeast(3),
   nodesToRestart: onlyTargetNode,
   editNodeConfig: (config, context) => ({
