@@ -39,7 +39,7 @@ const BACKEND = { id: 'backend', kind: 'global', token: token('BACKEND') };
 const AUTH = { enabled: true, tokens: ['set-on-deploy'] };
 
 export const TEAMS = {
-  /** It has everything that faults need. The first provider and rotation never work, and two providers share a server. */
+  /** This team has everything that faults need. The first provider and rotation never work, and two providers share a server. */
   shop: {
     nodes: 3,
     files: {
@@ -85,13 +85,13 @@ export const TEAMS = {
       ],
     },
   },
-  /** It has one node, one provider, no rotation, no autoselect and only a global token. */
+  /** This team has one node, one provider, no rotation, no autoselect and only a global token. */
   solo: {
     nodes: 1,
     files: { providers: { providers: provider('only') } },
     cluster: { identities: [BACKEND], routes: [{ id: 'answers', model: 'only/only-model' }] },
   },
-  /** It has no cluster file, no authentication and no response cache. Its only rotation has one member, which cannot stream. */
+  /** This team has no cluster file, no authentication and no response cache. Its only rotation has one member, which cannot stream. */
   open: {
     nodes: 2,
     files: {

@@ -71,7 +71,7 @@ export const waivedText = (waived: Waived): string =>
 const waiverText = (waived: Waived): string =>
   `${expiryText(waived)}: ${waived.reason}${waived.link === undefined ? '' : ` (${waived.link})`}`;
 
-/** What `reproduce` needs of a run. A document has both fields. */
+/** Holds the two fields of a run's document that `reproduce` reads. */
 export interface RecordedRun {
   /** The path of the run record. Without it, the `reproduce` command is omitted. */
   readonly record?: string | null | undefined;

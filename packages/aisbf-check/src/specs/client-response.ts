@@ -6,9 +6,9 @@ import { evaluate, isOfResponse } from './expect/evaluate.js';
 import { evaluateStatusOf, incompleteResponse } from './expect/status.js';
 import { unassembledStream } from './expect/stream.js';
 
-/** What a spec of one request expects of the response. */
+/** Describes the response that a spec of one request expects. */
 export interface ExpectedResponse {
-  /** It is set for a chat, whose response must be a completion or a whole stream. */
+  /** Only a chat has this field. Its response must be a completion or a whole stream. */
   readonly chat?: 'plain' | 'stream' | undefined;
   readonly expect: readonly Expected[];
 }

@@ -48,7 +48,7 @@ export interface FaultDefinition<State> {
   readonly slowToDiagnose?: true;
   /** Numbers that vary between injections, such as a delay. Each `max` is at least 4 times its `min`. */
   readonly randomParameters?: ParameterRanges;
-  /** What the fault needs of a lab, such as `needs.authentication`. A lab that lacks it refuses the fault, and says why. */
+  /** A lab that lacks one of these requirements, such as `needs.authentication`, refuses the fault and says why. */
   readonly requires?: readonly Requirement[];
   /** Like `requires`, but the refusal gives no reason. */
   readonly isPossible?: (labSpec: LabSpec) => boolean;

@@ -1,4 +1,4 @@
-/** What faults need of a lab. Without it, a fault would change nothing, or could not be proven. */
+/** In a lab that lacks one of its requirements, a fault would change nothing, or could not be proven. */
 import type { AisbfJson } from '../generated-files/node-files.js';
 import type { LabSpec, SpecIdentity } from '../topology/spec.js';
 import { providerWorks, rankedProviders, streamingProvider, whyProviderFails } from './helpers/lab-providers.js';

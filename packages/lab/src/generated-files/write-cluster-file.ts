@@ -39,7 +39,7 @@ export interface SplitChat {
   readonly chat: Readonly<Record<string, unknown>>;
   readonly format: 'json' | 'curl';
   readonly text: string;
-  /** It is false if the file would only repeat the model. */
+  /** A request needs no file if the file would only repeat the model. */
   readonly needsFile: boolean;
 }
 

@@ -19,7 +19,7 @@ function preflightAdvice(refusals: readonly ExchangeWithResponse[]): string {
   return refusals.some(({ request }) => request.to.kind === 'node') ? `${advice} Give this spec \`on: balancer\`.` : advice;
 }
 
-/** Returns the first check if all requests of a claim were turned away for what they are, whichever component the claim suspects. */
+/** Returns the first check if all requests of a claim are refused preflights or blocked prompts, which have advice of their own. */
 export function requestAdvice(view: RunView, claim: Claim): string | undefined {
   const failures = failuresOf(view, claim);
   const responses = failures.flatMap((failure) => decisiveExchange(view, failure) ?? []);

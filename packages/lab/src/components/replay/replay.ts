@@ -38,7 +38,7 @@ const turnRuleSchema = z.strictObject({
   turns: turnsSchema,
   /** After `turns`, the cycle goes on with these, which have the rate of an intermittent failure. */
   laterTurns: turnsSchema.optional(),
-  /** What a client of the balancer gets in place of a node's recorded response: the balancer's error page, or null if the balancer hides the failure. */
+  /** A client of the balancer gets the balancer's error page with this status instead of the node's response. Null means that the balancer hides the failure. */
   throughBalancer: z.int().nonnegative().nullable().optional(),
 });
 

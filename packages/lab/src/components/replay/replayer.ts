@@ -124,7 +124,7 @@ export class Replayer {
         text.includes(rule.contains ?? '') &&
         !(rule.isHidden && open.some(({ entry }) => entry === 'balancer')),
     );
-    // A provider that is down fails every call in its own way, whichever error a rotation has quoted.
+    // A provider that is down fails every call in its own way, even if a rotation has quoted another error.
     const outage = this.#replay.isAtOrigin && rules[0];
     if (outage) return inProtocolOf(request, outage.response);
     // An autoselect quotes the client's prompt when it has a model choose the route.

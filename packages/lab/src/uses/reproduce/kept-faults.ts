@@ -1,6 +1,6 @@
 import { faultName, type PlacedFault } from './candidates.js';
 
-/** What a trial made of one recorded finding. */
+/** Says whether a trial reproduced one recorded finding. */
 export interface FindingState {
   /** Whether the finding decides the result. */
   readonly isMain: boolean;

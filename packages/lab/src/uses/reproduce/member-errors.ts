@@ -5,7 +5,7 @@ import { omitUndefined } from '../../support/omit-undefined.js';
 import { providerStatusOf, readingOf } from './recorded-response.js';
 import { isFailedChat } from './spec-failures.js';
 
-/** What a run knows about a chat for which several members of a rotation failed. It has no names, because `--anonymise` changes them. */
+/** Describes a chat for which several members of a rotation failed. Names are not stored, because `--anonymise` changes them. */
 export interface MemberErrors {
   readonly count: number;
   /** The kind of error of the member that failed last. It is undefined if the node skipped all members, which were in cooldown. */
@@ -43,6 +43,6 @@ export function memberErrorsOf(view: RunView, observation: Observation): MemberE
 const allowsLastError = ({ all }: MemberErrors, { last }: MemberErrors): boolean =>
   last === undefined || all === undefined || all.includes(last);
 
-/** Which member fails last is a race. So two rotations fail differently only if one quotes an error that no member of the other has. */
+/** Any member may be the last to fail. So two rotations fail differently only if one quotes an error that no member of the other has. */
 export const mayBeSameErrors = (left: MemberErrors, right: MemberErrors): boolean =>
   left.count === right.count && allowsLastError(left, right) && allowsLastError(right, left);

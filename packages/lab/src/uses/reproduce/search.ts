@@ -22,12 +22,12 @@ export interface SearchOptions {
 }
 
 export interface Search {
-  /** It is undefined if no trial resembles the record. */
+  /** There is no best attempt if no trial resembles the record. */
   readonly best: Attempt | undefined;
   /** The lab into which the faults of `best` are injected. */
   readonly spec: LabSpec;
   readonly trials: readonly ReproductionTrial[];
-  /** How many trials were left when the time ran out. */
+  /** This many trials were left when the time ran out. */
   readonly untried: number;
 }
 

@@ -14,7 +14,7 @@ import { cacheBypass } from './plain-client.js';
 /** The one request of a spec, as the record has it. It stands for the user's application. */
 export interface ApplicationRequest {
   readonly spec: string;
-  /** It is undefined for a request without a token. */
+  /** A request without a token has no identity. */
   readonly identity: string | undefined;
   readonly method: string;
   readonly path: string;

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { cacheMarker, type ExpectedResponse, failureOfResponse, type ResponseFailure, selectionMarker } from 'aisbf-check/runs';
 
-/** What an application got for one request. */
+/** Describes the response that an application got to one request. */
 export interface ApplicationResult {
-  /** It is null if no response arrived. */
+  /** Null means that no response arrived. */
   readonly status: number | null;
-  /** It is null if the response met the expectations. */
+  /** Null means that the response met the expectations. */
   readonly failure: ResponseFailure | 'no-response' | 'incomplete' | null;
 }
 

@@ -20,7 +20,7 @@ export type CheckOutcome =
 
 export interface ChecksOnFiles {
   readonly outcomes: readonly CheckOutcome[];
-  /** It is undefined if no check had to run. */
+  /** There is no trial if no check had to run. */
   readonly trial: ReproductionTrial | undefined;
 }
 

@@ -14,7 +14,7 @@ import { createEndpointFinder, type RecordedCluster, type RecordedProvider } fro
 import { choicesIn } from './recorded-chats.js';
 import { failsOnResponse, forRequestsAsReceived, recordedProviders } from './recorded-providers.js';
 
-/** How the providers of a lab respond. */
+/** Describes how the providers of a lab respond. */
 export type ProviderBehaviour = Pick<RecordedCluster, 'providers' | 'assumptions'>;
 
 export interface SpecLab {

@@ -6,7 +6,7 @@ import { isFailedChat } from '../spec-failures.js';
 import { keyOfKind, type NodeFailure } from './node-failures.js';
 import { errorOf, hasFailed, isLate, nodeOf, type SentRequest } from './sent-request.js';
 
-/** What the record shows of the balancer's own part in the failures. */
+/** Describes the balancer's own part in the recorded failures. */
 export interface BalancerPart {
   /** The balancer's requests. Those that failed because of a node have no failure here. */
   readonly requests: readonly SentRequest[];

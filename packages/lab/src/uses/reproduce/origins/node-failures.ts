@@ -5,7 +5,7 @@ import type { FailedScope } from './failed-scopes.js';
 import { type Outage, outageFailing } from './provider-outages.js';
 import { hasFailed, type SentRequest } from './sent-request.js';
 
-/** How a node of the lab will fail a request. */
+/** Describes how a node of the lab will fail a request. */
 export interface NodeFailure {
   readonly node: string;
   /** The share of such requests that fail, above 0 and at most 1. */

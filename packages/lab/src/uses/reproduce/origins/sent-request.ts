@@ -6,7 +6,7 @@ import { httpResponseOf, readingOf } from '../recorded-response.js';
 export interface SentRequest {
   readonly observation: Observation;
   readonly kind: RequestKind;
-  /** What the lab must return for it. It is undefined if the recorded response was right. */
+  /** The lab must return this response. There is none if the recorded response was right. */
   readonly failure: ReplayedResponse | undefined;
   /** A control is a request of the checker's own. Its content is trivial, so that cannot be what a component refuses. */
   readonly isControl: boolean;
