@@ -38,6 +38,14 @@ function metCooldown(view: RunView, testCase: JudgedCase): boolean {
   return code === 'in-cooldown' || (!reachedProvider && skippedProviders.length > 0);
 }
 
+/** A comparison may lack a majority only because a node did not respond. So it counts only if its check has no other failure. */
+function withoutLostVotes(view: RunView, failed: readonly JudgedCase[]): readonly JudgedCase[] {
+  const lacksVote = ({ cell, verdict }: JudgedCase): boolean =>
+    verdict.code === 'differs-no-majority' &&
+    view.cells.some((other) => other.verdict.code === 'no-answer' && other.cell.check === cell.check && other.cell.part === cell.part);
+  return failed.filter((one) => !lacksVote(one) || failed.every((other) => other.cell.check !== one.cell.check || lacksVote(other)));
+}
+
 /** Returns the specs that failed nowhere, but were held back on a node where one of these test cases had a failed chat. */
 function heldBackBy(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] {
   const chats = cases.flatMap(({ verdict }) => verdict.evidence.flatMap((key) => view.seen.get(key) ?? [])).filter(isFailedChat);
@@ -72,7 +80,7 @@ export function recordedResults(
   const findings = document.findings.map((finding): RecordedFinding => {
     const isExplained = ({ id }: JudgedCase) => causes.get(id)?.some((cause) => cause.id === finding.id && cause.title === finding.title);
     const explained = compared.filter(isExplained);
-    const failed = withStatus(explained, 'fail');
+    const failed = withoutLostVotes(view, withStatus(explained, 'fail'));
     const runnable = failed.filter(({ cell }) => !unrunnable.includes(cell.part ?? ''));
     // A finding may rest on inconclusive tests alone, or on a failed chat that kept specs from being sent.
     const candidates = [runnable, failed, withStatus(explained, 'unknown'), finding.specs === undefined ? [] : unsent];
