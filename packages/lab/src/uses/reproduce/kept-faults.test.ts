@@ -51,6 +51,16 @@ test.each([
   expect(causesAmong(tried, statesOf(['same']), [{ isMain: true, match: 'missing', hasSameKind }])).toEqual(causes);
 });
 
+test.each<[string, number, Match[], boolean]>([
+  ['its own finding, and the fault gives another error', 0, ['same', 'same'], true],
+  ['the other error, and the fault gives only similar failures', 1, ['similar', 'same'], false],
+])('the cause of two findings if the lab without the fault has %s', (_name, inControl, matches, isCause) => {
+  const fault = knownFaults.find(({ id }) => id === 'node-errors') ?? expect.unreachable();
+  const tried = [{ fault, target: 'n1', triedFor: 0, candidateFor: [0, 1] }];
+  const control = statesOf(['missing', 'missing']).map((state, index) => ({ ...state, hasSameKind: index === inControl }));
+  expect(causesAmong(tried, statesOf(matches), control)).toEqual(isCause ? ['node-errors:n1'] : []);
+});
+
 test.each([
   ['cache-refuses-writes full', 'cache-refuses-writes full', true],
   ['balancer-fails login every-request', 'balancer-fails every-request login', true],

@@ -42,11 +42,11 @@ export function causesAmong(
   states: readonly FindingState[],
   control: readonly FindingState[] = [],
 ): readonly string[] {
+  const gives = (index: number): boolean => states[index]?.match === 'same' && control[index]?.hasSameKind !== true;
   const isCause = ({ triedFor, candidateFor }: TriedFault): boolean => {
-    if (control[triedFor]?.hasSameKind === true) return false;
     const own = states[triedFor]?.match ?? 'missing';
-    const givesOther = states.some(({ isMain, match }, index) => isMain && match === 'same' && candidateFor.includes(index));
-    return own === 'same' || (own === 'similar' && givesOther);
+    const givesOther = candidateFor.some((index) => states[index]?.isMain === true && gives(index));
+    return gives(triedFor) || (own !== 'missing' && givesOther);
   };
   return faults.filter(isCause).map(faultName);
 }
