@@ -2,7 +2,7 @@ import type { Finding, RunView } from 'aisbf-check';
 
 // The sixth invariant of docs/internals/diagnosis.md. It reads the report and the raw rows, and shares no code with the diagnosis.
 
-/** What the run has read from MySQL about one identity. A list is empty if it has not read that fact. */
+/** Holds the facts that the run has read from MySQL about one identity. A list is empty if it has not read that fact. */
 interface Account {
   readonly roles: readonly string[];
   readonly scopes: readonly string[];
