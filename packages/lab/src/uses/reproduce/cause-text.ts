@@ -31,7 +31,7 @@ export function headlineOf(setup: Setup, routes: readonly string[]): string {
 export function similarLines(setup: Setup): readonly string[] {
   const faults = similarFaults(setup);
   const verb = faults.length === 1 ? 'gives' : 'give';
-  return nameFaults(faults).map((names) => `${names} ${verb} similar failures, but no trial confirmed a cause`);
+  return nameFaults(faults).map((names) => `${names} ${verb} similar failures, which does not prove a cause`);
 }
 
 export const lostToolsLines = ({ view }: Pick<Attempt, 'view'>): readonly string[] =>

@@ -111,7 +111,7 @@ function describeCause(trial: Reproduction['trial']): string {
   if (trial.replays) return 'Recorded responses show the symptom. The cause is not known.';
   const similar = similarFaults(trial);
   if (similar.length === 0) return 'This is one cause that gives these failures.';
-  return `The cause is not known: with ${similar.join(', ')} the lab has similar failures, but no trial confirmed a cause.`;
+  return `The cause is not known: with ${similar.join(', ')} the lab has similar failures, which does not prove a cause.`;
 }
 
 function renderReadme({ title, firstCheck }: Pick<Finding, 'title' | 'firstCheck'>, { trial, shape: { madeUp } }: Reproduction): string {
