@@ -1,9 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from 'vitest';
+import { groupBy } from 'es-toolkit';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { packagesOf } from './surface/checkout.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -33,18 +35,38 @@ const entriesOf = (commit: string) =>
     ),
   );
 
-test.each(commitsWith('program'))('the program written for %s compiles and runs', (commit) => {
-  const run = (...words: readonly string[]): string => execFileSync(process.execPath, words, { cwd: root, encoding: 'utf8' });
-  // The output goes inside the repository, where the packages resolve by name.
-  mkdirSync(join(root, 'reports'), { recursive: true });
-  const folder = mkdtempSync(join(root, 'reports', 'program-'));
-  try {
-    run(join(root, 'node_modules/typescript/bin/tsc'), '-p', join(released, commit, 'program'), '--outDir', folder);
-    // The program checks one node, then re-evaluates its own record.
-    expect(run(join(folder, 'program', 'program.js'))).toMatch(/no-server-banner\/n1\/-\/-\/-\/-.* (\w+) \1 \d+\n$/);
-  } finally {
-    rmSync(folder, { recursive: true });
+/** Compiles all programs in one run, because reading our declarations takes most of the time. */
+async function compileInto(folder: string, commits: readonly string[]): Promise<void> {
+  const configs = commits.map((commit) => {
+    const program = join(released, commit, 'program');
+    const { include, ...settings }: { include: string[] } = JSON.parse(readFileSync(join(program, 'tsconfig.json'), 'utf8'));
+    return { file: join(program, 'tsconfig.json'), include: include.map((pattern) => join(program, pattern)), settings };
+  });
+  for (const group of Object.values(groupBy(configs, ({ settings }) => JSON.stringify(settings)))) {
+    const compilerOptions = { rootDir: released, outDir: folder };
+    const config = { extends: group[0]?.file, compilerOptions, include: group.flatMap(({ include }) => include), exclude: [] };
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
+    await execa(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', folder], { cwd: root });
   }
+}
+
+describe('the program written for', () => {
+  const commits = commitsWith('program');
+  let folder: string;
+
+  beforeAll(async () => {
+    // The output goes inside the repository, where the packages resolve by name.
+    mkdirSync(join(root, 'reports'), { recursive: true });
+    folder = mkdtempSync(join(root, 'reports', 'program-'));
+    await compileInto(folder, commits);
+  });
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  test.each(commits)('%s compiles and runs', (commit) => {
+    const output = execFileSync(process.execPath, [join(folder, commit, 'program', 'program.js')], { cwd: root, encoding: 'utf8' });
+    // The program checks one node, then re-evaluates its own record.
+    expect(output).toMatch(/no-server-banner\/n1\/-\/-\/-\/-.* (\w+) \1 \d+\n$/);
+  });
 });
 
 describe.each(commitsWith('surface'))('programs written for %s', (commit) => {
