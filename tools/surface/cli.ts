@@ -14,7 +14,7 @@ export async function main(_args: readonly string[], root: string): Promise<numb
     process.stderr.write(`Failed to store the surface of ${commit}: it has no predecessor. Please restore fixtures/released from git.\n`);
     return 1;
   }
-  writeSurface(root, join(released, commit, 'surface'), join(released, predecessor, 'surface'));
+  await writeSurface(root, join(released, commit, 'surface'), join(released, predecessor, 'surface'));
   for (const name of ['surface', 'meant.yaml']) rmSync(join(released, predecessor, name), { recursive: true, force: true });
   process.stdout.write(`The surface of ${commit} replaces that of ${predecessor} in fixtures/released.\n`);
   return 0;

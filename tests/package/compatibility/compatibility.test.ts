@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { mapValues } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { inThisProcess } from '../../cli/command-line.js';
@@ -9,7 +10,7 @@ import { comparePackages } from './compare/compare-packages.js';
 import { compareSchemas, type Way } from './compare/compare-schemas.js';
 import { type Action, actionsOf } from './surface/actions.js';
 import { chartOf, packagesOf, programOf, subpathsOf } from './surface/checkout.js';
-import { commandsOf } from './surface/commands.js';
+import { asProcess, commandsOf, type Program } from './surface/commands.js';
 import { exitCodesOf } from './surface/exit-codes.js';
 import { idsOf } from './surface/ids.js';
 import { testNamesOf } from './surface/test-names.js';
@@ -39,8 +40,13 @@ function compareActions(released: Readonly<Record<string, Action>>, today: Reado
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const released = join(root, 'fixtures', 'released');
 const packages = packagesOf(root);
-const programs: Readonly<Record<string, string>> = Object.assign({}, ...packages.map((one) => one.programs));
-const commands = Object.assign({}, ...Object.values(programs).map((program) => commandsOf(program)));
+const programFiles: Readonly<Record<string, string>> = Object.assign({}, ...packages.map((one) => one.programs));
+const programs: Readonly<Record<string, Program>> = {
+  ...mapValues(programFiles, asProcess),
+  // Its help and its hidden options would take a process each. The exit codes come from real processes.
+  'aisbf-check': (words) => inThisProcess(words, root, { NO_COLOR: '1' }),
+};
+const commands = Object.assign({}, ...(await Promise.all(Object.values(programs).map((program) => commandsOf(program)))));
 const exitCodes = exitCodesOf(programOf(root));
 const ids = Object.values(idsOf(root)).flat();
 
@@ -69,8 +75,9 @@ describe.each(commits)('the public interface of %s', (commit) => {
     expect(withoutIntended(commit, comparePackages(types, packages, root))).toEqual([]);
   });
 
-  test('commands accept every option and value', () => {
-    expect(withoutIntended(commit, compareCommands(parse(read(commit, 'surface', 'commands.yaml')), commands, programs))).toEqual([]);
+  test('commands accept every option and value', async () => {
+    const differences = await compareCommands(parse(read(commit, 'surface', 'commands.yaml')), commands, programs);
+    expect(withoutIntended(commit, differences)).toEqual([]);
   });
 
   test.each(readdirSync(surface('schemas')))('%s stays compatible', (name) => {

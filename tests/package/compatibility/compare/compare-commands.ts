@@ -1,5 +1,5 @@
-import { spawnSync } from 'node:child_process';
-import type { Command } from '../surface/commands.js';
+import assert from 'node:assert';
+import type { Command, Program } from '../surface/commands.js';
 
 const flagsOf = (term: string): readonly string[] => term.split(/[ ,]+/).filter((word) => word.startsWith('-'));
 
@@ -7,15 +7,9 @@ const flagsOf = (term: string): readonly string[] => term.split(/[ ,]+/).filter(
 const argumentOf = (term: string): string => /[<[].*/.exec(term)?.[0].replace(/[^<[.]+/g, '') ?? '';
 
 /** Tests whether an option that the help omits is still accepted. If it is, the program complains about the invalid option after it. */
-function isHidden(program: string, words: readonly string[], term: string): boolean {
+async function isHidden(program: Program, words: readonly string[], term: string): Promise<boolean> {
   const option = flagsOf(term).at(-1) ?? term;
-  const { stderr } = spawnSync(
-    process.execPath,
-    [program, ...words, argumentOf(term) === '' ? option : `${option}=1`, '--no-such-option'],
-    {
-      encoding: 'utf8',
-    },
-  );
+  const { stderr } = await program([...words, argumentOf(term) === '' ? option : `${option}=1`, '--no-such-option']);
   return stderr.includes("'--no-such-option'") || !stderr.includes('unknown option');
 }
 
@@ -29,19 +23,21 @@ function argumentsOf({ usage }: Command): { readonly least: number; readonly mos
 }
 
 /** Lists the commands, options and option values that a release accepted and the current version does not. */
-export function compareCommands(
+export async function compareCommands(
   released: Readonly<Record<string, Command>>,
   today: Readonly<Record<string, Command>>,
-  programs: Readonly<Record<string, string>>,
-): readonly string[] {
-  return Object.entries(released).flatMap(([name, command]) => {
+  programs: Readonly<Record<string, Program>>,
+): Promise<readonly string[]> {
+  const differences = Object.entries(released).map(async ([name, command]) => {
     const other = today[name];
     if (other === undefined) return [`${name} is gone`];
     const [before, now] = [argumentsOf(command), argumentsOf(other)];
-    const [program = '', ...words] = name.split(' ');
-    const options = Object.entries(command.options).flatMap(([term, values]) => {
+    const [programName = '', ...words] = name.split(' ');
+    const program = programs[programName];
+    assert(program !== undefined, `no package has the program ${programName}`);
+    const options = Object.entries(command.options).map(async ([term, values]) => {
       const found = Object.entries(other.options).find(([one]) => flagsOf(term).every((flag) => flagsOf(one).includes(flag)));
-      if (found === undefined) return isHidden(programs[program] ?? '', words, term) ? [] : [`${name} ${term} is gone`];
+      if (found === undefined) return (await isHidden(program, words, term)) ? [] : [`${name} ${term} is gone`];
       const [currentTerm, accepted] = found;
       const gone =
         accepted.length === 0 ? [] : values.length === 0 ? ['other values'] : values.filter((value) => !accepted.includes(value));
@@ -50,6 +46,10 @@ export function compareCommands(
         ...gone.map((value) => `${name} ${term} does not accept ${value}`),
       ];
     });
-    return [...(now.least > before.least || now.most < before.most ? [`${name} takes other arguments: ${other.usage}`] : []), ...options];
+    return [
+      ...(now.least > before.least || now.most < before.most ? [`${name} takes other arguments: ${other.usage}`] : []),
+      ...(await Promise.all(options)).flat(),
+    ];
   });
+  return (await Promise.all(differences)).flat();
 }

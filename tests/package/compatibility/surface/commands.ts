@@ -1,4 +1,6 @@
-import { execFileSync } from 'node:child_process';
+import assert from 'node:assert';
+import { execa } from 'execa';
+import type { CommandOutput } from '../../../cli/command-line.js';
 
 /** One command as its help shows it. */
 export interface Command {
@@ -7,8 +9,15 @@ export interface Command {
   readonly options: Readonly<Record<string, readonly string[]>>;
 }
 
-const help = (program: string, words: readonly string[]): string =>
-  execFileSync(process.execPath, [program, ...words, '--help'], { encoding: 'utf8', env: { ...process.env, NO_COLOR: '1' } });
+/** Runs a program with these arguments. */
+export type Program = (words: readonly string[]) => Promise<CommandOutput>;
+
+export const asProcess =
+  (file: string): Program =>
+  async (words) => {
+    const { exitCode, stdout, stderr } = await execa(process.execPath, [file, ...words], { env: { NO_COLOR: '1' }, reject: false });
+    return { exitCode, stdout, stderr };
+  };
 
 /** Parses the rows of the help sections whose title begins with `heading`, as pairs of term and description. */
 function rowsOf(text: string, heading: string): readonly (readonly [string, string])[] {
@@ -28,15 +37,15 @@ const choicesOf = (description: string): readonly string[] =>
   [...(/\(choices: ([^)]*?)(, default: [^)]*)?\)/.exec(description)?.[1] ?? '').matchAll(/"([^"]*)"/g)].map(([, value = '']) => value);
 
 /** Returns a program's commands with their options, keyed by the full command name, such as `aisbf-check contract verify`. */
-export function commandsOf(program: string, words: readonly string[] = []): Readonly<Record<string, Command>> {
-  const text = help(program, words);
+export async function commandsOf(program: Program, words: readonly string[] = []): Promise<Readonly<Record<string, Command>>> {
+  const { exitCode, stdout: text, stderr } = await program([...words, '--help']);
+  assert.equal(exitCode, 0, stderr);
   const usage = /^Usage: ([\s\S]*?)\n\n/.exec(text)?.[1]?.replace(/\s+/g, ' ') ?? '';
   const options = Object.fromEntries(rowsOf(text, 'Options').map(([term, description]) => [term, choicesOf(description)]));
   const children = rowsOf(text, 'Commands')
     .map(([term]) => term.split(' ')[0] ?? '')
     .filter((name) => name !== 'help');
-  return Object.assign(
-    { [usage.split(' [')[0]?.split(' <')[0] ?? '']: { usage, options } },
-    ...children.map((name) => commandsOf(program, [...words, name])),
-  );
+  const commands: Record<string, Command> = { [usage.split(' [')[0]?.split(' <')[0] ?? '']: { usage, options } };
+  for (const name of children) Object.assign(commands, await commandsOf(program, [...words, name]));
+  return commands;
 }

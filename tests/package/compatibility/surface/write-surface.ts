@@ -4,7 +4,7 @@ import { mergeWith, union } from 'es-toolkit';
 import { parse, stringify } from 'yaml';
 import { actionsOf } from './actions.js';
 import { chartOf, packagesOf, programOf, subpathsOf } from './checkout.js';
-import { commandsOf } from './commands.js';
+import { asProcess, commandsOf } from './commands.js';
 import { exitCodesOf } from './exit-codes.js';
 import { idsOf } from './ids.js';
 import { testNamesOf } from './test-names.js';
@@ -17,7 +17,7 @@ const withUnlisted = (today: object, previousFile: string): object =>
   mergeWith(parse(readFileSync(previousFile, 'utf8')), today, (before, now) => (Array.isArray(before) ? union(before, now) : undefined));
 
 /** Writes the public interface of a built checkout as text files that are readable in a diff. */
-export function writeSurface(checkout: string, folder: string, predecessor: string): void {
+export async function writeSurface(checkout: string, folder: string, predecessor: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
   const write = (name: string, text: string): void => {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
@@ -29,7 +29,9 @@ export function writeSurface(checkout: string, folder: string, predecessor: stri
     const schemas = join(pkg.folder, 'schema');
     if (existsSync(schemas)) for (const name of readdirSync(schemas)) cpSync(join(schemas, name), join(folder, 'schemas', name));
   }
-  const commands = packages.flatMap(({ programs }) => Object.values(programs)).map((program) => commandsOf(program));
+  const commands = await Promise.all(
+    packages.flatMap(({ programs }) => Object.values(programs)).map((file) => commandsOf(asProcess(file))),
+  );
   write('commands.yaml', yaml(withUnlisted(Object.assign({}, ...commands), join(predecessor, 'commands.yaml'))));
   write('ids.yaml', yaml(withUnlisted(idsOf(checkout), join(predecessor, 'ids.yaml'))));
   write('actions.yaml', yaml(actionsOf(checkout)));
