@@ -40,7 +40,7 @@ export async function install(project: string, ...packages: readonly string[]): 
 }
 
 /** The packages that a project needs in addition to aisbf-check for its own Vitest suite with Allure. */
-export const VITEST = ['vitest@4', 'allure-vitest@3', 'allure-js-commons@3'] as const;
+const VITEST = ['vitest@4', 'allure-vitest@3', 'allure-js-commons@3'] as const;
 
 /** Gives a project all our packages and `VITEST`, for tests whose subject is not the install. */
 export async function copyInstalledPackages(project: string): Promise<void> {

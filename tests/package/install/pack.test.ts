@@ -9,7 +9,7 @@ import { documentSchema } from '../../../packages/aisbf-check/src/report/documen
 import { reportFormats } from '../../../packages/aisbf-check/src/report/registry.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { resultsIn } from '../../integrations/reports/allure-results.js';
-import { install, packInto, VITEST } from '../../support/tarballs.js';
+import { install, packInto } from '../../support/tarballs.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 /** The size limits for an install of the core package. */
@@ -113,7 +113,7 @@ test('the lab installs beside the core package, and needs no fake-aisbf from a r
   // This is checked before the install, so that npm never requests that name from a registry.
   const { stdout } = await execa('tar', ['xzOf', tarballs['aisbf-check-lab'], 'package/package.json']);
   expect(JSON.parse(stdout)).toMatchObject({ bundleDependencies: ['fake-aisbf'] });
-  await install(project, tarballs['aisbf-check-lab'], ...VITEST);
+  await install(project, tarballs['aisbf-check-lab']);
 }, 300_000);
 
 test('runs gate from the node_modules of another project', async () => {
