@@ -39,12 +39,13 @@ describe('aisbf-check score', () => {
     expect(unforeseen.exitCode).toBe(0);
   });
 
-  it('prints a table, and exits 1 if a fault could not be injected, unless that miss is allowed', async () => {
-    const words = ['--fault', 'token-scope-mcp:bob', '--release', '0.99.92', '--jobs', '1'];
+  it('prints a table, and exits 1 if a fault is missed, unless that miss is allowed', async () => {
+    // No node of this release can use MySQL. That is a second finding beside any fault, and `node-on-sqlite` fails before its diagnosis.
+    const miss = (fault: string, ...words: readonly string[]) => score('--fault', fault, '--release', '0.99.92', '--jobs', '1', ...words);
     const [byCount, byName, { stdout, stderr, exitCode }] = await Promise.all([
-      score(...words, '--allow-misses', '1'),
-      score(...words, '--known-miss', 'token-scope-mcp'),
-      score(...words, '--known-miss', 'token-scope-mcp:alice'),
+      miss('node-on-sqlite:aisbf-2', '--allow-misses', '1'),
+      miss('node-on-sqlite:aisbf-2', '--known-miss', 'node-on-sqlite'),
+      miss('token-scope-mcp:bob', '--known-miss', 'token-scope-mcp:alice'),
     ]);
     for (const allowed of [byCount, byName]) expect(allowed).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('Misses:') });
     expect(stdout).toMatch(/token-scope-mcp .* bob/);
