@@ -13,6 +13,7 @@ import { planSuite } from '../../../packages/aisbf-check/src/run/vitest/suite-pl
 import { runForSuite } from '../../../packages/aisbf-check/src/run/vitest/suite-run.js';
 import { testNodes } from '../../../packages/aisbf-check/src/run/vitest/test-nodes.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
+import { PLAIN_CONFIG } from './project.js';
 
 const root = join(import.meta.dirname, '../../..');
 let folder: string;
@@ -51,6 +52,7 @@ test('two parallel files share one run, list its finding first, and give Allure 
   await mkdir(join(folder, 'node_modules'));
   await symlink(join(root, 'packages', 'aisbf-check'), join(folder, 'node_modules', 'aisbf-check'));
   for (const name of ['vitest', 'allure-vitest']) await symlink(join(root, 'node_modules', name), join(folder, 'node_modules', name));
+  await writeFile(join(folder, 'vitest.config.mjs'), PLAIN_CONFIG);
   const files = { a: "checks: ['identities'], record: 'run.ndjson'", b: "nodes: ['n3'], names: 'sentence'" };
   for (const [name, options] of Object.entries(files))
     await writeFile(
