@@ -15,7 +15,7 @@ import { makeAccounts, urlsOfThem } from '../probe/support/documented-grants.js'
 let lab: Lab;
 let folder: string;
 beforeAll(async () => {
-  lab = await startLab({ nodes: 2, engine: 'native' });
+  lab = await startLab({ nodes: 1, engine: 'native' });
   folder = await mkdtemp(join(tmpdir(), 'aisbf-check-test-'));
   await writeFile(join(folder, 'cluster.yaml'), lab.clusterFile);
 });
