@@ -8,7 +8,8 @@ import { httpServer } from '../support/servers.js';
 const PROGRAM = join(import.meta.dirname, '../../../packages/aisbf-check/bin/aisbf-check.js');
 
 test('a run whose responses exceed the heap ends with 2, and says how to raise the limit', async () => {
-  const body = JSON.stringify({ ok: true, text: 'a b '.repeat(250_000) });
+  // One character outside Latin-1 makes V8 keep two bytes for each, so half as many responses fill the heap.
+  const body = JSON.stringify({ ok: true, text: `${'a b '.repeat(250_000)}…` });
   await using server = await httpServer((_, response) => void response.writeHead(200, { 'content-type': 'application/json' }).end(body));
   const cwd = mkdtempSync(join(tmpdir(), 'aisbf-check-large-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
