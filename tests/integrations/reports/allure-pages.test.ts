@@ -23,9 +23,10 @@ const historyOf = (workspace: Workspace, name: string) =>
 test('builds one page per results folder, and adds each run to its history once', async () => {
   await using workspace = await aWorkspace();
   await workspace.run('judge', record('0.99.87-n3-on-another-database.ndjson'), '--allure', 'allure-results/shop');
-  await workspace.run('judge', record('0.99.92-as-released.ndjson'), '--allure', 'allure-results/other');
   expect(await makePages(workspace.folder)).toMatchObject({ exitCode: 0, stderr: '' });
+  await workspace.run('judge', record('0.99.92-as-released.ndjson'), '--allure', 'allure-results/other');
   const again = await makePages(workspace.folder);
+  expect(again).toMatchObject({ exitCode: 0, stderr: '' });
   expect(again.stdout).toMatch(/^allure-report\/shop\/index\.html: 100 passed, 13 failed, 1 skipped$/m);
   expect(historyOf(workspace, 'shop')).toHaveLength(1);
 
