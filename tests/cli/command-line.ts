@@ -46,6 +46,8 @@ export interface Workspace extends AsyncDisposable {
   run(...words: readonly string[]): Promise<CommandOutput>;
   /** Runs the command line with additional environment variables. */
   runWith(env: Env, ...words: readonly string[]): Promise<CommandOutput>;
+  /** Runs a command that needs no process of its own, also in a workspace whose other commands do. */
+  runInThisProcess(...words: readonly string[]): Promise<CommandOutput>;
 }
 
 export async function aWorkspace(runner = inThisProcess): Promise<Workspace> {
@@ -63,6 +65,7 @@ export async function aWorkspace(runner = inThisProcess): Promise<Workspace> {
     },
     run: (...words) => runWith({}, ...words),
     runWith,
+    runInThisProcess: (...words) => inThisProcess(words, folder, env),
     [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }),
   };
 }

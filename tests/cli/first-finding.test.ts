@@ -30,8 +30,8 @@ test('--first ends the run at a finding, and its record gives the same findings'
   const document = JSON.parse(stdout);
   expect(exitCode).toBe(1);
   expect(document).toMatchObject({ findings: [{ title: TITLE, next: expect.stringMatching(/\S/) }] });
-  expect((await run('judge', 'first.ndjson')).stdout).toContain('ended at the first finding');
-  expect(JSON.parse((await run('judge', 'first.ndjson', '--json')).stdout).findings).toEqual(document.findings);
+  expect((await place.runInThisProcess('judge', 'first.ndjson')).stdout).toContain('ended at the first finding');
+  expect(JSON.parse((await place.runInThisProcess('judge', 'first.ndjson', '--json')).stdout).findings).toEqual(document.findings);
 });
 
 test('a pipe gets an early finding once and the run continues; a finding in the baseline does not end the run', async () => {

@@ -87,9 +87,9 @@ test('reports a failed upload without credentials, and keeps the exit code of th
 
 test('rejects an invalid or duplicate URL before any probe', async () => {
   const before = node.requests.length;
-  const none = await place.run('diagnose', '--report', 'openmetrics=http://');
+  const none = await place.runInThisProcess('diagnose', '--report', 'openmetrics=http://');
   expect(none).toMatchObject({ exitCode: 64, stdout: '', stderr: expect.stringContaining("'http://' is not a valid address") });
-  const trace = await place.run('diagnose', '--report', 'otlp=http://collector:4318');
+  const trace = await place.runInThisProcess('diagnose', '--report', 'otlp=http://collector:4318');
   expect(trace).toMatchObject({ exitCode: 64, stdout: '', stderr: expect.stringContaining('OTEL_EXPORTER_OTLP_ENDPOINT') });
   const twice = await place.run('diagnose', '--report', 'json=http://a:secret@b/,openmetrics=http://a:secret@b/');
   expect(twice).toMatchObject({ exitCode: 64, stdout: '', stderr: expect.stringContaining('to http://b: only one report can go there') });

@@ -85,7 +85,10 @@ describe('a fleet', () => {
 
   it('re-evaluates the latest records without a request, with or without the fleet file', async () => {
     const before = healthy.map(({ requests }) => requests.length);
-    const [all, named] = [await workspace.run('fleet', '--from', 'reports', '--json'), await fleet('--from', 'reports', '--json')];
+    const [all, named] = [
+      await workspace.runInThisProcess('fleet', '--from', 'reports', '--json'),
+      await fleet('--from', 'reports', '--json'),
+    ];
     expect([all.exitCode, named.exitCode, healthy.map(({ requests }) => requests.length)]).toEqual([1, 1, before]);
     expect(fleetDocumentSchema.parse(JSON.parse(all.stdout)).clusters).toHaveLength(6);
     expect(fleetDocumentSchema.parse(JSON.parse(named.stdout)).causes[0]).toMatchObject({ correlations: [{ labels: ['region eu'] }] });
@@ -98,7 +101,7 @@ describe('a fleet', () => {
       stdout: expect.stringMatching(/\nINCONCLUSIVE {2}7 clusters: 1 not run, 6 passed; 1 cause$/),
     });
     expect(messages()).toMatchObject([{}, {}, { text: expect.stringMatching(/^Resolved in shops: /) }]);
-    const { stdout } = await workspace.run('history', '--cluster-name', 'eu-2');
+    const { stdout } = await workspace.runInThisProcess('history', '--cluster-name', 'eu-2');
     expect(stdout).toMatch(/^eu-2: 2 runs [\s\S]*^RESOLVED +error +eu-2-3 fails GET \/api\/models /m);
   });
 });

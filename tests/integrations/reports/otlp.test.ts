@@ -135,7 +135,7 @@ test('sends a trace over gRPC', async () => {
 });
 
 test('traces database queries, canary rows and chats without values, prompts or responses', async () => {
-  await workspace.runWith({}, 'judge', STORED, '--report', 'otlp=stored.jsonl');
+  await workspace.runInThisProcess('judge', STORED, '--report', 'otlp=stored.jsonl');
   const text = readFileSync(join(workspace.folder, 'stored.jsonl'), 'utf8');
   const spans = text
     .trimEnd()
@@ -176,7 +176,7 @@ describe('a delivery failure is reported and changes neither the report nor the 
     await using collector = await startCollector({ status: status ?? 200 });
     const url = status === undefined ? CLOSED_URL : collector.url;
     const ran = await workspace.runWith({ OTEL_EXPORTER_OTLP_ENDPOINT: `${url}/path-secret` }, 'judge', STORED, '--report', 'otlp');
-    const { stdout, exitCode } = await workspace.run('judge', STORED);
+    const { stdout, exitCode } = await workspace.runInThisProcess('judge', STORED);
     expect(ran).toMatchObject({ stdout, exitCode });
     expect(ran.stderr).toContain(`Failed to send the trace to ${url}: `);
     expect(ran.stderr).toContain(why);
