@@ -1,8 +1,9 @@
 import { difference, pick } from 'es-toolkit';
-import { afterAll, afterEach, expect, test } from 'vitest';
+import { afterAll, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
 import type { FaultId } from '../../packages/lab/src/faults/fault-id.js';
-import { aWorkspace, inChildProcess } from '../cli/command-line.js';
+import { aWorkspace } from '../cli/command-line.js';
 import { drawOne, seededRandom } from '../diagnosis/simulated/draw.js';
 import { aProject, pluginConfig } from '../integrations/vitest/project.js';
 import {
@@ -21,19 +22,26 @@ const clusters = await startEqualClusters({});
 const { tested, both } = clusters;
 afterAll(() => clusters[Symbol.asyncDispose]());
 
-// Nodes keep failures, selections and users' configurations in memory, so they restart.
-afterEach(() =>
-  both(async (lab) => {
-    await lab.revert();
-    await lab.upstreams.revert();
-    await lab.mysql.root(`DELETE FROM ${lab.spec.environments.production.schema}.user_providers WHERE provider_id = ?`, [NEW_PROVIDER]);
-    await lab.redis.command('FLUSHALL');
-    await Promise.all([...lab.nodes, lab.staging].map((node) => node.restart()));
-  }),
-);
+/** Nodes keep failures, selections and users' configurations in memory, so they restart. */
+async function renew(lab: Lab): Promise<void> {
+  const nodes = [...lab.nodes, lab.staging];
+  await Promise.all(nodes.map((node) => node.stop()));
+  await lab.upstreams.revert();
+  await lab.mysql.root(`DELETE FROM ${lab.spec.environments.production.schema}.user_providers WHERE provider_id = ?`, [NEW_PROVIDER]);
+  await lab.redis.command('FLUSHALL');
+  // Reverting a fault starts the node that had it.
+  await lab.revert();
+  await Promise.all(nodes.filter((node) => !node.running()).map((node) => node.start()));
+}
+
+let areUsed = false;
+beforeEach(async () => {
+  if (areUsed) await both(renew);
+  areUsed = true;
+});
 
 async function runCommands(clusterFile: string, ...commands: readonly string[]): Promise<void> {
-  await using place = await aWorkspace(inChildProcess);
+  await using place = await aWorkspace();
   await place.write('aisbf-check.yaml', clusterFile);
   const outputs = await Promise.all(commands.map((command) => place.runWith(tested.env, ...command.split(' '))));
   for (const { exitCode, stderr } of outputs) expect(exitCode, stderr).toBeOneOf([0, 1, 2]);
