@@ -1,10 +1,11 @@
 import { readFile, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { labOnFiles, readSpecs, runChecksOf } from '../../packages/lab/src/uses/reproduce/index.js';
 import { aWorkspace, inChildProcess, type Workspace } from '../cli/command-line.js';
+import { inWorkspace } from './in-workspace.js';
+import { runWrittenTest } from './written-test.js';
 
 const root = join(import.meta.dirname, '../..');
 const TITLE = /default key prefix/;
@@ -42,7 +43,8 @@ async function writeFiles(member: string, responseCache: object): Promise<void> 
 const REPAIRED_CACHE = { redis_key_prefix: 'shop:response:' };
 
 beforeAll(async () => {
-  project = await aWorkspace(inChildProcess);
+  // `lab` starts its command with the path of the running program.
+  project = await aWorkspace((words, cwd, env) => (words[0] === 'lab' ? inChildProcess : inWorkspace)(words, cwd, env));
   await symlink(join(root, 'node_modules'), path('node_modules'));
   await writeFiles('mian', {});
   await project.write(
@@ -61,10 +63,7 @@ specs:
 });
 afterAll(() => project?.[Symbol.asyncDispose]());
 
-async function runWrittenTest(): Promise<string> {
-  const words = [path('node_modules/vitest/vitest.mjs'), 'run', '--no-cache', '--config', 'ticket/regression.config.mjs'];
-  return (await execa(process.execPath, words, { cwd: project.folder, env: { NO_COLOR: '1' }, reject: false, all: true })).all;
-}
+const runRegressionTest = () => runWrittenTest(project.folder, '--no-cache', '--config', 'ticket/regression.config.mjs');
 
 test('a failed spec and a failed check each give a test that is red until the files are repaired', async () => {
   await writeFiles('mian', {});
@@ -77,12 +76,12 @@ test('a failed spec and a failed check each give a test that is red until the fi
   expect(specs).toContain('Where is order 4711?');
   expect(`${specs}${data}`).not.toContain('Miller');
 
-  const red = await runWrittenTest();
+  const red = await runRegressionTest();
   expect(red).toMatch(/Tests +2 failed \(2\)/);
   expect(red).toMatch(/did not pass in the lab\s+finding .*default key prefix/);
 
   await writeFiles('main', REPAIRED_CACHE);
-  expect(await runWrittenTest()).toMatch(/Tests +2 passed \(2\)/);
+  expect(await runRegressionTest()).toMatch(/Tests +2 passed \(2\)/);
 
   await rm(path('aisbf/aisbf.json'));
   const recorded = JSON.parse(data ?? '');

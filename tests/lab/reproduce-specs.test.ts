@@ -1,12 +1,13 @@
 import { cp, readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { labFrom, labOnFiles, readSpecs, runSpec } from '../../packages/lab/src/uses/reproduce/index.js';
-import { aWorkspace, inChildProcess } from '../cli/command-line.js';
+import { aWorkspace } from '../cli/command-line.js';
+import { inWorkspace } from './in-workspace.js';
+import { runWrittenTest } from './written-test.js';
 
 const NODE_MODULES = join(import.meta.dirname, '../../node_modules');
 
@@ -28,7 +29,7 @@ let lab: Lab;
 let workspace: Awaited<ReturnType<typeof aWorkspace>>;
 
 beforeAll(async () => {
-  [lab, workspace] = await Promise.all([startLab({ nodes: 3, engine: 'native' }), aWorkspace(inChildProcess)]);
+  [lab, workspace] = await Promise.all([startLab({ nodes: 3, engine: 'native' }), aWorkspace(inWorkspace)]);
   await workspace.write('aisbf-check.yaml', lab.clusterFile + stringify({ specs: SPECS }));
 });
 afterAll(() => Promise.all([lab?.stop(), workspace?.[Symbol.asyncDispose]()]));
@@ -55,9 +56,8 @@ test('names the fault whose routes the record shows, and writes a test with the 
   expect(await readFile(join(workspace.folder, 'repro/repro.test.ts'), 'utf8')).toContain('specs: expect.arrayContaining(');
 
   await symlink(NODE_MODULES, join(workspace.folder, 'node_modules'), 'junction');
-  const vitest = [join(NODE_MODULES, 'vitest/vitest.mjs'), 'run', '--config', 'repro/repro.config.mjs', '--reporter', 'verbose'];
-  const written = await execa(process.execPath, vitest, { cwd: workspace.folder, env: { NO_COLOR: '1' }, reject: false, all: true });
-  expect(written.all).toMatch(/✓ .*The application gets status \d+: support answers.*Tests +2 passed/s);
+  const written = await runWrittenTest(workspace.folder, '--config', 'repro/repro.config.mjs', '--reporter', 'verbose');
+  expect(written).toMatch(/✓ .*The application gets status \d+: support answers.*Tests +2 passed/s);
 });
 
 test("replays a model's wrong answer without names or addresses, and claims no cause", async () => {
@@ -117,7 +117,7 @@ test('writes a test for a large logged request that was held back because its ro
 });
 
 test('follows an autoselect to the rotation that gave the recorded response', async () => {
-  await using place = await aWorkspace(inChildProcess);
+  await using place = await aWorkspace(inWorkspace);
   const config = [join(place.folder, 'aisbf')];
   const rotation = (provider: string) => ({
     model_name: provider,

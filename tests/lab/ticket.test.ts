@@ -7,7 +7,8 @@ import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
-import { aWorkspace, inChildProcess } from '../cli/command-line.js';
+import { aWorkspace } from '../cli/command-line.js';
+import { inWorkspace } from './in-workspace.js';
 
 const guide = await readFile(join(import.meta.dirname, '../../docs/reproduce.md'), 'utf8');
 const shown = (pattern: string) => new RegExp(pattern, 'ms').exec(guide)?.[1] ?? expect.unreachable(`The guide lacks ${pattern}`);
@@ -25,7 +26,7 @@ afterAll(() => lab?.stop());
 /** Makes the guide's project for a ticket with this path and token. */
 async function projectOf(path: string, as: string, moreKeys = '') {
   await lab.upstreams.script(RIGHT_ANSWER);
-  const project = await aWorkspace(inChildProcess);
+  const project = await aWorkspace(inWorkspace);
   const ticket = shown('^```bash\n(.*?)^```')
     .replace('https://ai.example.com/api/v1', `$URL${path}`)
     .replace('rotation/support', 'rotation/support-private-rotation');
