@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
+import { inThisProcess } from '../cli/command-line.js';
 
 const BIN = join(import.meta.dirname, '../../packages/aisbf-check/bin/aisbf-check.js');
 
@@ -137,15 +138,24 @@ describe('failures before COMMAND runs', () => {
   it.each([
     [['--fault', 'node-dwon'], /Did you mean node-down/],
     [['--fault', 'node-down:aisbf-9'], /aisbf-1, aisbf-2, aisbf-3/],
-    [['--falt', 'node-down'], /Did you mean --fault/],
-    [['--nodes', 'many'], /whole number/],
-    [['--contract', 'other'], /playbook/],
-    [['--balancer', 'apache'], /nginx, haproxy/],
     [['--balancer', 'haproxy'], /in containers only.*--engine docker/],
     [['--fault', 'node-paused'], /only the docker engine/],
   ] as const)('%o is a usage error', async (args, message) => {
     const { code, stdout, stderr } = await run(...args, ...node("console.log('ran')"));
     expect({ code, stdout }).toEqual({ code: 64, stdout: '' });
+    expect(stderr).toMatch(message);
+  });
+
+  // The parser rejects these before the command's own code runs, so they need no process.
+  it.each([
+    [['--falt', 'node-down'], /Did you mean --fault/],
+    [['--nodes', 'many'], /whole number/],
+    [['--contract', 'other'], /playbook/],
+    [['--balancer', 'apache'], /nginx, haproxy/],
+  ] as const)('%o is a usage error', async (args, message) => {
+    const words = ['lab', '--engine', 'native', ...args, ...node("console.log('ran')")];
+    const { exitCode, stdout, stderr } = await inThisProcess(words, tmpdir(), {});
+    expect({ exitCode, stdout }).toEqual({ exitCode: 64, stdout: '' });
     expect(stderr).toMatch(message);
   });
 
