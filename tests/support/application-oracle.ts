@@ -10,6 +10,7 @@ import { listenOnLoopback } from '../../packages/lab/src/components/net/http-ser
 import { labFrom } from '../../packages/lab/src/uses/reproduce/index.js';
 import { aWorkspace, inChildProcess } from '../cli/command-line.js';
 import { chatAs } from '../lab/client.js';
+import { inWorkspace } from '../lab/in-workspace.js';
 
 const MODEL = 'beta/chat-model';
 const QUESTION = 'How long can I return an order?';
@@ -27,7 +28,7 @@ export async function applicationGets(lab: Lab, model = MODEL): Promise<readonly
 
 /** Runs the gate with the application's chat as a spec, reproduces its record, and starts the lab that `reproduce` wrote. */
 export async function reproducedLab(broken: Lab, engine: EngineName, ...gateOptions: readonly string[]): Promise<Lab> {
-  await using workspace = await aWorkspace(inChildProcess);
+  await using workspace = await aWorkspace(engine === 'native' ? inWorkspace : inChildProcess);
   const { nodes, entry, identities } = parse(broken.clusterFile);
   const specs = [{ name: 'returns', as: 'ops', chat: { model: MODEL, prompt: QUESTION } }];
   await workspace.write(
