@@ -1,11 +1,33 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { type Lab, startLab } from 'aisbf-check-lab';
-import { afterAll, beforeAll } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { resetIsolatesTests } from '../../support/reset-isolates.js';
 
+const shared = '/var/log/aisbf';
+const before = existsSync(shared);
 let lab: Lab;
 beforeAll(async () => {
   lab = await startLab({ nodes: 2, engine: 'native', nodeKind: 'real' });
 });
 afterAll(() => lab?.stop());
+
+// These tests only read, so they need no lab of their own.
+describe('a new lab of released nodes', () => {
+  it('logs below the HOME of each node, whichever user starts it', () => {
+    for (const node of [...lab.nodes, lab.staging]) {
+      expect(existsSync(join(node.home, '.local', 'var', 'log', 'aisbf', 'aisbf.log'))).toBe(true);
+    }
+    expect(existsSync(shared)).toBe(before);
+  });
+
+  it('uses the tables that the release itself created', async () => {
+    for (const { schema } of Object.values(lab.spec.environments)) {
+      const rows = await lab.mysql.root('SELECT COUNT(*) AS n FROM information_schema.tables WHERE table_schema = ?', [schema]);
+      expect(Number(rows[0]?.['n'])).toBe(54);
+    }
+    for (const node of [...lab.nodes, lab.staging]) expect(existsSync(join(node.home, '.aisbf', 'aisbf.db'))).toBe(false);
+  });
+});
 
 resetIsolatesTests(() => lab);

@@ -1,9 +1,8 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { releasesWith } from '../../../packages/fake-aisbf/src/releases.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { requirementsFile } from '../../../packages/lab/src/components/nodes/released/places.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
@@ -23,31 +22,6 @@ describe('options that released nodes do not support are rejected before anythin
 it('every dependency of released AISBF is pinned', async () => {
   const lines = (await readFile(requirementsFile(), 'utf8')).split('\n').filter((line) => line !== '' && !line.startsWith('#'));
   expect(lines.filter((line) => !/^[\w.-]+==[\w.]+( ;.*)?$/.test(line))).toEqual([]);
-});
-
-describe('a lab of one released node', { timeout: REAL_TIMEOUT_MS }, () => {
-  const shared = '/var/log/aisbf';
-  const before = existsSync(shared);
-  let lab: Lab;
-  beforeAll(async () => {
-    lab = await startLab({ nodes: 1, engine: 'native', nodeKind: 'real' });
-  }, REAL_TIMEOUT_MS);
-  afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
-
-  it('logs below the HOME of each node, whichever user starts it', () => {
-    for (const node of [...lab.nodes, lab.staging]) {
-      expect(existsSync(join(node.home, '.local', 'var', 'log', 'aisbf', 'aisbf.log'))).toBe(true);
-    }
-    expect(existsSync(shared)).toBe(before);
-  });
-
-  it('uses the tables that the release itself created', async () => {
-    for (const { schema } of Object.values(lab.spec.environments)) {
-      const rows = await lab.mysql.root('SELECT COUNT(*) AS n FROM information_schema.tables WHERE table_schema = ?', [schema]);
-      expect(Number(rows[0]?.['n'])).toBe(54);
-    }
-    for (const node of [...lab.nodes, lab.staging]) expect(existsSync(join(node.home, '.aisbf', 'aisbf.db'))).toBe(false);
-  });
 });
 
 describe.each(releasesWith('mysql-unusable'))('%s as shipped', (release) => {
