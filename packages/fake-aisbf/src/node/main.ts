@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import process from 'node:process';
-import { skipOptimizing } from '../skip-optimizing.js';
+import { tuneV8 } from '../tune-v8.js';
 import { openLogFiles } from './log-file.js';
 import { readOptions } from './options.js';
 import { activeQuirks } from './quirks.js';
@@ -17,13 +17,13 @@ async function main(): Promise<void> {
   // With several workers, this process only starts them. Each worker then runs this file again.
   const workers = workersToStart();
   if (workers > 0) return startWorkers(workers, log);
+  tuneV8();
   const [{ serve }, { createFetchHandler, makeApp }, { startNode }] = await Promise.all([
     import('@hono/node-server'),
     import('./app.js'),
     import('./start-node.js'),
   ]);
   const node = await startNode({ options, quirks: activeQuirks(options), home, log });
-  skipOptimizing();
   const hostname = node.config.aisbf.server.host;
   const server = serve({ fetch: createFetchHandler(makeApp(node)), port: options.port, hostname }, () => {
     log(

@@ -4,16 +4,19 @@
 import { once } from 'node:events';
 import { renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { getRequestListener } from '@hono/node-server';
 import { LOOPBACK } from '../net/loopback.js';
 import { portOf } from '../net/port-hold.js';
-import { skipOptimizing } from '../skip-optimizing.js';
+import { tuneV8 } from '../tune-v8.js';
 import type { Ports } from './behaviour.js';
-import { controlApp, type HostedProvider } from './control.js';
-import { startProvider } from './provider-server.js';
-import { ProviderState } from './provider-state.js';
+import type { HostedProvider } from './control.js';
 
-skipOptimizing();
+tuneV8();
+const [{ getRequestListener }, { controlApp }, { startProvider }, { ProviderState }] = await Promise.all([
+  import('@hono/node-server'),
+  import('./control.js'),
+  import('./provider-server.js'),
+  import('./provider-state.js'),
+]);
 
 const [portsFile, ...names] = process.argv.slice(2);
 if (portsFile === undefined)
