@@ -7,10 +7,10 @@ import { ENTRIES_BY_FOLDER } from './entries.js';
 import { writeForwardingModules } from './forwarding.js';
 import { root } from './manifest.js';
 
-/** A type check would take two thirds of the time, so it is left to `npm run check`. */
+/** A type check would take two thirds of the time, so it is left to `npm run check`. Threads would repeat each other's work. */
 function writeDeclarations(folder: string): void {
   const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  const options = ['-p', join(folder, 'tsconfig.build.json'), '--noCheck', '--emitDeclarationOnly'];
+  const options = ['-p', join(folder, 'tsconfig.build.json'), '--noCheck', '--emitDeclarationOnly', '--singleThreaded'];
   const { status } = spawnSync(process.execPath, [tsc, ...options], { stdio: ['ignore', 2, 2] });
   if (status !== 0) throw new Error(`Failed to build ${folder}: tsc ended with an error, see above. Please correct the sources.`);
 }

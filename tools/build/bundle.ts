@@ -40,21 +40,26 @@ function externalPackages(folder: string): Plugin {
 
 const ALWAYS_LOADED = ['commander', 'fastest-levenshtein', 'find-up-simple'];
 
-function importsOnly(packages: readonly string[], id: string, context: ChunkingContext): boolean {
-  if (!id.endsWith('.ts')) return id.startsWith('node:') || packages.includes(id);
-  return context.getModuleInfo(id)?.importedIds.every((imported) => importsOnly(packages, imported, context)) ?? false;
+/** Rolldown would make a file of each helper that several commands share, at 2 ms a file. */
+function sharedHelpers(name: string, packages: readonly string[]): CodeSplittingGroup {
+  // Many paths of imports lead to the same module, and each question to Rolldown is slow.
+  const known = new Map<string, boolean>();
+  function importsOnlyPackages(id: string, context: ChunkingContext): boolean {
+    if (!id.endsWith('.ts')) return id.startsWith('node:') || packages.includes(id);
+    const result = known.get(id) ?? context.getModuleInfo(id)?.importedIds.every((imported) => importsOnlyPackages(imported, context));
+    known.set(id, result ?? false);
+    return result ?? false;
+  }
+  return {
+    test: /aisbf-check[\\/]src[\\/](?!checks|diagnose.findings|report.outbound)/,
+    minShareCount: 2,
+    debugName: name,
+    name: (id, context) => (importsOnlyPackages(id, context) ? name : null),
+  };
 }
 
-/** Rolldown would make a file of each helper that several commands share, at 2 ms a file. */
-const sharedHelpers = (name: string, packages: readonly string[]): CodeSplittingGroup => ({
-  test: /aisbf-check[\\/]src[\\/](?!checks|diagnose.findings|report.outbound)/,
-  minShareCount: 2,
-  debugName: name,
-  name: (id, context) => (importsOnly(packages, id, context) ? name : null),
-});
-
 /** `--help` loads only the first group. */
-const GROUPS = [
+const helperGroups = () => [
   sharedHelpers('helpers', ALWAYS_LOADED),
   sharedHelpers('run-helpers', [...ALWAYS_LOADED, 'es-toolkit', 'zod', 'eventsource-parser', 'fast-json-stable-stringify']),
 ];
@@ -75,7 +80,7 @@ export async function bundle(folder: string, entries: Entries): Promise<void> {
     format: 'esm',
     chunkFileNames: 'chunks/[name].js',
     comments: false,
-    codeSplitting: { groups: GROUPS },
+    codeSplitting: { groups: helperGroups() },
   });
   await build.close();
 }
