@@ -20,6 +20,9 @@ const LAST = { maxWorkers: 2, sequence: { groupOrder: 1 } };
 const LOW_PRIORITY = 'tests/support/low-priority.ts';
 const IS_CI = process.env['CI'] === 'true';
 
+/** A worker runs much code a few times. With V8's defaults, Node 20 spends a fifth of its CPU time on optimizing that code. */
+const V8_FLAGS = process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000', '--min-semi-space-size=32'] : [];
+
 const ALLURE = ['allure-vitest/reporter', { resultsDir: 'reports/allure-results/suites', reportMatchers: false }] as const;
 
 export default defineConfig({
@@ -32,6 +35,7 @@ export default defineConfig({
     globalSetup: ['scripts/generate.mjs', 'tests/support/run-folder.ts'],
     // Loading all modules again for each file would take a quarter of the time.
     isolate: false,
+    execArgv: V8_FLAGS,
     experimental: { fsModuleCache: true },
     // Lab tests often wait, so 2 cores can serve 3 workers.
     maxWorkers: 3,
