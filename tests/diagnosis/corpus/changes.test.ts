@@ -9,11 +9,9 @@ import { contractOf } from '../../../packages/aisbf-check/src/contracts/registry
 import { judgeRecord } from '../../../packages/aisbf-check/src/judge/judge.js';
 import { recordOf } from '../../../packages/aisbf-check/src/record/reader.js';
 import { namedIn } from '../../../packages/aisbf-check/testing/stored/random-names.js';
-import { readPacks } from '../../../tools/corpus/store.js';
+import { storedText } from '../../../packages/aisbf-check/testing/stored/records.js';
 import { aWorkspace } from '../../cli/command-line.js';
 
-const records = new Map(readPacks(join(import.meta.dirname, '../../../fixtures/corpus')).flatMap((pack) => [...pack.records]));
-const textOf = (name: string): string => records.get(name) ?? expect.fail(`the corpus has no ${name}`);
 const stateIn = (text: string): ClusterState =>
   stateOf(
     judgeRecord(
@@ -27,7 +25,7 @@ const stateIn = (text: string): ClusterState =>
       contractOf,
     ),
   );
-const stored = memoize((name: string) => stateIn(textOf(name)));
+const stored = memoize((name: string) => stateIn(storedText(name)));
 
 const hour = (nth: number): string => `2026-12-01T0${nth}:00:00.000Z`;
 const at = (nth: number, state: ClusterState): ClusterState => ({
@@ -63,7 +61,9 @@ test('a slow MySQL is not reported as a change of the providers', () => {
 test('a node that is slow on new connections only is named', () => {
   const node = namedIn(PLAIN, 'aisbf-3');
   const isFresh = (line: string) => line.includes(`"to":{"kind":"node","id":"${node}"}`) && line.includes('"fresh":true');
-  const slowed = textOf(PLAIN).replace(/^.*$/gm, (line) => (isFresh(line) ? line.replace(/"headersMs":\d+/, '"headersMs":2600') : line));
+  const slowed = storedText(PLAIN).replace(/^.*$/gm, (line) =>
+    isFresh(line) ? line.replace(/"headersMs":\d+/, '"headersMs":2600') : line,
+  );
   expect(lines(stored(PLAIN), stateIn(slowed))).toEqual([expect.stringContaining(`${node} responds in 2600 ms on a new connection`)]);
 });
 
@@ -74,15 +74,15 @@ test('ignores counters, order, times and anything that a run could not observe',
 
 test('reports a restart between two runs, but not two workers within one run', () => {
   const orders = ['PATCH, GET, DELETE, POST, PUT', 'GET, PATCH, PUT, POST, DELETE'] as const;
-  expect(lines(stored(PLAIN), stateIn(textOf(PLAIN).replaceAll(...orders)))).toEqual([
+  expect(lines(stored(PLAIN), stateIn(storedText(PLAIN).replaceAll(...orders)))).toEqual([
     namedIn(PLAIN, 'aisbf-3 restarted, or another process has its address'),
   ]);
-  expect(lines(stored(PLAIN), stateIn(textOf(PLAIN).replace(...orders)))).toEqual([]);
+  expect(lines(stored(PLAIN), stateIn(storedText(PLAIN).replace(...orders)))).toEqual([]);
 });
 
 test('a new certificate is named', () => {
   const name = 'node-certificate-expires-soon@aisbf-3';
-  expect(lines(stored(name), stateIn(textOf(name).replaceAll('"validTo":"2026-12-29', '"validTo":"2027-03-29')))).toEqual([
+  expect(lines(stored(name), stateIn(storedText(name).replaceAll('"validTo":"2026-12-29', '"validTo":"2027-03-29')))).toEqual([
     namedIn(name, 'aisbf-3 has a different certificate, valid until 2027-03-29 (was 2026-12-29)'),
   ]);
 });
@@ -104,10 +104,10 @@ test('changes and findings compare with the last passing run, skipping failed ru
   await using place = await aWorkspace();
   expect(await place.run('changes')).toMatchObject({ exitCode: 64, stdout: '', stderr: expect.stringContaining('Failed to find a run') });
   await mkdir(join(place.folder, 'reports'), { recursive: true });
-  await place.write('reports/green.ndjson', textOf(GREEN));
-  await place.write('reports/failed.ndjson', textOf('node-on-lagging-replica@aisbf-3'));
+  await place.write('reports/green.ndjson', storedText(GREEN));
+  await place.write('reports/failed.ndjson', storedText('node-on-lagging-replica@aisbf-3'));
   await place.write('reports/other.ndjson', 'no record');
-  await place.write('reports/now.ndjson', textOf('node-lacks-rotation@aisbf-3'));
+  await place.write('reports/now.ndjson', storedText('node-lacks-rotation@aisbf-3'));
   const node = namedIn('node-lacks-rotation@aisbf-3', 'aisbf-3');
   expect((await place.run('changes')).stdout).toMatch(
     new RegExp(

@@ -1,19 +1,8 @@
-import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
-import { recordOf } from '../../../packages/aisbf-check/src/record/reader.js';
 import { renderTerminal } from '../../../packages/aisbf-check/src/report/terminal.js';
 import { assessOnItsDay } from '../../../packages/aisbf-check/src/run/assess.js';
-import { readPacks } from '../../../tools/corpus/store.js';
-
-const records = new Map(
-  readPacks(fileURLToPath(new URL('../../../fixtures/corpus', import.meta.url))).flatMap((pack) => [...pack.records]),
-);
-
-function stored(name: string) {
-  const lines = (records.get(name) ?? '').split('\n').filter((line) => line.startsWith('{'));
-  return recordOf(lines.map((line): unknown => JSON.parse(line)));
-}
+import { stored } from '../../../packages/aisbf-check/testing/stored/records.js';
 
 test.each([
   ['node-on-sqlite@aisbf-2', /^curl .*\/api\/u\/\S+; # 403 here, 200 on \w+$/],
