@@ -74,8 +74,10 @@ test("the guide's test is red and then green: a wrong weight, one node's file, a
 }, async () => {
   await using project = await aWorkspace(inChildProcess);
   const path = (name: string): string => join(project.folder, name);
+  // Vitest loads an installed package as it is, and would take seconds to transform these linked ones.
+  const settings = { NO_COLOR: '1', VITEST_MODULE_DIRECTORIES: 'dist' };
   const run = ([program = '', ...words]: readonly string[], env = {}) =>
-    execa(path(`node_modules/.bin/${program}`), words, { cwd: project.folder, env: { NO_COLOR: '1', ...env }, reject: false, all: true });
+    execa(path(`node_modules/.bin/${program}`), words, { cwd: project.folder, env: { ...settings, ...env }, reject: false, all: true });
   await symlink(join(root, 'node_modules'), path('node_modules'));
   await writeFiles(project, true);
   await project.write('specs/ticket.curl', block('bash'));
