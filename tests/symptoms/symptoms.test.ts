@@ -1,6 +1,6 @@
 // One test for each row of README's table of symptoms. A file in fixtures/scenarios holds its specs, its fault and the expected results.
-import { type Lab, startLab } from 'aisbf-check/lab';
-import { afterAll, expect, test } from 'vitest';
+import { startLab } from 'aisbf-check/lab';
+import { expect, test } from 'vitest';
 import { askStagingThenProduction, callTwoEndpoints, sendSixChats, tryNewTokenOnEachNode } from './support/application.js';
 import { engine, injectFault, loadScenario, runGate, runSpecs } from './support/scenario.js';
 
@@ -34,21 +34,15 @@ const SYMPTOMS = [
   },
 ];
 
-/** Each test repairs its cluster, so scenarios with the same number of nodes share one. */
-const labs = new Map<number, Lab>();
-afterAll(() => Promise.all([...labs.values()].map((lab) => lab.stop())));
-
 for (const { file, application, broken, repaired } of SYMPTOMS) {
   const scenario = await loadScenario(file);
 
   test(`${scenario.name} (${scenario.faultName}, ${engine})`, async () => {
     // Start the cluster. With Docker, Testcontainers runs MySQL, Redis, nginx and each node in a container.
-    const { nodes, nodeKind } = scenario;
-    const lab = labs.get(nodes) ?? (await startLab({ engine, nodes, routes: ROUTES, nodeKind }));
-    labs.set(nodes, lab);
+    await using lab = await startLab({ engine, nodes: scenario.nodes, routes: ROUTES, nodeKind: scenario.nodeKind });
 
     // Break it, and see the symptom as an application does.
-    await using fault = await injectFault(lab, scenario.faultName);
+    const fault = await injectFault(lab, scenario.faultName);
     expect(await application(lab)).toEqual(broken);
 
     // The gate is red: the right specs fail on the right nodes, and the finding names the cause.
