@@ -29,8 +29,6 @@ async function openMysql(options: OpenDatabaseOptions): Promise<Sql> {
       // MySQL 8 and later require this without TLS, and the driver of real AISBF allows it.
       allowPublicKeyRetrieval: true,
       multipleStatements,
-      // A node logs only the message of an error, so the caller's stack is not worth its cost for each statement.
-      trace: false,
     });
   const connection = await connect({ multipleStatements: true });
   try {
