@@ -42,11 +42,13 @@ describe('aisbf-check score', () => {
   it('prints a table, and exits 1 if a fault is missed, unless that miss is allowed', async () => {
     // No node of this release can use MySQL. That is a second finding beside any fault, and `node-on-sqlite` fails before its diagnosis.
     const miss = (fault: string, ...words: readonly string[]) => score('--fault', fault, '--release', '0.99.92', '--jobs', '1', ...words);
-    const [byCount, byName, { stdout, stderr, exitCode }] = await Promise.all([
+    const [notAllowed, byCount, byName, { stdout, stderr, exitCode }] = await Promise.all([
+      miss('node-on-sqlite:aisbf-2'),
       miss('node-on-sqlite:aisbf-2', '--allow-misses', '1'),
       miss('node-on-sqlite:aisbf-2', '--known-miss', 'node-on-sqlite'),
       miss('token-scope-mcp:bob', '--known-miss', 'token-scope-mcp:alice'),
     ]);
+    expect(notAllowed).toMatchObject({ exitCode: 1 });
     for (const allowed of [byCount, byName]) expect(allowed).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('Misses:') });
     expect(stdout).toMatch(/token-scope-mcp .* bob/);
     expect(stdout).toContain('faults: 0 of 1 right');
