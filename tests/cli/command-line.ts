@@ -18,7 +18,10 @@ export interface CommandOutput {
 type Env = Readonly<Record<string, string | undefined>>;
 type Runner = (words: readonly string[], cwd: string, env: Env) => Promise<CommandOutput>;
 
-/** Starts the program. Use it for the lab's commands, and for what a process reads at its start, such as certificates and `OTEL_*`. */
+/**
+ * Starts the program. Use it for what a process reads at its start, such as certificates and `OTEL_*`, and for the lab's commands.
+ * `reproduce` can also run in the test's process, with `inWorkspace` of tests/lab.
+ */
 export const inChildProcess: Runner = async (words, cwd, env) => {
   const { exitCode, stdout, stderr } = await execa(process.execPath, [tool, ...words], { cwd, env, extendEnv: false, reject: false });
   return { exitCode, stdout, stderr };

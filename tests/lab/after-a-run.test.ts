@@ -3,7 +3,7 @@ import { afterAll, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { Lab } from '../../packages/lab/src/api/lab.js';
 import type { FaultId } from '../../packages/lab/src/faults/fault-id.js';
-import { aWorkspace } from '../cli/command-line.js';
+import { aWorkspace, inChildProcess } from '../cli/command-line.js';
 import { drawOne, seededRandom } from '../diagnosis/simulated/draw.js';
 import { aProject, pluginConfig } from '../integrations/vitest/project.js';
 import {
@@ -41,7 +41,8 @@ beforeEach(async () => {
 });
 
 async function runCommands(clusterFile: string, ...commands: readonly string[]): Promise<void> {
-  await using place = await aWorkspace();
+  // In one process, the evaluation of one shard would delay the requests of the other.
+  await using place = await (commands.length > 1 ? aWorkspace(inChildProcess) : aWorkspace());
   await place.write('aisbf-check.yaml', clusterFile);
   const outputs = await Promise.all(commands.map((command) => place.runWith(tested.env, ...command.split(' '))));
   for (const { exitCode, stderr } of outputs) expect(exitCode, stderr).toBeOneOf([0, 1, 2]);
