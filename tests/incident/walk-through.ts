@@ -11,7 +11,7 @@ export const GATE = 'aisbf-check gate --quick --allow spends';
 export const NIGHT = 'aisbf-check nightly --allow spends';
 export const REPLAY = 'aisbf-check replay red.ndjson --allow spends';
 
-export interface IncidentOptions extends Pick<LabOptions, 'nodeKind' | 'nodes'> {
+export interface IncidentOptions extends Pick<LabOptions, 'nodeKind'> {
   /** The built checkout whose commands are tested. The lab is always this checkout's. */
   readonly checkout: string;
   /** A short observation period saves a minute, but hides a fault that comes and goes. */
@@ -27,8 +27,8 @@ export interface Incident {
 }
 
 /** The lab's own cooldowns last 2 seconds, which would hide harm. */
-export function clusterWithRealCooldowns(nodes = 3) {
-  const spec = labSpec({ nodes });
+export function clusterWithRealCooldowns() {
+  const spec = labSpec({ nodes: 3 });
   const providers = spec.providers.map((provider) => ({ ...provider, cooldownSeconds: RELEASE_COOLDOWN_SECONDS }));
   return { spec: { ...spec, providers, retryDelays: false, specs: [SPEC] } };
 }
@@ -38,8 +38,8 @@ const fingerprints = (alerts: readonly Alert[], wanted: string): readonly string
 
 /** Does what a user does in an incident, on one lab and in one folder. It goes on after a step that went wrong. */
 export async function walkThrough(fault: Fault, options: IncidentOptions): Promise<Incident> {
-  const { checkout, observeMs, onExecuted, nodes, nodeKind = 'fake' } = options;
-  await using lab = await startLab({ engine: 'native', nodeKind, shape: clusterWithRealCooldowns(nodes) });
+  const { checkout, observeMs, onExecuted, nodeKind = 'fake' } = options;
+  await using lab = await startLab({ engine: 'native', nodeKind, shape: clusterWithRealCooldowns() });
   await using project = await openProject(lab, checkout);
   const unmet: Incident['unmet'][number][] = [];
   const toRestart = new Set<string>();

@@ -9,7 +9,7 @@ export const checkout = resolve(process.env['AISBF_CHECK_CHECKOUT'] ?? join(impo
 /** An incident has a dozen runs, which a busy machine may not finish within the usual limit. */
 export const INCIDENT_LIMIT = { timeout: 1_200_000 };
 
-export async function expectGoodEnd(faultId: FaultId, nodeKind: 'fake' | 'real', nodes = 3): Promise<void> {
+export async function expectGoodEnd(faultId: FaultId, nodeKind: 'fake' | 'real'): Promise<void> {
   const fault = allFaults.find(({ id }) => id === faultId) ?? expect.unreachable(`the lab lacks ${faultId}`);
-  expect(await walkThrough(fault, { checkout, nodeKind, nodes, observeMs: 0 })).toEqual({ gate: 1, unmet: [] });
+  expect(await walkThrough(fault, { checkout, nodeKind, observeMs: 0 })).toEqual({ gate: 1, unmet: [] });
 }
