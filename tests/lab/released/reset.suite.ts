@@ -4,8 +4,8 @@ import { type Lab, startLab } from 'aisbf-check-lab';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { resetIsolatesTests } from '../../support/reset-isolates.js';
 
-const shared = '/var/log/aisbf';
-const before = existsSync(shared);
+const SYSTEM_LOG_FOLDER = '/var/log/aisbf';
+const hadSystemLogFolder = existsSync(SYSTEM_LOG_FOLDER);
 let lab: Lab;
 beforeAll(async () => {
   lab = await startLab({ nodes: 2, engine: 'native', nodeKind: 'real' });
@@ -14,11 +14,11 @@ afterAll(() => lab?.stop());
 
 // These tests only read, so they need no lab of their own.
 describe('a new lab of released nodes', () => {
-  it('logs below the HOME of each node, whichever user starts it', () => {
+  it('writes the log of each node to its own HOME, not to the system folder', () => {
     for (const node of [...lab.nodes, lab.staging]) {
       expect(existsSync(join(node.home, '.local', 'var', 'log', 'aisbf', 'aisbf.log'))).toBe(true);
     }
-    expect(existsSync(shared)).toBe(before);
+    expect(existsSync(SYSTEM_LOG_FOLDER)).toBe(hadSystemLogFolder);
   });
 
   it('uses the tables that the release itself created', async () => {
