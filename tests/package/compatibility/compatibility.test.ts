@@ -43,7 +43,7 @@ const packages = packagesOf(root);
 const programFiles: Readonly<Record<string, string>> = Object.assign({}, ...packages.map((one) => one.programs));
 const programs: Readonly<Record<string, Program>> = {
   ...mapValues(programFiles, asProcess),
-  // This program runs in the test's process, because each command's help and each hidden option needs a call.
+  // This program runs in the test's process, because each command's help needs a call.
   'aisbf-check': (words) => inThisProcess(words, root, { NO_COLOR: '1' }),
 };
 const commands = Object.assign({}, ...(await Promise.all(Object.values(programs).map((program) => commandsOf(program)))));
@@ -75,8 +75,8 @@ describe.each(commits)('the public interface of %s', (commit) => {
     expect(withoutIntended(commit, comparePackages(types, packages, root))).toEqual([]);
   });
 
-  test('commands accept every option and value', async () => {
-    const differences = await compareCommands(parse(read(commit, 'surface', 'commands.yaml')), commands, programs);
+  test('commands accept every option and value', () => {
+    const differences = compareCommands(parse(read(commit, 'surface', 'commands.yaml')), commands);
     expect(withoutIntended(commit, differences)).toEqual([]);
   });
 

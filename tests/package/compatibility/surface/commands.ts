@@ -19,7 +19,7 @@ export const asProcess =
     return { exitCode, stdout, stderr };
   };
 
-/** Parses the rows of the help sections whose title begins with `heading`, as pairs of term and description. */
+/** Parses the rows of the help sections whose title begins with the pattern `heading`, as pairs of term and description. */
 function rowsOf(text: string, heading: string): readonly (readonly [string, string])[] {
   const block = text
     .split(new RegExp(`\n${heading}(?: [a-z ]+)?:\n`))
@@ -41,7 +41,9 @@ export async function commandsOf(program: Program, words: readonly string[] = []
   const { exitCode, stdout: text, stderr } = await program([...words, '--help']);
   assert.equal(exitCode, 0, stderr);
   const usage = /^Usage: ([\s\S]*?)\n\n/.exec(text)?.[1]?.replace(/\s+/g, ' ') ?? '';
-  const options = Object.fromEntries(rowsOf(text, 'Options').map(([term, description]) => [term, choicesOf(description)]));
+  // Some commands group their options under titles of their own.
+  const optionRows = rowsOf(text, '[A-Z].*').filter(([term]) => term.startsWith('-'));
+  const options = Object.fromEntries(optionRows.map(([term, description]) => [term, choicesOf(description)]));
   const children = rowsOf(text, 'Commands')
     .map(([term]) => term.split(' ')[0] ?? '')
     .filter((name) => name !== 'help');
