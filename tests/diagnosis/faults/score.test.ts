@@ -48,7 +48,7 @@ describe('aisbf-check score', () => {
       miss('node-on-sqlite:aisbf-2', '--known-miss', 'node-on-sqlite'),
       miss('token-scope-mcp:bob', '--known-miss', 'token-scope-mcp:alice'),
     ]);
-    expect(notAllowed).toMatchObject({ exitCode: 1 });
+    expect(notAllowed).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('it is in force before it is injected') });
     for (const allowed of [byCount, byName]) expect(allowed).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('Misses:') });
     expect(stdout).toMatch(/token-scope-mcp .* bob/);
     expect(stdout).toContain('faults: 0 of 1 right');
