@@ -35,8 +35,9 @@ function tuneForLargeRun({ cases }) {
 }
 
 // Once a flag has changed, V8 rejects the compiled code that Node ships for its own modules. So those that a run needs are loaded first.
+// Node 21 to 22.2 lacks `getBuiltinModule`.
 for (const name of ['assert', 'child_process', 'crypto', 'dns/promises', 'http', 'http2', 'perf_hooks', 'zlib'])
-  process.getBuiltinModule(name);
+  process.getBuiltinModule?.(name);
 
 // Flags of V8's own, where it is known to have them (Node 20, 22, 24), before anything is done.
 if (Number.parseInt(process.versions.node, 10) <= 24) {

@@ -20,7 +20,8 @@ const FLAGS = [
 export function tuneV8(): void {
   if (Number.parseInt(process.versions.node, 10) > NEWEST_NODE_WITH_FLAGS) return;
   // Once a flag has changed, V8 rejects the compiled code that Node.js ships for its own modules. Reading `Request` loads that of `fetch`.
-  for (const name of BUILTIN_MODULES) process.getBuiltinModule(name);
+  // Node.js 21 to 22.2 lacks `getBuiltinModule`.
+  for (const name of BUILTIN_MODULES) process.getBuiltinModule?.(name);
   Reflect.get(globalThis, 'Request');
   for (const flag of FLAGS) setFlagsFromString(flag);
 }
