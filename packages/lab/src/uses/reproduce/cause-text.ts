@@ -16,6 +16,9 @@ export const trialName = ({ faults, replays }: Setup): string => joinParts(repla
 
 export const similarFaults = ({ faults, causes = [] }: Setup): readonly string[] => difference(faults, causes);
 
+/** Says how well the cause is known if a fault gives only similar failures. */
+export const howWellKnown = ({ causes = [] }: Setup): string => (causes.length > 0 ? 'only partly known' : 'not known');
+
 /** A reader takes a fault in a headline for the cause, so this names only the faults that are one. */
 export function namedSetup(setup: Setup): string {
   const similar = similarFaults(setup).length === 0 ? [] : ['a fault that only gives similar failures'];
@@ -55,8 +58,7 @@ function rejectionStatuses({ view }: Pick<Attempt, 'view'>): readonly number[] {
 export function causeLines(best: Pick<Attempt, 'trial' | 'view'>, routes: readonly string[]): readonly string[] {
   const { trial } = best;
   if (trial.outcome === 'replayed') return ['not known: a replay shows only the symptom'];
-  if (similarFaults(trial).length > 0)
-    return [`${trial.causes?.length ? 'only partly' : 'not'} known: similar failures do not prove a cause`];
+  if (similarFaults(trial).length > 0) return [`${howWellKnown(trial)}: similar failures do not prove a cause`];
   if (trial.faults.length > 0 || routes.length > 0) return ['this is one cause that gives these failures; your cluster may have another'];
   const statuses = rejectionStatuses(best);
   const cause =

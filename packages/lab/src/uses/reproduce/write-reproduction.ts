@@ -8,7 +8,7 @@ import type { Replay } from '../../components/replay/replay.js';
 import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';
 import { applicationTests } from './application/application-test.js';
 import type { ApplicationRun } from './application/run-application.js';
-import { similarFaults, trialName } from './cause-text.js';
+import { howWellKnown, similarFaults, trialName } from './cause-text.js';
 import { LAB_FILE, type LabFile } from './lab-file.js';
 import { isSteadyPattern } from './recorded-findings.js';
 import { describeMatch } from './result-text.js';
@@ -111,7 +111,7 @@ function describeCause(trial: Reproduction['trial']): string {
   if (trial.replays) return 'Recorded responses show the symptom. The cause is not known.';
   const similar = similarFaults(trial);
   if (similar.length === 0) return 'This is one cause that gives these failures.';
-  return `The cause is not known: with ${similar.join(', ')} the lab has similar failures, which does not prove a cause.`;
+  return `The cause is ${howWellKnown(trial)}: with ${similar.join(', ')} the lab has similar failures, which does not prove a cause.`;
 }
 
 function renderReadme({ title, firstCheck }: Pick<Finding, 'title' | 'firstCheck'>, { trial, shape: { madeUp } }: Reproduction): string {
