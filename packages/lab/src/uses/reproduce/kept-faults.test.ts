@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { knownFaults } from '../../faults/registry.js';
-import { causesAmong, type FindingState, isProgress } from './kept-faults.js';
+import { causesAmong, type FaultsWithStates, type FindingState, isProgress, narrowAddedFaults } from './kept-faults.js';
 import { isSameKind } from './same-diagnosis.js';
 
 type Match = FindingState['match'];
@@ -59,6 +59,74 @@ test.each<[string, number, Match[], boolean]>([
   const tried = [{ fault, target: 'n1', triedFor: 0, candidateFor: [0, 1] }];
   const control = statesOf(['missing', 'missing']).map((state, index) => ({ ...state, hasSameKind: index === inControl }));
   expect(causesAmong(tried, statesOf(matches), control)).toEqual(isCause ? ['node-errors:n1'] : []);
+});
+
+interface Step {
+  readonly adds: string;
+  readonly triedFor: number;
+  readonly replaces?: string;
+  readonly gives: Match[];
+}
+
+test.each<[string, Step[], string[]]>([
+  [
+    'each gives its own error',
+    [
+      { adds: 'a', triedFor: 0, gives: ['same', 'missing'] },
+      { adds: 'b', triedFor: 1, gives: ['same', 'same'] },
+    ],
+    ['a', 'b'],
+  ],
+  [
+    'the second gives only similar failures',
+    [
+      { adds: 'a', triedFor: 0, gives: ['same', 'missing'] },
+      { adds: 'b', triedFor: 1, gives: ['same', 'similar'] },
+    ],
+    ['a'],
+  ],
+  [
+    'the first gives only similar failures',
+    [
+      { adds: 'a', triedFor: 0, gives: ['similar', 'missing'] },
+      { adds: 'b', triedFor: 1, gives: ['similar', 'same'] },
+    ],
+    ['b'],
+  ],
+  [
+    'an error needs both',
+    [
+      { adds: 'a', triedFor: 0, gives: ['similar', 'missing'] },
+      { adds: 'b', triedFor: 1, gives: ['same', 'similar'] },
+    ],
+    ['a', 'b'],
+  ],
+  [
+    'one gives the error of the fault that it replaces',
+    [
+      { adds: 'a', triedFor: 0, gives: ['similar', 'same', 'missing'] },
+      { adds: 'b', triedFor: 0, replaces: 'a', gives: ['similar', 'same', 'same'] },
+    ],
+    ['b'],
+  ],
+  [
+    'one replaces a similar fault, and is only similar too',
+    [
+      { adds: 'a', triedFor: 0, gives: ['same', 'missing', 'missing'] },
+      { adds: 'b', triedFor: 1, gives: ['same', 'similar', 'missing'] },
+      { adds: 'c', triedFor: 1, replaces: 'b', gives: ['same', 'similar', 'same'] },
+    ],
+    ['a'],
+  ],
+])('the causes among faults that are candidates for both errors, if %s', (_name, steps, targets) => {
+  const fault = knownFaults.find(({ id }) => id === 'node-errors') ?? expect.unreachable();
+  let kept: FaultsWithStates = { faults: [], states: [] };
+  for (const { adds, triedFor, replaces, gives } of steps) {
+    const faults = [...kept.faults.filter(({ target }) => target !== replaces), { fault, target: adds, triedFor, candidateFor: [0, 1] }];
+    const states = statesOf(gives);
+    kept = { faults: narrowAddedFaults(kept, { faults, states }), states };
+  }
+  expect(causesAmong(kept.faults, kept.states)).toEqual(targets.map((target) => `node-errors:${target}`));
 });
 
 test.each([

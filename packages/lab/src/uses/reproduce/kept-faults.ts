@@ -1,3 +1,4 @@
+import { difference } from 'es-toolkit';
 import { faultName, type PlacedFault } from './candidates.js';
 
 /** Says whether a trial reproduced one recorded finding. */
@@ -13,7 +14,7 @@ export interface FindingState {
 export interface TriedFault extends PlacedFault {
   /** The index of the recorded finding for which the fault was injected. */
   readonly triedFor: number;
-  /** The indexes of all findings for which it was a candidate, because one fault may be behind several. */
+  /** The indexes of all findings that it may have caused, because one fault may be behind several. Its first trial narrows them. */
   readonly candidateFor: readonly number[];
 }
 
@@ -31,6 +32,21 @@ export function isProgress(before: readonly FindingState[], after: readonly Find
   if (triedFor === undefined) return gained > 0;
   const [was, is] = [before[triedFor]?.match, after[triedFor]?.match];
   return is !== 'missing' && (gained > 0 || (gained === 0 && was === 'similar' && is === 'same'));
+}
+
+export interface FaultsWithStates {
+  readonly faults: readonly TriedFault[];
+  readonly states: readonly FindingState[];
+}
+
+/** Limits `candidateFor` of each added fault to the findings that appeared with it, because other faults explain the rest. */
+export function narrowAddedFaults(before: FaultsWithStates, after: FaultsWithStates): readonly TriedFault[] {
+  const ofReplaced = difference(before.faults, after.faults).flatMap(({ candidateFor }) => candidateFor);
+  const hasAppeared = (index: number): boolean =>
+    after.states[index]?.match === 'same' && (before.states[index]?.match !== 'same' || ofReplaced.includes(index));
+  return after.faults.map((fault) =>
+    before.faults.includes(fault) ? fault : { ...fault, candidateFor: fault.candidateFor.filter(hasAppeared) },
+  );
 }
 
 /**

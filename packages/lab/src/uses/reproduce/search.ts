@@ -6,7 +6,7 @@ import { routeFiles } from '../../generated-files/build-setup.js';
 import type { LabSpec } from '../../topology/spec.js';
 import { ReusableLab } from '../shared/reusable-lab.js';
 import { type Candidate, faultName, listCandidateFaults, possibleFaults, type RecordedSymptoms } from './candidates.js';
-import { causesAmong, isProgress, type TriedFault } from './kept-faults.js';
+import { causesAmong, isProgress, narrowAddedFaults, type TriedFault } from './kept-faults.js';
 import type { ReproductionPlan } from './plan-reproduction.js';
 import type { RecordedFinding, RecordedResults } from './recorded-findings.js';
 import { isSpecCase } from './spec-failures.js';
@@ -129,10 +129,11 @@ export async function searchFaults(
     const isKept = isProgress(states(), ran.states, triedFor);
     if (earlier !== undefined && !isKept) return;
     const control = attempts.find((one) => one.setup.faults.length === 0 && one.setup.replay === undefined)?.states;
-    const result = { ...ran, trial: { ...ran.trial, causes: causesAmong(setup.faults, ran.states, control) } };
+    const faults = narrowAddedFaults({ faults: kept.faults, states: states() }, { faults: setup.faults, states: ran.states });
+    const result = { ...ran, trial: { ...ran.trial, causes: causesAmong(faults, ran.states, control) } };
     attempts[earlier === undefined ? attempts.length : attempts.indexOf(earlier)] = result;
     if (earlier === undefined) onTrial(result.trial);
-    if (isKept) [kept, keptAttempt] = [setup, result];
+    if (isKept) [kept, keptAttempt] = [{ ...setup, faults }, result];
   }
 
   /** Returns the kept faults that a candidate replaces, or undefined if the candidate is not needed. */

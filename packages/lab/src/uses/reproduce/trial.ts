@@ -29,7 +29,7 @@ export interface FindingOutcome extends Pick<Finding, 'id' | 'title' | 'severity
 export interface ReproductionTrial {
   /** Each fault has the form `ID[:TARGET]`. The first trial has none: it runs the recorded routes and specs as they are. */
   readonly faults: readonly string[];
-  /** Those of `faults` that gave the finding for which they were tried, with its id and variant. The others only give similar failures. */
+  /** Those of `faults` that gave a recorded finding, with its id and variant. The others only give similar failures. */
   readonly causes?: readonly string[];
   /** Whether the lab returned recorded responses. */
   readonly replays: boolean;
