@@ -43,7 +43,7 @@ const packages = packagesOf(root);
 const programFiles: Readonly<Record<string, string>> = Object.assign({}, ...packages.map((one) => one.programs));
 const programs: Readonly<Record<string, Program>> = {
   ...mapValues(programFiles, asProcess),
-  // This program runs in the test's process, because each command's help needs a call.
+  // This program has many commands, and a process for the help of each would be slow.
   'aisbf-check': (words) => inThisProcess(words, root, { NO_COLOR: '1' }),
 };
 const commands = Object.assign({}, ...(await Promise.all(Object.values(programs).map((program) => commandsOf(program)))));
