@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -38,7 +39,8 @@ async function runVitest(files: readonly string[]) {
 type Run = Awaited<ReturnType<typeof runVitest>>;
 
 function expectToPass(file: string, { exitCode, all, reportOf }: Run): void {
-  expect(reportOf(file)).toContain('tests="1" failures="0" errors="0" skipped="0"');
+  const tests = readFileSync(join(released, file), 'utf8').match(/^ *test\(/gm) ?? expect.unreachable();
+  expect(reportOf(file)).toContain(`tests="${tests.length}" failures="0" errors="0" skipped="0"`);
   expect(exitCode, all).toBe(0);
 }
 

@@ -18,7 +18,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test.each(['87fd6f3', '6247466b', '275df384', '10939ff9'])('a history written by %s opens with all its findings', (commit) => {
+test.each(['87fd6f3', '6247466b', '275df384', '10939ff9', '96f4c70c'])('a history written by %s opens with all its findings', (commit) => {
   const file = join(folder, 'history.sqlite');
   copyFileSync(join(RELEASED, commit, 'history/history.sqlite'), file);
   const { version: _, ...then } = JSON.parse(readFileSync(join(RELEASED, commit, 'history/history.json'), 'utf8'));
