@@ -57,7 +57,8 @@ export function responseOfProvider(observation: Observation): ReplayedResponse |
   const status = providerStatusOf(observation);
   if (status !== undefined) {
     const error = meaning.lastError ?? meaning.detail;
-    const message = QUOTED_MESSAGE.exec(error)?.[2] ?? error.split(`${status} - `)[1] ?? `status ${status}`;
+    const message =
+      QUOTED_MESSAGE.exec(error)?.[2] ?? new RegExp(String.raw`${status}(?: - |\): )(.+)`, 's').exec(error)?.[1] ?? `status ${status}`;
     return { status, headers: json, body: JSON.stringify({ error: { message } }) };
   }
   const passedOn = { status: 200, headers: pick(http.headers, ['content-type']), body: http.body };
