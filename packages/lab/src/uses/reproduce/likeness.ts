@@ -1,5 +1,6 @@
 import type { CaseId, RunView } from 'aisbf-check';
-import { groupBy, sumBy } from 'es-toolkit';
+import { groupBy, intersection, sumBy } from 'es-toolkit';
+import { chatsBehindCooldown } from './cooldowns.js';
 import { errorKindOf, type MemberErrors, mayBeSameErrors, memberErrorsOf } from './member-errors.js';
 import { readingOf } from './recorded-response.js';
 import { decisiveObservation, isUnsent, type JudgedCase, specFailureOf } from './spec-failures.js';
@@ -14,6 +15,8 @@ export interface Failure {
   readonly error?: string | undefined;
   /** Set if several members of a rotation failed. The response then quotes only the error that happened to be the last. */
   readonly members?: MemberErrors | undefined;
+  /** If it met a cooldown that its own run had started, these are the kinds of error that started it. */
+  readonly cooldownErrors?: readonly string[] | undefined;
 }
 
 export interface RecordedFailure extends Failure {
@@ -43,6 +46,7 @@ export function failureOf(view: RunView, testCase: JudgedCase): Failure {
   const reading = decisive && readingOf(decisive);
   const { code } = isUnsent(testCase) && reading !== undefined ? reading.meaning : testCase.verdict;
   const response = decisive && [reading?.status, reading?.isFromGateway, reading?.errorNumber];
+  const behindCooldown = decisive === undefined ? [] : chatsBehindCooldown(view.record.observations, decisive);
   return {
     id: testCase.id,
     code,
@@ -50,11 +54,18 @@ export function failureOf(view: RunView, testCase: JudgedCase): Failure {
     signature: [status, code, specFailure?.assertion?.kind, data.status, data.refusal, response].join(' '),
     error: decisive && errorKindOf(decisive),
     members: decisive && memberErrorsOf(view, decisive),
+    cooldownErrors: behindCooldown.length === 0 ? undefined : behindCooldown.flatMap((chat) => errorKindOf(chat) ?? []),
   };
 }
 
 function isSameFailure(left: Failure, right: Failure | undefined): boolean {
-  if (left.signature !== right?.signature) return false;
+  if (right === undefined) return false;
+  // The lab's cooldown begins at another moment, so the error that started the recorded one defines the failure.
+  if (left.cooldownErrors !== undefined && left.status === right.status) {
+    if (intersection(left.cooldownErrors, right.cooldownErrors ?? [right.error]).length > 0) return true;
+    if (right.cooldownErrors !== undefined) return false;
+  }
+  if (left.signature !== right.signature) return false;
   if (left.error === right.error) return true;
   return left.members !== undefined && right.members !== undefined && mayBeSameErrors(left.members, right.members);
 }

@@ -1,10 +1,10 @@
 import type { Assessment, CaseId, Finding, RunView } from 'aisbf-check';
 import { checksThatShow } from 'aisbf-check/runs';
-import { intersection, uniq } from 'es-toolkit';
+import { difference, intersection, uniq } from 'es-toolkit';
+import { failsOnOwnCooldown } from './cooldowns.js';
 import { failureOf, type RecordedFailure } from './likeness.js';
-import { readingOf } from './recorded-response.js';
 import { type DiagnosisKind, diagnosisKindOf } from './same-diagnosis.js';
-import { decisiveObservation, isFailedChat, isSpecCase, isUnsent, type JudgedCase } from './spec-failures.js';
+import { isFailedChat, isSpecCase, isUnsent, type JudgedCase } from './spec-failures.js';
 
 export interface RecordedFinding {
   readonly finding: Finding;
@@ -30,13 +30,6 @@ export const isSteadyPattern = (pattern: Finding['pattern']): boolean =>
 
 const withStatus = (cases: readonly JudgedCase[], status: string): readonly JudgedCase[] =>
   cases.filter(({ verdict }) => verdict.status === status);
-
-function metCooldown(view: RunView, testCase: JudgedCase): boolean {
-  const observation = decisiveObservation(view, testCase);
-  if (observation === undefined) return false;
-  const { code, reachedProvider, skippedProviders = [] } = readingOf(observation).meaning;
-  return code === 'in-cooldown' || (!reachedProvider && skippedProviders.length > 0);
-}
 
 /** A comparison may lack a majority only because a node did not respond. So it counts only if its check has no other failure. */
 function withoutLostVotes(view: RunView, failed: readonly JudgedCase[]): readonly JudgedCase[] {
@@ -85,18 +78,18 @@ export function recordedResults(
     // A finding may rest on inconclusive tests alone, or on a failed chat that kept specs from being sent.
     const candidates = [runnable, failed, withStatus(explained, 'unknown'), finding.specs === undefined ? [] : unsent];
     const decisive = candidates.find(({ length }) => length > 0) ?? [];
-    const cases = sendsAllSpecs ? uniq([...decisive, ...heldBackBy(view, explained)]) : decisive;
+    const inCooldown = decisive.filter((testCase) => failsOnOwnCooldown(view, testCase));
+    // A cooldown that the run started is not the failure. Its tests count only for a finding that has no others.
+    const sideEffects = inCooldown.length < decisive.length ? inCooldown : [];
+    const cases = sendsAllSpecs ? uniq([...decisive, ...heldBackBy(view, explained)]) : difference(decisive, sideEffects);
     const varies = ({ cell, verdict }: JudgedCase): boolean =>
       !isSteadyPattern(finding.pattern) ||
       verdict.flaky === true ||
       (cell.entry === 'balancer' && finding.pattern === undefined && finding.symptom === 'every-other-request-fails');
-    // The lab's cooldown begins at another moment, so there such a test may get the error that started it.
-    const hasFirstError = cases.some((testCase) => testCase.verdict.status === 'fail' && !metCooldown(view, testCase));
-    const followsCooldown = (testCase: JudgedCase): boolean => hasFirstError && metCooldown(view, testCase);
     const failures = cases.map((testCase) => ({
       ...failureOf(view, testCase),
       varies: varies(testCase),
-      matchesAnyFailure: sendsAllSpecs && (isUnsent(testCase) || followsCooldown(testCase)),
+      matchesAnyFailure: sendsAllSpecs && (isUnsent(testCase) || sideEffects.includes(testCase)),
     }));
     const isMain = isError(finding) || !document.findings.some(isError);
     return { finding, kind: diagnosisKindOf(wordings, finding), isMain, cases, failures };

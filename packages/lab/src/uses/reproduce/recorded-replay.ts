@@ -6,6 +6,7 @@ import type { AnsweredCall } from '../../components/replay/replayer.js';
 import { requestKindOf } from '../../components/replay/request-kind.js';
 import { promptOf } from '../../team-files/cluster-file/expected-responses.js';
 import { modelCallsInSpecs, type Spec } from '../../team-files/cluster-file/spec-calls.js';
+import { metOwnCooldown } from './cooldowns.js';
 import { findOrigins } from './origins/find-origins.js';
 import { errorOf, type SentRequest } from './origins/sent-request.js';
 import { writeReplay } from './origins/write-replay.js';
@@ -67,7 +68,9 @@ function sentRequests(view: RunView, failed: readonly JudgedCase[], depth: Repla
   const prompts = specPrompts(view.ctx.cluster.specs ?? []);
   return sortBy(view.record.observations, ['atMs']).flatMap((observation) => {
     const kind = kindOf(observation, prompts);
-    if (kind === undefined) return [];
+    // The lab starts its own cooldown. Only a replay at the nodes returns the recorded one, for a finding that has nothing else.
+    const isSideEffect = metOwnCooldown(view.record.observations, observation) && (depth === 'provider' || !wrong.has(observation));
+    if (kind === undefined || isSideEffect) return [];
     const { step, factors } = observation.question;
     const hasUsersPrompt =
       kind.model !== undefined && view.ctx.cluster.routes.some(({ id, expect }) => id === factors.route && expect.prompt !== undefined);

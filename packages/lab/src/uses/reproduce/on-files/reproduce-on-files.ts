@@ -102,7 +102,7 @@ export async function reproduceOnFiles(
   if (view.record.judged !== undefined)
     return { ...NOTHING_FOUND, isExport: true, spec: plan.shape.spec, nodeKind: 'fake', test: undefined };
 
-  const ofSpecs = failuresOfSpecs(plan);
+  const ofSpecs = failuresOfSpecs(view, plan);
   const failedNames = specNamesOf(ofSpecs.findings.flatMap(({ cases }) => cases));
   const withFailedSpecs = clusterOf(view, plan, failedNames);
   const labWith = (recorded: RecordedCluster) => labOnFiles({ ...options, from: process.cwd(), recorded });

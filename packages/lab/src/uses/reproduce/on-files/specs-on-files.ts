@@ -4,6 +4,7 @@ import type { Lab } from '../../../api/lab.js';
 import type { Replay } from '../../../components/replay/replay.js';
 import { listingsOfNode } from '../../../team-files/run-record/recorded-listings.js';
 import type { LabSpec } from '../../../topology/spec.js';
+import { failsOnOwnCooldown } from '../cooldowns.js';
 import { failureOf } from '../likeness.js';
 import type { ReproductionPlan } from '../plan-reproduction.js';
 import type { RecordedFinding, RecordedResults } from '../recorded-findings.js';
@@ -37,16 +38,17 @@ export interface SpecsOnFiles {
   readonly behaviour: ProviderBehaviour;
 }
 
-export function failuresOfSpecs({ recorded, failedSpecs }: ReproductionPlan): RecordedResults {
+export function failuresOfSpecs(view: RunView, { recorded, failedSpecs }: ReproductionPlan): RecordedResults {
   const isRun = (testCase: JudgedCase): boolean =>
     isSpecCase(testCase) &&
     (testCase.verdict.status === 'fail' || isUnsent(testCase)) &&
     failedSpecs.some(({ name }) => name === testCase.cell.part);
   const findings = recorded.findings.flatMap(({ finding, failures, ...all }): readonly RecordedFinding[] => {
     const [unsent, sent] = partition(all.cases.filter(isRun), isUnsent);
-    const cases = [...sent, ...unsent];
-    // A spec that was held back might have passed, so it decides the outcome only if no spec was sent.
-    const ids = (sent.length > 0 ? sent : unsent).map(({ id }) => id);
+    const [inCooldown, answered] = partition(sent, (testCase) => failsOnOwnCooldown(view, testCase));
+    const cases = [...answered, ...inCooldown, ...unsent];
+    // A spec that was held back or met the run's own cooldown might have passed, so it decides the outcome only if no other does.
+    const ids = ([answered, inCooldown].find(({ length }) => length > 0) ?? unsent).map(({ id }) => id);
     return cases.length === 0 ? [] : [{ ...all, finding, isMain: true, cases, failures: failures.filter(({ id }) => ids.includes(id)) }];
   });
   return { findings, passed: recorded.passed, checks: [SPECS_CHECK], failingChecks: [SPECS_CHECK] };
@@ -54,6 +56,7 @@ export function failuresOfSpecs({ recorded, failedSpecs }: ReproductionPlan): Re
 
 /** Says what it means for the files that a test case fails once the providers behave as recorded. */
 function outcomeWithProviders(view: RunView, testCase: JudgedCase): Outcome {
+  if (failsOnOwnCooldown(view, testCase)) return 'replayed';
   // The lab's nodes differ in nothing but their files.
   if (view.cells.some(({ cell, verdict }) => cell.part === testCase.cell.part && verdict.status === 'pass')) return 'reproduced';
   // A rotation whose members are in cooldown quotes no response of theirs.

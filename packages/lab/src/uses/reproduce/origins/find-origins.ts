@@ -1,5 +1,6 @@
 import type { Observation } from 'aisbf-check';
 import { isEqual, partition } from 'es-toolkit';
+import { metOwnCooldown } from '../cooldowns.js';
 import { readingOf } from '../recorded-response.js';
 import { isFailedChat } from '../spec-failures.js';
 import { type BalancerPart, balancerPart } from './balancer-part.js';
@@ -16,7 +17,7 @@ export interface Origins {
   readonly outages: readonly Outage[];
 }
 
-/** If providers failed a spec on every node that sent it, they would have failed it on the nodes where it was withheld. */
+/** If providers failed a spec on every node that sent it, they would have failed it on the nodes where it was withheld or met their cooldown. */
 function withheldAtProviders(observations: readonly Observation[], direct: readonly SentRequest[]): readonly SentRequest[] {
   const callOf = ({ question }: Observation) => (question.kind === 'http' ? question.chat?.declared?.call : undefined);
   const isProviderError = (request: SentRequest): boolean =>
@@ -24,7 +25,7 @@ function withheldAtProviders(observations: readonly Observation[], direct: reado
   return observations.flatMap((withheld) => {
     const { outcome, question } = withheld;
     const { node } = question.factors;
-    const isHeldBack = outcome.kind === 'withheld' && outcome.because === 'would-trip-cooldown';
+    const isHeldBack = outcome.kind === 'withheld' ? outcome.because === 'would-trip-cooldown' : metOwnCooldown(observations, withheld);
     if (!isHeldBack || node === undefined || callOf(withheld) === undefined) return [];
     const sent = direct.filter(({ observation }) => callOf(observation) === callOf(withheld));
     const example = sent.filter(isProviderError).find(({ observation }) => isEqual(providersOf(observation), providersOf(withheld)));
