@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { CostReporter } from './tests/support/cost-reporter.js';
 import { SlowFirst } from './tests/support/slow-first.js';
 
 /** The folder of a test decides what it needs. tests/README.md describes each project. */
@@ -23,16 +24,28 @@ const IS_CI = process.env['CI'] === 'true';
 /** A worker runs much code a few times. With V8's defaults, Node 20 spends a fifth of its CPU time on optimizing that code. */
 const V8_FLAGS = process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000', '--min-semi-space-size=32'] : [];
 
-const ALLURE = ['allure-vitest/reporter', { resultsDir: 'reports/allure-results/suites', reportMatchers: false }] as const;
+const ALLURE: [string, Record<string, unknown>] = [
+  'allure-vitest/reporter',
+  { resultsDir: 'reports/allure-results/suites', reportMatchers: false },
+];
+
+/** `.ci/run` lists its phases before the tests here. */
+const PHASES = process.env['AISBF_CHECK_PHASES'];
 
 export default defineConfig({
   resolve: { tsconfigPaths: true },
   test: {
-    reporters: process.env['AISBF_CHECK_ALLURE'] === '1' ? ['default', 'json', [...ALLURE]] : ['default', 'json'],
+    reporters: [
+      'default',
+      'json',
+      ...(process.env['AISBF_CHECK_ALLURE'] === '1' ? [ALLURE] : []),
+      ...(PHASES === undefined ? [] : [new CostReporter(PHASES)]),
+    ],
     outputFile: { json: 'reports/tests.json' },
     // Extra certificates cost each Node.js process 0.15 s at its start, and only npm needs them.
     env: { GITHUB_STEP_SUMMARY: '', NODE_EXTRA_CA_CERTS: '', AISBF_CHECK_NPM_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '' },
     globalSetup: ['scripts/generate.mjs', 'tests/support/run-folder.ts'],
+    setupFiles: ['tests/support/measure-cpu.ts'],
     // Loading all modules again for each file would take a quarter of the time.
     isolate: false,
     execArgv: V8_FLAGS,
