@@ -1,4 +1,4 @@
-import { defineConfig } from 'vitest/config';
+import { configDefaults, defineConfig } from 'vitest/config';
 import { CostReporter } from './tests/support/cost-reporter.js';
 import { SlowFirst } from './tests/support/slow-first.js';
 
@@ -12,6 +12,16 @@ const FOLDERS = {
   sweeps: ['tests/sweeps'],
 };
 const testsIn = (folders: readonly string[]): string[] => folders.map((folder) => `${folder}/**/*.test.ts`);
+
+/** Splits a project. The files `NAME.nightly.test.ts` only repeat a path, so `.ci/run` leaves them out. They keep the project's settings. */
+function withNightly<Project extends { name: string; include: string[]; exclude?: string[] }>(project: Project): Project[] {
+  const { name, include, exclude = configDefaults.exclude } = project;
+  const nightly = include.map((pattern) => pattern.replace('*.test.ts', '*.nightly.test.ts'));
+  return [
+    { ...project, exclude: [...exclude, ...nightly] },
+    { ...project, name: `nightly-${name}`, include: nightly },
+  ];
+}
 
 /** A lab uses no engine on another machine, so `auto` starts local processes whether Docker runs here or not. */
 const WITHOUT_DOCKER = { DOCKER_HOST: 'ssh://nowhere.invalid' };
@@ -74,11 +84,16 @@ export default defineConfig({
         ...(IS_CI && LAST),
       },
       { name: 'quick', include: testsIn(FOLDERS.quick) },
-      { name: 'labs', include: testsIn(['tests', 'examples/lab']), exclude: testsIn(Object.values(FOLDERS).flat()), env: WITHOUT_DOCKER },
+      ...withNightly({
+        name: 'labs',
+        include: testsIn(['tests', 'examples/lab']),
+        exclude: testsIn(Object.values(FOLDERS).flat()),
+        env: WITHOUT_DOCKER,
+      }),
       { name: 'sweeps', include: testsIn(FOLDERS.sweeps), env: WITHOUT_DOCKER },
       { name: 'deploy', include: testsIn(FOLDERS.deploy) },
-      { name: 'containers', include: testsIn(FOLDERS.containers) },
-      { name: 'released', include: testsIn(FOLDERS.released), env: { AISBF_CHECK_REAL: '1' }, ...LAST },
+      ...withNightly({ name: 'containers', include: testsIn(FOLDERS.containers) }),
+      ...withNightly({ name: 'released', include: testsIn(FOLDERS.released), env: { AISBF_CHECK_REAL: '1' }, ...LAST }),
       { name: 'offline', include: testsIn(FOLDERS.offline), setupFiles: [LOW_PRIORITY], ...LAST },
     ].map((test) => ({ extends: true, test })),
   },

@@ -1,4 +1,4 @@
-# Sweeps over catalogues, seeds and releases. Each night has its own seeds, so no fix was made on them.
+# The tests that `.ci/run` leaves out, and sweeps over catalogues, seeds and releases. Each night has its own seeds, so no fix was made on them.
 # docs/internals/figures.md explains the time limits and the allowed misses.
 name: nightly
 on:
@@ -6,6 +6,18 @@ on:
     - cron: "17 2 * * *"
   workflow_dispatch:
 jobs:
+  # These tests repeat a path of `.ci/run`, for example with another fault. No miss is allowed.
+  repeats:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      # The fault node-clock-differs needs libfaketime, which the public image lacks.
+      - run: printf 'FROM node:22-slim\nRUN apt-get update && apt-get install -y libfaketime\n' | docker build --tag node:22-slim -
+      - run: sudo -E env "PATH=$PATH" .ci/run --project='nightly-*'
   score:
     name: score (${{ matrix.name }})
     runs-on: ubuntu-latest

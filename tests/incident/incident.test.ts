@@ -1,10 +1,5 @@
-// The steps of an incident are in walk-through.ts. The nightly sweep (tools/incidents) has the other faults.
+// The steps of an incident are in walk-through.ts. The night has the other symptoms, and its sweep (tools/incidents) the other faults.
 import { test } from 'vitest';
 import { expectGoodEnd, INCIDENT_LIMIT } from './support/expect-good-end.js';
 
-test.for([
-  ['every other request fails', 'node-errors'],
-  ['a dashboard change is not visible', 'node-on-sqlite'],
-  ['cache hits are stale or of another environment', 'shared-prefix'],
-  ['a token works here but not there', 'token-scope-mcp'],
-] as const)('an incident ends well: %s (%s)', INCIDENT_LIMIT, ([, fault]) => expectGoodEnd(fault, 'fake'));
+test('an incident ends well: every other request fails (node-errors)', INCIDENT_LIMIT, () => expectGoodEnd('node-errors', 'fake'));

@@ -18,10 +18,6 @@ import {
 } from '../support/equal-clusters.js';
 import { SEED } from '../support/seed.js';
 
-const clusters = await startEqualClusters({});
-const { tested, both } = clusters;
-afterAll(() => clusters[Symbol.asyncDispose]());
-
 /** Nodes keep failures, selections and users' configurations in memory, so they restart. */
 async function renew(lab: Lab): Promise<void> {
   const nodes = [...lab.nodes, lab.staging];
@@ -34,28 +30,22 @@ async function renew(lab: Lab): Promise<void> {
   await Promise.all(nodes.filter((node) => !node.running()).map((node) => node.start()));
 }
 
-let areUsed = false;
-beforeEach(async () => {
-  if (areUsed) await both(renew);
-  areUsed = true;
-});
-
-async function runCommands(clusterFile: string, ...commands: readonly string[]): Promise<void> {
+async function runCommands({ env }: Lab, clusterFile: string, ...commands: readonly string[]): Promise<void> {
   // In one process, the evaluation of one shard would delay the requests of the other.
   await using place = await (commands.length > 1 ? aWorkspace(inChildProcess) : aWorkspace());
   await place.write('aisbf-check.yaml', clusterFile);
-  const outputs = await Promise.all(commands.map((command) => place.runWith(tested.env, ...command.split(' '))));
+  const outputs = await Promise.all(commands.map((command) => place.runWith(env, ...command.split(' '))));
   for (const { exitCode, stderr } of outputs) expect(exitCode, stderr).toBeOneOf([0, 1, 2]);
 }
 
 const RUNS = {
-  'a gate': (file: string) => runCommands(file, 'gate --quick --allow spends'),
-  'a nightly run': (file: string) => runCommands(file, 'nightly --allow spends,mutates'),
-  'two shards': (file: string) =>
-    runCommands(file, ...[1, 2].map((n) => `gate --allow spends --shard ${n}/2 --seed ${SEED} --record ${n}.ndjson`)),
-  async Vitest(file: string) {
+  'a gate': (lab: Lab, file: string) => runCommands(lab, file, 'gate --quick --allow spends'),
+  'a nightly run': (lab: Lab, file: string) => runCommands(lab, file, 'nightly --allow spends,mutates'),
+  'two shards': (lab: Lab, file: string) =>
+    runCommands(lab, file, ...[1, 2].map((n) => `gate --allow spends --shard ${n}/2 --seed ${SEED} --record ${n}.ndjson`)),
+  async Vitest({ env }: Lab, file: string) {
     const config = pluginConfig("{ allow: ['spends'], checks: 'all' }");
-    const project = await aProject({ 'aisbf-check.yaml': file, 'vitest.config.mjs': config }, tested.env);
+    const project = await aProject({ 'aisbf-check.yaml': file, 'vitest.config.mjs': config }, env);
     await project.vitest('run');
   },
 };
@@ -100,7 +90,9 @@ const FORMS = {
 const kinds = Object.entries(RUNS).flatMap(([runName, run], runIndex) =>
   Object.entries(FORMS).flatMap(([formName, form], formIndex) =>
     // Every kind meets the cut-off node. The seed decides whether it also meets a healthy cluster or one with a broken cache.
-    ['cut off', (SEED + runIndex + formIndex) % 2 === 0 ? 'healthy' : 'broken cache'].map((state) => ({
+    ['cut off', (SEED + runIndex + formIndex) % 2 === 0 ? 'healthy' : 'broken cache'].map((state, stateIndex) => ({
+      // One scenario of each kind of run is a sample. Together the samples have both forms and all states.
+      isSample: formIndex === Math.floor(runIndex / 2) && stateIndex === formIndex,
       runName,
       run,
       formName,
@@ -116,38 +108,52 @@ const scenarios = kinds.map((kind) => {
   return { ...kind, project, fault, title: `${kind.runName} with ${kind.formName} on a cluster with ${fault?.id ?? 'no fault'}` };
 });
 
-test.each(scenarios.map((scenario) => [scenario.title, scenario] as const))(
-  'an application gets the same answers after %s',
-  async (_title, { run, form, project, fault }) => {
-    const { as, prompt, parameters, limits, modelsAskedBefore } = project;
-    const chatTo = (model: string) => ({ model, messages: [{ role: 'user', content: prompt }], ...parameters });
-    const callsTo = (node: string, models: readonly string[], caller = as): readonly Call[] =>
-      models.map((model) => ({ node, as: caller, chat: chatTo(model) }));
-    await both(async (lab) => {
-      if (fault !== undefined) await lab.inject(fault.id, { on: fault.on });
-      await answerAs(lab, 'before');
-      await answersTo(lab, callsTo(fault === CUT_OFF ? 'aisbf-1' : 'aisbf-2', modelsAskedBefore));
-      await answerAs(lab, 'during');
-    });
+/** Declares the tests of one scenario for each kind of run, or of all other scenarios. */
+export async function testAfterRuns(part: 'samples' | 'others'): Promise<void> {
+  const clusters = await startEqualClusters({});
+  const { tested, both } = clusters;
+  afterAll(() => clusters[Symbol.asyncDispose]());
 
-    const stores = pick(parse(tested.clusterFile), ['nodes', 'entry', 'identities', 'mysql', 'redis', 'neighbours']);
-    // Any observation period above 0 lets a run repeat its chats.
-    const clusterFile = JSON.stringify({ ...stores, ...form(project), limits: { observeMs: 1, ...limits } });
-    const additions = await additionsOf(tested, () => run(clusterFile));
+  let areUsed = false;
+  beforeEach(async () => {
+    if (areUsed) await both(renew);
+    areUsed = true;
+  });
 
-    const calls = [
-      ...callsTo('aisbf-1', MODELS),
-      ...['aisbf-1', 'aisbf-2'].flatMap((node) => callsTo(node, [`user-provider/${NEW_PROVIDER}`], 'alice')),
-      ...callsTo('staging-1', MODELS, 'staging-ops'),
-      // The cut-off node remembers the run's failed control, as README says. So it gets only a call that starts a cooldown anyway.
-      ...callsTo('aisbf-2', fault === CUT_OFF ? ['rotation/coding-quick'] : MODELS),
-    ];
-    const [afterRun, withoutRun] = await both(async (lab) => {
-      await changeConfiguration(lab);
-      return answersTo(lab, calls);
-    });
-    expect(withoutRun).toContain(`user-provider/${NEW_PROVIDER} on aisbf-1: 200 alice-home wrote this after the run`);
-    expect(afterRun).toEqual(withoutRun);
-    expect(difference(additions, LISTED_ADDITIONS)).toEqual([]);
-  },
-);
+  const chosen = scenarios.filter(({ isSample }) => isSample === (part === 'samples'));
+  test.each(chosen.map((scenario) => [scenario.title, scenario] as const))(
+    'an application gets the same answers after %s',
+    async (_title, { run, form, project, fault }) => {
+      const { as, prompt, parameters, limits, modelsAskedBefore } = project;
+      const chatTo = (model: string) => ({ model, messages: [{ role: 'user', content: prompt }], ...parameters });
+      const callsTo = (node: string, models: readonly string[], caller = as): readonly Call[] =>
+        models.map((model) => ({ node, as: caller, chat: chatTo(model) }));
+      await both(async (lab) => {
+        if (fault !== undefined) await lab.inject(fault.id, { on: fault.on });
+        await answerAs(lab, 'before');
+        await answersTo(lab, callsTo(fault === CUT_OFF ? 'aisbf-1' : 'aisbf-2', modelsAskedBefore));
+        await answerAs(lab, 'during');
+      });
+
+      const stores = pick(parse(tested.clusterFile), ['nodes', 'entry', 'identities', 'mysql', 'redis', 'neighbours']);
+      // Any observation period above 0 lets a run repeat its chats.
+      const clusterFile = JSON.stringify({ ...stores, ...form(project), limits: { observeMs: 1, ...limits } });
+      const additions = await additionsOf(tested, () => run(tested, clusterFile));
+
+      const calls = [
+        ...callsTo('aisbf-1', MODELS),
+        ...['aisbf-1', 'aisbf-2'].flatMap((node) => callsTo(node, [`user-provider/${NEW_PROVIDER}`], 'alice')),
+        ...callsTo('staging-1', MODELS, 'staging-ops'),
+        // The cut-off node remembers the run's failed control, as README says. So it gets only a call that starts a cooldown anyway.
+        ...callsTo('aisbf-2', fault === CUT_OFF ? ['rotation/coding-quick'] : MODELS),
+      ];
+      const [afterRun, withoutRun] = await both(async (lab) => {
+        await changeConfiguration(lab);
+        return answersTo(lab, calls);
+      });
+      expect(withoutRun).toContain(`user-provider/${NEW_PROVIDER} on aisbf-1: 200 alice-home wrote this after the run`);
+      expect(afterRun).toEqual(withoutRun);
+      expect(difference(additions, LISTED_ADDITIONS)).toEqual([]);
+    },
+  );
+}

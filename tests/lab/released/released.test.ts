@@ -5,11 +5,8 @@ const SUITES = {
   'the four symptoms': () => import('../../symptoms/symptoms.test.js'),
   // The nightly run has the other contract suites, on every release.
   contract: () => import('../../contract/verify.test.js'),
-  'after-a-run': () => import('./after-a-run.suite.js'),
   'config-markers': () => import('./config-markers.suite.js'),
-  faults: () => import('./faults.suite.js'),
   'in-containers': () => import('./in-containers.suite.js'),
-  incident: () => import('./incident.suite.js'),
   readme: () => import('./readme.suite.js'),
   'reproduce-guide': () => import('./reproduce-guide.suite.js'),
   reset: () => import('./reset.suite.js'),

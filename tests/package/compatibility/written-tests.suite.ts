@@ -9,23 +9,11 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 const root = join(import.meta.dirname, '../../..');
 const released = join(root, 'fixtures/released');
 
-const writtenFiles = (pattern: string) => globSync(`*/written/${pattern}`, { cwd: released });
-
-let cwd: string;
-
-// The project has today's packages, and a folder for what each release's `reproduce` wrote.
-beforeAll(async () => {
-  cwd = await mkdtemp(join(tmpdir(), 'aisbf-check-written-'));
-  for (const file of writtenFiles('**')) await cp(join(released, file), join(cwd, file));
-  await symlink(join(root, 'node_modules'), join(cwd, 'node_modules'));
-  await writeFile(join(cwd, 'package.json'), '{ "type": "module" }');
-  // Vitest would transform linked packages, which it does not do with installed ones.
-  await writeFile(join(cwd, 'vitest.config.mjs'), 'export default { test: { server: { deps: { external: [/dist/] } } } };');
-});
-afterAll(() => rm(cwd, { recursive: true, force: true }));
+/** Each of these releases changed the format of what `reproduce` writes. */
+const SAMPLED_RELEASES = ['10939ff9', '96f4c70c'];
 
 /** Runs the files one after the other in one worker, which loads Vitest and the lab once. Returns the JUnit report of each file. */
-async function runVitest(files: readonly string[]) {
+async function runVitest(cwd: string, files: readonly string[]) {
   const report = join(cwd, 'junit.xml');
   const options = ['--no-cache', '--no-isolate', '--maxWorkers=1', '--reporter=default', '--reporter=junit', `--outputFile=${report}`];
   const args = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', ...options, ...files];
@@ -44,34 +32,52 @@ function expectToPass(file: string, { exitCode, all, reportOf }: Run): void {
   expect(exitCode, all).toBe(0);
 }
 
-describe('a reproduction', () => {
-  const files = writtenFiles('*/repro.test.ts');
-  let run: Run;
+/** Declares tests that run what `reproduce` wrote in the sampled releases, or in all other releases. */
+export function testWrittenFolders(part: 'samples' | 'others'): void {
+  const isChosen = (file: string) => SAMPLED_RELEASES.some((commit) => file.startsWith(commit)) === (part === 'samples');
+  const writtenFiles = (pattern: string) => globSync(`*/written/${pattern}`, { cwd: released }).filter(isChosen);
+  let cwd: string;
 
+  // The project has today's packages, and a folder for what each release's `reproduce` wrote.
   beforeAll(async () => {
-    run = await runVitest(files);
-  }, 1_800_000);
-
-  test.each(files)('%s passes', (file) => expectToPass(file, run));
-});
-
-describe('a regression test', () => {
-  const files = writtenFiles('*/regression.test.ts');
-  let broken: Run;
-  let repaired: Run;
-
-  beforeAll(async () => {
-    broken = await runVitest(files);
-    for (const file of files) {
-      const rotations = join(cwd, dirname(file), '../aisbf/rotations.json');
-      await writeFile(rotations, (await readFile(rotations, 'utf8')).replace('"weight": 5', '"weight": 50'));
-    }
-    repaired = await runVitest(files);
-  }, 1_800_000);
-
-  test.each(files)('%s fails until the files are repaired', (file) => {
-    expect(broken.reportOf(file)).toMatch(/<failure .*No idea\..*<\/failure>/s);
-    expect(broken.exitCode).toBe(1);
-    expectToPass(file, repaired);
+    cwd = await mkdtemp(join(tmpdir(), 'aisbf-check-written-'));
+    for (const file of writtenFiles('**')) await cp(join(released, file), join(cwd, file));
+    await symlink(join(root, 'node_modules'), join(cwd, 'node_modules'));
+    await writeFile(join(cwd, 'package.json'), '{ "type": "module" }');
+    // Vitest would transform linked packages, which it does not do with installed ones.
+    await writeFile(join(cwd, 'vitest.config.mjs'), 'export default { test: { server: { deps: { external: [/dist/] } } } };');
   });
-});
+  afterAll(() => rm(cwd, { recursive: true, force: true }));
+
+  describe('a reproduction', () => {
+    const files = writtenFiles('*/repro.test.ts');
+    let run: Run;
+
+    beforeAll(async () => {
+      run = await runVitest(cwd, files);
+    }, 1_800_000);
+
+    test.each(files)('%s passes', (file) => expectToPass(file, run));
+  });
+
+  describe('a regression test', () => {
+    const files = writtenFiles('*/regression.test.ts');
+    let broken: Run;
+    let repaired: Run;
+
+    beforeAll(async () => {
+      broken = await runVitest(cwd, files);
+      for (const file of files) {
+        const rotations = join(cwd, dirname(file), '../aisbf/rotations.json');
+        await writeFile(rotations, (await readFile(rotations, 'utf8')).replace('"weight": 5', '"weight": 50'));
+      }
+      repaired = await runVitest(cwd, files);
+    }, 1_800_000);
+
+    test.each(files)('%s fails until the files are repaired', (file) => {
+      expect(broken.reportOf(file)).toMatch(/<failure .*No idea\..*<\/failure>/s);
+      expect(broken.exitCode).toBe(1);
+      expectToPass(file, repaired);
+    });
+  });
+}

@@ -1,0 +1,3 @@
+import { testAfterRuns } from './after-a-run.suite.js';
+
+await testAfterRuns('others');

@@ -1,0 +1,3 @@
+import { testWrittenFolders } from './written-tests.suite.js';
+
+testWrittenFolders('samples');
