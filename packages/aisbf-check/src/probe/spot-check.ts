@@ -1,4 +1,5 @@
 import { httpExchanges } from '../contracts/exchange.js';
+import { httpResponseOf } from '../contracts/http-response.js';
 import { balancerRootRequest, nodeRootRequest } from '../engine/balancer/balancer-roots.js';
 import { emptyBalancerChats } from '../engine/balancer/closed-root.js';
 import { fingerprintsOf, originOf } from '../engine/balancer/response-origin.js';
@@ -39,12 +40,21 @@ function* passesSpotCheck(ctx: CheckContext): Judging<boolean> {
   return emptyChats.length > 0 && emptyChats.every(({ http, verdict }) => verdict === undefined && [400, 422].includes(http?.status ?? 0));
 }
 
+/**
+ * Whether the balancer's header has named both a declared node and another upstream. A balancer that never names a declared node has its
+ * own names for them. Only the full sample can tell an undeclared node from another name for a declared one.
+ */
+function hasNamedUnknownUpstream({ seen }: Session): boolean {
+  const upstreams = [...seen.all()].flatMap((observation) => httpResponseOf(observation)?.servedBy ?? []);
+  return upstreams.some(({ node }) => node === undefined) && upstreams.some(({ node }) => node !== undefined);
+}
+
 /** Without this spot check, a quick run that only reads would pass with a dead balancer. */
 export async function isBalancerFine(session: Session, leftOut: readonly PlannedCase[], ctx: CheckContext): Promise<boolean> {
   const sampling = leftOut.filter(({ cell }) => cell.check === 'balancer-parity' && cell.node === undefined);
   let isFine = sampling.length === 0;
   await sendAll(session, sampling, function* () {
-    isFine = yield* passesSpotCheck(ctx);
+    isFine = (yield* passesSpotCheck(ctx)) && !hasNamedUnknownUpstream(session);
   });
   return isFine;
 }
