@@ -35,11 +35,15 @@ async function cacheOldAnswer(chat: object): Promise<string> {
   return key;
 }
 
-async function gate(chat: object, keys: object = {}, spec: object = {}, env: object = {}) {
+async function runGate(chat: object, keys: object = {}, spec: object = {}, env: object = {}) {
   const cluster = join(lab.internals.warden.dir, 'cached-answers.yaml');
   const specs = [{ name: 'the bot greets', as: 'ops', chat, expect: { content: { contains: 'hello from' } }, ...spec }];
   writeFileSync(cluster, JSON.stringify({ ...pick(declared, ['nodes', 'entry', 'identities', 'redis', 'neighbours']), specs, ...keys }));
-  const { document, view } = await runAndReplay({ cluster, env: { ...lab.env, ...env }, quick: true, allow: ['spends'] });
+  return runAndReplay({ cluster, env: { ...lab.env, ...env }, quick: true, allow: ['spends'] });
+}
+
+async function gate(...args: Parameters<typeof runGate>) {
+  const { document, view } = await runGate(...args);
   const unmarkedChats = view.record.observations.filter(
     ({ question, outcome }) => question.step?.markedChat && outcome.kind !== 'withheld',
   );
@@ -83,6 +87,44 @@ test.each<[string, object, object?]>([
 test("a spec's own text is not sent if the cache holds no answer to it", async () => {
   await cacheOldAnswer({ ...QUESTION, model: 'rotation/coding-thorough' });
   expect(await gate(QUESTION)).toEqual({ findings: [], unmarkedChats: 0, notTested: [] });
+});
+
+const asRoute = (model: string) => ({
+  specs: undefined,
+  routes: [{ id: 'greeter', model, identities: ['ops'], expect: { prompt: 'Hello?', content: 'hello from' } }],
+  limits: { maxAnswerTokens: 256 },
+});
+
+test.each(['rotation/coding-quick', 'beta/chat-model'])('an old answer to the prompt of the route %s is found', async (model) => {
+  await cacheOldAnswer({ ...QUESTION, model });
+  expect(await gate({}, asRoute(model))).toEqual({ findings: ['cached-response-outdated'], unmarkedChats: 1, notTested: [] });
+});
+
+test("a route's prompt is sent only once an application has cached it, and a right answer passes", async () => {
+  expect(await gate({}, asRoute(QUESTION.model))).toEqual({ findings: [], unmarkedChats: 0, notTested: [] });
+  const callsBefore = await lab.upstreams.count('beta');
+  await applicationAsks(QUESTION);
+  expect(await lab.upstreams.count('beta')).toBe(callsBefore + 1);
+  expect(await gate({}, asRoute(QUESTION.model))).toEqual({ findings: [], unmarkedChats: 1, notTested: [] });
+});
+
+test.each([
+  ['2 of 3', 'warning', 0],
+  ['2 of 2', 'error', 1],
+])('an old answer to a spec with passes: %s has the severity %s', async (passes, severity, exitCode) => {
+  await cacheOldAnswer(QUESTION);
+  const { document } = await runGate(QUESTION, {}, { passes });
+  expect(document).toMatchObject({ exitCode, findings: [{ id: 'cached-response-outdated', severity }] });
+});
+
+test('cached errors fail the gate, and accuse no provider', async () => {
+  const chats = ['Hello?', 'Hi?', 'Hey?'].map((content) => ({ model: 'beta/chat-model', messages: [{ role: 'user', content }] }));
+  for (const chat of chats) await applicationAsks(chat);
+  const error = JSON.stringify({ error: { code: 502, message: 'overloaded' } });
+  for (const key of await keysLike(`${responsePrefix}*`)) await lab.redis.command('SET', key, error, 'KEEPTTL');
+  const { document, view } = await runGate({}, { specs: chats.map((chat, nth) => ({ name: `spec ${nth}`, as: 'ops', chat })) });
+  expect(document).toMatchObject({ exitCode: 1, findings: [{ id: 'cached-response-outdated', severity: 'error' }] });
+  expect(view.cells.filter(({ verdict }) => verdict.code === 'outdated-answer')).toHaveLength(3);
 });
 
 const untested = (advice: string) => ({ unmarkedChats: 0, notTested: [expect.stringContaining(advice)] });

@@ -1,7 +1,9 @@
+import { omit } from 'es-toolkit';
 import type { HttpResponse, Outcome } from '../model/observation.js';
 import { memoizePerObject } from '../model/once.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { Refusal } from '../model/refusal.js';
+import { cacheHitByNodeClock } from './answer-age.js';
 import { type Author, authorOfFailure, authorOfHttp, isFromGateway } from './author.js';
 import type { ChatMeaning } from './contract.js';
 import { responseView } from './http-response.js';
@@ -74,7 +76,13 @@ class HttpReading implements ResponseReading {
     // Some releases drop the end of a provider's streams. That is tolerated only if the HTTP body itself arrived in full.
     const mayEndEarly = chat?.mayEndEarly === true && this.#http.incomplete !== true;
     const isStream = response.contentType.startsWith('text/event-stream');
-    return mayEndEarly && isStream ? classifyStreamResponse(response, mayEndEarly) : meaningOf(response);
+    const meaning = mayEndEarly && isStream ? classifyStreamResponse(response, mayEndEarly) : meaningOf(response);
+    const hasCacheEntry = this.#request.step?.markedChat !== undefined;
+    const isCachedError = hasCacheEntry && meaning.code !== 'completed' && cacheHitByNodeClock(this.#http) !== undefined;
+    // A cached error is that of an earlier request, so it must not count against a provider.
+    return isCachedError
+      ? { ...omit(meaning, ['failedProviders', 'countedProviders', 'skippedProviders']), reachedProvider: false }
+      : meaning;
   }
 }
 

@@ -24,7 +24,8 @@ const isSpecCase = ({ node }: TestCase): boolean => node === undefined;
  * Lists the test cases, which are named by their `part`:
  * - `write`, for each node: a chat through the node leaves an entry in the declared Redis.
  * - `read`, for each node: the node serves an entry that another node wrote.
- * - `spec NAME`, without a node, for a spec (a test that the user wrote): a cached response to its prompt must pass that test too.
+ * - `spec NAME`, without a node, for a spec (a test that the user wrote) or a route with a prompt: a cached response to its
+ *   prompt must pass that test too.
  */
 function listTestCases(ctx: CheckContext): readonly TestCase[] {
   const nodeParts = canTestRead(ctx) ? ['write', 'read'] : ['write'];

@@ -37,7 +37,7 @@ export interface SharedCacheKind {
     readonly faultyNode: string;
     /** The evidence against `faultyNode`, as a sentence: for example, "aisbf-2 serves an entry written by aisbf-1". */
     readonly otherPairs: string;
-    /** The spec that a cached response fails, and the age of that response. */
+    /** The spec that a cached response fails, and the age of that response if it has a `created` time. */
     readonly spec: string;
     readonly ageMs: number;
     /** The result code of the chat, if it did not complete. */
