@@ -180,6 +180,20 @@ test('reports a token of the wrong kind at its prompt', async () => {
   expect(script.seen.filter((line) => line.includes('with a global token'))).toHaveLength(2);
 });
 
+test('says what Enter does at the global token, and asks again unless the user confirms that there is none', async () => {
+  await using one = await startTinyNode();
+  const script = scripted([
+    ['Addresses', one.url],
+    ['with a global token', '', 'OPS_TOKEN'],
+  ]);
+  expect((await run(script, { OPS_TOKEN: TINY_TOKEN })).globalToken).toBe('OPS_TOKEN');
+  expect(script.seen.filter((line) => line.includes('global token'))).toEqual([
+    expect.stringContaining('Type its name, such as AISBF_CHECK_TOKEN. Enter alone means none.'),
+    expect.stringContaining('Continue without a global token?'),
+    expect.stringContaining('Enter alone means none.'),
+  ]);
+});
+
 test('the answers given before Ctrl-C are kept and make a valid cluster file', async () => {
   await using one = await startTinyNode();
   const script = scripted([
@@ -212,12 +226,14 @@ test("with only a user's token, offers the routes that the nodes list and presel
   const script = scripted([
     ['Addresses', one.url],
     ['with a global token', ''],
+    ['without a global token', 'yes'],
     ['Name of a user', 'alice'],
     ['token of alice', 'ALICE_TOKEN'],
   ]);
   const answers = await run(script, { ALICE_TOKEN: USER.token });
   expect(script.seen.filter((line) => /global token|Name of a user/.test(line))).toEqual([
     expect.stringContaining('with a global token'),
+    expect.stringContaining('Continue without a global token?'),
     expect.stringMatching(/^The file has no global token, .* cooldown\.$/),
     expect.stringContaining('Name of a user'),
   ]);

@@ -67,7 +67,13 @@ test('Ctrl-C saves the answers in a partial cluster file, and the next dialog re
   await again.until('shop.partial.yaml has the values');
   await again.until(`north=${one.url}`);
   again.press(ENTER);
-  for (const request of ['load balancer', 'Name of the cluster', 'global token', 'Name of a user', 'MySQL URL', 'Redis URL']) {
+  for (const request of ['load balancer', 'Name of the cluster', 'global token']) {
+    await again.until(request);
+    again.press(ENTER);
+  }
+  await again.until('Continue without a global token?');
+  again.press('y');
+  for (const request of ['Name of a user', 'MySQL URL', 'Redis URL']) {
     await again.until(request);
     again.press(ENTER);
   }

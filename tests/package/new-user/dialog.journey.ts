@@ -27,6 +27,8 @@ export function dialog(get: GetWorld): void {
       await replyTo('Node ids');
       await replyTo('Name of the cluster');
       await replyTo('with a global token');
+      await terminal.until('Continue without a global token?');
+      terminal.press('y');
       await replyTo('Name of a user', 'admin');
       await replyTo('with a token of admin');
       await replyTo('Is admin a dedicated test user');

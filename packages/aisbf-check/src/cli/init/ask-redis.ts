@@ -30,7 +30,7 @@ export async function askForRedis(context: DialogContext, save: (redis: Redis) =
   const { dialog, discovery, isSet, earlierAnswers } = context;
   const urlVariable = await askForVariable(
     context,
-    'Environment variable with the Redis URL (empty for none)',
+    'Environment variable with the Redis URL',
     'AISBF_CHECK_REDIS_URL',
     earlierAnswers?.redis?.url,
     (url) => ({ redis: { url } }),

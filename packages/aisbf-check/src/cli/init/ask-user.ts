@@ -37,7 +37,7 @@ export async function askForUser(
   if (username === '') return {};
   const tokenVariable = await askForVariable(
     context,
-    `Environment variable with a token of ${username} (empty: leave ${username} out)`,
+    `Environment variable with a token of ${username} (without one, the file omits ${username})`,
     'AISBF_CHECK_USER_TOKEN',
     earlierAnswers?.user?.token,
     (token) => ({ user: { username, token } }),

@@ -27,7 +27,12 @@ export async function askForVariable(
   const initial = proposed === undefined ? {} : { initial: proposed };
   const valueProblem = (name: string) => (isSet(name) ? problemOf({ ...MINIMAL_ANSWERS, ...asAnswer(name) }) : undefined);
   const check = (text: string) => variableProblem(text) ?? valueProblem(text.trim());
-  const name = await dialog.text({ message, ...initial, example: defaultName, check });
+  // The example is part of the question, because a name in the input field looks like the answer that Enter gives.
+  const hint =
+    proposed === undefined
+      ? `Type its name, such as ${defaultName}. Enter alone means none.`
+      : 'Enter takes the name below. Delete that name for none.';
+  const name = await dialog.text({ message: `${message}\n   ${hint}`, ...initial, check });
   if (name === '') return undefined;
   if (!isSet(name)) dialog.say('info', `$${name} is not set here, so it is not tried now. Set it before you run a check.`);
   return name;

@@ -63,7 +63,10 @@ async function askForGlobalToken(
       context.earlierAnswers?.globalToken,
       (globalToken) => ({ globalToken }),
     );
-    if (name === undefined) return { results: [] };
+    if (name === undefined) {
+      if (await dialog.confirm('Continue without a global token? A run can then start a cooldown.', false)) return { results: [] };
+      continue;
+    }
     if (!isSet(name) || reachableUrls.length === 0) return { name, results: [] };
     const results = await dialog.during('Trying the token on each node', () => discovery.globalToken(name, reachableUrls));
     const acceptingNodeCount = results.filter((result) => result.accepted).length;
@@ -127,7 +130,7 @@ export async function runInitDialog(context: DialogContext, onAnswer: (answers: 
   const user: UserDialogResult = await askForUser(context, reachable, (answer) => save({ user: answer }));
   const mysql = await askForVariable(
     context,
-    'Environment variable with the MySQL URL, of a read-only account (empty for none)',
+    'Environment variable with the MySQL URL, of a read-only account',
     'AISBF_CHECK_MYSQL_URL',
     context.earlierAnswers?.mysql,
     (name) => ({ mysql: name }),
