@@ -48,5 +48,5 @@ export function packageInfo(): Manifest {
   const file = join(packageFolder(), 'package.json');
   const manifest: unknown = JSON.parse(readFileSync(file, 'utf8'));
   if (isManifest(manifest)) return manifest;
-  throw new Error(`Failed to read ${file}: it is not that of aisbf-check. Please reinstall the package.`);
+  throw new Error(`Failed to read ${file}: it lacks fields that the package.json of aisbf-check has. Please reinstall the package.`);
 }

@@ -31,9 +31,13 @@ import { isStoreAction } from './send/store-request.js';
 import type { SentStep, StepCall } from './step-call.js';
 import { withUnmetExpectations } from './unmet-expectations.js';
 
+// A "call" is one step of a spec, sent to one target. Its result begins as a pass that only describes the response (`base`).
+// Each expectation then gives an `Evaluation`, and `withEvaluation` turns the pass into a failure or an unknown result if that is not met.
+
 /** A passed result has no reason to report. `withEvaluation` adds one if it turns the result into a failure. */
 const NO_REASON = '';
 
+/** Returns the result of a request that was skipped or got no response, and undefined if it got one. */
 function resultWithoutResponse(call: StepCall, request: ProbeRequest, observation: Observation): SpecResult | undefined {
   const result = withoutResponse(request, observation.outcome);
   const { outcome } = observation;
@@ -97,11 +101,13 @@ function* baseResultOf(
   return status === 'pass' ? { base: chatResult } : { base: chatResult, chatCode: code };
 }
 
+/** Returns a failure if the chunks of a stream do not add up to a completion. */
 function brokenStream({ spec, step }: StepCall, exchange: ExchangeWithResponse | undefined, base: SpecResult): SpecResult | undefined {
   const found = exchange && unassembledStream(exchange);
   return found && locatedAt(withEvaluation(base, found), spec, step.at);
 }
 
+/** Warns if the node removed a part of the chat, such as its tools, before the model saw it. */
 function evaluateDroppedParts({ ctx }: StepCall, { request, reading }: ExchangeWithResponse): Evaluation {
   const dropped = droppedForOllama(ctx.contract, request.body, reading.meaning).join(' and ');
   if (dropped === '') return MET;
@@ -127,6 +133,10 @@ function lackedByFakeNode({ request, http }: ExchangeWithResponse): Undecided | 
   return undecided(`the fake node does not implement this request to ${path}, so use --node-kind real`, 'fake-node');
 }
 
+/**
+ * Evaluates a response. A wrong status decides at once, because the other expectations would then fail for the same reason.
+ * Otherwise all expectations and captures are evaluated, and the most important problem becomes the result.
+ */
 function* judgeResponse(call: StepCall, { request, members }: SentStep, observation: Observation, response: Response): Judging<SpecResult> {
   const { ctx, spec, step, variables } = call;
   const { durationMs, beforeRedaction } = observation;
@@ -156,7 +166,7 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
     if (!testsCalls) evaluations.push({ at: step.at, evaluation: evaluateUnexpectedCalls(exchange) });
     evaluations.push({ at: step.at, evaluation: evaluateCallIds(exchange) });
   }
-  // The finding of a failed spec mentions what was dropped.
+  // These warnings are only for a spec that passes. If it fails, its finding already mentions what the node dropped.
   if (exchange !== undefined && evaluations.every(({ evaluation }) => evaluation.kind === 'met'))
     evaluations.push({ at: step.at, evaluation: allOf([evaluateDroppedParts(call, exchange), evaluateErrorInBody(call, exchange)]) });
   const warnings = evaluations.flatMap(({ evaluation, at }) => warningsAt(evaluation, at));

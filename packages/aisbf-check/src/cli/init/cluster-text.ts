@@ -95,7 +95,7 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
       ['identities:', `  - { id: ops, kind: global, token: "\${AISBF_CHECK_TOKEN}" }`],
     ),
     section(
-      'The shared database, with a read-only account (doctor checks that).\nwriteUrl: an account that may write token rows (INSERT, DELETE, UPDATE of is_active); with a dedicated test user and allow: [mutates] it proves which database each node uses.',
+      'The shared database, with a read-only account (doctor checks that).\nThe optional key writeUrl names an account that may insert and delete tokens, and update their is_active.\nA run then writes a test token to prove which database each node uses. That also needs a dedicated test user and allow: [mutates].',
       answers.mysql === undefined ? [] : ['mysql:', `  url: ${envReference(answers.mysql)}`],
       ['mysql:', `  url: "\${AISBF_CHECK_MYSQL_URL}"`],
     ),

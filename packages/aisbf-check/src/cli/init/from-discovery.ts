@@ -214,7 +214,10 @@ export async function answersFromDiscovery(
   for (const node of nodes) report(node.problem === undefined ? 'good' : 'bad', `node ${nodeLine(node)}`);
   for (const { url, count } of entered) {
     if (count !== undefined)
-      report('good', `${hostOf(url)} has ${count} addresses: a dns entry tests each as a node. One of them was tried.`);
+      report(
+        'good',
+        `${hostOf(url)} has ${count} addresses. The file gets a dns entry, so a run tests each as a node. Only one was tried now.`,
+      );
   }
   const reachableUrls = nodes.filter(({ problem }) => problem === undefined).map(({ url }) => url);
   const context: Context = { options, discovery, report, nodes, reachableUrls };

@@ -2,7 +2,7 @@ import { plural } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 
 export const CLEAR_RESPONSE_CACHE =
-  'Clear the response cache at /dashboard/response-cache, logged in as the admin. Do this whenever a route or model changes, or lower response_cache.ttl in aisbf.json. If the wrong response returns, an undeclared environment may write under {prefix}: give each its own response_cache.redis_key_prefix.';
+  'Log in as the admin, and clear the response cache at /dashboard/response-cache. To prevent old responses, clear it after each change of a route or model, or lower response_cache.ttl in aisbf.json. If the wrong response comes back, another environment may also cache under {prefix}. Then give each environment its own response_cache.redis_key_prefix.';
 
 export function responsePrefixText({ ctx }: RunView): string {
   const prefix = ctx.cluster.redis?.responsePrefix;

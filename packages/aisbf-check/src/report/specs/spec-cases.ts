@@ -6,13 +6,16 @@ import type { SpecKind } from '../../model/spec-result.js';
 import type { Json, TestResult } from '../../model/test-result.js';
 import { declaredSpecNameOf, failedKeyOf } from '../../specs/short-forms.js';
 
+// Finds the test that the user declared for each test case, so that a report can group the results and point to a line of the user's file.
+// Such a test is a spec, or a "short form": an entry of `routes` or `consistency` in the cluster file, which a built-in check evaluates.
+
 export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPECS_CHECK;
 
-/** True if the test ran as a spec, as a `consistency` item also does. */
+/** True for a spec, and for a `consistency` item, which runs as a spec and so has the same kind of result. */
 export const hasSpecResult = (testCase: JudgedCase): testCase is JudgedCase & { readonly verdict: TestResult<SpecKind> } =>
   isSpecCase(testCase) || testCase.cell.check === CONSISTENCY_CHECK;
 
-/** A run that was merged from several machines (`vantages`) has one for each machine, because their files may differ. */
+/** A run that was merged from several machines (`vantages`) has a cluster for each machine, because their cluster files may differ. */
 const clustersOf = (view: RunView) => [view, ...(view.vantages ?? [])].map(({ ctx }) => ctx.cluster);
 
 const specsByName = memoizePerObject((view: RunView): ReadonlyMap<string, Spec> => {
@@ -55,8 +58,10 @@ export const casesBySpec = memoizePerObject((view: RunView): readonly SpecCases[
   });
 });
 
+/** Returns the position of the expectation that failed, or that of the whole test if the result names none. */
 export function failureLocationOf(spec: Spec | ShortForm, { cell, verdict }: JudgedCase): SourceLocation {
-  if ('keys' in spec && cell.check !== CONSISTENCY_CHECK) {
+  const isRoute = 'keys' in spec && cell.check !== CONSISTENCY_CHECK;
+  if (isRoute) {
     // The result of a route has no position, but names the key that failed.
     const unmetExpectation = verdict.data['unmet'];
     const failedKey = failedKeyOf(cell, unmetExpectation);
@@ -70,7 +75,7 @@ export function failureLocationOf(spec: Spec | ShortForm, { cell, verdict }: Jud
 const isNumberMap = (value: Json | undefined): value is Readonly<Record<string, number>> =>
   isMap(value) && Object.values(value).every((item) => typeof item === 'number');
 
-/** A generic result, such as a time-out, lacks some of these fields. */
+/** Reads the fields that a spec's result has in its `data`. A generic result, such as a time-out, lacks some of them. */
 export function specDataOf({ data }: TestResult) {
   const text = (value: unknown) => (typeof value === 'string' ? value : undefined);
   const number = (value: unknown) => (typeof value === 'number' ? value : undefined);

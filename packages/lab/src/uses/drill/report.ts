@@ -2,6 +2,9 @@ import type { Route } from 'aisbf-check';
 import type { EngineName, NodeKindName } from '../../api/lab-options.js';
 import type { StandIn } from '../../topology/spec.js';
 
+// The report of a drill is a table. It has a row for each spec or route, and a column for each outage.
+// A cell holds the outcome of sending that spec or route during that outage.
+
 export type OutageKind = NonNullable<Route['survives']>[number];
 
 export interface Outage {
@@ -25,6 +28,7 @@ export interface SentChat {
   readonly tokenVariable: string;
 }
 
+/** What happened to one spec or route, during an outage or without one. */
 export interface Outcome {
   readonly status: 'pass' | 'fail' | 'unknown';
   readonly failure?: 'no-answer' | 'error' | 'expectation';
@@ -33,18 +37,18 @@ export interface Outcome {
   readonly dropped?: 'tools' | 'images';
   readonly httpStatus?: number;
   readonly streamed?: boolean;
-  /** The members that answered, as `provider/model`. Only a provider's outage has them. */
+  /** The members that answered, as `provider/model`. They are set only during the outage of a provider. */
   readonly servedBy?: readonly string[];
-  /** Only released nodes have it, and only for a chat that was sent alone. */
+  /** The duration of the chat. It is measured only on released nodes, and only for a chat that was sent alone. */
   readonly latencyMs?: number;
   /** The spares that were called and returned 404, because providers.json does not list their model. */
   readonly unlisted?: readonly { readonly provider: string; readonly model: string; readonly fault: string }[];
-  /** Set if this spec was not sent: the spec of the same route whose pass stands for it. */
+  /** Set if this spec was not sent, because another spec of the same route passed in its place. It is the name of that spec. */
   readonly measuredWith?: string;
   /** The node behind the balancer, if the nodes have different files. */
   readonly node?: string;
   readonly chat?: SentChat;
-  /** Set if there is no result because the chat could reach these stand-ins. */
+  /** Set if there is no result because the chat could reach these stand-ins, which replace providers that a lab cannot simulate. */
   readonly standIns?: readonly string[];
 }
 
@@ -63,17 +67,22 @@ export interface DrillRow {
   /** The name of a spec, or the model of a route. */
   readonly label: string;
   readonly severity: 'error' | 'warning';
-  /** The targets of the provider outages that its routes use. */
+  /** The providers that this row's chats may call, as the `target` of their outages. */
   readonly providers: readonly string[];
   /** The name of the first row that calls the same models. */
   readonly sameRouteAs?: string;
+  /** The outcome without any outage. */
   readonly healthy: Outcome & Pick<DrillCell, 'command' | 'advice'>;
-  /** Set if a plain spec fails as a stream without any outage, or the reverse. A spec's cells then cover only its own mode. */
+  /**
+   * The drill sends a chat in two modes, plain and streamed. This is set if the mode that the spec does not use fails even without an outage.
+   * The cells then cover only the spec's own mode.
+   */
   readonly otherMode?: Outcome;
   /** It is empty for a spec that fails without an outage, is not in the lab, or has neither a chat nor `survives`. */
   readonly cells: readonly DrillCell[];
 }
 
+/** After the outages, the drill injects typical faults to see which specs would notice them. This is the result for one fault. */
 export interface SymptomResult {
   readonly symptom: string;
   readonly fault: string;

@@ -9,6 +9,10 @@ import type { Separation } from './kind.js';
 import { loginEvidence, maxLoginsPerNode, proveByLogins } from './logins.js';
 import { markRequests, type ProcessMark, readMarks } from './marks.js';
 
+// Two addresses of the cluster file may lead to one process. A `Separation` says what the run knows about that for one node. It has two proofs:
+// - The "mark" of a process is the random order in which it lists HTTP methods. Nodes with different marks are different processes.
+// - Each process counts failed logins by itself, so nodes that share that count are one process.
+
 function separationFromMark(mark: ProcessMark | undefined): Separation {
   if (mark === undefined || mark.kind === 'unseen') return { kind: 'unseen' };
   if (mark.kind === 'alone') return { kind: 'separate', by: 'mark' };
@@ -52,7 +56,7 @@ export const identifyNodeProcesses = sharedAcrossCases(
   },
 );
 
-/** An optional request that was never sent (`withheld`) does not. */
+/** Every request with an outcome counts as evidence, except an optional one that was never sent (`withheld`). */
 function isEvidence({ key, isOptional }: HttpRequest, responses: Responses): boolean {
   const outcome = responses.get(key)?.outcome;
   return outcome !== undefined && !(isOptional && outcome.kind === 'withheld');

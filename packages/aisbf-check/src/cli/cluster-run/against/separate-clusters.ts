@@ -44,7 +44,7 @@ function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters
   });
   if (spec !== undefined)
     throw new UsageError(
-      `Failed to compare with ${reference.source}: the spec "${spec.name}" runs on the balancer, which leads to that cluster. Please give the candidate its own entry, or exclude the spec in the candidate's cluster file.`,
+      `Failed to compare with ${reference.source}: the spec "${spec.name}" runs on the balancer, but the balancer's address belongs to the reference cluster, so the spec would not test the candidate. Please set "entry" in the candidate's cluster file to a balancer of its own, or exclude the spec there.`,
     );
   const note = 'The balancer was not tested, because it is also the entry of the reference.';
   return { candidate: omit(candidate, ['entry']), reference, notes: [...notes, note] };
