@@ -106,6 +106,17 @@ test.each([
   ['max_tokens is out of range', 8000, [], [4096], false],
   ['max_tokens does not support 8000. Only the default (256) is supported', 8000, [100, 300], [256], false],
   ['max_tokens is unsupported since version 2', 8000, [1, 400, 9000], [], false],
+  ['max_tokens was reached before the reply ended. Try a higher value', 50, [10], [500], false],
+  // These errors quote the value, and lack the name of the field.
+  ['The context holds at most 4096 tokens, and you need 4136 (40 as input, 4096 as output)', 4096, [8000, 4057], [4056, 1000], true],
+  ['Maximum context length: 32,768 tokens. You asked for 40,012 (12 in the messages, 40,000 after)', 40_000, [32_757], [32_756], true],
+  ['This model writes at most 4096 tokens, but got 9000', 9000, [20_000, 4097], [4096], true],
+  ['The sum of input and max_new_tokens must be <= 4096. Given: 25 and 4096', 4096, [8192], [2048], false],
+  ['Höchstens 4096 Tokens erlaubt, 9000 verlangt', 9000, [20_000, 5000], [2000], false],
+  ['Das Fenster hat 4096 Tokens, verlangt sind 4136 (40 und 4096)', 4096, [8192], [2000], false],
+  ['A budget of 16 tokens is too small. This model needs at least 1024', 16, [8, 1000], [1024, 4096], true],
+  ['The output exceeded the maximum of 64 tokens', 64, [32], [1024], false],
+  ['The limit of 64 tokens was reached while the model was thinking', 64, [32], [1024], false],
 ])('the error "%s" for %d stays with %j, and is gone with %j', async (message, rejected, staying, gone, hasLimit) => {
   const response = error(JSON.stringify({ error: { message, code: 400 } }));
   const providers = [{ provider: 'beta', response, changes: requestChanges(sent, PATH, received({ max_tokens: rejected })) }];

@@ -1,7 +1,7 @@
 import { attempt, isEqual, omit, union } from 'es-toolkit';
 import type { ReplayedResponse } from './replay.js';
 import { LIMIT_FIELDS, type RequestChanges } from './request-changes.js';
-import { meetsOtherNumbers, statedLimit } from './stated-limit.js';
+import { explainsValue, meetsOtherNumbers, statedLimit } from './stated-limit.js';
 
 /** With other errors, such as 401 or 503, a provider fails whatever the request says. */
 const STATUSES_ABOUT_REQUEST = [200, 400, 413, 422];
@@ -14,19 +14,18 @@ interface Field {
   readonly name: string;
   readonly before: unknown;
   readonly after: unknown;
+  /** Whether the node had added, dropped or changed the field in the record. */
+  readonly isNodesWork: boolean;
 }
 
 function fieldsOf(recorded: RequestChanges, now: RequestChanges): readonly Field[] {
   return union(Object.keys(recorded.fields), Object.keys(now.fields)).map((name) => {
     const [old, current] = [recorded.fields[name], now.fields[name]];
-    return { name, before: old ? old.to : current?.from, after: current ? current.to : old?.from };
+    return { name, before: old ? old.to : current?.from, after: current ? current.to : old?.from, isNodesWork: old !== undefined };
   });
 }
 
 const hasChanged = ({ before, after }: Field): boolean => before !== after;
-
-const namedIn = (error: string, fields: readonly Field[]): readonly Field[] =>
-  fields.filter(({ name }) => error.split(/\W+/).includes(name.replace('messages.', '')));
 
 function sentencesIn(value: unknown, key = ''): readonly string[] {
   // FastAPI echoes the request under this key.
@@ -38,6 +37,15 @@ function sentencesIn(value: unknown, key = ''): readonly string[] {
 
 /** The other fields of an error hold numbers that are no limits, such as its status. */
 const messageOf = (error: string): string => attempt(() => sentencesIn(JSON.parse(error)).join('. '))[1] ?? error;
+
+/** An error that names no field of the node's may still quote the value of the token limit that the node set. */
+function namedIn(error: string, fields: readonly Field[]): readonly Field[] {
+  const named = fields.filter(({ name }) => error.split(/\W+/).includes(name.replace('messages.', '')));
+  if (named.some(({ isNodesWork }) => isNodesWork)) return named;
+  const isQuotedLimit = ({ name, before, isNodesWork }: Field): boolean =>
+    isNodesWork && LIMIT_FIELDS.includes(name) && typeof before === 'number' && explainsValue(messageOf(error), before);
+  return [...named, ...fields.filter(isQuotedLimit)];
+}
 
 function removesError(error: string, { before, after }: Field): boolean {
   if (before === undefined || after === undefined) return true;
@@ -59,8 +67,8 @@ export function responseHolds(response: ReplayedResponse, recorded: RequestChang
   const named = namedIn(error, fields);
   function changesResponse(field: Field): boolean {
     // A limit changes only an answer that reaches it.
-    if (response.status === 200) return LIMIT_FIELDS.includes(field.name) ? isCut : field.name in recorded.fields;
-    if (named.length === 0) return field.name in recorded.fields;
+    if (response.status === 200) return LIMIT_FIELDS.includes(field.name) ? isCut : field.isNodesWork;
+    if (named.length === 0) return field.isNodesWork;
     return named.includes(field) && removesError(error, field);
   }
   return !fields.filter(hasChanged).some(changesResponse);

@@ -8,8 +8,11 @@ export interface StatedLimit {
 }
 
 const TOO_HIGH =
-  /\b(too (large|high|big|long|many)|exceed(s|ed)|maximum|at most|reduce|fewer(?! than)|(must|should) be (less|lower|smaller))\b/i;
+  /\b(too (large|high|big|long|many)|exceed(s|ed)|maximum|at most|reduce|fewer(?! than)|(must|should) be (less|lower|smaller))\b|\b(must|should) be </i;
 const TOO_LOW = /\b(too (small|low|short|few)|minimum|at least|increase|(must|should) be (strictly )?(greater|higher|larger|positive))\b/i;
+/** Such an error calls the rejected value itself the maximum, although it is too low. */
+const USED_UP =
+  /\b(was reached|truncated|cut off|ran out|exhausted|(model|output|reply|response|answer|generation) (exceeded|reached|hit))\b/i;
 
 /** A number that is part of a name, as in `gpt-4`, or a time to wait does not count. */
 const NUMBER = /(?<![\w.-])(\d+(?:\.\d+)?)\b(?!-|\.\d| (?:second|minute))/;
@@ -18,6 +21,7 @@ const BEFORE_LIMIT =
 const AFTER_LIMIT = /^( tokens)? (or (less|fewer|lower|more|greater|higher)|is the (maximum|minimum|limit)|at most)\b/i;
 const BEFORE_END_OF_RANGE = /^\s*(\(\w+\) )?(,|and|to)\s*$/i;
 const BEFORE_OTHER_NUMBER = /\b(code|status|error|http|id|(?<!per |may |can )request|trace|(?<!model )version|by|after|has|got)\W*$/i;
+const BEFORE_CODE = /\b(code|status|error|http|id)\W*$/i;
 const PROMPT_TOKENS = /\b(\d+) (?:(?:input|prompt) tokens|in the messages|in your prompt|of text input|\+ \d)/i;
 
 const THOUSANDS_SEPARATOR = /(?<=\d),(?=\d{3}\b)/g;
@@ -46,13 +50,30 @@ export function meetsOtherNumbers(message: string, rejected: number, value: numb
   return other.value < rejected ? value <= other.value : value >= other.value;
 }
 
+/** Whether a message quotes a rejected value, and says something from which a better value follows. */
+export function explainsValue(message: string, rejected: number): boolean {
+  const numbers = numbersIn(message).filter(({ before }) => !BEFORE_CODE.test(before));
+  if (!numbers.some(({ value }) => value === rejected)) return false;
+  const sides = new Set(numbers.filter(({ value }) => value !== rejected).map(({ value }) => value < rejected));
+  return statedLimit(message, rejected).direction !== undefined || sides.size === 1;
+}
+
+/** An error may give the sum of the prompt's tokens and the rejected limit. This returns the former. */
+function summandIn(message: string, rejected: number): number | undefined {
+  const values = numbersIn(message).map(({ value }) => value);
+  return values.find((value) => value > 0 && value !== rejected && values.includes(value + rejected));
+}
+
+/** The prompt and the reply share a context window. */
+const promptTokensIn = (message: string, rejected: number): number =>
+  /\bcontext\b/i.test(message) ? Number(PROMPT_TOKENS.exec(withPlainNumbers(message))?.[1] ?? summandIn(message, rejected) ?? 0) : 0;
+
 function limitsIn(message: string, rejected: number): readonly number[] {
   const limits = numbersIn(message).filter(
     ({ before, after }) =>
       (BEFORE_LIMIT.test(before) && !BEFORE_OTHER_NUMBER.test(before)) || BEFORE_END_OF_RANGE.test(before) || AFTER_LIMIT.test(after),
   );
-  // The prompt and the reply share a context window.
-  const promptTokens = /\bcontext\b/i.test(message) ? Number(PROMPT_TOKENS.exec(withPlainNumbers(message))?.[1] ?? 0) : 0;
+  const promptTokens = promptTokensIn(message, rejected);
   const values = limits.map(({ value }) => value);
   return promptTokens === 0
     ? values.filter((value) => value !== rejected)
@@ -60,11 +81,13 @@ function limitsIn(message: string, rejected: number): readonly number[] {
 }
 
 function directionOf(message: string, rejected: number, limits: readonly number[]): StatedLimit['direction'] {
+  if (limits.length === 0 && USED_UP.test(message) && !/\bcontext\b|\btoo (large|high|big)\b/i.test(message)) return 'up';
   const [isTooHigh, isTooLow] = [TOO_HIGH.test(message), TOO_LOW.test(message)];
   const [hasLower, hasHigher] = [limits.some((limit) => limit < rejected), limits.some((limit) => limit > rejected)];
   // Both ends of a range lie on one side of the value, and the words may name only the far end.
   if (hasLower !== hasHigher && (isTooHigh === isTooLow || limits.length > 1)) return hasLower ? 'down' : 'up';
   if (isTooHigh !== isTooLow) return isTooHigh ? 'down' : 'up';
+  if (summandIn(message, rejected) !== undefined) return 'down';
   return /\brange\b/i.test(message) ? 'either' : undefined;
 }
 

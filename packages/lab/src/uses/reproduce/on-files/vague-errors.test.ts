@@ -18,9 +18,20 @@ test.each([
   ['says that the request is too large', error('Payload too large', 413), true],
   ['names a field that the node did not change', error('tools is not supported', 422), true],
   ['names a field that the node added', error('max_tokens is too large: 100000. The maximum is 16384'), false],
+  ['quotes the limit that the node added', error('You asked for 100,000 tokens, and the maximum is 16384'), false],
+  ['quotes that limit without a hint at a better one', error('Bad value: 100000'), true],
+  ['quotes it among unexplained numbers', error('Invalid: 7 / 100000 / 250000'), true],
+  ['has that number as its code', error('Error code 100000: the input is too long'), true],
+  ['quotes only other numbers', error('The prompt has 200000 tokens, and the maximum is 16384'), true],
+  ['quotes a value that is no token limit', error('At most 1 image is allowed, but got 3'), true],
 ])('warns of an error exactly if an unrelated change ends it: one that %s', (_case, response, isVague) => {
   expect(responseHolds(response, changesWith(1), changesWith(0.5))).toBe(!isVague);
   expect(vagueErrors([rule(response), rule(response)])).toEqual(isVague ? [expect.stringMatching(/"main\/large".*any change/)] : []);
+});
+
+test("an error that quotes the application's own limit keeps its warning", () => {
+  const changes = { ...changesWith(1), fields: { temperature: { to: 1 } } };
+  expect(vagueErrors([{ ...rule(error('You asked for 100000 tokens, and the maximum is 16384')), changes }])).toHaveLength(1);
 });
 
 test.each([
