@@ -67,7 +67,7 @@ describe("a team's files", () => {
     ['node-errors', onlyProvider({ api_key: '' }), /main has no usable key/],
     ['node-errors', onlyProvider({ endpoint: 'main.invalid/v1' }), /the endpoint of main is wrong/],
     ['node-errors', onlyProvider({ endpoint: 'https://main.invalid/v1/chat/completions' }), /the endpoint of main is wrong/],
-    ['provider-down-covered:main_eu', TEAMS.shop, /the rotation support has no working member on another server than main_eu/],
+    ['provider-down-covered:main_small', TEAMS.shop, /the rotation support has no working member on another server than main_small/],
     ['node-other-weights', withFiles({ rotations: { rotations: rotation('support', { main_eu: 2, legacy: 1 }) } }), /no rotation/],
     ['node-memory-cache', TEAMS.open, /aisbf-2 caches no responses in Redis/],
     ['node-on-sqlite', withSettings({ database: { type: 'sqlite' } }), /web3 does not use MySQL/],
@@ -76,6 +76,16 @@ describe("a team's files", () => {
     ['node-lacks-global-token', withSettings({ auth: { enabled: true, tokens: [] } }), /web3 accepts no global token/],
   ])('refuse %s with the reason', async (request, team, reason) => {
     await expect(find(request, team)).rejects.toThrow(reason);
+  });
+
+  it('take provider-down-covered for a provider that only one of its rotations covers', async () => {
+    expect(await find('provider-down-covered:main_eu', TEAMS.shop)).toMatchObject({ target: 'main_eu' });
+    const rotations = {
+      ...rotation('general', { main_eu: 2, spare: 1 }),
+      ...rotation('eu', { main_eu: 1 }),
+      ...rotation('us', { spare: 1 }),
+    };
+    expect(await find('provider-down-covered', withFiles({ rotations: { rotations } }))).toMatchObject({ target: 'main_eu' });
   });
 
   it.each([

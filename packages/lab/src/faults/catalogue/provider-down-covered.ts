@@ -1,24 +1,32 @@
 import { defineRefusingProviderFault, expectedFinding, type Requirement, sparesFor, withoutSelectionModelsOn } from '../toolkit.js';
 
-const hasSpares: Requirement = (labSpec, provider) => {
-  const advice = `choose another provider, or use outage-provider:${provider}`;
-  const rotations = labSpec.rotations.filter(({ members }) => members.some((member) => member.provider === provider));
-  const uncovered = rotations.filter((rotation) => sparesFor(labSpec, rotation, provider).length === 0);
-  if (rotations.length === 0) return { why: `no rotation has ${provider} as a member`, advice };
-  // Tests that `reproduce` wrote use this fault for a recorded provider of which only some rotations have a spare.
-  const isCovered = labSpec.config === undefined ? uncovered.length < rotations.length : uncovered.length === 0;
-  return isCovered
-    ? undefined
-    : { why: `the rotation ${uncovered[0]?.id} has no working member on another server than ${provider}`, advice };
-};
+const hasSparesIn =
+  (share: 'some' | 'every'): Requirement =>
+  (labSpec, provider) => {
+    const advice = `choose another provider, or use outage-provider:${provider}`;
+    const rotations = labSpec.rotations.filter(({ members }) => members.some((member) => member.provider === provider));
+    if (rotations.length === 0) return { why: `no rotation has ${provider} as a member`, advice };
+    return rotations[share]((rotation) => sparesFor(labSpec, rotation, provider).length > 0)
+      ? undefined
+      : { why: `the rotation ${rotations[0]?.id} has no working member on another server than ${provider}`, advice };
+  };
 
-export const providerDownCovered = defineRefusingProviderFault({
-  id: 'provider-down-covered',
-  title: 'a provider refuses connections, and every rotation over it has another member',
-  requires: [hasSpares],
-  // A selector model has no fallback, so the selector models are moved off the failing provider.
-  editNodeConfig: (config, { target }) => withoutSelectionModelsOn(config, target),
-  expectedNodesWithFallback: (nodeCount) => nodeCount,
-  // A finding is expected despite the fallbacks, because the lab also has a route that calls the provider directly.
-  expectedDiagnosis: (provider) => expectedFinding({ faultyLayer: 'provider', fixCategory: 'route-policy', suspects: [provider] }),
-});
+const coveredIn = (share: 'some' | 'every') =>
+  defineRefusingProviderFault({
+    id: 'provider-down-covered',
+    title: 'a provider refuses connections, and a rotation over it has another member',
+    requires: [hasSparesIn(share)],
+    // A selector model has no fallback, so the selector models are moved off the failing provider.
+    editNodeConfig: (config, { target }) => withoutSelectionModelsOn(config, target),
+    expectedNodesWithFallback: (nodeCount) => nodeCount,
+    // A finding is expected despite the fallbacks, because the lab also has a route that calls the provider directly.
+    expectedDiagnosis: (provider) => expectedFinding({ faultyLayer: 'provider', fixCategory: 'route-policy', suspects: [provider] }),
+  });
+
+const fault = coveredIn('some');
+
+export const providerDownCovered: typeof fault = {
+  ...fault,
+  // In a team's files, the default is a provider whose outage fails no rotation, if there is one.
+  defaultTarget: (labSpec) => (labSpec.config && coveredIn('every').defaultTarget(labSpec)) ?? fault.defaultTarget(labSpec),
+};
