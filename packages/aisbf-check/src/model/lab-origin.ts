@@ -39,3 +39,6 @@ export const imitatedFile = (lab: LabOrigin | undefined): string | undefined => 
 
 /** Returns the folders of AISBF's files that the lab's nodes ran, as values of `--config`. */
 export const configOf = (lab: LabOrigin | undefined): readonly string[] => lab?.options['config'] ?? [];
+
+/** Returns the faults that the lab was started with, as values of `--fault`. */
+export const faultsOf = (lab: LabOrigin | undefined): readonly string[] => lab?.options['fault'] ?? [];

@@ -6,7 +6,7 @@ import { type Settlement, settle } from '../diagnose/policy/settle.js';
 import type { Check } from '../engine/check.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';
 import type { RunView } from '../judge/run-view.js';
-import { configOf } from '../model/lab-origin.js';
+import { configOf, faultsOf } from '../model/lab-origin.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { blocksRun, countStandings } from '../model/standing.js';
 import type { Severity } from '../model/test-case.js';
@@ -75,6 +75,7 @@ export function buildDocument(
   const specs = summarizeSpecs(view);
   const proxy = proxyDocument(started.cluster);
   const labConfig = configOf(started.cluster.lab);
+  const labFaults = faultsOf(started.cluster.lab);
   const missingShards = missingShardsIn(view.record);
   // A single shard has no diagnosis, so it gets no remarks.
   const remarks = [...remarksOnDnsChanges(view), ...(started.shard === undefined ? remarksOf(view, diagnosis) : [])];
@@ -103,6 +104,7 @@ export function buildDocument(
     ...(ended === undefined ? { truncated: true } : {}),
     ...(started.cluster.madeUpRoutes === true ? { madeUpRoutes: true } : {}),
     ...(labConfig.length === 0 ? {} : { labConfig }),
+    ...(labFaults.length === 0 ? {} : { labFaults }),
     record: options.record,
   };
 }

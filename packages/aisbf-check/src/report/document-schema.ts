@@ -263,6 +263,7 @@ export const documentSchema = z
       .exactOptional()
       .describe('All tests, and those of specs, routes and consistency. Only failed and noResult keep a run from passing.'),
     labConfig: z.array(z.string()).exactOptional().describe('The values of --config of the lab that the run was in. Absent otherwise.'),
+    labFaults: z.array(z.string()).exactOptional().describe('The values of --fault of the lab that the run was in. Absent otherwise.'),
     madeUpRoutes: z.literal(true).exactOptional().describe('The run was in a lab that made up the routes. Absent otherwise.'),
     truncated: z.literal(true).exactOptional().describe('The record is truncated: the run was killed. Absent otherwise.'),
   })

@@ -66,4 +66,6 @@ export interface Document {
   readonly madeUpRoutes?: true;
   /** The values of `--config`, if the run was in a lab of the user's files. */
   readonly labConfig?: readonly string[];
+  /** The values of `--fault`, if the run was in a lab that was started with faults. */
+  readonly labFaults?: readonly string[];
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { aFinding } from '../../testing/report/a-view.js';
 import type { Difference } from '../differences/difference.js';
-import { renderFinding } from './finding-text.js';
+import { renderFinding, reproduceRunCommand } from './finding-text.js';
 import { styleOf } from './style.js';
 
 const quote = 'responses: 2 x HTTP 500 "The key is not valid."';
@@ -17,4 +17,12 @@ const differenceWith = (error: string): Difference => ({
 test.each(['The key is not valid.', 'Another error.'])('a finding shows its error once beside a comparison that has "%s"', (error) => {
   const text = renderFinding(finding, { style: styleOf(false), width: 200, differences: [differenceWith(error)] });
   expect(text.match(/The key is not valid/g)).toHaveLength(1);
+});
+
+test.each([
+  ["a team's files", { labConfig: ['aisbf', 'n2=old'] }, ' --config aisbf --config n2=old'],
+  ["a team's files and an injected fault", { labConfig: ['aisbf'], labFaults: ['node-down:n2'] }, ''],
+  ['only an injected fault', { labFaults: ['node-down:n2'] }, ''],
+])('the command that reproduces a run in a lab with %s', (_case, lab, options) => {
+  expect(reproduceRunCommand({ record: 'bug.ndjson', ...lab })).toBe(`aisbf-check reproduce bug.ndjson${options}`);
 });

@@ -71,17 +71,22 @@ export const waivedText = (waived: Waived): string =>
 const waiverText = (waived: Waived): string =>
   `${expiryText(waived)}: ${waived.reason}${waived.link === undefined ? '' : ` (${waived.link})`}`;
 
-/** Holds the two fields of a run's document that `reproduce` reads. */
+/** Holds the fields of a run's document that `reproduce` reads. */
 export interface RecordedRun {
   /** The path of the run record. Without it, the `reproduce` command is omitted. */
   readonly record?: string | null | undefined;
   readonly labConfig?: readonly string[] | undefined;
+  readonly labFaults?: readonly string[] | undefined;
 }
 
-/** Without the `--config` of a lab, `reproduce` would write a test that no repair of those files changes. */
-export function reproduceRunCommand({ record, labConfig = [] }: RecordedRun): string | undefined {
+/**
+ * Without the `--config` of a lab, `reproduce` would write a test that no repair of those files changes. With it, `reproduce` tries no
+ * fault, so it would miss one that was injected.
+ */
+export function reproduceRunCommand({ record, labConfig = [], labFaults = [] }: RecordedRun): string | undefined {
   if (typeof record !== 'string') return undefined;
-  return ['aisbf-check reproduce', shellQuote(record), ...labConfig.map((folder) => `--config ${shellQuote(folder)}`)].join(' ');
+  const folders = labFaults.length === 0 ? labConfig : [];
+  return ['aisbf-check reproduce', shellQuote(record), ...folders.map((folder) => `--config ${shellQuote(folder)}`)].join(' ');
 }
 
 /**

@@ -123,6 +123,7 @@ function fillFinding(testCase: TestCase, finding: Finding, document: Document, e
       width: TEXT_WIDTH,
       record: document.record,
       labConfig: document.labConfig,
+      labFaults: document.labFaults,
       differences: differencesFor(document, finding),
     }),
   );

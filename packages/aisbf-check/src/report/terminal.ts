@@ -203,6 +203,7 @@ function renderResult(report: Report, shownFindings: readonly Finding[], detail:
         width,
         record: recordPath,
         labConfig: document.labConfig,
+        labFaults: document.labFaults,
         brief: index >= fullFindings,
         differences: shownDifferences(document, finding, detail),
       };

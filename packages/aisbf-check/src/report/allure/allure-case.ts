@@ -2,7 +2,7 @@ import type { Difference } from '../../differences/difference.js';
 import type { Check } from '../../engine/check.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
-import { configOf } from '../../model/lab-origin.js';
+import { configOf, faultsOf } from '../../model/lab-origin.js';
 import type { Spec } from '../../model/spec.js';
 import type { Severity } from '../../model/test-case.js';
 import type { ResultStatus } from '../../model/test-result.js';
@@ -230,6 +230,7 @@ export function allureAttachments(
           width: TEXT_WIDTH,
           record,
           labConfig: configOf(view.ctx.cluster.lab),
+          labFaults: faultsOf(view.ctx.cluster.lab),
           differences: differencesFor({ differences }, finding),
         }),
       ),

@@ -28,6 +28,7 @@ export function allureRun(view: RunView, document: Document): AllureRun {
           width: TEXT_WIDTH,
           record: document.record,
           labConfig: document.labConfig,
+          labFaults: document.labFaults,
           differences: differencesFor(document, finding),
         }),
       ),

@@ -32,7 +32,14 @@ function outcomeOf(finding: Finding, cases: readonly CaseId[], outcomes: CaseOut
     const differences = differencesFor(document, finding);
     const text = renderFinding(
       { ...finding, next },
-      { style: styleOf(USE_COLOR), width: TEXT_WIDTH, record: document.record, labConfig: document.labConfig, differences },
+      {
+        style: styleOf(USE_COLOR),
+        width: TEXT_WIDTH,
+        record: document.record,
+        labConfig: document.labConfig,
+        labFaults: document.labFaults,
+        differences,
+      },
     );
     return (
       sharedOutcome(finding, cases, outcomes) ?? { state: 'failed', message: terminalText(runnable(text)), block: blockOfFinding(finding) }
