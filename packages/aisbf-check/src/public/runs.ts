@@ -14,6 +14,8 @@ export { type LocalNotify, notifyHere } from '../cli/inputs/local-notify.js';
 export { isConfigurationError } from '../cli/process/failure.js';
 export { addressesOf, type ClusterPlaces, isSameCluster } from '../cluster-file/addresses.js';
 export { type ConfigurationFile, parseConfiguration, type SharedLeaves, sharedLeaves } from '../cluster-file/configuration-file.js';
+export { decodeText } from '../cluster-file/decode-text.js';
+export { parseCluster } from '../cluster-file/load.js';
 export { readConfigurationText, readTokenText } from '../cluster-file/read-text.js';
 export { withCurrentNodes } from '../cluster-file/resolve-nodes.js';
 export { NO_PROXY_AT_ALL, saidProxy } from '../cluster-file/with-proxy.js';
@@ -76,3 +78,4 @@ export {
 export { verifyCommandForLab } from '../run/verify-lab-command.js';
 export { type ExpectedResponse, failureOfResponse, type ResponseFailure } from '../specs/client-response.js';
 export { dryRunSpec } from '../specs/dry-run.js';
+export { specsOf } from '../specs/file/load-specs.js';

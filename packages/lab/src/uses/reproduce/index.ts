@@ -6,9 +6,9 @@ export { nativeOrDocker } from '../../engines/engines.js';
 export { cacheBypass, resultOf } from './application/plain-client.js';
 export { labFrom } from './lab-file.js';
 export { labOnFiles } from './on-files/lab-on-files.js';
+export { readSpecs } from './on-files/read-specs.js';
 export { runChecksOf } from './on-files/run-checks.js';
 export { failuresOfSpec, runSpec } from './on-files/run-spec.js';
-export { readSpecs } from './on-files/spec-file.js';
 
 /** @deprecated Use `lab.diagnose({ checks, observeMs })`. */
 export const findingsOf = findingsOfLab;

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { findUpSync } from 'find-up-simple';
 import { z } from 'zod';
@@ -13,6 +14,8 @@ import { labFileSchema } from '../lab-file.js';
 import { listedChatModels } from './assumptions.js';
 import { nodeKindFor } from './node-kind.js';
 import { testedFindingSchema } from './run-checks.js';
+
+export const DATA_FILE = 'regression.json';
 
 const recordedProviderSchema = providerRuleSchema.omit({ nodes: true }).extend({
   /** The digest of the recorded endpoint. A node whose files name another endpoint does not get the response. */
@@ -60,17 +63,26 @@ function findFolder(entry: string, from: string): string {
   return `${node === undefined ? '' : `${node}=`}${file === undefined ? folder : resolve(file, '..')}`;
 }
 
+function parseRecordedCluster(read: () => unknown): RecordedCluster {
+  try {
+    return recordedSchema.parse(read());
+  } catch (cause) {
+    const why = cause instanceof z.ZodError ? z.prettifyError(cause).replaceAll('\n', ' ') : String(cause);
+    throw new LabUsageError(`Failed to read the recorded cluster: ${why}. Please write the test again with reproduce.`, { cause });
+  }
+}
+
+/** @throws {LabUsageError} if the file is no regression.json */
+export const readRecordedCluster = (path: string): RecordedCluster =>
+  parseRecordedCluster(() => JSON.parse(new TextDecoder().decode(readFileSync(path))));
+
 /**
  * Returns the options of a lab that runs your AISBF files as they are now, with the providers of a run record.
  * Without `nodeKind`, it takes released nodes if they are installed and the files have a setting that fake nodes ignore.
  * @throws {LabUsageError} if a folder is missing, or if AISBF would reject a file
  */
 export function labOnFiles({ config, from, specs, recorded, ...options }: LabOnFilesOptions): LabOptions {
-  const { data, error } = recordedSchema.safeParse(recorded);
-  if (data === undefined) {
-    const why = z.prettifyError(error).replaceAll('\n', ' ');
-    throw new LabUsageError(`Failed to read the recorded cluster: ${why}. Please write the test again with reproduce.`, { cause: error });
-  }
+  const data = parseRecordedCluster(() => recorded);
   const { undeclared, upstreamHeader, script = [], providers, assumptions, specsForChecks = [] } = data;
   const allSpecs = [...(specs ?? data.spec.specs ?? []), ...specsForChecks];
   const folders = config.map((entry) => findFolder(entry, from));

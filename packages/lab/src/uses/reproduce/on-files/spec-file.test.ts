@@ -8,7 +8,8 @@ import { writeClusterFile } from '../../../generated-files/write-cluster-file.js
 import { yamlText } from '../../../generated-files/yaml-text.js';
 import type { Spec } from '../../../team-files/cluster-file/spec-calls.js';
 import { writtenSpec } from '../written-spec.js';
-import { readSpecs, SPEC_FILE, specFiles } from './spec-file.js';
+import { readSpecs } from './read-specs.js';
+import { SPEC_FILE, specFiles } from './spec-file.js';
 
 const EXAMPLE = join(import.meta.dirname, '../../../../../../examples/cluster/aisbf-check.yaml');
 const UNWRITTEN_KEYS = ['at', 'file', 'tags', 'warnings', 'survives', 'sendsFile', 'isModelLogged'];
@@ -75,10 +76,10 @@ test.each([
 
 test.each([
   ['is missing', [], /ENOENT/],
-  ['is no list', [[SPEC_FILE, 'name: ticket']], /must be a list of specs/],
-  ['is no YAML', [[SPEC_FILE, '- { name: ticket']], /line 1/],
+  ['is no list', [[SPEC_FILE, 'name: ticket']], /list/],
+  ['is no YAML', [[SPEC_FILE, '- { name: ticket']], /regression.yaml:1:/],
   ['names a missing request', [[SPEC_FILE, '- { name: ticket, chat: { file: gone.curl } }']], /gone\.curl/],
 ] as const)('says why if the file %s', async (_case, files, why) => {
   const folder = await folderWith(files);
-  expect(() => readSpecs(folder, SPEC_FILE)).toThrow(new RegExp(`^Failed to read .*regression.yaml: .*${why.source}.* Please`));
+  expect(() => readSpecs(folder, SPEC_FILE)).toThrow(new RegExp(`^Failed to read .*regression.yaml: (?=.* Please).*${why.source}`, 's'));
 });

@@ -1,17 +1,14 @@
-import { readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
 import { omit } from 'es-toolkit';
-import { parse } from 'yaml';
 import { z } from 'zod';
 import { mapSteps, splitChat } from '../../../generated-files/write-cluster-file.js';
 import { yamlText } from '../../../generated-files/yaml-text.js';
-import { LabUsageError } from '../../../support/errors.js';
 import type { WrittenSpec } from '../../../topology/spec.js';
 
 export const SPEC_FILE = 'regression.yaml';
 
 const HEADER = `# The requests that regression.test.ts sends, and what it expects. This is an ordinary spec file.
 # The lab's providers find their responses in regression.json by the prompt. If you edit a prompt or an expected answer, edit it there too.
+# If you add a spec, add its name to the list "tested" in regression.test.ts.
 `;
 
 /** A spec file takes these fields of a chat without a warning. */
@@ -46,28 +43,4 @@ export function specFiles(specs: readonly WrittenSpec[]): ReadonlyMap<string, st
   }
   const text = yamlText(specs.map((spec) => inShortForm(mapSteps(spec, asWritten))));
   return new Map([[SPEC_FILE, HEADER + text], ...files]);
-}
-
-const specsSchema = z.array(z.record(z.string(), z.unknown()), 'it must be a list of specs');
-const chatFileSchema = z.looseObject({ file: z.string() });
-
-/**
- * Reads the spec file that `aisbf-check reproduce --config` wrote into a folder, for the option `specs` of `labOnFiles`.
- * @throws {LabUsageError} if it or one of its request files cannot be read
- */
-export function readSpecs(folder: string, name: string): readonly WrittenSpec[] {
-  const path = join(folder, name);
-  function withRequestText(step: WrittenSpec): WrittenSpec {
-    const { data } = chatFileSchema.safeParse(step['chat']);
-    if (data === undefined) return step;
-    const requestFile = { name: basename(data.file), text: readFileSync(join(dirname(path), data.file), 'utf8') };
-    return { ...step, chat: omit(data, ['file']), requestFile };
-  }
-  try {
-    return specsSchema.parse(parse(readFileSync(path, 'utf8'))).map((spec) => mapSteps(spec, withRequestText));
-  } catch (cause) {
-    const why = cause instanceof z.ZodError ? z.prettifyError(cause) : cause instanceof Error ? cause.message : String(cause);
-    const message = `Failed to read ${path}: ${why.split('\n')[0]}. Please correct it, or write the test again with reproduce.`;
-    throw new LabUsageError(message, { cause });
-  }
 }

@@ -8,7 +8,7 @@ import { parseEntry } from '../../../team-files/aisbf-config/with-config.js';
 import { testEngine } from '../test-engine.js';
 import { writeTest } from '../test-file.js';
 import { sourceOf } from '../write-reproduction.js';
-import type { LabOnFilesOptions, RecordedCluster } from './lab-on-files.js';
+import { DATA_FILE, type LabOnFilesOptions, type RecordedCluster } from './lab-on-files.js';
 import type { TestedFinding } from './run-checks.js';
 import { SPEC_FILE, specFiles } from './spec-file.js';
 import { vagueErrors } from './vague-errors.js';
@@ -18,8 +18,6 @@ function portableEntry(entry: string): string {
   return `${node === undefined ? '' : `${node}=`}${folder.startsWith('.') ? folder : shortPath(resolve(folder), process.cwd()) || '.'}`;
 }
 
-const DATA_FILE = 'regression.json';
-
 interface RegressionTest extends Pick<LabOnFilesOptions, 'config' | 'nodeKind'> {
   readonly engine: EngineName | undefined;
   readonly recorded: RecordedCluster;
@@ -28,13 +26,15 @@ interface RegressionTest extends Pick<LabOnFilesOptions, 'config' | 'nodeKind'> 
 const VAGUE_ERROR_WARNING = `
 // Warning: a recorded error does not say which setting is wrong, so any change of that request turns its test green.`;
 
-const renderSpecTest = (name: unknown): string => `
-test(${sourceOf(name)}, async ({ lab }) => {
-  const { status, report } = await runSpec(lab, ${sourceOf(name)});
-  expect(status, report).toBe('passed');
-  // The report of a pass says what the lab assumed.
-  console.info(report);
-});
+const SPEC_TESTS = `
+for (const name of tested) {
+  test(name, async ({ lab }) => {
+    const { status, report } = await runSpec(lab, name);
+    expect(status, report).toBe('passed');
+    // The report of a pass says what the lab assumed.
+    console.info(report);
+  });
+}
 `;
 
 const renderCheckTest = ([fingerprint, { title }]: readonly [string, TestedFinding]): string => `
@@ -46,16 +46,16 @@ test(${sourceOf(`repaired: ${title}`)}, async ({ lab }) => {
 
 function renderTest({ config, recorded, engine, nodeKind }: RegressionTest): string {
   const { needs, imports, option } = testEngine({ engine, nodeKind });
-  const specTests = (recorded.spec.specs ?? []).map(({ name }) => renderSpecTest(name));
+  const specNames = (recorded.spec.specs ?? []).map(({ name }) => name);
   const checkTests = Object.entries(recorded.findings ?? {}).map(renderCheckTest);
-  const ifSpecs = (...texts: readonly string[]) => (specTests.length > 0 ? texts : []);
+  const ifSpecs = (...texts: readonly string[]) => (specNames.length > 0 ? texts : []);
   const ifChecks = (text: string) => (checkTests.length > 0 ? [text] : []);
   const subjects = [...ifSpecs(`the specs of ${SPEC_FILE}`), ...ifChecks('the checks that failed')].join(' and ');
   const names = ['labOnFiles', ...imports, ...ifSpecs('readSpecs', 'runSpec'), ...ifChecks('runChecksOf')].toSorted();
   const options = [
     `config: [${config.map(portableEntry).map(sourceOf).join(', ')}]`,
     'from: import.meta.dirname',
-    ...ifSpecs(`specs: readSpecs(import.meta.dirname, '${SPEC_FILE}')`),
+    ...ifSpecs(`specs: readSpecs(import.meta.dirname, '${SPEC_FILE}', tested)`),
     'recorded',
     option,
     ...(nodeKind === undefined ? [] : [`nodeKind: '${nodeKind}'`]),
@@ -66,13 +66,13 @@ import { ${names.join(', ')} } from 'aisbf-check/lab/reproduce';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import { expect } from 'vitest';
 import recorded from './${DATA_FILE}' with { type: 'json' };
-
+${ifSpecs(`\nconst tested = ${sourceOf(specNames)};\n`).join('')}
 const test = testWithLab(
   labOnFiles({
 ${options.map((line) => `    ${line},`).join('\n')}
   }),
 );
-${[...specTests, ...checkTests].join('')}`;
+${[...ifSpecs(SPEC_TESTS), ...checkTests].join('')}`;
 }
 
 /** Writes the test, its specs and its data, and returns the path of the test. */
