@@ -1,14 +1,20 @@
 import { allChecks } from 'aisbf-check';
 import { escapeControls } from 'aisbf-check/runs';
-import { groupBy, uniq } from 'es-toolkit';
+import { groupBy, uniq, uniqBy } from 'es-toolkit';
 import type { Lab } from '../../../api/lab.js';
 import { takeProviderCalls } from '../../../components/replay/replay-fault.js';
+import type { AnsweredCall } from '../../../components/replay/replayer.js';
+import { clearResponseCaches } from '../../../faults/helpers/delete-redis-keys.js';
+import { send } from '../../../support/send.js';
 import { standInNote } from '../../../team-files/aisbf-config/provider-types.js';
+import { hasTrait } from '../../../team-files/cluster-file/assertion-traits.js';
 import { runChecksOnLab } from '../../shared/diagnose-lab.js';
+import { cacheBypass } from '../application/plain-client.js';
 import { callsOfSpecs } from '../recorded-replay.js';
 import { rows } from '../result-text.js';
 import { isSpecCase, type JudgedCase, SPECS_CHECK } from '../spec-failures.js';
 import { callRows } from './call-text.js';
+import { type MissedMember, missedMembers, type RoutedChat, routedChats } from './member-turns.js';
 import { ignoredSettingLines } from './node-kind.js';
 
 export interface SpecResult {
@@ -18,39 +24,80 @@ export interface SpecResult {
 }
 
 const placeOf = ({ cell }: JudgedCase): string => cell.node ?? cell.entry ?? 'cluster';
+const didNotPass = ({ verdict }: JudgedCase): boolean => verdict.status !== 'pass';
 
-async function run(lab: Lab, name: string) {
+async function runOnce(lab: Lab, name: string) {
   // Calls of earlier requests do not belong to this spec.
   takeProviderCalls(lab);
   const { view } = await runChecksOnLab(lab, { checks: allChecks.filter(({ id }) => id === SPECS_CHECK), specs: [name], observeMs: 0 });
   const tests = view.cells.filter((one) => isSpecCase(one) && one.cell.part === name && one.verdict.status !== 'not-applicable');
-  return { tests, calls: callsOfSpecs(view, takeProviderCalls(lab)) };
+  const specs = (view.ctx.cluster.specs ?? []).filter((spec) => spec.name === name);
+  // In a lab only times vary, so any other attempt that `passes` forgives has met a member that always fails.
+  const mayVary = specs.some(({ steps }) => steps.some(({ expect }) => expect.some((assertion) => hasTrait(assertion, 'time'))));
+  const failed = tests.filter((test) => didNotPass(test) || (test.verdict.flaky === true && !mayVary));
+  return { tests, failed, chats: routedChats(specs), calls: callsOfSpecs(view, takeProviderCalls(lab)) };
 }
 
-const didNotPass = ({ verdict }: JudgedCase): boolean => verdict.status !== 'pass';
+/** With 2 chats and 2 members, each chat meets the same member in every run. One more chat on each node changes that. */
+async function shiftTurns(lab: Lab, chats: readonly RoutedChat[]): Promise<void> {
+  for (const { route, prompt, identities } of uniqBy(chats, ({ route }) => `${route.kind}/${route.id}`)) {
+    const caller = lab.spec.identities.find(({ name }) => identities.includes(name)) ?? lab.spec.identities[0];
+    for (const { id } of lab.spec.nodes) {
+      const { baseURL, apiKey } = lab.clientOptions(caller?.id, { on: id });
+      const json = { model: `${route.kind}/${route.id}`, messages: [{ role: 'user', content: cacheBypass() + prompt }] };
+      await send(`${baseURL}/chat/completions`, { token: apiKey, json });
+    }
+  }
+}
+
+/** Repeats a spec until it fails, or until each member of the highest weight has received it. */
+async function runOnEachMember(lab: Lab, name: string) {
+  const calls: AnsweredCall[] = [];
+  let missed: readonly MissedMember[] = [];
+  for (let count = 1; ; count += 1) {
+    const run = await runOnce(lab, name);
+    const { tests, failed, chats } = run;
+    if (failed.length > 0) return { ...run, missed: [] };
+    calls.push(...run.calls);
+    const missedBefore = missed.length;
+    missed = missedMembers(lab.spec, { chats, calls, count, usesBalancer: tests.some(({ cell }) => cell.node === undefined) });
+    if (!missed.some(({ mayGetTurn }) => mayGetTurn)) return { ...run, calls, missed };
+    if (chats.length > 1 && missed.length === missedBefore) await shiftTurns(lab, chats);
+    // A spec with `cache: allow` would get the last response again.
+    await clearResponseCaches(lab);
+  }
+}
+
 const nothingRan = (name: string): string => `No test of the spec "${name}" ran.`;
 
-/** Returns a line for each kind of failure, with the places that had it. */
-export const failureLines = (tests: readonly JudgedCase[]): readonly string[] =>
-  Object.values(
-    groupBy(tests.filter(didNotPass), ({ cell, verdict: { code, data } }) => `${cell.part} ${code} ${data.line} ${data.column}`),
-  ).map((alike) => `on ${uniq(alike.map(placeOf)).join(', ')}: ${alike[0]?.verdict.reason}`);
+const linesOf = (failed: readonly JudgedCase[]): readonly string[] =>
+  Object.values(groupBy(failed, ({ cell, verdict: { code, data } }) => `${cell.part} ${code} ${data.line} ${data.column}`)).map(
+    (alike) => `on ${uniq(alike.map(placeOf)).join(', ')}: ${alike[0]?.verdict.reason}`,
+  );
 
-/** Runs one spec of a lab, and returns a line for each of its tests that did not pass. */
+/** Returns a line for each kind of failure, with the places that had it. */
+export const failureLines = (tests: readonly JudgedCase[]): readonly string[] => linesOf(tests.filter(didNotPass));
+
+/** Runs one spec of a lab as {@link runSpec} does, and returns a line for each of its tests that did not pass. */
 export async function failuresOfSpec(lab: Lab, name: string): Promise<readonly string[]> {
-  const { tests } = await run(lab, name);
-  return tests.length === 0 ? [nothingRan(name)] : tests.filter(didNotPass).map((test) => `${placeOf(test)}: ${test.verdict.reason}`);
+  const { tests, failed } = await runOnEachMember(lab, name);
+  return tests.length === 0 ? [nothingRan(name)] : failed.map((test) => `${placeOf(test)}: ${test.verdict.reason}`);
 }
 
-/** Runs one spec of a lab that was started with the options of `labOnFiles`. */
+/**
+ * Runs one spec of a lab that was started with the options of `labOnFiles`. If members of a rotation take turns, it repeats the spec
+ * until each of them has received it.
+ */
 export async function runSpec(lab: Lab, name: string): Promise<SpecResult> {
-  const { tests, calls } = await run(lab, name);
+  const { tests, failed, calls, missed } = await runOnEachMember(lab, name);
   if (tests.length === 0) return { status: 'failed', report: nothingRan(name) };
-  const failures = failureLines(tests);
+  const failures = linesOf(failed);
   const standIns = (lab.spec.config?.standIns ?? []).filter(({ provider }) => calls.some((call) => call.provider === provider));
+  const untested = uniq(missed.map(({ provider, model }) => `"${provider}/${model}", because the nodes never gave it a turn`));
   const lines = [
     ...(failures.length === 0 ? [`Spec "${name}" passes in the lab`] : failures.map((failure) => `Spec "${name}" fails ${failure}`)),
     ...callRows(calls),
+    ...rows('untested', untested),
     ...rows('note', [...standIns.map(standInNote), ...ignoredSettingLines(lab.spec, lab.nodeKind)]),
   ];
   return { status: failures.length === 0 ? 'passed' : 'failed', report: `${lines.map(escapeControls).join('\n')}\n` };
