@@ -85,7 +85,7 @@ test('replays the page of a stray upstream, and does not clear the files', async
   expect(replayed.stdout).toContain('application 6 of 6 requests to the balancer failed: 6 got status 405');
   const onFiles = await reproduce('--config', join(lab.node('aisbf-1').home, '.aisbf'));
   expect(onFiles.stdout, onFiles.stderr).toMatch(
-    /^NOT REPRODUCED: the lab did not show .*405.*may still be in your files.*aisbf-check replay run.ndjson/s,
+    /^NOT REPRODUCED: the lab did not show .*405.*may still be in your files.*try +aisbf-check reproduce run.ndjson +#.*aisbf-check replay run.ndjson/s,
   );
   expect([replayed.exitCode, onFiles.exitCode]).toEqual([0, 1]);
 });

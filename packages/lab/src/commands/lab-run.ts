@@ -9,11 +9,11 @@ import type { EngineName, LabContract, LabOptions, NodeKindName } from '../api/l
 import { startLab } from '../api/start-lab.js';
 import { omitUndefined } from '../support/omit-undefined.js';
 import { readDataFile } from '../team-files/cluster-file/read-data-file.js';
-import { labFrom } from '../uses/reproduce/lab-file.js';
 import { ignoredSettingLines } from '../uses/reproduce/on-files/node-kind.js';
 import { planLabFromClusterFile } from './lab-cluster-option.js';
 import { CommandNotRun, runToolOrCommand } from './lab-exec.js';
 import { defaultClusterText, type LabFiles, writeLabFiles } from './lab-files.js';
+import { planLabFrom } from './lab-from-option.js';
 import type { LabOrigin } from './lab-origin.js';
 
 export interface LabCommandOptions {
@@ -32,7 +32,7 @@ export interface LabCommandOptions {
   readonly writeCluster?: string;
   /** Installs MariaDB and Redis if they are missing, and released AISBF. It starts nothing. */
   readonly install?: boolean;
-  /** What to rebuild the lab from: the record of an earlier run, a lab.json, or a folder that contains a lab.json. */
+  /** What to rebuild the lab from: the record of an earlier run, a lab.json, or a folder that `reproduce` wrote. */
   readonly from?: string;
   readonly cluster?: string;
   readonly config?: readonly string[];
@@ -121,7 +121,7 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
   }
   const userLab = options.cluster === undefined ? undefined : await planLabFromClusterFile(options.cluster, options, command, log);
   const loadFromOption = async (): Promise<LabOptions> =>
-    options.from === undefined ? omitUndefined({ config: options.config }) : labFrom(options.from);
+    options.from === undefined ? omitUndefined({ config: options.config }) : planLabFrom(options.from, options);
   const baseOptions = userLab?.options ?? (await loadFromOption());
   const script = options.script === undefined ? [] : await readDataFile(options.script, 'script', scriptSchema);
   const labOptions: LabOptions = {

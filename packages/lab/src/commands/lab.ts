@@ -40,10 +40,11 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
     .option('--fault <id[:target]>', 'fault to inject (repeatable); aisbf-check explain faults lists them', collect, [])
     .option('--variation <id>', 'a legitimate difference from the usual cluster, such as api-only (aisbf-check explain variations)')
     .addOption(
-      new Option(
-        '--from <path>',
-        'rebuild the cluster of a run record, or the cluster and faults of a lab.json that reproduce wrote',
-      ).conflicts(['nodes', 'contract', 'release']),
+      new Option('--from <path>', 'rebuild the cluster of a run record, or the lab that reproduce wrote into a folder').conflicts([
+        'nodes',
+        'contract',
+        'release',
+      ]),
     )
     .addOption(
       new Option(
@@ -51,7 +52,7 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
         'a lab with the nodes, identities and routes of your cluster file, in which your specs and own checks run; it needs none of your secrets',
       ).conflicts(['nodes', 'contract', 'from']),
     )
-    .addOption(configOption({ Option }).conflicts('from'))
+    .addOption(configOption({ Option }))
     .option('--script <file>', 'rules for what the fake providers return: texts, JSON, tool calls, embeddings')
     .option('--write-cluster <file>', "also write the lab's cluster file there")
     .argument(

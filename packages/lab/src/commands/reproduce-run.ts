@@ -149,7 +149,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
     verify,
   };
   const lines = onFiles
-    ? onFilesLines(onFiles, verify)
+    ? onFilesLines(onFiles, { record: path, view: assessment.view, config, engine, verify })
     : searchLines(search, recorded, { test: search.test, verify, engine, nodeKind, application });
   stdout.write(`${options.json ? JSON.stringify(result, null, 2) : [...lines, ...leftOut].map(escapeControls).join('\n')}\n`);
   return outcome === 'not-reproduced' ? 1 : 0;

@@ -115,6 +115,10 @@ function knownFaultRows({ findings }: ReproductionTrial, tried: readonly string[
   return rows('known', lines, MAX_LISTED);
 }
 
+/** Returns the command that starts the lab of a written test. */
+export const startCommand = (test: string, { engine, nodeKind }: Pick<SearchOptions, 'engine' | 'nodeKind'>): string =>
+  `aisbf-check lab --engine ${engine}${nodeKind === 'real' ? ' --node-kind real' : ''} --from ${shellQuote(dirname(test))}`;
+
 interface NextSteps extends Pick<SearchOptions, 'engine' | 'nodeKind'> {
   readonly test: string | undefined;
   readonly verify: string;
@@ -125,9 +129,8 @@ export function searchLines(search: Search, recorded: RecordedResults, next: Nex
   const { test, verify, engine, nodeKind, application = [] } = next;
   const applicationRows = rows('application', application.map(applicationLine));
   const { best } = search;
-  const labOptions = `--engine ${engine}${nodeKind === 'real' ? ' --node-kind real' : ''}`;
   const commands = [
-    ...rows('start it', test === undefined ? [] : [`aisbf-check lab ${labOptions} --from ${shellQuote(dirname(test))}`]),
+    ...rows('start it', test === undefined ? [] : [startCommand(test, { engine, nodeKind })]),
     ...rows('test it', test === undefined ? [] : [testCommand(test)]),
     ...rows('verify', [`${verify}   # on the cluster, after the repair`]),
   ];

@@ -1,10 +1,14 @@
+import type { RunView } from 'aisbf-check';
+import { shellQuote } from 'aisbf-check/commands';
+import type { EngineName } from '../../../api/lab-options.js';
 import { describeNodeRoutes } from '../node-routes.js';
-import { describeMatch, findingRows, lostToolsLines, MAX_LISTED, rows } from '../result-text.js';
+import { describeMatch, findingRows, lostToolsLines, MAX_LISTED, rows, startCommand } from '../result-text.js';
 import { isSpecCase } from '../spec-failures.js';
 import { testCommand } from '../test-file.js';
 import { callRows } from './call-text.js';
 import { checkNotes, noTestLines } from './check-text.js';
 import { ignoredSettingLines } from './node-kind.js';
+import { recordedLines } from './recorded-text.js';
 import type { SearchOnFiles } from './reproduce-on-files.js';
 import { failureLines } from './run-spec.js';
 
@@ -25,9 +29,9 @@ function whyNotReproduced({ best, test, isExport }: SearchOnFiles): string {
   return hasFailures ? 'the specs fail in the lab, but not as in the record' : 'the lab did not show the recorded failure';
 }
 
-function failureRows({ best, missing }: SearchOnFiles): readonly string[] {
+function failureRows({ best, missing }: SearchOnFiles, view: RunView): readonly string[] {
   const inLab = (best?.view?.cells ?? []).filter(isSpecCase);
-  return [...rows('recorded', failureLines(missing), MAX_LISTED), ...rows('in the lab', failureLines(inLab), MAX_LISTED)];
+  return [...rows('recorded', recordedLines(view, missing), MAX_LISTED), ...rows('in the lab', failureLines(inLab), MAX_LISTED)];
 }
 
 function notes({ best, otherNodes, unscripted, spec, nodeKind, checks }: SearchOnFiles): readonly string[] {
@@ -45,8 +49,19 @@ function notes({ best, otherNodes, unscripted, spec, nodeKind, checks }: SearchO
   ];
 }
 
-export function onFilesLines(search: SearchOnFiles, verify: string): readonly string[] {
-  const { best, test } = search;
+/** The record and the options that the command was given. */
+interface Invocation {
+  readonly record: string;
+  readonly view: RunView;
+  readonly config: readonly string[];
+  readonly engine: EngineName;
+  readonly verify: string;
+}
+
+export function onFilesLines(search: SearchOnFiles, { record, view, config, engine, verify }: Invocation): readonly string[] {
+  const { best, test, nodeKind } = search;
+  const folders = config.map((folder) => `--config ${shellQuote(folder)}`).join(' ');
+  const withoutFiles = `aisbf-check reproduce ${shellQuote(record)}   # without --config, it looks for a cause outside your files`;
   const outcome = best?.trial.outcome ?? 'not-reproduced';
   const headlines = {
     reproduced: 'REPRODUCED with your files',
@@ -64,10 +79,12 @@ export function onFilesLines(search: SearchOnFiles, verify: string): readonly st
     ...rows('routes', search.isExport ? [] : describeNodeRoutes(search.spec)),
     ...(best?.calls === undefined ? [] : callRows(best.calls)),
     ...(best === undefined ? [] : [...rows('matches', [describeMatch(best.trial)]), ...findingRows(best.trial)]),
-    ...failureRows(search),
+    ...failureRows(search, view),
     ...rows('no test', noTestLines(search.checks)),
     ...rows('warning', search.warnings),
     ...rows('note', notes(search)),
+    ...rows('try', outcome === 'not-reproduced' ? [withoutFiles] : []),
+    ...rows('start it', test === undefined ? [] : [`${startCommand(test, { engine, nodeKind })} ${folders}   # for your own application`]),
     ...rows('test it', test === undefined ? [] : [`${testCommand(test)}   # fails until your files avoid the failure`]),
     ...rows('verify', [`${verify}   # on the cluster, after the repair`]),
   ];
