@@ -76,3 +76,42 @@ test.for([
 ] as const)('if the user leaves with all nodes, and %j remain, a finding about the database is %s', ([identities, state]) => {
   expect(stateOf('no-node-uses-the-database', factsOf(identities, ['c']), ['bot', ...identities.map(accepted)])).toBe(state);
 });
+
+const STEADY = 'node-health/-/-/-/-/steady';
+const NODE_B: Suspect = { factor: 'node', level: 'b' };
+
+test.for<readonly [string, string, Suspect, readonly string[] | undefined, RunFacts, string]>([
+  ['no user is left', 'node-workers-differ', CLUSTER, ['bob'], factsOf(['ops']), 'untested'],
+  ['no user is left, and it blames a node', 'node-workers-differ', NODE_B, ['bob'], factsOf(['ops']), 'untested'],
+  [
+    'only a dashboard account is left',
+    'node-workers-differ',
+    CLUSTER,
+    ['bob'],
+    { ...factsOf(['ops', 'web']), dashboards: ['web'] },
+    'untested',
+  ],
+  ['the user left with all nodes', 'node-workers-differ', CLUSTER, ['bob'], factsOf(['ops'], ['c']), 'untested'],
+  ['the user stays', 'node-workers-differ', CLUSTER, ['bob'], factsOf(['ops', 'bob']), 'fixed'],
+  ['another user took over', 'node-workers-differ', CLUSTER, ['bob'], factsOf(['ops', 'eve']), 'fixed'],
+  ['the user left with the blamed node', 'node-workers-differ', NODE_B, ['bob'], factsOf(['ops'], ['a', 'c']), 'removed'],
+  [
+    'it blames the departed user',
+    'failures-correlate-with-identity',
+    { factor: 'identity', level: 'bob' },
+    ['bob'],
+    factsOf(['ops']),
+    'removed',
+  ],
+  ['it also showed without a token', 'node-unreachable', NODE_B, undefined, factsOf(['ops']), 'fixed'],
+  ['it is about a provider', 'provider-down', { factor: 'provider', level: 'alpha' }, ['bob'], factsOf(['ops']), 'fixed'],
+])('a check without identities showed a finding and passes again, and %s', ([, id, suspect, soleUsers, later, state]) => {
+  const finding = {
+    fingerprint: `${id}: ${suspectsName([suspect])}`,
+    tests: [{ spec: STEADY, nodes: ['b'], group: id }],
+    facts: { suspects: [suspect], nodes: ['b'], identities: [], specs: [], ...(soleUsers && { soleUsers }) },
+    runFacts: factsOf(['ops', 'bob']),
+  };
+  const passed = [{ spec: STEADY, nodes: later.nodes.map((node) => node.id) }];
+  expect(findingStateIn({ findings: [], passed, facts: later, isComplete: true }, finding).state).toBe(state);
+});

@@ -1,3 +1,4 @@
+import { union } from 'es-toolkit';
 import { findDefinition } from '../../diagnose/findings/catalogue.js';
 import { isCaseOfIdentity, withIdentity } from '../../model/case-id.js';
 import { findingIdIn } from '../../model/fingerprint.js';
@@ -21,18 +22,27 @@ const isGlobal = ({ account }: Identity): boolean => account.startsWith('${');
 /** The history of earlier versions has no layer, so the definition supplies it. An unexplained failure has none. */
 const layerOf = (fingerprint: string) => findDefinition(findingIdIn(fingerprint))?.layer ?? undefined;
 
+const witnessesOf = ({ soleUsers = [], identities }: FindingFacts): readonly string[] => union(soleUsers, identities);
+
 /** Returns the identities that have left the file, and on which a finding showed that blames something else. */
 function departedWitnesses({ fingerprint, facts }: Sighting, { earlier, later }: TwoRuns): readonly Identity[] {
   const isUnexplained = !blamesComponent(facts) && layerOf(fingerprint) === undefined;
   if (isUnexplained) return [];
   const isBlamed = (id: string): boolean => facts.suspects.some(({ factor, level }) => factor === 'identity' && level === id);
   const hasLeft = (id: string): boolean => later.identities.every((identity) => identity.id !== id);
-  return earlier.identities.filter(({ id }) => facts.identities.includes(id) && hasLeft(id) && !isBlamed(id));
+  return earlier.identities.filter(({ id }) => witnessesOf(facts).includes(id) && hasLeft(id) && !isBlamed(id));
 }
 
 export function hasLostAllWitnesses(sighting: Sighting, runs: TwoRuns): boolean {
   const { length } = departedWitnesses(sighting, runs);
-  return length > 0 && length === sighting.facts.identities.length;
+  return length > 0 && length === witnessesOf(sighting.facts).length;
+}
+
+/** True if a finding showed only with the tokens of users, and the later run has no such token. Its passes then show no repair. */
+export function lacksUser({ fingerprint, facts }: Sighting, { later }: TwoRuns): boolean {
+  // A provider never sees the token, and its repair needs a chat with that provider anyway.
+  if (facts.soleUsers === undefined || layerOf(fingerprint) === 'provider') return false;
+  return later.identities.every((identity) => isGlobal(identity) || later.dashboards?.includes(identity.id));
 }
 
 /** A global token needs no database, so it cannot stand in for a user. */

@@ -4,7 +4,7 @@ import { identify, includesFinding, standsFor } from '../../model/fingerprint.js
 import type { Assessment } from '../../report/assessment.js';
 import { areTestedAgain, passedTests, type TestsOnNodes, testsThatShow } from '../tested-again.js';
 import { isSameFile } from './components.js';
-import { hasLostAllWitnesses, withOtherWitnesses } from './departed-users.js';
+import { hasLostAllWitnesses, lacksUser, withOtherWitnesses } from './departed-users.js';
 import { withoutUnchangedValues } from './disputed-values.js';
 import { NodeChanges } from './node-changes.js';
 import {
@@ -86,6 +86,7 @@ export function findingStateIn(run: LaterRun, finding: EarlierFinding): FindingS
   const outlastsRemoval = !blamesComponent(facts) && hasLostAllWitnesses(sighting, runs);
   const removed = outlastsRemoval ? [] : removedSuspects(tests, facts, { ...run, passed }, runs);
   if (run.isComplete && removed.length > 0) return { state: 'removed', removed };
+  if (lacksUser(sighting, runs)) return { state: 'untested' };
 
   const blamesNode = facts.suspects.some(({ factor }) => factor === 'node');
   const laterIdsOf = (id: string) => {

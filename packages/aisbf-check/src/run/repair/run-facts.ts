@@ -12,6 +12,7 @@ import { casesThatShow, testNameOf } from '../tested-again.js';
 import { type Components, componentsOf } from './components.js';
 import { type DisputedValue, majorityValuesOf, oddValuesOf } from './disputed-values.js';
 import { type RouteMembers, routeMembersOf } from './route-members.js';
+import { soleUsersOf } from './sole-users.js';
 
 // The history stores these facts as JSON, because it outlives the records.
 
@@ -30,6 +31,8 @@ export interface RunFacts extends Components {
   readonly openTests: readonly OpenTest[];
   /** This field is absent if all nodes agree. */
   readonly majorityValues?: readonly DisputedValue[];
+  /** The identities that have a password instead of a token. This field is absent if there are none. */
+  readonly dashboards?: readonly string[];
 }
 
 /** Where a finding showed. */
@@ -37,6 +40,8 @@ export interface FindingFacts {
   readonly suspects: readonly Suspect[];
   readonly nodes: readonly string[];
   readonly identities: readonly string[];
+  /** The users whose tokens the failed requests carried. This field is absent if the finding also showed without such a token. */
+  readonly soleUsers?: readonly string[];
   readonly specs: readonly string[];
   /** This field is absent if no node failed a comparison. */
   readonly oddValues?: readonly DisputedValue[];
@@ -54,12 +59,14 @@ export const runFactsOf = memoizePerObject(({ view, causes }: Assessment): RunFa
     .filter((one) => isOpen(one) && !isTolerated(one))
     .map(({ id, cell }) => ({ spec: testNameOf(view, cell), cause: causes.get(id)?.map(fingerprintOf).join('\n') }));
   const majorityValues = majorityValuesOf(view);
+  const dashboards = (cluster.dashboards ?? []).map(({ id }) => id);
   return {
     ...componentsOf(cluster),
     routes: routeMembersOf(view),
     untestedNodes: cluster.nodes.map(({ id }) => id).filter((id) => !tested.has(id)),
     openTests: uniqBy(open, (test) => JSON.stringify(test)),
     ...(majorityValues.length > 0 && { majorityValues }),
+    ...(dashboards.length > 0 && { dashboards }),
   };
 });
 
@@ -67,10 +74,12 @@ export function findingFactsOf(finding: Finding, run: Assessment): FindingFacts 
   const shown = casesThatShow(finding, run);
   const cases = shown.map(({ cell }) => cell);
   const oddValues = oddValuesOf(finding, run.view, shown);
+  const soleUsers = soleUsersOf(shown, run.view);
   return {
     suspects: finding.culprits,
     nodes: uniq(compact(cases.map(({ node }) => node))),
     identities: uniq(compact(cases.map(({ identity }) => identity))),
+    ...(soleUsers.length > 0 && { soleUsers }),
     specs: uniq(compact(cases.map((testCase) => declaredSpecNameOf(run.view.ctx.cluster, testCase)))),
     ...(oddValues.length > 0 && { oddValues }),
   };
