@@ -41,3 +41,26 @@ describe('a channel', () => {
     expect([due([{ ...episode, isWaived: true }], []), due([{ ...episode, until: at(2) }], [])]).toEqual([[], []]);
   });
 });
+
+describe('with --fail-on error, a warning', () => {
+  const warning = { ...episode, severity: 'warning' } as const;
+  const downgraded = { ...warning, isDowngraded: true } as const;
+  const toldAsWarning = sent('new').map((alert) => ({ ...alert, severity: warning.severity }));
+  const [earlier, later] = [
+    { ...episode, until: at(2) },
+    { ...warning, from: at(3) },
+  ];
+
+  it.for([
+    ['that was always one sends nothing', [warning], [], []],
+    ['that was always one ends in silence', [{ ...warning, until: at(2) }], [], []],
+    ['that was an error sends no reminder', [downgraded], sent('new'), []],
+    ['that was an error closes the alert when it ends', [{ ...downgraded, until: at(2) }], sent('new'), ['resolved']],
+    ['does not hold back the resolution of an earlier error', [later, earlier], sent('new'), ['resolved']],
+    ['that was sent with --fail-on warning stays open', [later, earlier], toldAsWarning, []],
+    ['that was sent with --fail-on warning is closed', [{ ...warning, until: at(2) }], toldAsWarning, ['resolved']],
+  ] as const)('%s', ([, episodes, told, kinds]) => {
+    const rules = { now: new Date(at(9)), remindAfterHours: 72, failOn: 'error', findings: new Map() } as const;
+    expect(dueAlerts('shop', episodes, told, rules).map(({ kind }) => kind)).toEqual(kinds);
+  });
+});

@@ -40,6 +40,19 @@ it('a finding that joins two open ones opens no third alert, and its repair reso
 });
 
 it.each([
+  ['a warning', { severity: 'warning' }, { severity: 'warning', isWaived: false, isDowngraded: true }],
+  ['waived', { isWaived: true }, { severity: 'error', isWaived: true }],
+] as const)('a finding that has spread is %s while the wider one is', (_, keys, expected) => {
+  const [part, whole] = [finding('node-slow: node n1'), finding('node-slow: node n1,node n2')];
+  const partAfter = (...nights: readonly RunFinding[]) =>
+    trackFindingEpisodes(nights.map((one, index) => ({ at: String(index), isWhole: true, findings: [one] }))).find(
+      ({ fingerprint }) => fingerprint === part.fingerprint,
+    );
+  expect(partAfter(part, { ...whole, ...keys })).toMatchObject({ ...expected, until: null });
+  expect(partAfter(part, { ...whole, ...keys }, whole)).toMatchObject({ severity: 'error', isWaived: false, until: null });
+});
+
+it.each([
   ['a new part', [drift], joined],
   ['a higher severity', [drift, link], { ...joined, severity: 'critical' }],
   ['waivers that have ended', [drift, link].map((part) => ({ ...part, isWaived: true })), joined],

@@ -14,7 +14,7 @@ export interface LatestRun {
   readonly subject: ClusterAndFilter;
   /** The report, as another service may see it. */
   readonly document: Document;
-  /** Findings of a lower severity cause no alert. */
+  /** Findings of a lower severity open no alert. */
   readonly failOn: 'error' | 'warning';
   readonly problems: RunProblems;
 }
@@ -39,12 +39,10 @@ export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: I
     const formerlyWaivedId = findingIdOfExpiredWaiver(fingerprint);
     return formerlyWaivedId !== undefined && unwaivedIds.has(formerlyWaivedId);
   };
-  const episodes = trackFindingEpisodes(store.runs(seriesId, ALL_TIME))
-    .filter(({ severity }) => severity !== 'warning' || failOn === 'warning')
-    .filter(({ fingerprint }) => !duplicatesAnotherAlert(fingerprint));
+  const episodes = trackFindingEpisodes(store.runs(seriesId, ALL_TIME)).filter(({ fingerprint }) => !duplicatesAnotherAlert(fingerprint));
   const { remindAfterHours } = notify;
   const findDueAlerts: FindDueAlerts = (sent) =>
-    dueAlerts(seriesId, episodes, sent, { now: io.now(), remindAfterHours, findings: findingsByFingerprint });
+    dueAlerts(seriesId, episodes, sent, { now: io.now(), remindAfterHours, failOn, findings: findingsByFingerprint });
   await sendAlertsToAllChannels(
     { name: seriesId, notify, redactor: new Redactor(secretsOf(cluster)), problems },
     findDueAlerts,

@@ -9,7 +9,7 @@ export type FindDueAlerts = (sent: readonly SentAlert[], channel: string) => rea
 export interface Outbox {
   /** Sorted with the most urgent first, because time may run out. */
   readonly due: readonly Alert[];
-  /** Returns the last alert about the same finding. An alert that could not be delivered takes precedence. */
+  /** Returns the last alert about the same finding. An open alert of the kind `worse` takes precedence, and then an undelivered one. */
   previous(alert: Alert): SentAlert | undefined;
   accepted(alerts: readonly Alert[]): void;
   failed(alerts: readonly Alert[]): void;
@@ -37,6 +37,9 @@ export function openOutbox(
   const undeliveredChannel = `${channel} (failed)`;
   const sent = store.alerts(series, channel);
   const undelivered = store.alerts(series, undeliveredChannel).filter(({ kind }) => kind !== SUPERSEDED);
+  // PagerDuty has a key for each rise in severity. A later alert of the kind `new` would hide that such a key is open.
+  const risesChannel = `${channel} (worse)`;
+  const rises = store.alerts(series, risesChannel).filter(({ kind }) => kind === 'worse');
   const regularAlerts = findDueAlerts(sent, channel);
   const resolutionsOfUndelivered = findDueAlerts(undelivered, channel).filter(isResolution);
   const due = uniqBy([...regularAlerts, ...resolutionsOfUndelivered], ({ fingerprint }) => fingerprint);
@@ -44,9 +47,11 @@ export function openOutbox(
   const noteEach = (note: (alert: Alert) => void) => (alerts: readonly Alert[]) => store.inTransaction(() => alerts.forEach(note));
   return {
     due: sortBy(due, [urgencyRank, ({ severity }) => -severityRank(severity)]),
-    previous: (alert) => undelivered.find(sameFindingAs(alert)) ?? sent.find(sameFindingAs(alert)),
+    previous: (alert) => [...rises, ...undelivered, ...sent].find(sameFindingAs(alert)),
     accepted: noteEach((alert) => {
       store.addAlert(channel, { ...alert, at });
+      const endsRise = alert.kind === 'resolved' && rises.some(sameFindingAs(alert));
+      if (alert.kind === 'worse' || endsRise) store.addAlert(risesChannel, { ...alert, at });
       if (undelivered.some(sameFindingAs(alert))) store.addAlert(undeliveredChannel, { ...alert, kind: SUPERSEDED, at });
     }),
     failed: noteEach((alert) => {

@@ -20,6 +20,7 @@ const told = (fleet: readonly ClusterEpisodes[], last?: { readonly kind: 'new' |
   const due = dueAlerts('fleet', mergeEpisodesByCause(fleet), sent, {
     now: new Date(night(9)),
     remindAfterHours: 999,
+    failOn: 'error',
     findings: new Map(),
   });
   return due.map(({ kind, title }) => `${kind}: ${title}`);
@@ -42,5 +43,26 @@ describe('a channel of a fleet', () => {
   it('gets a resolved alert once the cause is resolved in every cluster', () => {
     expect(told([down('eu', 1, 5), down('us', 1)], { kind: 'new', day: 2 })).toEqual([]);
     expect(told([down('eu', 1, 5), down('us', 1, 7)], { kind: 'new', day: 2 })).toEqual(['resolved: A node does not respond (2 clusters)']);
+  });
+});
+
+describe('a cause that is a warning in some cluster', () => {
+  const asWarning = ({ cluster, episodes }: ClusterEpisodes, more: Partial<FindingEpisode> = {}): ClusterEpisodes => ({
+    cluster,
+    episodes: episodes.map((episode) => ({ ...episode, severity: 'warning', ...more })),
+  });
+  const downgraded = { isDowngraded: true } as const;
+
+  it.for([
+    ['stays open while an error has only become a warning', [down('eu', 1, 5), asWarning(down('us', 1), downgraded)], []],
+    ['is resolved when that warning ends', [asWarning(down('us', 1, 7), downgraded)], ['resolved']],
+    ['is resolved if the rest was always a warning', [down('eu', 1, 5), asWarning(down('us', 1))], ['resolved']],
+    ['stays open while an error lasts', [down('eu', 1), down('asia', 1, 5), asWarning(down('us', 1))], []],
+  ] as const)('%s', ([, fleet, kinds]) => {
+    expect(told(fleet, { kind: 'new', day: 2 }).map((line) => line.split(':')[0])).toEqual(kinds);
+  });
+
+  it('opens no alert', () => {
+    expect(told([asWarning(down('eu', 8)), asWarning(down('us', 8))])).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import { severityRank } from 'aisbf-check';
-import { groupBy, maxBy, uniqBy } from 'es-toolkit';
+import { groupBy, maxBy, partition, uniqBy } from 'es-toolkit';
 import type { AlertEpisode } from '../alerts/due-alerts.js';
-import type { FindingEpisode } from '../history/episodes.js';
+import { type FindingEpisode, isLastingWarning } from '../history/episodes.js';
 import { causeKey, nodesInFingerprint } from './cause-key.js';
 import { sharedTitle } from './shared-title.js';
 
@@ -35,10 +35,11 @@ function mergeEpisodes(key: string, clusterEpisodes: readonly ClusterEpisode[]):
   const lastEnded = relevant.filter(({ until }) => until === latest(endTimes));
   const removed = lastEnded.flatMap((episode) => (episode.removed ?? []).map((suspect) => `${suspect} in ${episode.cluster}`));
   const title = sharedTitle(relevant.map((episode) => ({ title: episode.title, nodes: nodesInFingerprint(episode.fingerprint) })));
+  const severity = maxBy(relevant, (episode) => severityRank(episode.severity))?.severity ?? 'error';
   return {
     fingerprint: key,
     title: `${title} (${clusters.length === 1 ? clusters[0] : `${clusters.length} clusters`})`,
-    severity: maxBy(relevant, ({ severity }) => severityRank(severity))?.severity ?? 'error',
+    severity,
     from: earliest(relevant.map(({ from }) => from)) ?? '',
     seen: latest(relevant.map(({ seen }) => seen)) ?? '',
     until: open.length > 0 ? null : (latest(endTimes) ?? null),
@@ -47,15 +48,24 @@ function mergeEpisodes(key: string, clusterEpisodes: readonly ClusterEpisode[]):
     runs: Math.max(...relevant.map(({ runs }) => runs)),
     before: Math.max(...relevant.map(({ before }) => before)),
     isWaived: open.length > 0 && unwaived.length === 0,
+    ...(severity === 'warning' && !open.every(isLastingWarning) && { isDowngraded: true }),
     clusters,
     starts: relevant.map(({ from }) => from),
   };
 }
 
+/** A cluster that only ever had a warning opened no alert, so it does not keep the alert of a repaired cluster open. */
+function withoutMereWarnings(clusterEpisodes: readonly ClusterEpisode[]): readonly ClusterEpisode[] {
+  const [ended, open] = partition(clusterEpisodes, ({ until }) => until !== null);
+  return ended.length > 0 && open.every(isLastingWarning) ? ended : clusterEpisodes;
+}
+
 /** A cause is resolved only when it is resolved in every cluster. A cluster that could not be run keeps its open episodes. */
-export function mergeEpisodesByCause(fleet: readonly ClusterEpisodes[]): readonly CauseEpisode[] {
+export function mergeEpisodesByCause(fleet: readonly ClusterEpisodes[], failOn: 'error' | 'warning' = 'error'): readonly CauseEpisode[] {
   const latestEpisodes = fleet.flatMap(({ cluster, episodes }) =>
     uniqBy(episodes, ({ fingerprint }) => fingerprint).map((episode): ClusterEpisode => ({ ...episode, cluster })),
   );
-  return Object.entries(groupBy(latestEpisodes, causeKey)).map(([key, all]) => mergeEpisodes(key, all));
+  return Object.entries(groupBy(latestEpisodes, causeKey)).map(([key, all]) =>
+    mergeEpisodes(key, failOn === 'error' ? withoutMereWarnings(all) : all),
+  );
 }

@@ -46,13 +46,13 @@ export async function notifyOfCauses(
     const { id } = store.seriesOf(historyKey);
     return { cluster: name, episodes: trackFindingEpisodes(store.runs(id, ALL_TIME)) };
   });
-  const episodes = mergeEpisodesByCause(clusters).filter(({ severity }) => severity !== 'warning' || failOn === 'warning');
+  const episodes = mergeEpisodesByCause(clusters, failOn);
   // For a fleet, the `fingerprint` of an episode or alert is the `key` of its cause.
   const clustersByCause = new Map(episodes.map((episode) => [episode.fingerprint, episode.clusters]));
   const findings = new Map(causes.map((cause) => [cause.key, detailsOf(cause, outcomes)]));
   const { remindAfterHours } = notify;
   const findDueAlerts: FindDueAlerts = (sent) =>
-    dueAlerts(name, episodes, sent, { now: io.now(), remindAfterHours, findings }).map((alert) => ({
+    dueAlerts(name, episodes, sent, { now: io.now(), remindAfterHours, failOn, findings }).map((alert) => ({
       ...alert,
       clusters: [...(clustersByCause.get(alert.fingerprint) ?? [])],
     }));

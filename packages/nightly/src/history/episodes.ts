@@ -1,6 +1,6 @@
 import { severityRank } from 'aisbf-check';
 import { type EarlierFinding, findingStateIn, knownFormsOf, standsFor, type TestsOnNodes } from 'aisbf-check/runs';
-import { orderBy, pick } from 'es-toolkit';
+import { omit, orderBy, pick } from 'es-toolkit';
 import type { RunFinding } from './run-summary.js';
 import type { PastRun } from './store.js';
 
@@ -24,7 +24,12 @@ export interface FindingEpisode extends Pick<RunFinding, 'failedChecks'> {
   /** The number of earlier episodes of the same finding. */
   readonly before: number;
   readonly isWaived: boolean;
+  /** Set on a warning that was more severe earlier in this episode, so an alert about it may be open. */
+  readonly isDowngraded?: true;
 }
+
+export const isLastingWarning = ({ until, severity, isDowngraded }: FindingEpisode): boolean =>
+  until === null && severity === 'warning' && isDowngraded === undefined;
 
 export type DatedRun = Pick<PastRun, 'at' | 'isWhole' | 'allowed' | 'findings' | 'changes' | 'testedSpecs' | 'facts'>;
 
@@ -52,6 +57,18 @@ const startEpisode = (finding: RunFinding, at: string, before: number): FindingE
   until: null,
   runs: 1,
 });
+
+function withDowngrade(episode: FindingEpisode, previous: FindingEpisode): FindingEpisode {
+  const isDowngraded = episode.severity === 'warning' && !isLastingWarning(previous);
+  return isDowngraded ? { ...episode, isDowngraded } : omit(episode, ['isDowngraded']);
+}
+
+/** A finding that has become a part of others is a warning, or waived, if all of those are. */
+function asPartOf(wholes: readonly RunFinding[], episode: FindingEpisode, lastSeen: RunFinding): FindingEpisode {
+  const severity = wholes.every((whole) => whole.severity === 'warning') ? 'warning' : lastSeen.severity;
+  const isWaived = lastSeen.isWaived || wholes.every((whole) => whole.isWaived);
+  return withDowngrade({ ...episode, severity, isWaived }, episode);
+}
 
 /** A finding that only joins open ones continues their episodes, so that nobody is alerted again. */
 function asOpenEpisodes(
@@ -88,7 +105,7 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
   const open = new Map<string, FindingEpisode>();
   const closed: FindingEpisode[] = [];
   const resolvedCounts = new Map<string, number>();
-  const lastSightings = new Map<string, EarlierFinding & { readonly allowed: Permissions }>();
+  const lastSightings = new Map<string, RunFinding & EarlierFinding & { readonly allowed: Permissions }>();
   for (const { at, isWhole, allowed, findings, testedSpecs, facts } of runs) {
     const reportedFingerprints = new Set(findings.map(({ fingerprint }) => fingerprint));
     for (const finding of findings.flatMap((one) => asOpenEpisodes(one, open, reportedFingerprints))) {
@@ -96,8 +113,14 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
       const ongoing = open.get(fingerprint);
       const before = resolvedCounts.get(fingerprint) ?? 0;
       const episode = startEpisode(finding, at, before);
-      open.set(fingerprint, ongoing === undefined ? episode : { ...episode, from: ongoing.from, runs: ongoing.runs + 1 });
+      const continued = ongoing && withDowngrade({ ...episode, from: ongoing.from, runs: ongoing.runs + 1 }, ongoing);
+      open.set(fingerprint, continued ?? episode);
       lastSightings.set(fingerprint, { ...withTests(finding), runFacts: facts, allowed });
+    }
+    for (const [fingerprint, episode] of open) {
+      const sighting = lastSightings.get(fingerprint);
+      const wholes = reportedFingerprints.has(fingerprint) ? [] : findings.filter((finding) => standsFor(finding, fingerprint));
+      if (sighting !== undefined && wholes.length > 0) open.set(fingerprint, asPartOf(wholes, episode, sighting));
     }
     if (!isWhole) continue;
     const run = { findings: findings.map(withTests), passed: testedSpecs, facts, isComplete: true };
