@@ -66,7 +66,7 @@ tests:
           - exp_labels: { cluster: shop, severity: warning }
             exp_annotations:
               summary: The last run of aisbf-check was inconclusive (shop)
-              description: A required check could not be evaluated. The report of the run names it, and what to declare or permit.
+              description: A required check could not be evaluated, or the run could not start. The log of the job says what to declare, permit or correct.
 
   - name: a Pushgateway keeps the metrics of the last run, so their age tells that none came after it
     interval: 1h
@@ -83,6 +83,44 @@ tests:
               summary: aisbf-check has not reported for 1d 6h 0m 0s (shop)
               description: It runs every 24 hours. Look at the job that starts it, and at where it sends its metrics.
       - { eval_time: 40h, alertname: AisbfCheckAbsent, exp_alerts: [] }
+
+  - name: one of two clusters is missed for 7 days after a Pushgateway has lost its series
+    interval: 1h
+    input_series:
+      - { series: 'aisbf_check_started_timestamp_seconds{cluster="shop"}', values: 0 0 stale }
+      - { series: 'aisbf_check_started_timestamp_seconds{cluster="blog"}', values: 0+3600x180 }
+    promql_expr_test:
+      - { expr: &missed 'count by (cluster, scope) (ALERTS{alertname="AisbfCheckMissing"})', eval_time: 25h, exp_samples: [] }
+      - { expr: *missed, eval_time: 27h, exp_samples: [{ labels: '{cluster="shop"}', value: 1 }] }
+      - { expr: *missed, eval_time: 168h, exp_samples: [{ labels: '{cluster="shop"}', value: 1 }] }
+      - { expr: *missed, eval_time: 170h, exp_samples: [] }
+
+  - name: a single narrowed run is not missed, whether its series stays or not
+    interval: 1h
+    input_series:
+      - { series: 'aisbf_check_started_timestamp_seconds{cluster="shop"}', values: 0+3600x80 }
+      - { series: 'aisbf_check_started_timestamp_seconds{cluster="shop",scope="--node n1"}', values: 0 0 stale }
+      - { series: 'aisbf_check_started_timestamp_seconds{cluster="shop",scope="--node n2"}', values: 0x80 }
+      - { series: 'aisbf_check_started_timestamp_seconds{cluster="trial",scope="--node n1"}', values: 0 0 stale }
+    promql_expr_test:
+      - { expr: *missed, eval_time: 30h, exp_samples: [] }
+      - { expr: *missed, eval_time: 80h, exp_samples: [] }
+
+  - name: a narrowed job is missed if it ran on several days or is the only one, and it hides no missing full run
+    interval: 1h
+    input_series:
+      - { series: 'aisbf_check_started_timestamp_seconds{cluster="shop"}', values: 0+3600x60 }
+      - { series: 'aisbf_check_started_timestamp_seconds{cluster="shop",scope="--vantage eu"}', values: 0x23 86400 stale }
+      - { series: 'aisbf_check_started_timestamp_seconds{cluster="blog",scope="--skip tls"}', values: 0x60 }
+      - { series: 'aisbf_check_started_timestamp_seconds{cluster="wiki"}', values: 0 0 stale }
+      - { series: 'aisbf_check_started_timestamp_seconds{cluster="wiki",scope="--check specs"}', values: 0+3600x60 }
+    promql_expr_test:
+      - expr: *missed
+        eval_time: 60h
+        exp_samples:
+          - { labels: '{cluster="shop",scope="--vantage eu"}', value: 1 }
+          - { labels: '{cluster="blog",scope="--skip tls"}', value: 1 }
+          - { labels: '{cluster="wiki"}', value: 1 }
 
   - name: no metrics at all
     interval: 1h

@@ -25,16 +25,24 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The last run of aisbf-check was inconclusive ({{ .Labels.cluster }})
-          description: A required check could not be evaluated. The report of the run names it, and what to declare or permit.
+          description: A required check could not be evaluated, or the run could not start. The log of the job says what to declare, permit or correct.
 
+      # A Pushgateway loses its series when it restarts, so the rule looks back 7 days. A narrowed run has a `scope`, and may be a
+      # single experiment. It counts as a job only if it ran on several days, or if its series remains and its cluster has no other run.
       - alert: AisbfCheckMissing
-        expr: time() - max by (cluster, scope) (aisbf_check_started_timestamp_seconds) > 26 * 3600
+        expr: |
+          time() - max by (cluster, scope) (max_over_time(aisbf_check_started_timestamp_seconds[7d])) > 26 * 3600
+          and on (cluster, scope) (
+            max_over_time(aisbf_check_started_timestamp_seconds{scope=""}[7d])
+            or max_over_time(aisbf_check_started_timestamp_seconds[7d]) - min_over_time(aisbf_check_started_timestamp_seconds[7d]) > 20 * 3600
+            or (aisbf_check_started_timestamp_seconds unless on (cluster) time() - aisbf_check_started_timestamp_seconds <= 26 * 3600)
+          )
         labels: { severity: warning }
         annotations:
           summary: aisbf-check has not reported for {{ humanizeDuration .Value }} ({{ .Labels.cluster }})
           description: It runs every 24 hours. Look at the job that starts it, and at where it sends its metrics.
 
-      # Of a cluster that never reported, or whose metrics are gone, there is no age.
+      # A cluster that never reported has no age.
       - alert: AisbfCheckAbsent
         expr: absent(aisbf_check_started_timestamp_seconds)
         for: 26h
