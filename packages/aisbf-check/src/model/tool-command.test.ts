@@ -8,6 +8,12 @@ const ended = (options: LabOrigin['options']) => ({ lab: { options, endsWithComm
 test.each<[string, Parameters<typeof permissionsOfRun>[0], string]>([
   ['a real cluster', { allow: ALL }, 'gate --allow spends,mutates,harm'],
   ['a real cluster with another file', { file: 'staging.yaml', allow: ['spends'] }, 'gate --allow spends --cluster staging.yaml'],
+  ['an export', { allow: ALL, nodes: [{ url: 'http://x1.invalid' }, { url: 'https://x2.invalid/x3' }] }, 'gate --allow spends,mutates'],
+  [
+    'a cluster whose name resembles that of an export',
+    { allow: ['harm'], nodes: [{ url: 'http://a.invalid.example' }] },
+    'gate --allow harm',
+  ],
   ['a real cluster that is only read', { allow: [] }, 'gate'],
   [
     "a lab of the user's files",

@@ -1,4 +1,5 @@
 import type { Allowance } from './effect.js';
+import { isExported } from './exported.js';
 import { imitatedFile, type LabOrigin, labCommand } from './lab-origin.js';
 import { shellQuote } from './shell-quote.js';
 
@@ -20,12 +21,22 @@ export function toolCommand({ file, lab }: CommandTarget, ...words: readonly str
 export const allowOption = (allow: readonly Allowance[]): readonly string[] =>
   allow.length === 0 ? [] : ['--allow', shellQuote(allow.join(','))];
 
+interface Permitted {
+  readonly allow: readonly Allowance[];
+  readonly nodes?: readonly { readonly url: string }[];
+}
+
+/** The reader of an export has another cluster, for which nobody has accepted `harm`. */
+export const repeatablePermissions = (cluster: Permitted): readonly Allowance[] =>
+  isExported(cluster) ? cluster.allow.filter((effect) => effect !== 'harm') : cluster.allow;
+
 /**
  * Returns the option with which a command gets the permissions of a run. A lab's own cluster file grants them, so that they stay behind if
  * the command is pasted elsewhere. Only a lab without the user's file may lack `harm`.
  */
-export function permissionsOfRun({ allow, lab }: CommandTarget & { readonly allow: readonly Allowance[] }): readonly string[] {
-  if (lab === undefined) return allowOption(allow);
+export function permissionsOfRun(cluster: CommandTarget & Permitted): readonly string[] {
+  const { allow, lab } = cluster;
+  if (lab === undefined) return allowOption(repeatablePermissions(cluster));
   const needsHarm = lab.endsWithCommand === true && imitatedFile(lab) === undefined && allow.includes('harm');
   return allowOption(needsHarm ? ['harm'] : []);
 }

@@ -31,6 +31,7 @@ export { cacheMarker, MARKER_IN_JSON, selectionMarker } from '../model/cache-mar
 export { classifyError } from '../model/error-classes.js';
 export type { Finding, Suspect } from '../model/finding.js';
 export { identify, knownFormsOf, standsFor } from '../model/fingerprint.js';
+export { repeatablePermissions } from '../model/tool-command.js';
 export { assessmentFor } from '../privacy/assessment-for.js';
 export { mapTexts } from '../privacy/map-texts.js';
 export { shareableMistakes as listedMistakes } from '../privacy/shareable-mistakes.js';

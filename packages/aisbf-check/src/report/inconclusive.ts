@@ -6,6 +6,7 @@ import { requiredChecks, type UnmetCheck, unmetChecks } from '../diagnose/policy
 import type { Check } from '../engine/check.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
+import { isExported } from '../model/exported.js';
 import { decodePermissionSets, type PermissionSets } from '../model/permission-sets.js';
 import { toolCommand } from '../model/tool-command.js';
 import { allowOptions, permissionSetsOf, reportsMissingSetting } from './remedies.js';
@@ -24,12 +25,17 @@ export interface Inconclusive {
 export const RERUN_AFTER_ROLLOUT = 'Run it again when the rollout is over: gate --wait 5m waits for that.';
 const RETRY_HINT = 'Run it again: the next run may be conclusive.';
 
+const HARMLESS_HINTS = {
+  'endpoint-may-harm': 'Use the path below /api/u/USER',
+  'would-trip-cooldown': 'Fix the earlier provider failure',
+} as const;
+
 /** These say what to write in a spec, so they fit Vitest too. */
 export const SPEC_HINTS: Readonly<Record<string, string>> = {
   'stream-may-harm':
     'Stream from another route, or write stream: false (in a route, streaming: false). To risk the cooldown, set forceStream: true on the route or spec.',
   'only-comments': 'Under require: [specs], each file needs a spec. Restore one, with skip: REASON if it must not run, or remove the file.',
-  'endpoint-may-harm': 'Use the path below /api/u/USER, or send it anyway with --allow harm.',
+  'endpoint-may-harm': `${HARMLESS_HINTS['endpoint-may-harm']}, or send it anyway with --allow harm.`,
   'slow-pattern': 'Simplify that regular expression.',
   'not-in-response': 'Remove that expectation from the spec, or use a route whose responses show it.',
 };
@@ -44,7 +50,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'would-freeze-config': 'Change that item in the cluster file.',
   unscripted: 'Add a rule to the file of lab --script, or run that spec on the cluster.',
   'fake-node': 'The lab then starts real AISBF nodes, which implement it.',
-  'would-trip-cooldown': 'Fix the earlier provider failure, or send it anyway with --allow harm.',
+  'would-trip-cooldown': `${HARMLESS_HINTS['would-trip-cooldown']}, or send it anyway with --allow harm.`,
   'would-delete-account': 'Then run it again. No permission allows this login.',
   'replica-lags': 'Set convergence.withinSeconds above the lag, or point mysql.url to the primary.',
   'waited-too-long': 'Repair what was slow or timed out, and run it again.',
@@ -79,6 +85,7 @@ function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]):
   if (verdict.code === 'store-access') return `Correct the account in the cluster file: ${toolCommand(cluster, 'doctor')} tests it.`;
   const { because } = verdict.data;
   if (because === 'not-asked') return `The record lacks its probes: make a new one with ${toolCommand(cluster, 'diagnose --record FILE')}.`;
+  if ((because === 'endpoint-may-harm' || because === 'would-trip-cooldown') && isExported(cluster)) return `${HARMLESS_HINTS[because]}.`;
   const hint = typeof because === 'string' ? HINTS[because] : undefined;
   if (hint !== undefined) return hint;
   if (verdict.code === 'in-cooldown') return 'Run it again when the cooldown of the provider has ended.';

@@ -3,7 +3,7 @@ import { basename, join, resolve } from 'node:path';
 import process from 'node:process';
 import { type Assessment, allChecks, assess, type RunRecord } from 'aisbf-check';
 import { type Io, shortPath, UsageError } from 'aisbf-check/commands';
-import { escapeControls, readNamedRecord, readStart, verifyCommandForLab } from 'aisbf-check/runs';
+import { escapeControls, readNamedRecord, readStart, repeatablePermissions, verifyCommandForLab } from 'aisbf-check/runs';
 import type { EngineName, NodeKindName } from '../api/lab-options.js';
 import { nativeOrDocker } from '../engines/engines.js';
 import { LabUsageError } from '../support/errors.js';
@@ -130,7 +130,8 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
   const application = 'application' in search ? search.application : [];
   if (options.json && onFiles?.isExport) log(EXPORT_ADVICE);
   const { outcome, findings } = search.best?.trial ?? emptyTrial(recorded);
-  const verify = verifyCommandForLab(assessment, path, { isAnonymous }) ?? replayCommand(path, assessment.view.ctx.cluster.allow);
+  const verify =
+    verifyCommandForLab(assessment, path, { isAnonymous }) ?? replayCommand(path, repeatablePermissions(assessment.view.ctx.cluster));
   const result = {
     version: 1,
     outcome,
