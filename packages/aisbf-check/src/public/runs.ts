@@ -10,7 +10,8 @@ export { compareRuns } from '../cli/compare/compare-runs.js';
 export { diagnose } from '../cli/diagnose/command.js';
 export { checksHere } from '../cli/inputs/local-checks.js';
 export { clusterHere } from '../cli/inputs/local-cluster.js';
-export { type LocalNotify, notifyHere } from '../cli/inputs/local-notify.js';
+export { type LocalNotify, nameHere, notifyHere } from '../cli/inputs/local-notify.js';
+export { exportUnstartedRun, requestedMetrics } from '../cli/output/unstarted-run.js';
 export { isConfigurationError } from '../cli/process/failure.js';
 export { addressesOf, type ClusterPlaces, isSameCluster } from '../cluster-file/addresses.js';
 export { type ConfigurationFile, parseConfiguration, type SharedLeaves, sharedLeaves } from '../cluster-file/configuration-file.js';
@@ -25,6 +26,7 @@ export { parseModel } from '../contracts/model-grammar.js';
 export { interpretResponse } from '../contracts/reading.js';
 export { checksThatShow } from '../diagnose/diagnose.js';
 export { locate } from '../diagnose/locate/locate.js';
+export { isWaivedIn } from '../diagnose/policy/waivers.js';
 export { droppedPartOf } from '../diagnose/specs/response-clues.js';
 export { routesOf } from '../engine/declared-routes.js';
 export { cacheMarker, MARKER_IN_JSON, selectionMarker } from '../model/cache-marker.js';
@@ -41,6 +43,7 @@ export { Redactor } from '../record/redact.js';
 export { scopeOf } from '../record/scope-of-run.js';
 export { costOf } from '../record/tokens-of.js';
 export type { Document } from '../report/document.js';
+export { findingSeriesOf, type OpenFinding } from '../report/finding-series.js';
 export { renderGrid } from '../report/grid.js';
 export { headlineOf } from '../report/headline.js';
 export { escapeControls } from '../report/html/escape-controls.js';
@@ -79,4 +82,7 @@ export {
 export { verifyCommandForLab } from '../run/verify-lab-command.js';
 export { type ExpectedResponse, failureOfResponse, type ResponseFailure } from '../specs/client-response.js';
 export { dryRunSpec } from '../specs/dry-run.js';
+
 export { specsOf } from '../specs/file/load-specs.js';
+
+export { activeSpecNames } from '../specs/short-forms.js';

@@ -1,4 +1,5 @@
 import type { Assessment } from './assessment.js';
+import type { OpenFinding } from './finding-series.js';
 
 /** `service` means that the reporter's `send` delivers it. A file is relative to the working directory. */
 export type Destination = 'stdout' | 'stderr' | 'service' | { readonly file: string } | { readonly url: string };
@@ -13,7 +14,12 @@ export interface ReportContext {
   readonly folderInRepository?: string | undefined;
   /** Additional HTML sections that another package provides for the HTML report. */
   readonly sections?: readonly string[];
+  /** The findings of earlier runs that the metrics repeat, because this run neither reported nor resolved them. */
+  readonly openFindings?: readonly OpenFinding[];
 }
+
+/** What another package adds to the reports of a run. */
+export type ReportAdditions = Pick<ReportContext, 'sections' | 'openFindings'>;
 
 export interface Reporter {
   /** The value of `--report` that selects it. */

@@ -54,3 +54,9 @@ export function declaredSpecNameOf(cluster: Cluster, testCase: TestCase): string
 export function failedKeyOf({ check }: TestCase, keyFromResult: unknown): string | undefined {
   return EXPECT_KEY_BY_CHECK.get(check) ?? (typeof keyFromResult === 'string' ? keyFromResult : undefined);
 }
+
+/** Returns the names of the specs and short forms that the cluster file declares and does not skip. */
+export const activeSpecNames = (cluster: Cluster): readonly string[] => [
+  ...checksByShortForm(cluster).keys(),
+  ...(cluster.specs ?? []).filter(({ skip }) => skip === undefined).map(({ name }) => name),
+];

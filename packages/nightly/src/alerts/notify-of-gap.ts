@@ -2,6 +2,7 @@ import { basename, relative, resolve } from 'node:path';
 import type { Document } from 'aisbf-check';
 import type { Io, RunCommandOptions } from 'aisbf-check/commands';
 import { headlineOf, type LocalNotify, listedMistakes, notifySecrets, Redactor, type TimeLimit } from 'aisbf-check/runs';
+import { filterOptionsOf } from '../commands/filter-options.js';
 import { coversPermissions } from '../history/episodes.js';
 import type { TestingGap } from '../history/gap-table.js';
 import type { HistoryStore } from '../history/store.js';
@@ -17,7 +18,6 @@ export interface Obstacle {
 }
 
 const MAX_REASON_LENGTH = 1_000;
-const FILTERS = ['check', 'skip', 'node', 'route', 'identity', 'spec', 'tag', 'vantage'] as const;
 
 export const obstacleOfError = (error: unknown): Obstacle => ({
   title: 'Could not run the specs and checks',
@@ -38,9 +38,7 @@ function jobOf({ file, name }: LocalNotify, options: RunCommandOptions, { cwd }:
   const path = relative(cwd, resolve(cwd, file));
   // A file outside the working directory may be a temporary copy, in another folder each night.
   const clusterFile = path.startsWith('..') ? `${name} ${basename(path)}` : path;
-  const filters = FILTERS.filter((filter) => options[filter] !== undefined).map((filter) => `--${filter} ${options[filter]}`);
-  const shard = options.shard === undefined ? [] : [`--shard ${options.shard.index}/${options.shard.of}`];
-  return [clusterFile, ...filters, ...shard].join(' ');
+  return [clusterFile, ...filterOptionsOf(options)].join(' ');
 }
 
 interface JobRun {

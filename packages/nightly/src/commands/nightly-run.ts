@@ -33,6 +33,7 @@ import { HISTORY_FILE } from '../history/open-history.js';
 import { htmlReportPathFor } from '../history/page-of-run.js';
 import { clusterAndFilterOf } from '../history/series.js';
 import { ALL_TIME, type HistoryStore } from '../history/store.js';
+import { exportMistake, recordExport } from '../metrics/night-metrics.js';
 import { pruneRecords } from '../storage/prune-records.js';
 import { openBucket } from '../storage/s3-bucket.js';
 import { uploadRecords } from '../storage/upload-records.js';
@@ -66,14 +67,11 @@ const filesNamedIn = ({ baseline, against, record, summary, report = [] }: RunCo
 
 const HISTORY_DAYS = 30;
 
-/** Returns the section of the HTML report that shows the history. */
-async function addToHistory(
-  { view: { record }, document }: RunChecksResult,
-  checks: readonly Check[],
-  store: HistoryStore,
-  io: Io,
-): Promise<readonly string[]> {
-  if (store.isInMemory) return [];
+/** Returns what the history adds to the reports: a section of the HTML report, and the open findings for the metrics. */
+async function addToHistory(result: RunChecksResult, options: RunCommandOptions, checks: readonly Check[], store: HistoryStore, io: Io) {
+  if (store.isInMemory) return {};
+  const { view, document } = result;
+  const { record } = view;
   await addRecords(store, dirname(store.file), checks);
   addRunIfMissing(store, record, checks);
   const since = daysBefore(io.now(), HISTORY_DAYS);
@@ -81,7 +79,10 @@ async function addToHistory(
   await backfillFacts(store, id, checks);
   const flaky = store.failedCases(id, since).filter(isFlaky);
   const changesOfFindings = document.findings.flatMap(({ changes = [] }) => changes);
-  return [await historySection(store.runs(id, since), flaky, HISTORY_DAYS, changesOfFindings)];
+  return {
+    sections: [await historySection(store.runs(id, since), flaky, HISTORY_DAYS, changesOfFindings)],
+    openFindings: recordExport(result, id, options, store),
+  };
 }
 
 function printResolved({ view: { record } }: RunChecksResult, checks: readonly Check[], store: HistoryStore, { stderr }: Io): void {
@@ -103,7 +104,7 @@ async function run(options: RunCommandOptions, checks: readonly Check[], { probl
   let result: RunChecksResult | undefined;
   const afterRun = (finished: RunChecksResult) => {
     result = finished;
-    return history.use((store) => addToHistory(finished, checks, store, io));
+    return history.use((store) => addToHistory(finished, options, checks, store, io));
   };
   await diagnose(options, io, afterRun, {
     onRecordLost: problems.storageFailed,
@@ -176,7 +177,10 @@ export async function nightly(options: NightlyOptions, io: Io): Promise<void> {
   try {
     await runAndNotify(options, night, io);
   } catch (error) {
-    if (isConfigurationError(error) && !options.plan) await bestEffort(io, () => notifyOfMistake(error, options, night, io), undefined);
+    if (isConfigurationError(error) && !options.plan) {
+      await bestEffort(io, () => exportMistake(options, night.history, io, problems.storageFailed), undefined);
+      await bestEffort(io, () => notifyOfMistake(error, options, night, io), undefined);
+    }
     throw error;
   }
 }

@@ -7,6 +7,7 @@ import { DatabaseFile, IN_MEMORY } from './database-file.js';
 import { addFacts, FACT_TABLES, forgetFacts, readFactSets } from './fact-tables.js';
 import type { CaseFailureCounts } from './flakiness.js';
 import { GAP_TABLE, GapTable } from './gap-table.js';
+import { METRIC_TABLES, MetricTables } from './metric-tables.js';
 import type { RunChange, RunFinding, RunSummary } from './run-summary.js';
 import type { ClusterAndFilter, Series } from './series.js';
 import { addSpecs, forgetSpecs, readSpecLists, SPEC_TABLES } from './spec-tables.js';
@@ -17,7 +18,7 @@ export const ALL_TIME = '';
 const monthOf = (isoTime: string): string => isoTime.slice(0, 7);
 
 /** The schema version, stored in the file. New versions only add tables, so an older program can still use a newer file. */
-const TABLES_VERSION = 8;
+const TABLES_VERSION = 9;
 
 /** Despite its name, the column `cluster` holds the id of a series. Only in the tables `series` and `addresses` does it identify a cluster. */
 const TABLES = `
@@ -47,6 +48,7 @@ CREATE TABLE IF NOT EXISTS changes (cluster TEXT NOT NULL, since TEXT NOT NULL, 
 ${SPEC_TABLES}
 ${FACT_TABLES}
 ${GAP_TABLE}
+${METRIC_TABLES}
 PRAGMA user_version = ${TABLES_VERSION};
 `;
 
@@ -108,11 +110,13 @@ export interface PastSeries extends Series {
 export class HistoryStore implements Disposable {
   readonly #databaseFile: DatabaseFile;
   readonly gaps: GapTable;
+  readonly metrics: MetricTables;
 
   /** @param file is created if it does not exist; `:memory:` stores nothing on disk. Commands open a file with `openHistory` */
   constructor(readonly file: string) {
     this.#databaseFile = new DatabaseFile(file);
     this.gaps = new GapTable(this.#databaseFile);
+    this.metrics = new MetricTables(this.#databaseFile);
     try {
       // Running the CREATE statements on an up-to-date file would cost 10% of the command's run time.
       const isUpToDate = this.#databaseFile.exists && this.#database.get('PRAGMA user_version')?.['user_version'] === TABLES_VERSION;

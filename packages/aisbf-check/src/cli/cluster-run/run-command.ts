@@ -1,11 +1,12 @@
 import { channel } from 'node:diagnostics_channel';
 import { resolve } from 'node:path';
-import { omit } from 'es-toolkit';
+import { omit, pick } from 'es-toolkit';
 import { withPlaceholderNodes } from '../../cluster-file/dns-names.js';
 import { withCurrentNodes } from '../../cluster-file/resolve-nodes.js';
 import type { TestDataEvent } from '../../model/test-data.js';
 import { createProgress } from '../../report/progress.js';
 import type { ReportFormat } from '../../report/registry.js';
+import type { ReportAdditions } from '../../report/reporter.js';
 import { plural } from '../../report/words.js';
 import { type RunChecksResult, runChecks, type Subject, subjectOf } from '../../run/run-checks.js';
 import { narrowedBy, type Selected } from '../../run/selected.js';
@@ -152,9 +153,11 @@ async function probeCluster(
 
 /**
  * A hook for other packages, called with the result before the reports are written.
- * @returns extra sections for the HTML report, as HTML
+ * @returns what the reports get in addition. A list holds extra sections for the HTML report, as HTML
  */
-export type AfterRun = (result: RunChecksResult) => Promise<readonly string[]>;
+export type AfterRun = (result: RunChecksResult) => Promise<readonly string[] | ReportAdditions>;
+
+const isList = (added: readonly string[] | ReportAdditions): added is readonly string[] => Array.isArray(added);
 
 function gateSummary({ view }: RunChecksResult, outputs: Outputs, io: Io): string {
   const tests = view.cells.filter(({ verdict }) => verdict.status !== 'not-applicable').length;
@@ -196,9 +199,10 @@ export async function runCommand(
   if (listeners === undefined) await checkOutputs(outputs);
   const run = await probeCluster(setup, selected, options, io, listeners);
   const result = await withRecentChanges(run, checks, io);
-  const htmlSections = (await afterRun?.(result)) ?? [];
+  const added = (await afterRun?.(result)) ?? [];
+  const additions = isList(added) ? { sections: added } : added;
   const onReportLost = listeners?.onReportLost ?? throwError;
-  await writeFiles(outputs, result, { all: showAll, sections: htmlSections }, io, onReportLost);
+  await writeFiles(outputs, result, { all: showAll, ...additions }, io, onReportLost);
   const { allure } = outputs;
   if (allure !== undefined) {
     const { writeAllureResults } = await import('../output/allure-results.js');
@@ -207,12 +211,12 @@ export async function runCommand(
   if (name === 'gate') io.stderr.write(`${gateSummary(result, outputs, io)}\n`);
   else if (outputs.allure !== undefined) io.stderr.write(`${describeWrittenFiles(outputs, io.cwd)}\n`);
   await writeJobSummary(outputs, result, io);
-  await printReports(outputs, result, showAll, io);
+  await printReports(outputs, result, showAll, io, pick(additions, ['openFindings']));
   if (!printsJson(outputs)) {
     const hints = await addressLines(result.document.findings, cluster, io);
     for (const hint of hints) io.stderr.write(`${hint}\n`);
   }
-  await putReports(outputs, result, { all: showAll, sections: htmlSections }, io);
+  await putReports(outputs, result, { all: showAll, ...additions }, io);
   await sendReports(outputs, result, io);
   io.end(result.document.exitCode);
 }

@@ -4,11 +4,12 @@ import { runnable } from '../../model/runnable.js';
 import { makeFolder } from '../../record/make-folder.js';
 import { messageOf } from '../../record/record-error.js';
 import type { Assessment } from '../../report/assessment.js';
-import type { ReportContext } from '../../report/reporter.js';
+import type { ReportAdditions, ReportContext } from '../../report/reporter.js';
 import { OutputError } from '../../run/exit-codes.js';
 import { type Io, reportStyle } from '../process/io.js';
 import { checkAllureFolder } from './allure-folder.js';
-import { fileOf, type Outputs } from './outputs.js';
+import { assessmentForGithub } from './job-summary.js';
+import { fileOf, type Output, type Outputs } from './outputs.js';
 import { replaceFile } from './replace-file.js';
 import { shortPath } from './short-path.js';
 import { checkWritable } from './writable.js';
@@ -34,37 +35,61 @@ export const throwError: OnReportLost = (error) => {
   throw error;
 };
 
-export async function writeFiles(
-  { reports }: Outputs,
-  assessment: Assessment,
-  context: Pick<ReportContext, 'all' | 'sections'>,
+const isJobSummary = (file: string | undefined, { cwd, env }: Io): boolean =>
+  env[JOB_SUMMARY_VARIABLE] ? file === resolve(cwd, env[JOB_SUMMARY_VARIABLE]) : false;
+
+async function assessmentIn(output: Output, assessment: Assessment, io: Io): Promise<Assessment> {
+  const isForGithub = output.reporter.id === 'github' || isJobSummary(fileOf(output), io);
+  return isForGithub ? assessmentForGithub(assessment) : assessment;
+}
+
+export async function writeReport(
+  { reporter, option }: Output,
+  file: string,
+  text: string,
   io: Io,
-  onFailure = throwError,
+  onFailure: OnReportLost,
 ): Promise<void> {
-  const { cwd, env } = io;
-  const jobSummaryFile = env[JOB_SUMMARY_VARIABLE] ? resolve(cwd, env[JOB_SUMMARY_VARIABLE]) : undefined;
-  for (const output of reports) {
-    const file = fileOf(output);
-    if (file === undefined) continue;
-    const { reporter, option } = output;
-    const text = runnable(await reporter.render(assessment, { color: false, folderInRepository: folderInRepository(io), ...context }));
-    try {
-      makeFolder(dirname(file));
-      const write = file === jobSummaryFile ? appendFile : replaceFile;
-      await write(file, text);
-    } catch (cause) {
-      const why = messageOf(cause);
-      const message = `Failed to write the ${reporter.title} ${file}: ${why}. Please name a file that can be written (${option}).`;
-      onFailure(new OutputError(message, { cause }), file);
-    }
+  try {
+    makeFolder(dirname(file));
+    const write = isJobSummary(file, io) ? appendFile : replaceFile;
+    await write(file, runnable(text));
+  } catch (cause) {
+    const why = messageOf(cause);
+    const message = `Failed to write the ${reporter.title} ${file}: ${why}. Please name a file that can be written (${option}).`;
+    onFailure(new OutputError(message, { cause }), file);
   }
 }
 
-export async function printReports({ reports }: Outputs, assessment: Assessment, all: boolean, io: Io): Promise<void> {
-  const context = { all, folderInRepository: folderInRepository(io) };
-  for (const { reporter, to } of reports) {
-    if (to === 'stderr') io.stderr.write(await reporter.render(assessment, { color: false, ...context }));
-    if (to === 'stdout') io.stdout.write(await reporter.render(assessment, { ...reportStyle(io), ...context }));
+export async function writeFiles(
+  { reports }: Outputs,
+  assessment: Assessment,
+  context: Pick<ReportContext, 'all'> & ReportAdditions,
+  io: Io,
+  onFailure = throwError,
+): Promise<void> {
+  const fullContext = { color: false, folderInRepository: folderInRepository(io), ...context };
+  for (const output of reports) {
+    const file = fileOf(output);
+    if (file === undefined) continue;
+    const text = await output.reporter.render(await assessmentIn(output, assessment, io), fullContext);
+    await writeReport(output, file, text, io, onFailure);
+  }
+}
+
+export async function printReports(
+  { reports }: Outputs,
+  assessment: Assessment,
+  all: boolean,
+  io: Io,
+  additions: Pick<ReportAdditions, 'openFindings'> = {},
+): Promise<void> {
+  const context = { all, folderInRepository: folderInRepository(io), ...additions };
+  for (const output of reports) {
+    const { reporter, to } = output;
+    if (to !== 'stderr' && to !== 'stdout') continue;
+    const style = to === 'stdout' ? reportStyle(io) : { color: false };
+    io[to].write(await reporter.render(await assessmentIn(output, assessment, io), { ...style, ...context }));
   }
 }
 

@@ -140,6 +140,12 @@ function toleratingWaivers(cluster: Cluster, subject: Subject, waivers: readonly
   return unwaivedParts.some(needsWaiver) ? [] : ofParts.flat();
 }
 
+/** Whether the cluster file tolerates a finding that an earlier run reported. */
+export function isWaivedIn(cluster: Cluster, finding: Pick<Finding, 'id' | 'culprits' | 'severity' | 'unmet'>, now: Date): boolean {
+  const active = cluster.waivers.filter((waiver) => !isExpired(waiver, now));
+  return toleratingWaivers(cluster, finding, active).length > 0;
+}
+
 const withParts = (subject: Subject): readonly Subject[] => [subject, ...(subject.parts ?? []).flatMap(withParts)];
 
 /** Returns the findings that a claim replaced, and that a waiver tolerates. */

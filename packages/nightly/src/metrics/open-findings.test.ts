@@ -1,0 +1,44 @@
+import type { Assessment } from 'aisbf-check';
+import { allChecks } from 'aisbf-check/runs';
+import { expect, test } from 'vitest';
+import { down, nodesAt, runOf, type Situation, specFailsOn } from '../../../aisbf-check/testing/stored/incidents.js';
+import type { ExportedFinding } from '../history/metric-tables.js';
+import { summariseRun } from '../history/run-summary.js';
+import type { PastRun } from '../history/store.js';
+import { findingsToExport } from './open-findings.js';
+
+function startedAt(run: Assessment, at: string): Assessment {
+  const { record } = run.view;
+  return { ...run, view: { ...run.view, record: { ...record, started: { ...record.started, at } } } };
+}
+
+/** Returns the suspects of the errors that the last night exports. */
+function suspectsAfter(...nights: readonly Situation[]): readonly string[] {
+  const runs: PastRun[] = [];
+  let exported: readonly ExportedFinding[] = [];
+  for (const [day, situation] of nights.entries()) {
+    const run = startedAt(runOf({ nodes: nodesAt('a', 'b', 'c', 'd'), ...situation }), new Date(Date.UTC(2027, 0, day + 1)).toISOString());
+    runs.push(summariseRun(run, allChecks));
+    const { reported, repeated } = findingsToExport(run, exported, runs);
+    exported = [...reported, ...repeated];
+  }
+  return exported.filter(({ labels }) => labels.severity !== 'warning').map(({ labels }) => labels.suspects);
+}
+
+const [second, third] = [specFailsOn({ node: 'aisbf-2' }), specFailsOn({ node: 'aisbf-3' })];
+const onSecond: Situation = { edits: [second] };
+const onBoth: Situation = { edits: [second, third] };
+const BOTH = 'node:aisbf-2,node:aisbf-3';
+
+test.for<readonly [string, readonly Situation[], readonly string[]]>([
+  ['a fault that spreads keeps its first series', [onSecond, onBoth], [BOTH, 'node:aisbf-2']],
+  ['a partial repair ends the wider series', [onBoth, onSecond], ['node:aisbf-2']],
+  [
+    'a deleted spec does not end a finding that a check showed too',
+    [{ edits: [down(2)] }, { specs: [], isInterrupted: true }],
+    ['node:aisbf-2'],
+  ],
+  ['a night without the permission for chats ends nothing', [onSecond, { allow: [] }], ['node:aisbf-2']],
+])('%s', ([, nights, suspects]) => {
+  expect(suspectsAfter(...nights)).toEqual(suspects);
+});
