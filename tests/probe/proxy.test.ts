@@ -24,6 +24,8 @@ const LOGIN = 'me:proxy-password-canary';
 const PLAIN = 'http://node-1.example.test';
 const SAFE = 'https://node-1.example.test';
 
+const TINYPROXY = { server: 'tinyproxy/1.11.1' };
+
 const through = (server: ProxyServer, noProxy: readonly string[] = []): Pick<Cluster, 'proxy'> => ({
   proxy: { by: 'file', source: 'url', http: server, https: server, noProxy },
 });
@@ -163,6 +165,12 @@ describe('a declared proxy with TLS', () => {
     { name: 'does not reach it', more: { refuses: 502 }, trouble: 'target-unreachable', says: 'it could not reach it (CONNECT: HTTP 502)' },
     { name: 'demands credentials', more: { login: LOGIN }, trouble: 'credentials', says: 'it demands credentials (CONNECT: HTTP 407)' },
     { name: 'fails', more: { refuses: 500 }, trouble: 'failed', says: 'its response is unexpected (CONNECT: HTTP 500)' },
+    {
+      name: 'is Tinyproxy, and does not reach it',
+      more: { refuses: 500, errorHeaders: TINYPROXY },
+      trouble: 'target-unreachable',
+      says: 'it could not reach it (CONNECT: HTTP 500)',
+    },
   ])('which $name is at fault, requests and handshakes alike', async ({ more, trouble, says }) => {
     await using proxy = await proxied(more);
     const expected = {
@@ -217,6 +225,22 @@ describe("a proxy's own response to a forwarded request", () => {
     expect(await says({ hosts: {}, errorHeaders: squid })).toMatchObject({ class: 'proxy', proxy: { trouble: 'target-unreachable' } });
     const rfc = { 'proxy-status': 'corp; error=http_request_denied' };
     expect(await says({ refuses: 403, errorHeaders: rfc })).toMatchObject({ class: 'proxy', proxy: { trouble: 'denied' } });
+  });
+
+  it.each([
+    [401, TINYPROXY, { class: 'proxy', proxy: { trouble: 'credentials' } }],
+    [403, TINYPROXY, { class: 'proxy', proxy: { trouble: 'denied' } }],
+    [500, TINYPROXY, { class: 'proxy', proxy: { trouble: 'target-unreachable' } }],
+    [413, { 'x-squid-error': 'ERR_TOO_BIG 0' }, { class: 'proxy', proxy: { trouble: 'denied' } }],
+    [502, { 'x-squid-error': 'ERR_ZERO_SIZE_OBJECT 0' }, { class: 'closed' }],
+    [504, { 'x-squid-error': 'ERR_READ_TIMEOUT 0' }, { class: 'headers-timeout' }],
+  ])('is no response of the node with status %i and %j', async (refuses, errorHeaders, outcome) => {
+    expect(await says({ refuses, errorHeaders })).toMatchObject({ kind: 'unanswered', ...outcome });
+  });
+
+  it.each([401, 500])("is not assumed for a node's own %i that Tinyproxy relays", async (status) => {
+    const relayed = { server: 'uvicorn', via: '1.1 gate (tinyproxy/1.11.1)' };
+    expect(await says({ refuses: status, errorHeaders: relayed })).toMatchObject({ kind: 'answered', answer: { status } });
   });
 
   it("counts as the node's if nothing identifies the proxy", async () => {

@@ -68,7 +68,8 @@ export async function startForwardProxy(options: ForwardProxyOptions): Promise<F
     const port = hosts[request.url ?? ''];
     const status = refusal(request, port);
     if (status !== undefined || port === undefined) {
-      client.end(`HTTP/1.1 ${status ?? 502} No\r\ncontent-length: 0\r\nconnection: close\r\n\r\n`);
+      const headerLines = Object.entries(says).map(([name, value]) => `${name}: ${value}\r\n`);
+      client.end(`HTTP/1.1 ${status ?? 502} No\r\n${headerLines.join('')}content-length: 0\r\nconnection: close\r\n\r\n`);
       return;
     }
     const target = connect(port, '127.0.0.1', () => {

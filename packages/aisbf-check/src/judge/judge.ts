@@ -16,6 +16,7 @@ import { basisOf } from './basis.js';
 import { withoutCancelled } from './cancelled.js';
 import { withoutCutShort } from './cut-short.js';
 import { withoutDepartedNodes } from './departed-nodes.js';
+import { withNodesDownBehindProxy } from './down-behind-proxy.js';
 import { hasLegacyWrites } from './legacy-writes.js';
 import { mergedView } from './merged-view.js';
 import { withoutOwnDelays } from './observer/without-own-delays.js';
@@ -149,8 +150,9 @@ export function judgeRecord(
     if (repeats !== undefined) return { ...testCase, ...repeats };
     return check === undefined ? testCase : withRepeats(testCase, repeatedResultsOf(check, cell));
   });
+  const finishedCases = withoutCutShort(withoutCancelled(cases, record, allResponses), record);
   const reliableCases = withoutOwnDelays(
-    withoutDepartedNodes(withoutCutShort(withoutCancelled(cases, record, allResponses), record), record, allResponses),
+    withoutDepartedNodes(withNodesDownBehindProxy(finishedCases, firstResponses), record, allResponses),
     firstResponses,
     record.ended?.observer,
   );

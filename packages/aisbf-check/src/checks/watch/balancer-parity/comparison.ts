@@ -21,6 +21,10 @@ function failureSequence(ctx: CheckContext, { balanced }: RootTraffic): readonly
   return sequential.toSorted((a, b) => a.fromMs - b.fromMs).map(({ verdict }) => verdict !== undefined);
 }
 
+/** A node that the declared proxy cannot reach may be down, and then accounts for errors of the balancer. */
+const countsForNode = (request: RootRequest): boolean =>
+  isEvidenceOfTarget(request) || request.verdict?.data.trouble === 'target-unreachable';
+
 export function compareWithNodes(ctx: CheckContext, traffic: RootTraffic) {
   const sequence = failureSequence(ctx, traffic);
   const period = sequence === undefined ? undefined : periodOf(sequence);
@@ -28,7 +32,7 @@ export function compareWithNodes(ctx: CheckContext, traffic: RootTraffic) {
   const patternText =
     period === undefined ? `no regular pattern${sequenceSuffix}` : `1 in every ${period.every} of ${sequence?.length} sequential requests`;
   // The first request to each node is left out. All checks share that request, and it does not use a new connection.
-  const directRequests = [...traffic.direct.values()].flatMap((nodeRequests) => nodeRequests.slice(1).filter(isEvidenceOfTarget));
+  const directRequests = [...traffic.direct.values()].flatMap((nodeRequests) => nodeRequests.slice(1).filter(countsForNode));
   const { failed, of } = failureRateOf(directRequests);
   const directRate = { failed, of };
   const comparison = { direct: directRate, period: period === undefined ? null : { ...period, of: sequence?.length ?? 0 } };

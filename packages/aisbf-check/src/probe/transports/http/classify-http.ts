@@ -1,7 +1,7 @@
 import { errors } from 'undici';
 import type { ErrorClass, Outcome } from '../../../model/observation.js';
 import { codesOf, describeThrown, OUT_OF_RESOURCES, TEMPORARY_DNS_FAILURE, TLS_CODE } from '../error-codes.js';
-import { ProxyError } from './proxy-error.js';
+import { LostBehindProxy, ProxyError } from './proxy-error.js';
 
 const CLASS_OF_CODE: Readonly<Record<string, ErrorClass>> = {
   ECONNREFUSED: 'refused',
@@ -47,6 +47,7 @@ type Unanswered = Omit<Extract<Outcome, { kind: 'unanswered' }>, 'kind' | 'setti
 export function classifyHttpError(thrown: unknown): Unanswered {
   const message = describeThrown(thrown);
   if (thrown instanceof ProxyError) return { class: 'proxy', message: thrown.message, proxy: { url: thrown.url, trouble: thrown.trouble } };
+  if (thrown instanceof LostBehindProxy) return { class: thrown.errorClass, message: thrown.message };
   if (isParserError(thrown)) return { class: 'protocol', message };
   if (WITHIN_HANDSHAKE.test(message)) return { class: 'tls', message };
   // undici wraps the system's error in a generic one (`closed`), so any other class is more specific.

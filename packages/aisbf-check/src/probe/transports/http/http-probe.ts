@@ -23,7 +23,7 @@ import { Dispatchers } from './dispatchers.js';
 import type { Extension, WasStarvedFor } from './extendable-timer.js';
 import type { HttpTarget } from './http-target.js';
 import { httpTargetOf, pathBelow } from './http-target.js';
-import { type ProxyError, refusedForward } from './proxy-error.js';
+import { errorOfForwardingProxy } from './proxy-error.js';
 import { forwardHeaders } from './proxy-route.js';
 import { type Head, type Received, Transfer } from './transfer.js';
 
@@ -257,8 +257,8 @@ export class HttpProbe {
 }
 
 /** Returns an error if the response came from the forwarding proxy itself and not from the target. */
-const proxyErrorIn = ({ route, origin }: HttpTarget, { status, headers }: Pick<Head, 'status' | 'headers'>): ProxyError | undefined =>
-  route?.kind === 'forward' ? refusedForward(route.proxy, origin, status, readHeaders(headers)) : undefined;
+const proxyErrorIn = ({ route, origin }: HttpTarget, { status, headers }: Pick<Head, 'status' | 'headers'>): Error | undefined =>
+  route?.kind === 'forward' ? errorOfForwardingProxy(route.proxy, origin, status, readHeaders(headers)) : undefined;
 
 /** The provider charges for a reply that the run gave up on. */
 async function withPartialReply(outcome: Outcome, { chat }: HttpRequest, transfer: Transfer): Promise<Outcome> {

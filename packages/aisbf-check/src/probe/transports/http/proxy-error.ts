@@ -1,5 +1,5 @@
 import type { ProxyServer } from '../../../cluster-file/cluster.js';
-import type { ProxyTrouble } from '../../../model/observation.js';
+import type { ErrorClass, ProxyTrouble } from '../../../model/observation.js';
 import { codesOf, describeThrown } from '../error-codes.js';
 
 interface Refusal {
@@ -55,6 +55,17 @@ export function brokenTunnel({ url }: ProxyServer, target: string, cause: unknow
   );
 }
 
+type Headers = Readonly<Record<string, string>>;
+
+/** Tinyproxy marks its own responses only by this header. One that it relays keeps the header of its author. */
+const isFromTinyproxy = (headers: Headers): boolean => /^tinyproxy\b/i.test(headers['server'] ?? '');
+
+/** Tinyproxy returns 401 for a wrong password, and 500 if it cannot connect. */
+const TINYPROXY_STATUSES: Readonly<Record<number, number>> = { 401: 407, 500: 502 };
+
+const standardStatus = (status: number, headers: Headers): number =>
+  isFromTinyproxy(headers) ? (TINYPROXY_STATUSES[status] ?? status) : status;
+
 function refusalOf(status: number, detail: string, hasLogin: boolean): Refusal {
   if (status === 407)
     return {
@@ -79,12 +90,35 @@ function refusalOf(status: number, detail: string, hasLogin: boolean): Refusal {
   return { trouble: 'failed', why: `its response is unexpected (${detail})`, please: 'read its log' };
 }
 
-export const refusedTunnel = ({ url, login }: ProxyServer, target: string, status: number): ProxyError =>
-  new ProxyError(url, target, refusalOf(status, `CONNECT: HTTP ${status}`, login !== undefined));
+export const refusedTunnel = ({ url, login }: ProxyServer, target: string, status: number, headers: Headers): ProxyError =>
+  new ProxyError(url, target, refusalOf(standardStatus(status, headers), `CONNECT: HTTP ${status}`, login !== undefined));
 
-/** Matches the errors in Squid's X-Squid-Error header which mean that the request never reached the target. */
-const SQUID = /^(ERR_(?:CACHE_)?ACCESS_DENIED|ERR_CONNECT_FAIL|ERR_DNS_FAIL|ERR_CANNOT_FORWARD|ERR_SECURE_CONNECT_FAIL)\b/;
-/** The equivalent errors of the Proxy-Status header (RFC 9209). */
+/** Squid names each error of its own in this header. */
+const squidErrorIn = (headers: Headers): string | undefined => /^ERR_\w+/.exec(headers['x-squid-error'] ?? '')?.[0];
+
+/** With these errors Squid had connected to the target. Each is mapped to what a request without a proxy would have met. */
+const LOSSES_BEHIND_SQUID: Readonly<Record<string, ErrorClass>> = {
+  ERR_ZERO_SIZE_OBJECT: 'closed',
+  ERR_READ_ERROR: 'reset',
+  ERR_WRITE_ERROR: 'reset',
+  ERR_READ_TIMEOUT: 'headers-timeout',
+  ERR_INVALID_RESP: 'protocol',
+};
+
+/** The proxy passed the request on, and reports that the target gave no valid response. */
+export class LostBehindProxy extends Error {
+  override readonly name = 'LostBehindProxy';
+
+  constructor(
+    readonly errorClass: ErrorClass,
+    url: string,
+    detail: string,
+  ) {
+    super(`the proxy ${url} got no valid response (${detail})`);
+  }
+}
+
+/** The errors of the Proxy-Status header (RFC 9209) which mean that the request never reached the target. */
 const PROXY_STATUS_ERRORS = [
   'dns_timeout',
   'dns_error',
@@ -102,19 +136,24 @@ const PROXY_STATUS_ERRORS = [
 /** Captures the error in a header such as `proxy.example; error=dns_timeout`. */
 const PROXY_STATUS = new RegExp(String.raw`;\s*error="?(${PROXY_STATUS_ERRORS.join('|')})\b`);
 
-function describeProxyResponse(status: number, headers: Readonly<Record<string, string>>): string | undefined {
+function describeProxyResponse(status: number, headers: Headers): string | undefined {
   if (status === 407) return `HTTP ${status}`;
   if (status < 400) return undefined;
-  const errorName = SQUID.exec(headers['x-squid-error'] ?? '')?.[1] ?? PROXY_STATUS.exec(headers['proxy-status'] ?? '')?.[1];
+  if (isFromTinyproxy(headers)) return `HTTP ${status} from Tinyproxy`;
+  const errorName = squidErrorIn(headers) ?? PROXY_STATUS.exec(headers['proxy-status'] ?? '')?.[1];
   return errorName === undefined ? undefined : `HTTP ${status}, ${errorName}`;
 }
 
-export function refusedForward(
+/** Returns an error if the forwarding proxy wrote this response itself. */
+export function errorOfForwardingProxy(
   { url, login }: ProxyServer,
   target: string,
   status: number,
-  headers: Readonly<Record<string, string>>,
-): ProxyError | undefined {
+  headers: Headers,
+): ProxyError | LostBehindProxy | undefined {
   const detail = describeProxyResponse(status, headers);
-  return detail === undefined ? undefined : new ProxyError(url, target, refusalOf(status, detail, login !== undefined));
+  if (detail === undefined) return undefined;
+  const loss = LOSSES_BEHIND_SQUID[squidErrorIn(headers) ?? ''];
+  if (loss !== undefined) return new LostBehindProxy(loss, url, detail);
+  return new ProxyError(url, target, refusalOf(standardStatus(status, headers), detail, login !== undefined));
 }

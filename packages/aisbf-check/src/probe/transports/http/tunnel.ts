@@ -48,12 +48,12 @@ export async function openTunnel(proxy: ProxyServer, url: URL, options: TunnelOp
   });
   try {
     const request = { origin: proxy.url, path: host, headers: { host, ...proxyHeaders(proxy) } };
-    const { statusCode, socket } = await client.connect(signal === undefined ? request : { ...request, signal });
+    const { statusCode, headers, socket } = await client.connect(signal === undefined ? request : { ...request, signal });
     // Without a listener, an error before the caller reads from the socket would crash the process.
     socket.on('error', () => undefined);
     if (statusCode >= 200 && statusCode < 300 && socket instanceof Socket) return socket;
     socket.destroy();
-    throw refusedTunnel(proxy, target, statusCode);
+    throw refusedTunnel(proxy, target, statusCode, { server: String(headers['server'] ?? '') });
   } catch (thrown) {
     await client.destroy();
     if (signal?.aborted) throw signal.reason;
