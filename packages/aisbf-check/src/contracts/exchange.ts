@@ -15,6 +15,8 @@ export interface Exchange<Request extends ProbeRequest = HttpRequest> {
   readonly fromMs: number;
   readonly toMs: number;
   readonly tookMs: number;
+  /** The share of `tookMs` that the way to the cluster costs. Only a check that has measured the distance sets it. */
+  readonly distanceMs?: number;
   /** The components that the request passed through, such as the balancer and a node. */
   readonly path: readonly Component[];
   /** The interpretation of the response: who produced it, and what it says. */

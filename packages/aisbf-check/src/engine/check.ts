@@ -37,6 +37,8 @@ export interface CheckContext {
   readonly legacyReads?: true;
   /** Set for the record of an older version, which skipped a login for any stale sign-up and without a warning, and computed no spec's cache key. */
   readonly legacyLogins?: true;
+  /** Set for the record of an older version, which chose the delays to confirm without regard to the distance to the cluster. */
+  readonly legacyDistance?: true;
   /** Set in a quick run until a chat fails. The chat of one of these specs may then count as the call of a route. */
   readonly sharedChats?: { readonly specs: ReadonlySet<string> };
   /** The routes that only specs declare, as a record states them. By default they are worked out from `cluster`. */

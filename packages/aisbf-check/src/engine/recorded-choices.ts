@@ -27,6 +27,7 @@ type Choices = Pick<
   | 'legacyControls'
   | 'legacyReads'
   | 'legacyLogins'
+  | 'legacyDistance'
   | 'briefChats'
   | 'sharedChats'
 >;
@@ -44,6 +45,7 @@ export function recordedChoices({ probes = 1, quick }: Start, planned: PlannedCa
     ...(probes < 5 && { legacyControls: true }),
     ...(probes < 6 && { legacyReads: true }),
     ...(probes < 7 && { legacyLogins: true }),
+    ...(probes < 8 && { legacyDistance: true }),
     ...(probes >= 2 && quick === true && { briefChats: true }),
     ...(planned?.sharesChats === true && { sharedChats: { specs: specNamesIn(planned) } }),
   };

@@ -1,7 +1,7 @@
 import { pausesOf } from './pauses.js';
 import type { DetectedPattern, Sample } from './sample.js';
 import { detectConstantSlowness } from './slowness.js';
-import { spanLengthMs, type TimeSpan } from './time-spans.js';
+import { netLengthMs, type TimeSpan } from './time-spans.js';
 
 /** Describes in which way the responses of one component are late. */
 export interface Delay extends DetectedPattern {
@@ -34,8 +34,8 @@ function detectPauses(samples: readonly Sample[], peerSpans: readonly TimeSpan[]
   const { late, pauseCount, longestMs, controlPauseCount, standsOut } = pausesOf(samples, peerSpans);
   if (!standsOut) return undefined;
   // For each pause, one response must be more than twice as fast as every late one. Otherwise the component may simply be slow.
-  const shortestLateMs = Math.min(...late.map(spanLengthMs));
-  const fastResponses = samples.filter((sample) => spanLengthMs(sample) < shortestLateMs / 2);
+  const shortestLateMs = Math.min(...late.map(netLengthMs));
+  const fastResponses = samples.filter((sample) => netLengthMs(sample) < shortestLateMs / 2);
   if (fastResponses.length < pauseCount) return undefined;
   const detail = `late ${pauseCount} times in ${samples.length} responses, by up to ${longestMs} ms; elsewhere ${controlPauseCount} times`;
   return { pattern: 'pauses', late, ms: longestMs, detail };

@@ -1,4 +1,4 @@
-import { countSeparateIncidents, spanLengthMs, type TimeSpan } from './time-spans.js';
+import { countSeparateIncidents, netLengthMs, type TimeSpan } from './time-spans.js';
 
 // A pause is a moment in which one component, such as a node, is late while its peers, the other components of its kind, respond quickly.
 
@@ -15,6 +15,7 @@ export interface Pauses<T extends TimeSpan> {
   readonly late: readonly T[];
   /** The number of separate pauses. Late responses that overlap count as one. */
   readonly pauseCount: number;
+  /** The longest delay, without what the distance costs. */
   readonly longestMs: number;
   /** The number of times that the peers (the control group) paused while this component responded in time. */
   readonly controlPauseCount: number;
@@ -30,7 +31,7 @@ function hasFastPeerMeanwhile(span: TimeSpan, peerSpans: readonly TimeSpan[]): b
   return peerSpans.some((peer) => {
     const beganNoEarlier = peer.fromMs >= span.fromMs - SLACK_MS;
     const endedClearlyEarlier = peer.toMs <= span.toMs - SLACK_MS;
-    return beganNoEarlier && endedClearlyEarlier && 2 * spanLengthMs(peer) <= spanLengthMs(span);
+    return beganNoEarlier && endedClearlyEarlier && 2 * netLengthMs(peer) <= netLengthMs(span);
   });
 }
 
@@ -39,12 +40,12 @@ function hasFastPeerMeanwhile(span: TimeSpan, peerSpans: readonly TimeSpan[]): b
  * The fast response shows that the delay was not caused by the machine that runs this tool, or by its network.
  */
 export function lateWhileOthersFast<T extends TimeSpan>(spans: readonly T[], peerSpans: readonly TimeSpan[], lateMs: number): readonly T[] {
-  return spans.filter((span) => spanLengthMs(span) >= lateMs && hasFastPeerMeanwhile(span, peerSpans));
+  return spans.filter((span) => netLengthMs(span) >= lateMs && hasFastPeerMeanwhile(span, peerSpans));
 }
 
 /** Counts the pauses behind the late responses. Two of them show one pause if they overlap, or if no timely response lies between them. */
 function countOwnPauses(late: readonly TimeSpan[], spans: readonly TimeSpan[], lateMs: number): number {
-  const timely = spans.filter((span) => spanLengthMs(span) < lateMs);
+  const timely = spans.filter((span) => netLengthMs(span) < lateMs);
   const countTimelyBefore = (lateSpan: TimeSpan): number => {
     return timely.filter(({ fromMs }) => fromMs <= lateSpan.fromMs + SLACK_MS).length;
   };
@@ -56,7 +57,7 @@ function countOwnPauses(late: readonly TimeSpan[], spans: readonly TimeSpan[], l
 
 /** Counts the pauses that the peers had without this component. */
 function countPeerPauses(spans: readonly TimeSpan[], peerSpans: readonly TimeSpan[], lateMs: number): number {
-  const ownLate = spans.filter((span) => spanLengthMs(span) >= lateMs);
+  const ownLate = spans.filter((span) => netLengthMs(span) >= lateMs);
   // A pause of the machine that runs this tool ends for all components at once, and is no pause of a peer.
   const endsWithOwnDelay = (peerSpan: TimeSpan): boolean => {
     return ownLate.some(({ toMs }) => Math.abs(toMs - peerSpan.toMs) <= SLACK_MS);
@@ -78,7 +79,7 @@ export function pausesOf<T extends TimeSpan>(spans: readonly T[], peerSpans: rea
   return {
     late,
     pauseCount,
-    longestMs: Math.round(Math.max(0, ...late.map(spanLengthMs))),
+    longestMs: Math.round(Math.max(0, ...late.map(netLengthMs))),
     controlPauseCount,
     standsOut: pauseCount >= MIN_PAUSES + PAUSES_PER_PEER_PAUSE * controlPauseCount,
   };

@@ -1,5 +1,6 @@
 import type { Exchange } from '../contracts/exchange.js';
 import { failureText } from '../model/failure-text.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import { pathRoot } from '../model/path-root.js';
 import type { PatternName } from '../model/pattern-name.js';
 import type { HttpRequest } from '../model/probe-request.js';
@@ -60,11 +61,12 @@ function describeFailure({ lost, reading }: Exchange): string {
  * question.
  */
 export function sampleOf(exchange: Exchange, failed: boolean): Sample {
-  const { request, http, fromMs, toMs } = exchange;
+  const { request, http, fromMs, toMs, distanceMs } = exchange;
   return {
     key: request.key,
     fromMs,
     toMs,
+    ...omitUndefined({ distanceMs }),
     failed,
     kinds: kindsOf(request),
     ...(failed ? { errorText: describeFailure(exchange) } : {}),

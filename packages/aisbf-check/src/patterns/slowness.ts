@@ -1,5 +1,5 @@
 import { isSlow, type SlowThreshold } from './slow-thresholds.js';
-import { overlapsOrJustPrecedes, spanLengthMs, type TimeSpan } from './time-spans.js';
+import { netLengthMs, overlapsOrJustPrecedes, spanLengthMs, type TimeSpan } from './time-spans.js';
 
 /** A component is called slow only after this many slow responses. Fewer may all come from one pause. */
 export const MIN_SLOW_RESPONSES = 6;
@@ -20,6 +20,8 @@ export interface Slowness<T extends TimeSpan> {
   readonly ms: number;
   /** The duration of the quickest response that any other component gave at about the same time. */
   readonly othersMs: number;
+  /** The share of `ms` that the distance to the cluster costs. It is absent if the component is near. */
+  readonly distanceMs?: number;
 }
 
 export interface SlownessLimits {
@@ -28,12 +30,15 @@ export interface SlownessLimits {
   readonly threshold?: SlowThreshold;
 }
 
-const quickestFirst = <T extends TimeSpan>(spans: readonly T[]): readonly T[] =>
-  spans.toSorted((a, b) => spanLengthMs(a) - spanLengthMs(b));
+const quickestFirst = <T extends TimeSpan>(spans: readonly T[]): readonly T[] => spans.toSorted((a, b) => netLengthMs(a) - netLengthMs(b));
+
+const shortestMs = (spans: readonly TimeSpan[]): number =>
+  Math.round(spans.reduce((least, span) => Math.min(least, spanLengthMs(span)), Number.POSITIVE_INFINITY));
 
 /**
  * Detects a component whose every response is slow, while other components respond many times faster.
  * Only responses from about the same time are compared, because the load on the machine that runs this tool may vary.
+ * What the distance to the cluster costs (`distanceMs`) does not count, but the result states whole durations.
  *
  * @example The quickest of a node's 6 responses takes 900 ms, while another node responds in 5 ms. If the other was that quick only 30 s
  * later, and took 800 ms at the time, the node is not slow.
@@ -45,8 +50,8 @@ export function detectConstantSlowness<T extends TimeSpan>(
 ): Slowness<T> | undefined {
   if (responses.length < minResponses) return undefined;
   const quickest = quickestFirst(responses).slice(0, minResponses);
-  const ms = Math.round(Math.min(...quickest.map(spanLengthMs)));
-  const reachesThreshold = isSlow(ms, threshold);
+  const netMs = Math.round(Math.min(...quickest.map(netLengthMs)));
+  const reachesThreshold = isSlow(netMs, threshold);
   if (!reachesThreshold) return undefined;
   const isFromSameTime = (other: TimeSpan): boolean => {
     return responses.some((response) => overlapsOrJustPrecedes(response, other));
@@ -54,7 +59,9 @@ export function detectConstantSlowness<T extends TimeSpan>(
   const quickestOther = quickestFirst(otherResponses).find(isFromSameTime);
   // Without another component to compare with, the delay may be that of this machine.
   if (quickestOther === undefined) return undefined;
-  const othersMs = Math.round(spanLengthMs(quickestOther));
-  const isManyTimesSlower = isSlow(ms, threshold, othersMs);
-  return isManyTimesSlower ? { quickest, of: responses.length, ms, othersMs } : undefined;
+  const isManyTimesSlower = isSlow(netMs, threshold, Math.round(netLengthMs(quickestOther)));
+  if (!isManyTimesSlower) return undefined;
+  const ms = shortestMs(responses);
+  const othersMs = shortestMs(otherResponses.filter(isFromSameTime));
+  return { quickest, of: responses.length, ms, othersMs, ...(ms > netMs && { distanceMs: ms - netMs }) };
 }

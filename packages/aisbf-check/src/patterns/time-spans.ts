@@ -2,6 +2,8 @@
 export interface TimeSpan {
   readonly fromMs: number;
   readonly toMs: number;
+  /** The share of the span that the way from this machine to the cluster costs. The default is 0. */
+  readonly distanceMs?: number;
 }
 
 /**
@@ -22,6 +24,9 @@ export function countSeparateIncidents(spans: readonly TimeSpan[]): number {
 }
 
 export const spanLengthMs = ({ fromMs, toMs }: TimeSpan): number => toMs - fromMs;
+
+/** Returns how long a request would have taken from a machine beside the cluster. */
+export const netLengthMs = (span: TimeSpan): number => Math.max(0, spanLengthMs(span) - (span.distanceMs ?? 0));
 
 export const overlaps = (a: TimeSpan, b: TimeSpan): boolean => a.fromMs < b.toMs && b.fromMs < a.toMs;
 

@@ -5,7 +5,7 @@ import { groupBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import type { CheckContext } from '../../engine/check.js';
 import { PAUSE_MS } from '../../patterns/pauses.js';
-import { overlaps, overlapsOrJustPrecedes } from '../../patterns/time-spans.js';
+import { netLengthMs, overlaps, overlapsOrJustPrecedes } from '../../patterns/time-spans.js';
 
 /** A delay counts as queueing if it is below this multiple of the time that the blocking request takes on other nodes. */
 const MAX_FACTOR_OVER_CONTROLS = 2;
@@ -23,7 +23,7 @@ function durationsOn(otherNodeExchanges: readonly Exchange[]): (exchange: Exchan
     const same = byKind[requestKindOf(exchange)] ?? [];
     const concurrent = same.filter((other) => overlapsOrJustPrecedes(exchange, other));
     const comparable = concurrent.length > 0 ? concurrent : same;
-    return Math.max(0, ...comparable.map(({ tookMs }) => tookMs));
+    return Math.max(0, ...comparable.map(netLengthMs));
   };
 }
 
@@ -45,10 +45,12 @@ export function withoutQueuedRequests(
   const wasQueued = (slow: Exchange): boolean => {
     if (slow.request.path === ctx.contract.dashboard.login.path) return true;
     const inFlight = reads.filter((read) => overlaps(read, slow));
-    return durationsOnOtherNodes.every((durationOf) => inFlight.some((read) => slow.tookMs < MAX_FACTOR_OVER_CONTROLS * durationOf(read)));
+    return durationsOnOtherNodes.every((durationOf) =>
+      inFlight.some((read) => netLengthMs(slow) < MAX_FACTOR_OVER_CONTROLS * durationOf(read)),
+    );
   };
   return exchanges.filter((exchange) => {
-    const isFast = exchange.tookMs < PAUSE_MS;
+    const isFast = netLengthMs(exchange) < PAUSE_MS;
     const isChat = exchange.request.chat !== undefined;
     const isPoll = exchange.request.pauseMs !== undefined;
     return isFast || isChat || isPoll || !wasQueued(exchange);

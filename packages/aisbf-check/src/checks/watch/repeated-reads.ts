@@ -9,11 +9,12 @@ import { requestKey } from '../../model/key.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import { idleTimes, MIN_FAILURES_AFTER_IDLING } from '../../patterns/after-idling.js';
 import type { Delay } from '../../patterns/delay-pattern.js';
+import type { Distance } from '../../patterns/distance.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { lateWhileOthersFast, PAUSE_MS } from '../../patterns/pauses.js';
 import { failuresIn, type Sample, sampleOf } from '../../patterns/sample.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
-import { overlapsOrJustPrecedes } from '../../patterns/time-spans.js';
+import { netLengthMs, overlapsOrJustPrecedes } from '../../patterns/time-spans.js';
 import { requestKindOf } from './queued-requests.js';
 import { confirmSuspect, MAX_CONFIRMATION_ROUNDS } from './window.js';
 
@@ -118,14 +119,15 @@ export const cacheReadIn = (exchanges: readonly Exchange[]): Exchange | undefine
 /** Finds the read that is most worth repeating. Compared with the same read on other components, it was usually slow, or once very slow. */
 export function slowReadToRepeat(exchanges: readonly Exchange[], exchangesElsewhere: readonly Exchange[]): Exchange | undefined {
   const reads = notBehindLongResponses(exchanges, exchangesElsewhere).filter((one) => isAccepted(one) && isRepeatable(one));
-  if (reads.every(({ tookMs }) => !isSlow(tookMs, 'response'))) return undefined;
+  if (reads.every((read) => !isSlow(netLengthMs(read), 'response'))) return undefined;
   const elsewhereByKind = groupBy(exchangesElsewhere, requestKindOf);
   // Returns how much longer a read took than on the other components, or 0 if it was not clearly slower.
   const excessMs = (exchange: Exchange): number => {
     const sameKind = elsewhereByKind[requestKindOf(exchange)] ?? [];
     const concurrent = sameKind.filter((other) => overlapsOrJustPrecedes(exchange, other));
-    const usualMs = medianBy(concurrent.length > 0 ? concurrent : sameKind, ({ tookMs }) => tookMs);
-    return isSlow(exchange.tookMs, 'response', usualMs, SLOWDOWN_FACTOR) ? exchange.tookMs - usualMs : 0;
+    const usualMs = medianBy(concurrent.length > 0 ? concurrent : sameKind, netLengthMs);
+    const ms = netLengthMs(exchange);
+    return isSlow(ms, 'response', usualMs, SLOWDOWN_FACTOR) ? ms - usualMs : 0;
   };
   const groupsByKindAndNode = Object.values(groupBy(reads, (read) => `${requestKindOf(read)} ${read.http?.servedBy?.raw}`));
   const usuallySlow = groupsByKindAndNode.filter((group) => isSlow(medianBy(group, excessMs), 'response')).flat();
@@ -146,6 +148,7 @@ export function* repeatSlowRead<T extends Delay>(
   ctx: CheckContext,
   { request }: Exchange,
   otherComponents: readonly Destination[],
+  distance: Distance,
   detectDelay: (own: readonly Sample[], controls: readonly Exchange[]) => T | undefined,
 ): Judging<T | undefined> {
   const samples: Sample[] = [];
@@ -153,8 +156,9 @@ export function* repeatSlowRead<T extends Delay>(
   if (!mayRepeatReads(ctx)) return undefined;
   return yield* confirmSuspect<T>(MAX_QUIET_ROUNDS, function* (round) {
     const nth = `late-${request.factors.node ?? request.to.kind}-${round}`;
-    const sent = httpExchanges(yield* observeAll([request.to, ...otherComponents].map((to) => repeatedRead(request, to, nth))));
-    const [suspect, slowest] = [sent[0], maxBy(sent.slice(1), ({ tookMs }) => tookMs)];
+    const reads = [request.to, ...otherComponents].map((to) => repeatedRead(request, to, nth));
+    const sent = distance.mark(httpExchanges(yield* observeAll(reads)));
+    const [suspect, slowest] = [sent[0], maxBy(sent.slice(1), netLengthMs)];
     const wereAllAccepted = sent.length > otherComponents.length && sent.every(isAccepted);
     if (suspect === undefined || slowest === undefined || !wereAllAccepted) return 'give-up';
     const hasFailed = false;
@@ -164,7 +168,7 @@ export function* repeatSlowRead<T extends Delay>(
     if (delay !== undefined) return { proof: delay };
     const isOnlySuspectLate = lateWhileOthersFast([suspect], [slowest], SLOW_THRESHOLDS_MS.response).length > 0;
     if (isOnlySuspectLate) return 'late';
-    const areOthersLateToo = Math.min(suspect.tookMs, slowest.tookMs) >= 2 * PAUSE_MS;
+    const areOthersLateToo = Math.min(netLengthMs(suspect), netLengthMs(slowest)) >= 2 * PAUSE_MS;
     // Brute-force protection counts rejections.
     return suspect.http?.status !== 200 || areOthersLateToo ? 'give-up' : 'on-time';
   });

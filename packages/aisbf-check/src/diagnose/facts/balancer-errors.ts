@@ -4,9 +4,11 @@ import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { withoutParameters } from '../../model/url-parameters.js';
+import { distanceIn } from '../../patterns/distance.js';
 import { NO_UPSTREAM } from '../../patterns/failure-pattern.js';
+import { netLengthMs } from '../../patterns/time-spans.js';
 import { mostFrequentResponse } from './error-responses.js';
-import { exchangesWith } from './exchanges.js';
+import { exchangesWith, sentExchanges } from './exchanges.js';
 import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
 
 /** Returns the wrong responses that these failed test cases got through the balancer. A test case may cite correct responses too. */
@@ -43,13 +45,14 @@ export type BalancerError =
  * `503 "no healthy upstream"`, returned at once, is `no-upstream`. `502 "Bad Gateway"` for streamed chats only is `streams`.
  */
 export function classifyBalancerErrors(
+  view: RunView,
   errors: readonly ExchangeWithResponse[],
   scope: FailureScope | undefined,
 ): BalancerError | undefined {
   const { status, challenge: loginHeader, quotation: text } = mostFrequentResponse(errors) ?? {};
   if (status === 404) return 'unknown-path';
   if (loginHeader !== undefined) return 'own-login';
-  if (text !== undefined && NO_UPSTREAM.test(text)) return classifyNoUpstream(errors);
+  if (text !== undefined && NO_UPSTREAM.test(text)) return classifyNoUpstream(view, errors);
   const isTextButNotJson = text !== undefined && !text.startsWith('{');
   if (status === 200 && isTextButNotJson) return 'own-page';
   if (scope?.by === 'path') return 'one-path';
@@ -57,8 +60,8 @@ export function classifyBalancerErrors(
   return scope?.by === 'chance' ? 'partly' : undefined;
 }
 
-export const classifyNoUpstream = (errors: readonly ExchangeWithResponse[]): 'no-upstream' | 'no-upstream-after-wait' =>
-  constantWaitMs(errors) === undefined ? 'no-upstream' : 'no-upstream-after-wait';
+export const classifyNoUpstream = (view: RunView, errors: readonly ExchangeWithResponse[]): 'no-upstream' | 'no-upstream-after-wait' =>
+  constantWaitMs(view, errors) === undefined ? 'no-upstream' : 'no-upstream-after-wait';
 
 /** True if the balancer says that it has no node for the request, as in "no healthy upstream". */
 export const saysNoUpstream = ({ reading: { words: text } }: ExchangeWithResponse): boolean => NO_UPSTREAM.test(text);
@@ -77,8 +80,8 @@ const MAX_WAIT_RATIO = 1.5;
  * @example
  * Waits of 1001, 1004 and 1030 ms give 1004. Waits of 2, 3 and 5 ms give undefined, and so do waits of 200, 900 and 3000 ms.
  */
-export function constantWaitMs(errors: readonly ExchangeWithResponse[]): number | undefined {
-  const waitsMs = errors.filter(saysNoUpstream).map(({ tookMs }) => tookMs);
+export function constantWaitMs(view: RunView, errors: readonly ExchangeWithResponse[]): number | undefined {
+  const waitsMs = distanceIn(view.ctx, sentExchanges(view)).markGenerously(errors.filter(saysNoUpstream)).map(netLengthMs);
   if (waitsMs.length < MIN_RESPONSES_TO_SHOW_CONSTANT_WAIT) return undefined;
   const shortestMs = Math.min(...waitsMs);
   const medianMs = median(waitsMs);
@@ -90,8 +93,14 @@ export function constantWaitMs(errors: readonly ExchangeWithResponse[]): number 
 export interface Redirect {
   /** True if the API has moved to another address. False if the redirect drops the path, as one to a login page does. */
   readonly isMoved: boolean;
+  /** True if the API has not moved, and the address looks like that of a login. */
+  readonly isLogin: boolean;
   readonly address: string;
 }
+
+/** Matches the usual hosts and paths of logins, and the parameters with which a login leads back. */
+const LOGIN_ADDRESS =
+  /log[-_]?[io]n|sign[-_]?[io]n|auth|saml|oidc|openid|okta|cloudflareaccess|\b(sso|idp|accounts?|sessions?)\b|[?&](rd|next|client_id|re(direct|turn)\w*)=/i;
 
 const isRedirect = ({ http: { status } }: ExchangeWithResponse): boolean => status >= 300 && status < 400;
 
@@ -110,15 +119,17 @@ export function redirectOf(view: RunView, errors: readonly ExchangeWithResponse[
   if (example === undefined || header === undefined) return undefined;
   const location = withoutParameters(header);
   const balancerUrl = view.ctx.cluster.entry?.url;
-  if (!URL.canParse(location, balancerUrl)) return { isMoved: false, address: location };
+  const isLogin = LOGIN_ADDRESS.test(header);
+  if (!URL.canParse(location, balancerUrl)) return { isMoved: false, isLogin, address: location };
   const { origin, pathname } = new URL(location, balancerUrl);
   const [requestedPath] = example.request.path.split('?');
-  return pathname === requestedPath ? { isMoved: true, address: origin } : { isMoved: false, address: origin + pathname };
+  if (pathname === requestedPath) return { isMoved: true, isLogin: false, address: origin };
+  return { isMoved: false, isLogin, address: origin + pathname };
 }
 
 const ACCESS_STATUSES: readonly number[] = [401, 403, 407];
 
-/** True if the errors are those of an access proxy: a denial that no node wrote, or a redirect to a login. */
+/** True if the errors are those of an access proxy: a denial that no node wrote, or a redirect that drops the path. */
 export function mayComeFromAccessProxy(view: RunView, errors: readonly ExchangeWithResponse[]): boolean {
   const isForeignDenial = ({ http }: ExchangeWithResponse): boolean =>
     ACCESS_STATUSES.includes(http.status) && http.servedBy === undefined && denialOf(responseView(http)) === undefined;

@@ -1,6 +1,6 @@
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { dataObject, numberAtKey } from '../../judge/result-queries.js';
-import type { JudgedCase } from '../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { constantWaitMs } from '../facts/balancer-errors.js';
 
 const upperBound = (chance: number): string => (chance < 0.0001 ? 'less than 0.01 %' : `at most ${(chance * 100).toFixed(2)} %`);
@@ -13,7 +13,7 @@ export function periodFacts(reads: JudgedCase): readonly string[] {
   ];
 }
 
-export function constantDelayFacts(errors: readonly ExchangeWithResponse[]): readonly string[] {
-  const waitMs = constantWaitMs(errors);
+export function constantDelayFacts(view: RunView, errors: readonly ExchangeWithResponse[]): readonly string[] {
+  const waitMs = constantWaitMs(view, errors);
   return waitMs === undefined ? [] : [`these errors came after a consistent delay of about ${waitMs} ms`];
 }

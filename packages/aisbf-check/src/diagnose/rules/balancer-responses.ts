@@ -211,8 +211,13 @@ function reproduceCommand(view: RunView, failedRequest: HttpRequest, reads: read
   return balancerReadLoopCommand(view, read, times);
 }
 
-function variantOfServerErrors(errors: readonly ExchangeWithResponse[], pauseMs: number | undefined, node: string | undefined) {
-  if (errors.some(saysNoUpstream)) return classifyNoUpstream(errors);
+function variantOfServerErrors(
+  view: RunView,
+  errors: readonly ExchangeWithResponse[],
+  pauseMs: number | undefined,
+  node: string | undefined,
+) {
+  if (errors.some(saysNoUpstream)) return classifyNoUpstream(view, errors);
   if (pauseMs) return 'after-pauses';
   return node === undefined ? undefined : 'one-upstream';
 }
@@ -237,12 +242,16 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
     finding: failsOnlySometimes
       ? {
           id: 'balancer-returns-errors',
-          variant: isRejection ? 'rejects' : variantOfServerErrors(errors, pauseMs, node),
+          variant: isRejection ? 'rejects' : variantOfServerErrors(view, errors, pauseMs, node),
           refinement: failsOnlyStreams(scope) ? 'streams' : undefined,
         }
-      : { id: 'balancer-fails', variant: isRejection ? 'rejects' : 'every-request', refinement: classifyBalancerErrors(errors, scope) },
+      : {
+          id: 'balancer-fails',
+          variant: isRejection ? 'rejects' : 'every-request',
+          refinement: classifyBalancerErrors(view, errors, scope),
+        },
     suspects: [balancerSuspect, ...(node === undefined ? [] : [nodeSuspect(node)])],
-    facts: [...constantDelayFacts(errors), ...scopeFacts(view, BALANCER, scope)],
+    facts: [...constantDelayFacts(view, errors), ...scopeFacts(view, BALANCER, scope)],
     // To reproduce errors after idling, the command waits twice as long between requests, in seconds.
     next: pauseMs
       ? balancerLoopCommand(view, PAUSED_REQUESTS_PER_NODE * probedNodesOf(view).length, Math.ceil((2 * pauseMs) / 1000))

@@ -41,6 +41,8 @@ export interface NodeHealthKind {
     readonly ms: number;
     /** The fastest response time of the other nodes. */
     readonly othersMs: number;
+    /** The share of `ms` that the distance to the cluster costs. */
+    readonly distanceMs: number;
     /** How often other nodes paused in the same period. */
     readonly elsewhere: number;
     /** Only the first response on each connection is slow. */

@@ -9,12 +9,13 @@ import { destinationName } from '../../../model/key.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { type Delay, delayPatternOf } from '../../../patterns/delay-pattern.js';
+import { distanceIn } from '../../../patterns/distance.js';
 import { lateWhileOthersFast, PAUSE_MS } from '../../../patterns/pauses.js';
 import type { Sample } from '../../../patterns/sample.js';
 import { groupRequestsBySite } from '../../../patterns/series.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
 import { MIN_SLOW_RESPONSES } from '../../../patterns/slowness.js';
-import { countSeparateIncidents } from '../../../patterns/time-spans.js';
+import { countSeparateIncidents, netLengthMs } from '../../../patterns/time-spans.js';
 import { maxRepeatedReads, repeatFailedRead, repeatSlowRead, slowReadToRepeat } from '../repeated-reads.js';
 import { slowNodesIn } from '../slow-nodes.js';
 import type { BalancerParityKind } from './kind.js';
@@ -45,7 +46,7 @@ function delayIn(samples: readonly Sample[], controls: readonly Exchange[]): (De
 /** Returns `slow-to-connect` if some read on an already open connection took less than half the delay. Otherwise the balancer is `slow` in general. */
 function classifySlowness(exchanges: readonly Exchange[], delayMs: number): 'slow' | 'slow-to-connect' {
   const readsOnOpenConnections = exchanges.filter(({ request }) => request.method === 'GET' && !request.fresh);
-  return readsOnOpenConnections.some(({ tookMs }) => 2 * tookMs < delayMs) ? 'slow-to-connect' : 'slow';
+  return readsOnOpenConnections.some((read) => 2 * netLengthMs(read) < delayMs - (read.distanceMs ?? 0)) ? 'slow-to-connect' : 'slow';
 }
 
 /**
@@ -58,7 +59,9 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   if (result.code === 'too-slow') yield* afterAll();
   const responses = yield* afterAll();
   const observations = [...responses.all()].filter(({ question }) => question.kind === 'http');
-  const reads = httpExchanges(observations).filter(({ request }) => request.chat === undefined);
+  const unmarked = httpExchanges(observations).filter(({ request }) => request.chat === undefined);
+  const distance = distanceIn(ctx, unmarked);
+  const reads = distance.mark(unmarked);
   const [viaBalancer, direct] = partition(reads.filter(hasResponse), ({ request }) => request.to.kind === 'balancer');
   if (result.code === 'too-slow') return withData(result, { delay: classifySlowness(viaBalancer, result.data.ms ?? 0) });
   const balancerObservations = observations.filter(({ question }) => question.factors.entry === 'balancer');
@@ -83,16 +86,17 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   );
   // A shorter delay is confirmed by the repetitions below.
   const isBeyondDoubt =
-    isSlow(slow?.data.ms ?? 0, 'responseOnBusyMachine') && countSeparateIncidents(readsServedByFastNodes) >= MIN_SLOW_RESPONSES;
+    readsServedByFastNodes.every((read) => isSlow(Math.round(netLengthMs(read)), 'responseOnBusyMachine')) &&
+    countSeparateIncidents(readsServedByFastNodes) >= MIN_SLOW_RESPONSES;
   if (slow !== undefined && isBeyondDoubt) return withData(slow, { delay: 'slow' });
   const lateRead = slowReadToRepeat(readsServedByFastNodes, direct);
   if (lateRead === undefined) return result;
-  const delay = yield* repeatSlowRead(ctx, lateRead, nodes, delayIn);
+  const delay = yield* repeatSlowRead(ctx, lateRead, nodes, distance, delayIn);
   if (delay === undefined) return result;
   const { pattern, ms, late, detail } = delay;
   // A few pauses may hit the same node by chance. If earlier pauses involved several nodes, no node is named.
   const nodesWithEarlierPauses = new Set(
-    lateWhileOthersFast(viaBalancer, direct, PAUSE_MS).flatMap(({ http }) => http.servedBy?.node ?? []),
+    lateWhileOthersFast(distance.markGenerously(viaBalancer), direct, PAUSE_MS).flatMap(({ http }) => http.servedBy?.node ?? []),
   );
   const node = pattern === 'pauses' && nodesWithEarlierPauses.size > 1 ? undefined : delay.node;
   const reason = `${lateRead.request.method} ${lateRead.request.path} through the balancer${node ? ` to ${node}` : ''}, compared with the nodes directly: ${detail}`;

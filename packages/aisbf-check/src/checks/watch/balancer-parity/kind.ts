@@ -17,6 +17,8 @@ export interface BalancerParityKind {
     readonly ms: number;
     /** The time within which every node responds directly. */
     readonly directMs: number;
+    /** The share of `ms` that the distance to the cluster costs. */
+    readonly distanceMs: number;
     /** The pattern of the late responses. */
     readonly delay: PatternName;
     /** The node that served all late responses. */

@@ -7,10 +7,11 @@ import { fail } from '../../../engine/results.js';
 import type { Observation } from '../../../model/observation.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
+import type { Distance } from '../../../patterns/distance.js';
 import { lateWhileOthersFast, PAUSE_MS, pausesOf } from '../../../patterns/pauses.js';
 import { quantile } from '../../../patterns/quantile.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
-import { countSeparateIncidents, spanLengthMs, type TimeSpan } from '../../../patterns/time-spans.js';
+import { countSeparateIncidents, netLengthMs, type TimeSpan } from '../../../patterns/time-spans.js';
 import type { DatabaseStateKind } from '../../verify/database-state/kind.js';
 import { repeatedTokenLookup } from '../../verify/database-state/requests.js';
 import { slowNodesIn } from '../slow-nodes.js';
@@ -30,22 +31,30 @@ const MIN_LATE_LOOKUPS = 2;
 /** A round has 3 requests. */
 export const STALL_REQUESTS = 3 * MAX_CONFIRMATION_ROUNDS + MAX_POLLS;
 
+/** The way from this machine to the nodes, and the round trip to MySQL. */
+export interface Distances {
+  readonly nodes: Distance;
+  readonly mysqlMs: number;
+}
+
 /** For a SQL statement, the span excludes the time to connect. */
-function spanOf({ question: { key }, outcome, atMs, durationMs }: Observation): TimeSpan & { readonly key: string } {
+function spanOf(observation: Observation, { nodes, mysqlMs }: Distances): TimeSpan & { readonly key: string } {
+  const { question, outcome, atMs, durationMs } = observation;
   let ms = 0;
   if (outcome.kind === 'answered') ms = outcome.answer.kind === 'sql' ? (outcome.answer.tookMs ?? 0) : durationMs;
-  return { key, fromMs: atMs, toMs: atMs + ms };
+  const distanceMs = question.kind === 'sql' ? mysqlMs : nodes.roundTripMs;
+  return { key: question.key, fromMs: atMs, toMs: atMs + ms, distanceMs };
 }
 
 /** The requests of one round: a node's page that needs no database (the baseline), a SQL statement, and a token lookup through the node. */
 type Round = Readonly<Record<'page' | 'statement' | 'lookUp', Observation>>;
 
 /** Finds the pauses of the statements or of the token lookups. A pause is a period in which they were late while the page was fast. */
-function pausesIn(rounds: readonly Round[], requestKind: 'statement' | 'lookUp') {
+function pausesIn(rounds: readonly Round[], requestKind: 'statement' | 'lookUp', distances: Distances) {
   // Each page is moved to the start time of the compared request, so that the two count as simultaneous.
-  const pages = rounds.map((round) => spanOf({ ...round.page, atMs: round[requestKind].atMs }));
+  const pages = rounds.map((round) => spanOf({ ...round.page, atMs: round[requestKind].atMs }, distances));
   return pausesOf(
-    rounds.map((round) => spanOf(round[requestKind])),
+    rounds.map((round) => spanOf(round[requestKind], distances)),
     pages,
     { lateMs: SLOW_THRESHOLDS_MS.response },
   );
@@ -60,26 +69,26 @@ const needsMysql = ({ cluster }: CheckContext, { request }: Exchange): boolean =
 
 /** Returns the usual duration of a token lookup in this run. It takes the lower quartile, because a stall can delay half of the lookups. */
 function usualDurationMs(lookups: readonly Exchange[]): number {
-  const durations = lookups.map(({ tookMs }) => tookMs);
-  return quantile(durations, 0.25);
+  return quantile(lookups.map(netLengthMs), 0.25);
 }
 
 /** True if the token lookups of the run suggest stalls. It is also true if the run had no lookups, because stalls are then not ruled out. */
-function suggestsStalls(ctx: CheckContext, responses: Responses): boolean {
-  const exchanges = httpExchanges(responses.all());
+function suggestsStalls(ctx: CheckContext, responses: Responses, distances: Distances): boolean {
+  const exchanges = distances.nodes.markGenerously(httpExchanges(responses.all()));
   const lookups = exchanges.filter((exchange) => needsMysql(ctx, exchange));
   if (lookups.length === 0) return true;
   const slowNodes = slowNodesIn(exchanges);
   const comparable = lookups.filter((lookup) => hasResponse(lookup) && !slowNodes.has(lookup.request.factors.node ?? ''));
   const lateThresholdMs = usualDurationMs(comparable) + LATE_NODE_MS;
-  const late = comparable.filter(({ tookMs }) => tookMs >= lateThresholdMs);
+  const late = comparable.filter((lookup) => netLengthMs(lookup) >= lateThresholdMs);
   const responded = [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered');
-  const hasPaused = lateWhileOthersFast(late, responded.map(spanOf), PAUSE_MS).length > 1;
+  const respondedSpans = responded.map((observation) => spanOf(observation, distances));
+  const hasPaused = lateWhileOthersFast(late, respondedSpans, PAUSE_MS).length > 1;
   return (hasPaused && ctx.cluster.limits.observeMs > 0) || countSeparateIncidents(late) >= MIN_LATE_PERIODS;
 }
 
 /** Polls MySQL while the run observes the cluster, and returns whether a poll stalled. The other statements of a run may all miss a stall. */
-function* pollForStall(ctx: CheckContext, responses: Responses): Judging<boolean> {
+function* pollForStall(ctx: CheckContext, responses: Responses, distances: Distances): Judging<boolean> {
   const { observeMs } = ctx.cluster.limits;
   const pauseMs = Math.max(ROUND_INTERVAL_MS, observeMs / MAX_POLLS);
   let nowMs = lastResponseMs(responses);
@@ -88,7 +97,7 @@ function* pollForStall(ctx: CheckContext, responses: Responses): Judging<boolean
     const observation = yield* observe({ ...repeatedTokenLookup(`watch-${nth}`), pauseMs, isOptional: true });
     const wasSkipped = observation.outcome.kind === 'withheld';
     if (wasSkipped) break;
-    if (spanLengthMs(spanOf(observation)) >= PAUSE_MS) return true;
+    if (netLengthMs(spanOf(observation, distances)) >= PAUSE_MS) return true;
     nowMs = observation.atMs + observation.durationMs;
   }
   return false;
@@ -108,25 +117,35 @@ function nodeRequestsFor(ctx: CheckContext, round: number): readonly HttpRequest
   ];
 }
 
+/** The first request of a round opens the connection, so the lookup shows the node's time without a handshake. */
+export function* sendRound(ctx: CheckContext, round: number): Judging<Round | undefined> {
+  const [pageRequest, lookupRequest] = nodeRequestsFor(ctx, round);
+  if (pageRequest === undefined || lookupRequest === undefined) return undefined;
+  const page = yield* observe(pageRequest);
+  const [statement, lookUp] = yield* observeAll([repeatedTokenLookup(round), lookupRequest]);
+  return statement && lookUp && { page, statement, lookUp };
+}
+
 /**
  * Detects intermittent stalls of MySQL, including brief table locks. With such stalls, most statements are fast and a few are late.
  * Nodes are late only for requests that need MySQL. The confirmation rounds run while no other request is in flight.
  */
-export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<TestResult<DatabaseStateKind> | undefined> {
+export function* judgeStalls(
+  ctx: CheckContext,
+  responses: Responses,
+  distances: Distances,
+): Judging<TestResult<DatabaseStateKind> | undefined> {
   if (nodeRequestsFor(ctx, 0).length === 0) return undefined;
-  const needsConfirmation = suggestsStalls(ctx, responses) || (yield* pollForStall(ctx, responses));
+  const needsConfirmation = suggestsStalls(ctx, responses, distances) || (yield* pollForStall(ctx, responses, distances));
   if (!needsConfirmation) return undefined;
   const rounds: Round[] = [];
   return yield* confirmSuspect<TestResult<DatabaseStateKind>>(MAX_QUIET_ROUNDS, function* (round) {
-    const [pageRequest, lookupRequest] = nodeRequestsFor(ctx, round);
-    if (pageRequest === undefined || lookupRequest === undefined) return 'give-up';
-    const page = yield* observe(pageRequest);
-    const [statement, lookUp] = yield* observeAll([repeatedTokenLookup(round), lookupRequest]);
-    if (statement === undefined || lookUp === undefined) return 'give-up';
-    const isLate = isSlow(spanLengthMs(spanOf(statement)), 'response');
-    rounds.push({ page, statement, lookUp });
+    const sent = yield* sendRound(ctx, round);
+    if (sent === undefined) return 'give-up';
+    const isLate = isSlow(netLengthMs(spanOf(sent.statement, distances)), 'response');
+    rounds.push(sent);
     const roundCount = rounds.length;
-    const [statementPauses, lookupPauses] = [pausesIn(rounds, 'statement'), pausesIn(rounds, 'lookUp')];
+    const [statementPauses, lookupPauses] = [pausesIn(rounds, 'statement', distances), pausesIn(rounds, 'lookUp', distances)];
     const hasTooFewLateStatements = statementPauses.pauseCount < MIN_LATE_STATEMENTS;
     // A busy machine delays pages too, so the lookups must be late at least twice as often as the pages.
     const hasTooFewLateLookups = lookupPauses.pauseCount < Math.max(MIN_LATE_LOOKUPS, 2 * lookupPauses.controlPauseCount);

@@ -5,8 +5,10 @@ import { asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
 import { fail } from '../../../engine/results.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
+import type { Distance } from '../../../patterns/distance.js';
 import { PAUSE_MS, pausesOf } from '../../../patterns/pauses.js';
 import { quantile } from '../../../patterns/quantile.js';
+import { netLengthMs } from '../../../patterns/time-spans.js';
 import type { NodeHealthKind } from '../../verify/node-health/kind.js';
 import { withoutQueuedRequests } from '../queued-requests.js';
 import { notBehindLongResponses } from '../repeated-reads.js';
@@ -50,20 +52,20 @@ type EarlierTraffic = (node: string) => readonly Exchange[];
  */
 function seemsToPause(exchanges: readonly Exchange[]): boolean {
   const responses = exchanges.filter(({ request, http }) => http !== undefined && request.chat === undefined);
-  const fastPaths = new Set(responses.filter(({ tookMs }) => tookMs < PAUSE_MS).map(({ request }) => request.path));
-  return responses.some(({ request, tookMs }) => tookMs >= PAUSE_MS && fastPaths.has(request.path));
+  const fastPaths = new Set(responses.filter((response) => netLengthMs(response) < PAUSE_MS).map(({ request }) => request.path));
+  return responses.some((response) => netLengthMs(response) >= PAUSE_MS && fastPaths.has(response.request.path));
 }
 
 /**
  * Compares the suspect's pauses with those of the controls. It uses `GET /`, which only the node itself or its link can delay.
  * @param trafficPerNode the requests to the suspect, followed by those to each control
  */
-function comparePauses({ contract }: CheckContext, trafficPerNode: readonly (readonly Exchange[])[]) {
+function comparePauses({ contract }: CheckContext, trafficPerNode: readonly (readonly Exchange[])[], distance: Distance) {
   const isRoot = ({ request, http }: Exchange): boolean => http !== undefined && request.path === contract.endpoints.root.path;
-  const [suspect = [], ...controls] = trafficPerNode.map((exchanges) => exchanges.filter(isRoot));
+  const [suspect = [], ...controls] = trafficPerNode.map((exchanges) => distance.markGenerously(exchanges.filter(isRoot)));
   const { pauseCount, controlPauseCount, standsOut, late, longestMs } = pausesOf(suspect, controls.flat());
   // The longest pause must clearly exceed the slow responses of the controls. Otherwise it may be ordinary jitter.
-  const controlDurations = controls.flat().map(({ tookMs }) => tookMs);
+  const controlDurations = controls.flat().map(netLengthMs);
   const exceedsJitter = longestMs >= 2 * quantile(controlDurations, 0.9);
   return { pauseCount, controlPauseCount, pausesMoreOften: standsOut, late, longestMs, responseCount: suspect.length, exceedsJitter };
 }
@@ -74,9 +76,10 @@ function* watchWithControls(
   nodes: readonly string[],
   earlierTraffic: EarlierTraffic,
   doChatsBlock: boolean,
+  distance: Distance,
 ): Judging<ReturnType<typeof comparePauses> | undefined> {
   let trafficPerNode = yield* together(nodes.map((node) => watchNode(ctx, node, earlierTraffic(node))));
-  let comparison = comparePauses(ctx, trafficPerNode);
+  let comparison = comparePauses(ctx, trafficPerNode, distance);
   // Pauses of the controls show that applications keep the nodes busy, which explains every pause. Where chats block, one is enough.
   const isBusy = (): boolean => comparison.controlPauseCount > (doChatsBlock ? 0 : Math.min(comparison.pauseCount, MAX_STRAY_PAUSES));
   const isDecided = (): boolean =>
@@ -89,7 +92,7 @@ function* watchWithControls(
       return [...exchanges, ...nodeExchanges(observationsOfNode)];
     });
     const knownPauses = comparison.pauseCount;
-    comparison = comparePauses(ctx, trafficPerNode);
+    comparison = comparePauses(ctx, trafficPerNode, distance);
     if (isDecided()) return isBusy() ? 'give-up' : { proof: comparison };
     return comparison.pauseCount > knownPauses ? 'late' : 'on-time';
   });
@@ -107,14 +110,15 @@ export function* judgePauses(
   controls: readonly string[],
   earlierTraffic: EarlierTraffic,
   doChatsBlock: boolean,
+  distance: Distance,
 ): Judging<TestResult<NodeHealthKind> | undefined> {
-  const exchanges = yield* watchNode(ctx, node, earlierTraffic(node));
+  const exchanges = distance.markGenerously(yield* watchNode(ctx, node, earlierTraffic(node)));
   if (controls.length === 0) return undefined;
-  const controlTraffic = controls.map(earlierTraffic);
+  const controlTraffic = controls.map((control) => distance.markGenerously(earlierTraffic(control)));
   // Delays with another explanation, such as waiting behind this run's own requests, are left out.
   const unqueued = withoutQueuedRequests(ctx, exchanges, controlTraffic);
   if (!seemsToPause(notBehindLongResponses(unqueued, controlTraffic.flat()))) return undefined;
-  const comparison = yield* watchWithControls(ctx, [node, ...controls], earlierTraffic, doChatsBlock);
+  const comparison = yield* watchWithControls(ctx, [node, ...controls], earlierTraffic, doChatsBlock, distance);
   if (!comparison?.pausesMoreOften || !comparison.exceedsJitter) return undefined;
   const { pauseCount, controlPauseCount, responseCount, late, longestMs } = comparison;
   const reason = `${node} was late ${pauseCount} times in ${responseCount} responses, by up to ${longestMs} ms; other nodes ${controlPauseCount} times`;

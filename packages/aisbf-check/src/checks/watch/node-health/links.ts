@@ -5,8 +5,10 @@ import { toNode } from '../../../engine/probes/http.js';
 import { fail } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { delayPatternOf } from '../../../patterns/delay-pattern.js';
+import type { Distance } from '../../../patterns/distance.js';
 import { lateWhileOthersFast, PAUSE_MS } from '../../../patterns/pauses.js';
 import { needsTokenLookup } from '../../../patterns/series.js';
+import { netLengthMs } from '../../../patterns/time-spans.js';
 import type { NodeHealthKind } from '../../verify/node-health/kind.js';
 import { withoutQueuedRequests } from '../queued-requests.js';
 import { cacheReadIn, repeatSlowRead, slowReadToRepeat } from '../repeated-reads.js';
@@ -26,7 +28,7 @@ function chatsWaitedForSameDependency(exchanges: readonly Exchange[], otherNodes
     return lateWhileOthersFast([chat], sameProviderChats, PAUSE_MS).length > 0;
   };
   const chats = exchanges.filter((exchange) => providerOf(exchange) !== undefined);
-  const lateChats = chats.filter((chat) => chat.tookMs >= PAUSE_MS && isLateOnlyHere(chat));
+  const lateChats = chats.filter((chat) => netLengthMs(chat) >= PAUSE_MS && isLateOnlyHere(chat));
   const endTogether = (a: Exchange, b: Exchange): boolean => Math.abs(a.toMs - b.toMs) < SAME_WAIT_TOLERANCE_MS;
   return lateChats.some((chat) => lateChats.some((other) => providerOf(other) !== providerOf(chat) && endTogether(chat, other)));
 }
@@ -44,16 +46,18 @@ export function* judgeLinks(
   node: string,
   otherNodes: readonly string[],
   earlierTraffic: (node: string) => readonly Exchange[],
+  distance: Distance,
 ): Judging<TestResult<NodeHealthKind> | undefined> {
   const unqueued = withoutQueuedRequests(ctx, earlierTraffic(node), otherNodes.map(earlierTraffic));
   // `GET /` needs neither MySQL nor Redis, so it says nothing about the links to them.
   const exchanges = unqueued.filter(({ request }) => request.path !== ctx.contract.endpoints.root.path);
   const suspectRead = findSuspectRead(exchanges, otherNodes.flatMap(earlierTraffic));
   if (suspectRead === undefined) return undefined;
-  const delay = yield* repeatSlowRead(ctx, suspectRead, otherNodes.map(toNode), delayPatternOf);
+  const delay = yield* repeatSlowRead(ctx, suspectRead, otherNodes.map(toNode), distance, delayPatternOf);
   // The chats of applications make every node pause in turn, and a few such pauses may meet one node.
-  const isLateRoot = ({ request, tookMs }: Exchange): boolean => request.path === ctx.contract.endpoints.root.path && tookMs >= PAUSE_MS;
-  if (delay === undefined || (delay.pattern === 'pauses' && otherNodes.flatMap(earlierTraffic).some(isLateRoot))) return undefined;
+  const isLateRoot = (read: Exchange): boolean => read.request.path === ctx.contract.endpoints.root.path && netLengthMs(read) >= PAUSE_MS;
+  const haveOthersPaused = (): boolean => distance.markGenerously(otherNodes.flatMap(earlierTraffic)).some(isLateRoot);
+  if (delay === undefined || (delay.pattern === 'pauses' && haveOthersPaused())) return undefined;
   const { request } = suspectRead;
   const neededStores = [...(needsTokenLookup(request, ctx.cluster) ? ['MySQL'] : []), ...(request.needsCache ? ['Redis'] : [])];
   const evidence = delay.late.map(({ key }) => key);

@@ -3,9 +3,12 @@ import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observeAll } from '../../../engine/judging.js';
 import { asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
 import { fail } from '../../../engine/results.js';
+import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { TestResult } from '../../../model/test-result.js';
+import type { Distance } from '../../../patterns/distance.js';
 import { isSlow } from '../../../patterns/slow-thresholds.js';
 import { detectConstantSlowness, MIN_WAITS_IF_BUSY } from '../../../patterns/slowness.js';
+import { netLengthMs } from '../../../patterns/time-spans.js';
 import type { NodeHealthKind } from '../../verify/node-health/kind.js';
 import { nodeExchanges } from './traffic.js';
 
@@ -24,7 +27,7 @@ function slowResult(node: string, exchanges: readonly Exchange[], trafficByNode:
   const responses = exchanges.filter(hasComparableDuration);
   const onNewConnections = responses.filter(({ request }) => request.fresh);
   // One fast response on a new connection clears the node. Returning early avoids scanning the traffic of a large cluster for each node.
-  if (onNewConnections.some(({ tookMs }) => !isSlow(tookMs, 'response'))) return undefined;
+  if (onNewConnections.some((response) => !isSlow(netLengthMs(response), 'response'))) return undefined;
   const otherNodesResponses = [...trafficByNode]
     .filter(([nodeId]) => nodeId !== node)
     .flatMap(([, traffic]) => traffic.filter(hasComparableDuration));
@@ -34,12 +37,12 @@ function slowResult(node: string, exchanges: readonly Exchange[], trafficByNode:
   const generalSlowness = detectConstantSlowness(reads, otherNodesResponses);
   const slowness = generalSlowness ?? detectConstantSlowness(onNewConnections, othersOnNewConnections);
   if (slowness === undefined) return undefined;
-  const { quickest, of, ms, othersMs } = slowness;
+  const { quickest, of, ms, othersMs, distanceMs } = slowness;
   const isOnlySlowToConnect = generalSlowness === undefined;
   const connectionNote = isOnlySlowToConnect ? ' on new connections' : '';
   const reason = `the fastest of ${of} responses from ${node}${connectionNote} took ${ms} ms; another node responds within ${othersMs} ms`;
   const connectionData = isOnlySlowToConnect ? ({ onNewConnections: true, delay: 'slow-to-connect' } as const) : {};
-  const data = { ms, othersMs, failed: of, of, ...connectionData };
+  const data = { ms, othersMs, ...omitUndefined({ distanceMs }), failed: of, of, ...connectionData };
   const evidence = quickest.map(({ request }) => request.key);
   return fail('too-slow', reason, evidence, data);
 }
@@ -50,20 +53,23 @@ export function* judgeSpeed(
   node: string,
   exchanges: readonly Exchange[],
   trafficByNode: Traffic,
+  distance: Distance,
 ): Judging<Result | undefined> {
   if (slowResult(node, exchanges, trafficByNode) === undefined) return undefined;
   const { path } = ctx.contract.endpoints.root;
   const confirmation = (nth: number) => getRequest(ctx, { to: toNode(node), bearer: asNobody, path, nth: `speed-${nth + 1}`, fresh: true });
   const confirmations = Array.from({ length: CONFIRMATIONS }, (_, nth) => confirmation(nth));
-  const confirmed = nodeExchanges(yield* observeAll(confirmations));
+  const confirmed = distance.mark(nodeExchanges(yield* observeAll(confirmations)));
   // A node that is stuck on a lost chat cannot show that its first responses were not merely unlucky.
   if (!confirmed.some(hasResponse) && exchanges.some((one) => one.request.chat !== undefined && !hasResponse(one))) return undefined;
   let all = [...exchanges, ...confirmed];
-  const isSlowRoot = ({ request, tookMs }: Exchange): boolean => request.path === path && isSlow(tookMs, 'response');
-  const areOthersBusy = [...trafficByNode].some(([nodeId, traffic]) => nodeId !== node && traffic.some(isSlowRoot));
+  const isSlowRoot = (read: Exchange): boolean => read.request.path === path && isSlow(netLengthMs(read), 'response');
+  const areOthersBusy = [...trafficByNode].some(
+    ([nodeId, traffic]) => nodeId !== node && distance.markGenerously(traffic).some(isSlowRoot),
+  );
   // A burst may wait in one queue behind the chats of applications. Requests in a row find the gaps between those.
   for (let nth = CONFIRMATIONS; areOthersBusy && nth < SPEED_REQUESTS && slowResult(node, all, trafficByNode) !== undefined; nth++) {
-    const [next] = nodeExchanges(yield* observeAll([{ ...confirmation(nth), isOptional: true }]));
+    const [next] = distance.mark(nodeExchanges(yield* observeAll([{ ...confirmation(nth), isOptional: true }])));
     if (next?.http === undefined) break;
     all = [...all, next];
   }

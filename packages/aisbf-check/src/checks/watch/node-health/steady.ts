@@ -9,6 +9,7 @@ import { fail, notApplicable, pass } from '../../../engine/results.js';
 import { sharedAcrossCases } from '../../../engine/shared.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
+import { distanceIn } from '../../../patterns/distance.js';
 import { groupRequestsBySite } from '../../../patterns/series.js';
 import { severalNodesStoodStill } from '../../../patterns/standstills.js';
 import type { NodeHealthKind } from '../../verify/node-health/kind.js';
@@ -64,8 +65,10 @@ const trafficOfRun = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined) {
     const observations = [...(yield* afterAll()).all()];
-    const byNode = exchangesByNodeOf(observations);
-    const trafficEntries = [...byNode];
+    const unmarked = exchangesByNodeOf(observations);
+    const distance = distanceIn(ctx, [...unmarked.values()].flat());
+    const trafficEntries = [...unmarked].map(([node, exchanges]) => [node, distance.mark(exchanges)] as const);
+    const byNode = new Map(trafficEntries);
     // On these nodes, identical requests fail intermittently with a server error.
     const failingNodes = new Set(trafficEntries.filter(([, exchanges]) => hasErrors(exchanges)).map(([node]) => node));
     const fullyResponding = trafficEntries.filter(([, exchanges]) => exchanges.every(({ http }) => http !== undefined));
@@ -78,7 +81,7 @@ const trafficOfRun = sharedAcrossCases(
       ({ site: [, dependency], samples }) => dependency?.kind !== 'provider' && samples.some(({ failed }) => failed),
     );
     const responseSizes = responseSizesOf(byNode.values());
-    return { observations, byNode, responseSizes, failingNodes, healthyNodes, allExchanges, seriesWithFailures };
+    return { observations, byNode, responseSizes, failingNodes, healthyNodes, allExchanges, seriesWithFailures, distance };
   },
 );
 
@@ -177,10 +180,8 @@ const isFirstNode = ({ cluster }: CheckContext, node: string): boolean => probed
 export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judging<Result> {
   yield* observeAll([...tokenLookupRequests(ctx, node), ...deliveryRequests(ctx, toNode(node))]);
   const rootPageAttempts = yield* together(connectionRequests(ctx, node).map((request) => attempt(fetchJsonBody(ctx, request, 'root'))));
-  const { observations, byNode, responseSizes, failingNodes, healthyNodes, allExchanges, seriesWithFailures } = yield* trafficOfRun(
-    ctx,
-    undefined,
-  );
+  const traffic = yield* trafficOfRun(ctx, undefined);
+  const { observations, byNode, responseSizes, failingNodes, healthyNodes, allExchanges, seriesWithFailures, distance } = traffic;
   const earlierTraffic = (nodeId: string): readonly Exchange[] => byNode.get(nodeId) ?? [];
   const exchanges = earlierTraffic(node);
   // Timings are compared with healthy nodes only, because a node that failed some requests may be late for its own reasons.
@@ -198,7 +199,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
     failure ??= judgeOverload(node, exchanges);
     failure ??= judgeWorkers(ctx, node, exchanges, doOtherNodesFail);
     failure ??= yield* judgeDelivery(ctx, toNode(node));
-    if (healthyNodes.has(node)) failure ??= yield* judgePauses(ctx, node, comparisonNodes, earlierTraffic, doChatsBlock);
+    if (healthyNodes.has(node)) failure ??= yield* judgePauses(ctx, node, comparisonNodes, earlierTraffic, doChatsBlock, distance);
     return failure;
   }
   /** Looks for one kind of read request that is late. If reads failed instead, repeats them to give the later diagnosis more samples. */
@@ -209,7 +210,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
     }
     // A chat that blocks a node delays every kind of read.
     if (doChatsBlock) return undefined;
-    return yield* judgeLinks(ctx, node, comparisonNodes, earlierTraffic);
+    return yield* judgeLinks(ctx, node, comparisonNodes, earlierTraffic, distance);
   }
   /** Repeats calls for the whole cluster, to give the later diagnosis more samples. It never returns a failure. */
   function* repeatClusterCalls(): Judging<undefined> {
@@ -221,7 +222,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
     if (failure !== undefined) return failure;
     const concurrencyLimit = overloadRejectionsOf(exchanges)?.limit ?? 0;
     if (concurrencyLimit > 0) failure = judgeOverload(node, exchanges);
-    failure ??= yield* judgeSpeed(ctx, node, exchanges, byNode);
+    failure ??= yield* judgeSpeed(ctx, node, exchanges, byNode, distance);
     failure ??= yield* judgeTransfer(ctx, node, exchanges, byNode);
     if (failure !== undefined) return failure;
     const results = yield* together([judgeWholeNode(), judgeSingleRead(), repeatClusterCalls()]);

@@ -69,3 +69,14 @@ test('compares chats that overlapped a slow reply with all other chats', () => {
   expect(medianChatDurations([{ fromMs: 1000, toMs: 1700 }], seen)).toEqual({ met: 750, others: 40 });
   expect(medianChatDurations([], seen)).toBeUndefined();
 });
+
+test('leaves the distance to Redis out of its replies, and out of the controls', () => {
+  const replies = [
+    { sentMs: 0, tookMs: 310, blockedMs: 0 },
+    { sentMs: 1000, tookMs: 520, blockedMs: 0 },
+  ];
+  const late = lateReplies(watch(replies), 0, 300);
+  expect(late).toEqual([{ fromMs: 1000, toMs: 1520, distanceMs: 300 }]);
+  expect(compareWithControls(late, responses([page(1), 1050, 305])).proven).toEqual(late);
+  expect(compareWithControls(late, responses([page(1), 1000, 450])).proven).toEqual([]);
+});

@@ -1,11 +1,14 @@
 import { groupBy } from 'es-toolkit';
+import { httpExchanges } from '../../../contracts/exchange.js';
+import type { CheckContext } from '../../../engine/check.js';
 import type { Responses } from '../../../engine/judging.js';
 import type { Observation, StoreWatch } from '../../../model/observation.js';
+import { distanceIn } from '../../../patterns/distance.js';
 import { PAUSE_MS, pausesOf } from '../../../patterns/pauses.js';
 import { quantile } from '../../../patterns/quantile.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
 import { NEARLY_ALL } from '../../../patterns/split.js';
-import { overlaps, spanLengthMs, type TimeSpan } from '../../../patterns/time-spans.js';
+import { netLengthMs, overlaps, spanLengthMs, type TimeSpan } from '../../../patterns/time-spans.js';
 
 /** The timestamps of requests and of the Redis watch can be a few milliseconds apart. */
 const SLACK_MS = 10;
@@ -15,11 +18,24 @@ const WARM_UP_POLLS = 3;
 
 export type SlowReply = TimeSpan;
 
-/** Returns the replies that were slow, after subtracting the time for which this process was blocked. */
-export const lateReplies = ({ late }: StoreWatch, watchStartMs: number): readonly SlowReply[] =>
+/** Returns the round trip to Redis. It is no longer than that to the nodes, or than the quickest reply. */
+export function redisDistanceMs(ctx: CheckContext, { medianMs, looks = [] }: StoreWatch, sent: Iterable<Observation>): number {
+  const repliesMs = looks.flatMap(([_sentMs, tookMs, _kind, failed]) => (failed ? [] : [tookMs]));
+  return Math.min(distanceIn(ctx, httpExchanges(sent)).roundTripMs, medianMs, ...repliesMs);
+}
+
+/** Returns the replies that were slow, after subtracting the round trip and the time for which this process was blocked. */
+export const lateReplies = ({ late }: StoreWatch, watchStartMs: number, distanceMs = 0): readonly SlowReply[] =>
   late
-    .filter(({ tookMs, blockedMs }) => isSlow(tookMs - blockedMs, 'redisReply'))
-    .map(({ sentMs, tookMs }) => ({ fromMs: watchStartMs + sentMs, toMs: watchStartMs + sentMs + tookMs }));
+    .filter(({ tookMs, blockedMs }) => isSlow(tookMs - blockedMs - distanceMs, 'redisReply'))
+    .map(({ sentMs, tookMs }) => ({
+      fromMs: watchStartMs + sentMs,
+      toMs: watchStartMs + sentMs + tookMs,
+      ...(distanceMs > 0 && { distanceMs }),
+    }));
+
+/** All replies of one watch have the same distance. */
+const distanceMsOf = (slowReplies: readonly SlowReply[]): number => slowReplies[0]?.distanceMs ?? 0;
 
 const spanOf = ({ atMs, durationMs }: Observation): TimeSpan => ({ fromMs: atMs, toMs: atMs + durationMs });
 
@@ -56,10 +72,11 @@ const median = (values: readonly number[]): number => quantile(values, 0.5);
 
 export function compareWithControls(slowReplies: readonly SlowReply[], responses: Responses): LateReplyComparison {
   const all = [...responses.all()];
-  const controls = all.filter(isControl).map(spanOf);
+  const distanceMs = distanceMsOf(slowReplies);
+  const controls = all.filter(isControl).map((control) => ({ ...spanOf(control), distanceMs }));
   const chats = all.filter(isSuccessfulChat).map(spanOf);
   const controlsPerReply = slowReplies.map((reply) =>
-    controls.filter((control) => isWithin(control, reply) && spanLengthMs(control) * 2 <= spanLengthMs(reply)),
+    controls.filter((control) => isWithin(control, reply) && netLengthMs(control) * 2 <= netLengthMs(reply)),
   );
   return {
     proven: pausesOf(slowReplies, controls, { lateMs: SLOW_THRESHOLDS_MS.redisReply }).late,
@@ -91,7 +108,7 @@ export function isProvenLate(
 ): boolean {
   const { proven, refuted } = compareWithControls(slowReplies, responses);
   // Long pauses may be too rare to occur twice in one confirmation period. If the run had many of them, 1 confirmation is enough.
-  const longPauses = proven.filter((reply) => spanLengthMs(reply) >= PAUSE_MS);
+  const longPauses = proven.filter((reply) => netLengthMs(reply) >= PAUSE_MS);
   const minConfirmed = longPauses.length > MIN_PROVEN ? 1 : MIN_CONFIRMED;
   if (proven.length < MIN_PROVEN) return false;
   const confirmed = compareWithControls(slowDuringConfirmation, responses).proven;
@@ -101,9 +118,10 @@ export function isProvenLate(
 
 /** Whether Redis is constantly slow rather than pausing: nearly all polls were slow, overall or for one kind of command. */
 export function isAlwaysSlow({ looks = [], medianMs, replies }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
-  const polls = looks.map(([_sentMs, tookMs, kind]) => ({ kind, wasSlow: isSlow(tookMs, 'redisReply') }));
+  const isSlowReply = (ms: number): boolean => isSlow(ms - distanceMsOf(slowReplies), 'redisReply');
+  const polls = looks.map(([_sentMs, tookMs, kind]) => ({ kind, wasSlow: isSlowReply(tookMs) }));
   const pollsByKind = Object.values(groupBy(polls, ({ kind }) => kind)).filter(({ length }) => length > WARM_UP_POLLS);
   const isAnyKindSlow = pollsByKind.some((group) => group.filter(({ wasSlow }) => wasSlow).length >= NEARLY_ALL * group.length);
-  const isSlowOverall = isSlow(medianMs, 'redisReply') && slowReplies.length >= NEARLY_ALL * (replies - WARM_UP_POLLS);
+  const isSlowOverall = isSlowReply(medianMs) && slowReplies.length >= NEARLY_ALL * (replies - WARM_UP_POLLS);
   return isAnyKindSlow || isSlowOverall;
 }

@@ -10,9 +10,9 @@ import { withoutResponse } from '../../../engine/without-response.js';
 import type { Observation, StoreWatch } from '../../../model/observation.js';
 import type { HttpRequest, RedisRequest } from '../../../model/probe-request.js';
 import { PAUSE_MS } from '../../../patterns/pauses.js';
-import { spanLengthMs } from '../../../patterns/time-spans.js';
+import { netLengthMs } from '../../../patterns/time-spans.js';
 import { mayRepeatReads } from '../repeated-reads.js';
-import { isProvenLate, lateReplies, type SlowReply } from './late.js';
+import { isProvenLate, lateReplies, redisDistanceMs, type SlowReply } from './late.js';
 
 /** Redis is watched for at least this long, even in a short run. */
 const MIN_WATCH_MS = 500;
@@ -73,7 +73,7 @@ function reportIn({ outcome, question }: Observation): StoreWatch {
 function needsConfirmation(ctx: CheckContext, { looks = [], writes }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
   if (!mayRepeatReads(ctx) || looks.length === 0) return false;
   const refusesAllWrites = writes.refused > 0 && writes.refused === writes.tried;
-  const hasLongPause = slowReplies.some((reply) => spanLengthMs(reply) >= PAUSE_MS);
+  const hasLongPause = slowReplies.some((reply) => netLengthMs(reply) >= PAUSE_MS);
   const failedKinds = looks.filter(([_sentMs, _tookMs, _kind, failed]) => failed).map(([_sentMs, _tookMs, kind]) => kind);
   // Failed writes are not intermittent if Redis refuses all of them.
   const hasIntermittentFailure = failedKinds.some((kind) => kind !== 'writes' || !refusesAllWrites);
@@ -96,7 +96,7 @@ function* confirmAgain(
   slowReplies: readonly SlowReply[],
   slowDuringConfirmation: readonly SlowReply[],
 ): Judging<Observation | undefined> {
-  const hasLongPause = slowDuringConfirmation.some((reply) => spanLengthMs(reply) >= PAUSE_MS);
+  const hasLongPause = slowDuringConfirmation.some((reply) => netLengthMs(reply) >= PAUSE_MS);
   if (!mayRepeatReads(ctx) || !hasLongPause) return undefined;
   const responses = yield* afterAll();
   if (isProvenLate(slowReplies, slowDuringConfirmation, responses)) return undefined;
@@ -145,13 +145,15 @@ function hasLastPollFailed({ looks }: StoreWatch): boolean {
  */
 function* confirm(ctx: CheckContext, startMs: number, unconfirmed: WatchSummary, isOptional: boolean): Judging<WatchSummary> {
   const request = redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'again', ORIGINAL_CONFIRMATION);
-  const [observation] = yield* observeAll([isOptional ? { ...request, isOptional } : request, ...controlRequests(ctx)]);
+  const [observation, ...controls] = yield* observeAll([isOptional ? { ...request, isOptional } : request, ...controlRequests(ctx)]);
   if (observation === undefined || (isOptional && observation.outcome.kind === 'withheld')) return unconfirmed;
   const watch = reportIn(observation);
   // After a failed poll, a command without a key shows whether Redis has stopped or only fails reads or writes.
   if (hasLastPollFailed(watch)) yield* observe({ ...redisRequest({ name: 'time' }, 'at the end'), isOptional: true });
+  // The controls may be the first requests that show the distance to the nodes.
+  const sent = [...unconfirmed.responses.all(), ...controls];
   const summarize = (report: StoreWatch) => {
-    const slowReplies = lateReplies(report, startMs);
+    const slowReplies = lateReplies(report, startMs, redisDistanceMs(ctx, report, sent));
     return { watch: report, slowReplies, slowDuringConfirmation: slowReplies.filter(({ fromMs }) => fromMs >= observation.atMs) };
   };
   const summary = summarize(watch);
@@ -175,7 +177,8 @@ export const watchRedis = sharedAcrossCases(
   function* (ctx, _: undefined): Judging<WatchSummary> {
     const { start, reportRequest, firstReport, responses: ofLoad } = yield* watchUntilRunEnds(ctx);
     const summarize = ({ watch, evidence }: Report, responses: Responses): WatchSummary => {
-      return { watch, slowReplies: lateReplies(watch, start.atMs), slowDuringConfirmation: undefined, responses, evidence };
+      const slowReplies = lateReplies(watch, start.atMs, redisDistanceMs(ctx, watch, responses.all()));
+      return { watch, slowReplies, slowDuringConfirmation: undefined, responses, evidence };
     };
     const hasPausedOrFailed = ({ watch, slowReplies }: WatchSummary): boolean => needsConfirmation(ctx, watch, slowReplies);
     const isSuspect = (summary: WatchSummary): boolean =>

@@ -72,7 +72,7 @@ const errorsOf = memoizePerObject(({ view, failures }: Match) => balancerErrorsO
 const balancerRedirect = (match: Match) => redirectOf(match.view, errorsOf(match));
 
 const errorKindOf = memoizePerObject((match: Match) =>
-  classifyBalancerErrors(errorResponsesOf(match.view, match.failures), scopeOfFailingChats(match)),
+  classifyBalancerErrors(match.view, errorResponsesOf(match.view, match.failures), scopeOfFailingChats(match)),
 );
 
 export const balancerFails = {
@@ -103,7 +103,7 @@ export const balancerFails = {
       return [...lostChats, ...blockedCases(match).filter(isBalancerReachCase), ...casesOfCheck(view, 'request-size').filter(isFailedCase)];
     },
     facts: (match) => [
-      ...constantDelayFacts(errorResponsesOf(match.view, match.failures)),
+      ...constantDelayFacts(match.view, errorResponsesOf(match.view, match.failures)),
       ...scopeFacts(match.view, 'balancer', scopeOfFailingChats(match)),
       ...match.cases.filter(isBalancerReadsCase).flatMap(periodFacts),
     ],

@@ -43,7 +43,8 @@ const SLOW_NODE_CAUSES: Wording['likely'] = [
   },
 ];
 
-const isLongDelay = (testCase: JudgedCase): boolean => dataNumber(testCase, 'ms') >= MIN_ERROR_DELAY_MS;
+const isLongDelay = (testCase: JudgedCase): boolean =>
+  dataNumber(testCase, 'ms') - dataNumber(testCase, 'distanceMs') >= MIN_ERROR_DELAY_MS;
 
 function effectsOfSlowNode(match: Match): readonly JudgedCase[] {
   const { view, cases, nodes } = match;
