@@ -85,6 +85,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     },
     ...omitUndefined({ docker: parts.docker }),
     cluster,
+    storeAddresses: createEditableValue({ mysql: addresses.mysql, redis: addresses.redis }),
     providerSettings: parts.upstreams.settings,
     loadScript: upstreams.script,
     startFaults,
@@ -117,7 +118,9 @@ export function assembleLab(parts: LabParts): RunningLab {
     get clusterFile() {
       return clusterText(cluster.current(), plan.undeclared);
     },
-    env: clusterEnv(plan.spec, plan.secrets, addresses),
+    get env() {
+      return clusterEnv(plan.spec, plan.secrets, { ...addresses, ...internals.storeAddresses.current() });
+    },
     spec: plan.spec,
     engine: parts.engine,
     nodeKind: plan.nodeKind.name,

@@ -3,7 +3,7 @@ import type { ProviderSettings } from '../components/providers/provider-settings
 import type { DockerHandles } from '../engines/docker/handles.js';
 import type { LabWatchdog } from '../engines/process/warden.js';
 import type { Expected, TargetedFault } from '../faults/targeted-fault.js';
-import type { ClusterDocument } from '../generated-files/cluster-document.js';
+import type { ClusterDocument, LabAddresses } from '../generated-files/cluster-document.js';
 import type { LabSecrets } from '../generated-files/secrets.js';
 import type { EditableValue } from '../support/edits.js';
 import type { LabNode, SecondMysql } from './lab-parts.js';
@@ -22,6 +22,8 @@ export interface LabInternals {
   readonly docker?: DockerHandles;
   /** The content of the cluster file. Some faults edit its addresses or credentials. */
   readonly cluster: EditableValue<ClusterDocument>;
+  /** The addresses at which the variables of the cluster file say that the stores are. */
+  readonly storeAddresses: EditableValue<Pick<LabAddresses, 'mysql' | 'redis'>>;
   /** Saves and restores the settings of the fake providers. */
   readonly providerSettings: Pick<ProviderSettings, 'clearRequests' | 'save' | 'restore' | 'script'>;
   /** Sets a script like `upstreams.script`, but leaves warnings to the caller. */

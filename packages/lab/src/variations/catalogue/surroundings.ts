@@ -1,48 +1,69 @@
+import { LOOPBACK } from 'fake-aisbf/net';
 import type { Lab } from '../../api/lab.js';
 import type { LabNode } from '../../api/lab-parts.js';
-import type { TcpFaultProxy } from '../../components/net/wire.js';
+import { startTcpFaultProxy, type TcpFaultProxy } from '../../components/net/wire.js';
 import { sendUniqueChat } from '../../faults/observe/chat.js';
 import { providerOf } from '../../topology/spec.js';
 import { sendAsApplication } from '../proofs/application.js';
 import type { VariationContext, VariationGroup, VariationProof } from '../variation.js';
 
-function addDelay({ chosenValue, onRevert }: VariationContext, wires: readonly TcpFaultProxy[]): void {
+/** The round trip to another continent. */
+const FAR_MS = 300;
+
+function addDelay(context: VariationContext, wires: readonly TcpFaultProxy[], delayMs = context.chosenValue('delayMs')): void {
   for (const wire of wires) {
-    wire.delay(chosenValue('delayMs'));
-    onRevert(() => wire.revert());
+    wire.delay(delayMs);
+    context.onRevert(() => wire.revert());
   }
 }
 
 const wiresTo = (nodes: readonly LabNode[]): readonly TcpFaultProxy[] => nodes.flatMap(({ wires }) => [wires.client, wires.balancer]);
+
+/** The nodes keep their own, short links to the stores. */
+async function delayStoresForChecker(context: VariationContext): Promise<void> {
+  const { lab, onRevert } = context;
+  for (const store of ['mysql', 'redis'] as const) {
+    const wire = await startTcpFaultProxy({ name: `checker to ${store}`, to: lab[store].endpoint });
+    onRevert(() => wire.close());
+    addDelay(context, [wire], FAR_MS);
+    lab.internals.storeAddresses.put(wire.name, (addresses) => ({ ...addresses, [store]: { host: LOOPBACK, port: wire.port } }));
+    onRevert(() => lab.internals.storeAddresses.drop(wire.name));
+  }
+}
 
 /** Timers may fire a little early. */
 const TOLERANCE_MS = 2;
 const MAX_TRIES = 10;
 
 /** Returns a proof that every one of several requests takes the delay. A busy machine delays some requests too, but not all. */
-const alwaysTakesDelay = (request: (lab: Lab) => Promise<unknown>): VariationProof => ({
+const alwaysTakesDelay = (request: (lab: Lab) => Promise<unknown>, fixedDelayMs?: number): VariationProof => ({
   async run({ lab, chosenValue }) {
+    const delayMs = fixedDelayMs ?? chosenValue('delayMs');
     for (let tries = 0; tries < MAX_TRIES; tries += 1) {
       const startMs = performance.now();
       await request(lab);
       const ms = performance.now() - startMs;
-      if (ms < chosenValue('delayMs') - TOLERANCE_MS) return { inForce: false, seen: `one took ${Math.round(ms)} ms` };
+      if (ms < delayMs - TOLERANCE_MS) return { inForce: false, seen: `one took ${Math.round(ms)} ms` };
     }
-    return { inForce: true, seen: `each of ${MAX_TRIES} took ${chosenValue('delayMs')} ms or more` };
+    return { inForce: true, seen: `each of ${MAX_TRIES} took ${delayMs} ms or more` };
   },
 });
 
-const firstNodeIsDelayed = alwaysTakesDelay((lab) => sendAsApplication(lab.node('aisbf-1'), '/'));
+const callFirstNode = (lab: Lab) => sendAsApplication(lab.node('aisbf-1'), '/');
+
+const firstNodeIsDelayed = alwaysTakesDelay(callFirstNode);
 
 export const surroundings: VariationGroup = {
   title: 'Distance and load',
   variations: [
     {
       id: 'far-cluster',
-      title: 'every node is far from here',
-      ranges: { delayMs: [30, 150] },
-      apply: (context) => addDelay(context, wiresTo(context.lab.nodes)),
-      proof: firstNodeIsDelayed,
+      title: 'the nodes, MySQL and Redis are on another continent, with round trips of 300 ms',
+      async apply(context) {
+        addDelay(context, wiresTo(context.lab.nodes), FAR_MS);
+        await delayStoresForChecker(context);
+      },
+      proof: alwaysTakesDelay(callFirstNode, FAR_MS),
     },
     {
       id: 'node-in-another-region',
