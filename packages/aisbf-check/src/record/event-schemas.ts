@@ -167,6 +167,7 @@ export const startedShape = z.looseObject({
   replayOf: z.string().exactOptional(),
   savedBy: z.literal('vitest').exactOptional(),
   unknownChecks: z.array(z.string()).exactOptional(),
+  ignoredProxyVariables: z.array(z.string()).exactOptional(),
   rollout: z.object({ changed: z.array(z.string()), unchanged: z.array(z.string()) }).exactOptional(),
   compared: comparedShape.exactOptional(),
 });

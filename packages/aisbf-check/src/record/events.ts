@@ -48,6 +48,8 @@ export interface RunStarted {
   /** The configuration of both clusters, if the run is a `gate --against`. */
   readonly compared?: ComparedClusters;
   readonly rollout?: Rollout;
+  /** The names of the proxy variables that covered every node, in a run without a proxy. */
+  readonly ignoredProxyVariables?: readonly string[];
 }
 
 /** One of the parts that a run was divided into. */

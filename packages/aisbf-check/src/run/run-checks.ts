@@ -6,6 +6,7 @@ import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { withDrainsAt } from '../cluster-file/drains.js';
 import { fileForCommands, findClusterFile } from '../cluster-file/find-cluster-file.js';
+import { proxyVariablesCoveringNodes } from '../cluster-file/ignored-proxy.js';
 import { loadClusterFile } from '../cluster-file/load.js';
 import { formatProblem } from '../cluster-file/problem.js';
 import { dnsChangesOf } from '../cluster-file/resolve-nodes.js';
@@ -125,6 +126,11 @@ function withUnknownChecks(event: RunEvent, { skipped }: RunChecksOptions): RunE
 const withEarlierReads = (event: RunEvent, { compared, rollout }: RunChecksOptions): RunEvent =>
   event.type === 'run-started' ? { ...event, ...omitUndefined({ compared, rollout }) } : event;
 
+function withIgnoredProxy(event: RunEvent, { env = process.env }: RunChecksOptions): RunEvent {
+  if (event.type !== 'run-started') return event;
+  return { ...event, ...omitUndefined({ ignoredProxyVariables: proxyVariablesCoveringNodes(event.cluster, env) }) };
+}
+
 const withCertainFindings = (event: RunEvent, certain: readonly string[] | undefined): RunEvent =>
   event.type === 'run-ended' && certain !== undefined ? { ...event, certain } : event;
 
@@ -168,7 +174,7 @@ async function recordRun(
   };
   for await (const rawEvent of run(cluster, checks, runOptions)) {
     const completed = rawEvent.type === 'run-ended' ? await withDnsChanges(rawEvent, cluster) : rawEvent;
-    const annotated = withUnknownChecks(withEarlierReads(completed, options), options);
+    const annotated = withUnknownChecks(withEarlierReads(withIgnoredProxy(completed, options), options), options);
     const event = withCertainFindings(annotated, earlyFindings?.endedWith);
     recordFile.write(event);
     events.push(event);

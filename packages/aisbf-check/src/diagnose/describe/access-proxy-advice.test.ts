@@ -10,8 +10,11 @@ import { assessmentFor } from '../../privacy/assessment-for.js';
 
 const HTML = { 'content-type': 'text/html' };
 const page = (status: number) => answered(status, '<html>No</html>', { headers: HTML });
+const redirect = (location: string) => answered(302, '<html>Found</html>', { headers: { ...HTML, location } });
 const RESPONSES = {
-  'a redirect to a login': answered(302, '<html>Found</html>', { headers: { ...HTML, location: 'https://sso.test/login' } }),
+  'a redirect to a login': redirect('https://sso.test/login'),
+  'a redirect that names a way back': redirect('https://gate.test/?rd=back'),
+  'a redirect to a maintenance page': redirect('https://status.test/maintenance'),
   'a page with 401': page(401),
   'a page with 403': page(403),
   'a page with 502': page(502),
@@ -33,18 +36,22 @@ const PATHS = { all: {}, 'the API': { path: /^\/api\// }, chats: { path: /comple
 >;
 
 const RENEW = /^Renew CLIENT_ID and CLIENT_SECRET: (?!.*(exempt|put it under))/;
+const MAY_HAVE_EXPIRED = /^If the access proxy wrote these responses, renew CLIENT_ID and CLIENT_SECRET\. (?!.*exempt).*\brule\b/;
 const NO_PROXY = /^(?!.*access proxy)/;
 
 test.for([
   ['variables', 'a redirect to a login', 'all', RENEW],
   ['variables', 'a redirect to a login', 'chats', RENEW],
-  ['variables', 'a page with 401', 'all', RENEW],
-  ['variables', 'a page with 403', 'all', RENEW],
-  ['variables', 'a page with 403', 'the API', RENEW],
+  ['variables', 'a redirect that names a way back', 'all', RENEW],
+  ['variables', 'a redirect to a maintenance page', 'all', MAY_HAVE_EXPIRED],
+  ['variables', 'a page with 401', 'all', MAY_HAVE_EXPIRED],
+  ['variables', 'a page with 403', 'all', MAY_HAVE_EXPIRED],
+  ['variables', 'a page with 403', 'the API', MAY_HAVE_EXPIRED],
   ['variables', 'a page with 403', 'the root', /^(?!Renew).* If the access proxy wrote these responses, renew CLIENT_ID and CLIENT_SECRET/],
   ['variables', 'a page with 502', 'all', NO_PROXY],
   ['variables', "a node's denial", 'all', NO_PROXY],
   ['literals', 'a redirect to a login', 'all', /^The access proxy turns this run away .* Compare those headers \(x-tenant\)/],
+  ['literals', 'a page with 403', 'all', /^If the access proxy .* compare `entry.headers` \(x-tenant\).*\brule\b/],
   ['nothing', 'a redirect to a login', 'all', /exempt all paths .* put it under `entry.headers`/],
   ['nothing', 'a page with 403', 'all', /put it under `entry.headers`/],
 ] as const)('with %s in entry.headers, and %s for %s, the first check is %s', ([declared, response, paths, firstCheck]) => {
@@ -55,5 +62,5 @@ test.for([
   });
   expect(run.document.exitCode).toBe(1);
   expect(run.document.findings[0]?.firstCheck).toMatch(firstCheck);
-  if (firstCheck === RENEW) expect(assessmentFor('service', run).document.findings[0]?.firstCheck).toMatch(RENEW);
+  if (declared === 'variables') expect(assessmentFor('service', run).document.findings[0]?.firstCheck).toMatch(firstCheck);
 });

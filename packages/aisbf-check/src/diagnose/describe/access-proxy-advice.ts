@@ -29,21 +29,19 @@ const declaredVariables = (entry: Entry | undefined): readonly string[] => (entr
 const letsApiRequestsIn = (view: RunView): boolean =>
   exchangesWith(view, 'balancer').some(({ request, http }) => request.path.startsWith('/api/') && http.status < 300);
 
-function rejectsDeclaredHeaders(view: RunView, claim: Claim): boolean {
+/** Returns the errors that an access proxy may have given to requests with the declared headers. */
+function errorsDespiteHeaders(view: RunView, claim: Claim): readonly ExchangeWithResponse[] {
   const { entry } = view.ctx.cluster;
   const names = declaredNames(entry);
+  if (names.length === 0) return [];
   // A spec's own header replaces the declared one, and its response says nothing about the declared value.
-  const errors = proxyErrorsOf(view, claim).filter(({ request }) =>
+  return proxyErrorsOf(view, claim).filter(({ request }) =>
     names.every((name) => name in headersBeside(request.headers ?? {}, entry?.headers)),
   );
-  if (names.length === 0 || errors.length === 0) return false;
-  return redirectOf(view, errors)?.isMoved === false || !letsApiRequestsIn(view);
 }
 
-/** Returns the whole first check if a proxy rejects the declared headers. The usual advice would open the API to everybody. */
-export function rejectedHeadersAdvice(view: RunView, claim: Claim): string | undefined {
-  if (!rejectsDeclaredHeaders(view, claim)) return undefined;
-  const { entry } = view.ctx.cluster;
+/** A login shows that the proxy rejects the declared headers. */
+function adviceAfterLogin(entry: Entry | undefined): string {
   const variables = joinAllNames(declaredVariables(entry));
   const comparison = `those headers (${declaredNames(entry).join(', ')}) with the ones that applications send, and read the proxy's log.`;
   return variables === ''
@@ -51,13 +49,40 @@ export function rejectedHeadersAdvice(view: RunView, claim: Claim): string | und
     : `Renew ${variables}: the access proxy turns this run away although it sends \`entry.headers\`. If that does not help, compare ${comparison}`;
 }
 
-/** Returns a sentence that follows the usual first check. */
-export function accessProxyHint(view: RunView, claim: Claim): string | undefined {
-  if (proxyErrorsOf(view, claim).length === 0 || rejectsDeclaredHeaders(view, claim)) return undefined;
-  const { entry } = view.ctx.cluster;
+/** The balancer's own rules give the same responses as an access proxy, so an expired credential is only a possibility. */
+function possibleRejection(entry: Entry | undefined): string {
+  const variables = joinAllNames(declaredVariables(entry));
+  const repair =
+    variables === '' ? `compare \`entry.headers\` (${declaredNames(entry).join(', ')}) with what applications send` : `renew ${variables}`;
+  return `If the access proxy wrote these responses, ${repair}.`;
+}
+
+/** Returns a sentence that follows the usual first check, if nothing suggests that declared headers have expired. */
+function closingHint(entry: Entry | undefined): string {
   if (declaredNames(entry).length === 0)
     return 'If applications send a header for an access proxy, put it under `entry.headers` in the cluster file.';
   const variables = joinAllNames(declaredVariables(entry));
   const renewal = variables === '' ? '' : `renew ${variables}, and `;
   return `If the access proxy wrote these responses, ${renewal}check that its rules accept the headers of these requests.`;
+}
+
+const mayHaveExpired = (view: RunView, claim: Claim): boolean => errorsDespiteHeaders(view, claim).length > 0 && !letsApiRequestsIn(view);
+
+/** Returns the whole first check where the usual one, that for a login, would open the API to everybody. */
+export function adviceThatKeepsLogin(view: RunView, claim: Claim): string | undefined {
+  const errors = errorsDespiteHeaders(view, claim);
+  const { entry } = view.ctx.cluster;
+  const redirect = redirectOf(view, errors);
+  if (redirect?.isLogin) return adviceAfterLogin(entry);
+  if (redirect?.isMoved === false)
+    return `${possibleRejection(entry)} Open ${redirect.address}. If it is not a page of that proxy, find the balancer's rule that redirects API requests to it.`;
+  if (!errors.some(({ http }) => http.status === 401) || !mayHaveExpired(view, claim)) return undefined;
+  return `${possibleRejection(entry)} Find the rule that makes the balancer ask for its own login (\`auth_basic\` or \`auth_request\` in nginx), and check that it accepts the declared headers.`;
+}
+
+/** Adds to the usual first check what to do if an access proxy wrote the errors. */
+export function withAccessProxyHint(view: RunView, claim: Claim, firstCheck: string): string {
+  if (proxyErrorsOf(view, claim).length === 0 || adviceThatKeepsLogin(view, claim) !== undefined) return firstCheck;
+  const { entry } = view.ctx.cluster;
+  return mayHaveExpired(view, claim) ? `${possibleRejection(entry)} ${firstCheck}` : `${firstCheck} ${closingHint(entry)}`;
 }

@@ -13,10 +13,11 @@ import type { Claim } from '../rule.js';
 import { failureFact } from '../specs/failure-facts.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
 import { acceptLinesOf } from './accept-lines.js';
-import { accessProxyHint, rejectedHeadersAdvice } from './access-proxy-advice.js';
+import { adviceThatKeepsLogin, withAccessProxyHint } from './access-proxy-advice.js';
 import { factsOf, textsOf } from './claim-texts.js';
 import { decisiveRequestCommand } from './decisive-request.js';
 import { differenceTitle } from './difference-title.js';
+import { ignoredProxyAdvice } from './ignored-proxy-advice.js';
 import { denialAdvice, knownAdvice } from './known-advice.js';
 import { withObservedExtent } from './observed-extent.js';
 import { observedSymptom } from './observed-symptom.js';
@@ -52,7 +53,7 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
   const { quote = claim.quote, advice } = quotedErrorOf(ownView, claim, ownFacts) ?? {};
   const { pattern, fact: patternFact } = isSpecClaim(claim) ? {} : patternOfClaim(ruleView, claim);
   const facts = [quote, ...ownFacts, patternFact, ...timeoutFacts(view, claim), ...sparedTargetFacts(view, claim)];
-  const denied = rejectedHeadersAdvice(view, claim) ?? requestAdvice(ownView, claim) ?? denialAdvice(ownView, claim);
+  const denied = adviceThatKeepsLogin(view, claim) ?? requestAdvice(ownView, claim) ?? denialAdvice(ownView, claim);
   const usualAdvice = () => advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck };
   const chosenAdvice = denied === undefined ? usualAdvice() : { firstCheck: denied };
   const next = once(() => withCacheComment(claim.finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim)));
@@ -60,7 +61,7 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
     ...omit(claim.finding, ['facts', 'likely']),
     title: specificTitle(view, claim) ?? title,
     ...chosenAdvice,
-    firstCheck: compact([chosenAdvice.firstCheck, accessProxyHint(view, claim)]).join(' '),
+    firstCheck: compact([ignoredProxyAdvice(view, claim), withAccessProxyHint(view, claim, chosenAdvice.firstCheck)]).join(' '),
     ...omitUndefined({ pattern }),
     ...acceptLinesOf(view, claim),
     symptom: observedSymptom(view, claim),

@@ -25,6 +25,7 @@ export const STARTED_FIELDS = {
   savedBy: KEEP,
   unknownChecks: KEEP,
   rollout: KEEP,
+  ignoredProxyVariables: { service: 'keep', export: 'drop' },
   cluster: REWRITE,
   replayOf: { service: 'keep', export: 'drop' },
   compared: { service: 'keep', export: 'drop' },
