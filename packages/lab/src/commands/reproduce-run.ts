@@ -21,6 +21,7 @@ import { EXPORT_ADVICE, onFilesLines } from '../uses/reproduce/on-files/result-t
 import { planReproduction, type ReproductionPlan } from '../uses/reproduce/plan-reproduction.js';
 import { replayCommand, searchLines, trialLine } from '../uses/reproduce/result-text.js';
 import { searchFaults } from '../uses/reproduce/search.js';
+import { createSearchLab } from '../uses/reproduce/search-lab.js';
 import { emptyTrial } from '../uses/reproduce/trial.js';
 import { labFileOf, writeReproduction } from '../uses/reproduce/write-reproduction.js';
 
@@ -69,7 +70,8 @@ async function searchAndWrite(
 ) {
   const { nodeKind, within, byComparison, minimise } = options;
   const searchOptions = { engine, nodeKind, withinMs: within * 60_000, byFinding: byComparison !== true };
-  const search = await searchFaults(plan, searchOptions, (trial) => log(trialLine(trial)));
+  const createLab = (shape: ReproductionPlan['shape']) => createSearchLab(shape, engine, nodeKind);
+  const search = await searchFaults(plan, searchOptions, createLab, (trial) => log(trialLine(trial)));
   if (search.best === undefined || search.best.labFindings.length === 0) return { ...search, test: undefined, application: [] };
   const { trial, setup, labFindings: findings, observeMs } = search.best;
   const shape = { ...plan.shape, spec: search.spec };

@@ -1,16 +1,15 @@
 import type { Suspect } from 'aisbf-check';
 import { difference, isEqual, omit, orderBy, union, uniq, uniqBy, uniqWith } from 'es-toolkit';
-import type { Lab } from '../../api/lab.js';
 import type { EngineName, NodeKindName } from '../../api/lab-options.js';
-import { routeFiles } from '../../generated-files/build-setup.js';
+import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';
 import type { LabSpec } from '../../topology/spec.js';
-import { ReusableLab } from '../shared/reusable-lab.js';
-import { type Candidate, faultName, listCandidateFaults, possibleFaults, type RecordedSymptoms } from './candidates.js';
+import { type Candidate, faultName, listCandidateFaults, type RecordedSymptoms } from './candidates.js';
 import { causesAmong, isProgress, narrowAddedFaults, type TriedFault } from './kept-faults.js';
 import type { ReproductionPlan } from './plan-reproduction.js';
 import type { RecordedFinding, RecordedResults } from './recorded-findings.js';
+import type { SearchLab } from './search-lab.js';
 import { isSpecCase } from './spec-failures.js';
-import { type Attempt, nothingShown, type ReproductionTrial, runTrial, type TrialSetup } from './trial.js';
+import { type Attempt, nothingShown, type ReproductionTrial, type TrialSetup } from './trial.js';
 
 export interface SearchOptions {
   readonly engine: EngineName;
@@ -51,20 +50,6 @@ function symptomsOf({ finding, failures }: RecordedFinding, spec: LabSpec, byFin
   };
 }
 
-/** Returns the fault that turns the files of a healthy lab into exactly those that the nodes have. */
-function faultBehindRoutes(lab: Lab): string | undefined {
-  if (lab.spec.nodeRoutes === undefined) return undefined;
-  const healthyFiles = routeFiles(lab.spec);
-  const match = possibleFaults(omit(lab.spec, ['nodeRoutes']), lab).find(({ fault, target }) => {
-    const { touches, previewSetup } = fault.on(lab, target);
-    return lab.nodes.every(({ spec, setup }) => {
-      const healthy = { ...setup.current(), ...healthyFiles };
-      return isEqual(touches.includes(spec.id) ? previewSetup?.(healthy) : healthy, setup.current());
-    });
-  });
-  return match && faultName(match);
-}
-
 const isShown = ({ outcome }: Pick<ReproductionTrial, 'outcome'>): boolean => outcome !== 'not-reproduced';
 
 /** A tie goes to the trial that the search kept, and then to the earlier, likelier one. */
@@ -83,11 +68,11 @@ function bestMatch(attempts: readonly Attempt[], kept: Attempt | undefined): Att
 }
 
 /** The fault that gives the nodes their recorded routes was tried for every finding, so one of them is enough to name it. */
-async function withFaultBehindRoutes(lab: Lab, plain: Attempt, fault: string, recorded: RecordedResults): Promise<Attempt> {
+async function withFaultBehindRoutes(lab: SearchLab, plain: Attempt, fault: string, recorded: RecordedResults): Promise<Attempt> {
   const hasSameFinding = ({ states }: Attempt): boolean => states.some(({ isMain, match }) => isMain && match === 'same');
   // The variant may need the checks that pass, or a listing that the recorded run read only to detect the release.
   const withListings = { ...recorded, failingChecks: union(recorded.checks, [LISTINGS_CHECK]) };
-  const isCause = hasSameFinding(plain) || hasSameFinding(await runTrial(lab, plain.setup, withListings));
+  const isCause = hasSameFinding(plain) || hasSameFinding(await lab.runTrial(plain.setup, withListings));
   return { ...plain, trial: { ...plain.trial, faults: [fault], causes: isCause ? [fault] : [] } };
 }
 
@@ -97,20 +82,40 @@ interface SearchSetup extends TrialSetup {
 
 /**
  * Runs the recorded routes and specs first. For each finding that they do not show, it tries the likeliest faults, and keeps one that fits.
- * It replays the responses of the findings that remain.
+ * It then replays the responses of the findings that remain. If one that decides the result is still missing, it tries the other faults.
+ * @param createLab the search disposes of each lab that it creates
  */
 export async function searchFaults(
   plan: ReproductionPlan,
   options: SearchOptions,
+  createLab: (shape: RecordedShape) => SearchLab,
   onTrial: (trial: ReproductionTrial) => void,
 ): Promise<Search> {
   const { recorded, shape } = plan;
-  const { spec, undeclared, upstreamHeader, script = [] } = shape;
-  const { engine, nodeKind, withinMs, byFinding = true } = options;
-  await using reusableLab = new ReusableLab({ shape: { spec, undeclared }, upstreamHeader, script, engine, nodeKind });
-  const endsAt = performance.now() + withinMs;
+  const endsAt = performance.now() + options.withinMs;
+  async function searchShape(tried: RecordedShape): Promise<Search> {
+    await using lab = createLab(tried);
+    return await searchInLab(lab, { ...plan, shape: tried }, { ...options, endsAt }, onTrial);
+  }
+  const search = await searchShape(shape);
+  const isRejected = search.trials.some(({ faults, replays, failed }) => faults.length === 0 && !replays && failed !== undefined);
+  const hasFailedCheck = recorded.findings.some(({ cases }) => !cases.every(isSpecCase));
+  // The lab rejects a spec, such as one that names a drained node. The checks can still lead to the fault.
+  return isRejected && shape.spec.specs !== undefined && hasFailedCheck ? searchShape({ ...shape, spec: omit(shape.spec, ['specs']) }) : search;
+}
+
+async function searchInLab(
+  lab: SearchLab,
+  plan: ReproductionPlan,
+  options: SearchOptions & { readonly endsAt: number },
+  onTrial: (trial: ReproductionTrial) => void,
+): Promise<Search> {
+  const { recorded } = plan;
+  const { spec } = plan.shape;
+  const { withinMs, endsAt, byFinding = true } = options;
   const attempts: Attempt[] = [];
-  let untried = 0;
+  // A likely fault comes up again among all faults, and for each finding that it fits.
+  const untried = new Set<string>();
   let kept: SearchSetup = { faults: [] };
   let keptAttempt: Attempt | undefined;
   const states = () => keptAttempt?.states ?? nothingShown(recorded);
@@ -122,10 +127,10 @@ export async function searchFaults(
     const earlier = attempts.find(({ trial }) => triedFor !== undefined && isEqual(trial.faults, setup.faults.map(faultName)));
     if (earlier !== undefined && earlier.setup.replay !== setup.replay) return;
     if (earlier === undefined && attempts.length > 0 && performance.now() > endsAt) {
-      untried += 1;
+      untried.add(JSON.stringify([setup.faults.map(faultName), setup.replay]));
       return;
     }
-    const ran = earlier ?? (await runTrial(await reusableLab.get(), setup, recorded));
+    const ran = earlier ?? (await lab.runTrial(setup, recorded));
     const isKept = isProgress(states(), ran.states, triedFor);
     if (earlier !== undefined && !isKept) return;
     const control = attempts.find((one) => one.setup.faults.length === 0 && one.setup.replay === undefined)?.states;
@@ -178,22 +183,16 @@ export async function searchFaults(
 
   if (spec.specs !== undefined || spec.nodeRoutes !== undefined) await attempt(kept);
   const [plain] = attempts;
-  if (plain?.trial.failed !== undefined) {
-    if (spec.specs === undefined || recorded.findings.every(({ cases }) => cases.every(isSpecCase)))
-      return { best: undefined, spec, trials: [plain.trial], untried };
-    // The lab rejects a spec, such as one that names a drained node. The checks can still lead to the fault.
-    await reusableLab.drop();
-    return searchFaults({ ...plan, shape: { ...shape, spec: omit(spec, ['specs']) } }, options, onTrial);
-  }
-  const fault = openFindings().length === 0 ? faultBehindRoutes(await reusableLab.get()) : undefined;
+  if (plain?.trial.failed !== undefined) return { best: undefined, spec, trials: [plain.trial], untried: 0 };
+  const fault = openFindings().length === 0 ? await lab.faultBehindRoutes() : undefined;
   if (plain !== undefined && fault !== undefined) {
-    const best = await withFaultBehindRoutes(await reusableLab.get(), plain, fault, recorded);
-    return { best, spec: omit(spec, ['nodeRoutes']), trials: [best.trial], untried };
+    const best = await withFaultBehindRoutes(lab, plain, fault, recorded);
+    return { best, spec: omit(spec, ['nodeRoutes']), trials: [best.trial], untried: 0 };
   }
 
   await tryFaults(openFindings(), 'likely');
   await tryReplay();
   const openMain = openFindings().filter(({ isMain }) => isMain);
   await tryFaults(openMain, 'all');
-  return { best: bestMatch(attempts, keptAttempt), spec, trials: attempts.map(({ trial }) => trial), untried };
+  return { best: bestMatch(attempts, keptAttempt), spec, trials: attempts.map(({ trial }) => trial), untried: untried.size };
 }

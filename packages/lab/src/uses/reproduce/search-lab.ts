@@ -1,0 +1,40 @@
+import { isEqual, omit } from 'es-toolkit';
+import type { Lab } from '../../api/lab.js';
+import type { EngineName, NodeKindName } from '../../api/lab-options.js';
+import { routeFiles } from '../../generated-files/build-setup.js';
+import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';
+import { ReusableLab } from '../shared/reusable-lab.js';
+import { faultName, possibleFaults } from './candidates.js';
+import type { RecordedResults } from './recorded-findings.js';
+import { type Attempt, runTrial, type TrialSetup } from './trial.js';
+
+/** All that a search needs of a lab. */
+export interface SearchLab extends AsyncDisposable {
+  runTrial(setup: TrialSetup, recorded: RecordedResults): Promise<Attempt>;
+  /** Returns the fault that turns the files of a healthy lab into exactly those that the nodes have. */
+  faultBehindRoutes(): Promise<string | undefined>;
+}
+
+function faultBehindRoutes(lab: Lab): string | undefined {
+  if (lab.spec.nodeRoutes === undefined) return undefined;
+  const healthyFiles = routeFiles(lab.spec);
+  const match = possibleFaults(omit(lab.spec, ['nodeRoutes']), lab).find(({ fault, target }) => {
+    const { touches, previewSetup } = fault.on(lab, target);
+    return lab.nodes.every(({ spec, setup }) => {
+      const healthy = { ...setup.current(), ...healthyFiles };
+      return isEqual(touches.includes(spec.id) ? previewSetup?.(healthy) : healthy, setup.current());
+    });
+  });
+  return match && faultName(match);
+}
+
+/** The lab starts with the first trial, and is reused for the others. */
+export function createSearchLab(shape: RecordedShape, engine: EngineName, nodeKind: NodeKindName): SearchLab {
+  const { spec, undeclared, upstreamHeader, script = [] } = shape;
+  const lab = new ReusableLab({ shape: { spec, undeclared }, upstreamHeader, script, engine, nodeKind });
+  return {
+    runTrial: async (setup, recorded) => runTrial(await lab.get(), setup, recorded),
+    faultBehindRoutes: async () => faultBehindRoutes(await lab.get()),
+    [Symbol.asyncDispose]: () => lab.drop(),
+  };
+}
