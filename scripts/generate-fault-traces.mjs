@@ -7,11 +7,14 @@ import { path, writeGenerated } from './generated.mjs';
 
 const idOf = (line) => line.split(',')[0];
 
+const labFaults = readFileSync(path('packages/lab/src/faults/fault-id.ts'), 'utf8');
+
 const records = readdirSync(path('fixtures/corpus'))
   // The current pack is left out, so that recording it again does not change the product.
   .filter((file) => /^[^.]+\.yaml$/.test(file) && file !== 'current.yaml')
   .flatMap((file) => Object.values(parse(readFileSync(path(`fixtures/corpus/${file}`), 'utf8'))))
-  .filter(({ faults }) => faults?.length === 1);
+  // The cause of many records is no fault of the lab, so nothing would look their traces up.
+  .filter(({ faults }) => faults?.length === 1 && labFaults.includes(`'${idOf(faults[0])}'`));
 
 const rows = Object.entries(groupBy(records, ({ faults }) => idOf(faults[0]))).map(([fault, own]) => {
   // The first line is the exit code.

@@ -11,7 +11,7 @@ const CORE = 'packages/aisbf-check/src';
 const GENERATORS = {
   'generate-check-index': [`${CORE}/checks`, `${CORE}/run/vitest/check-names.ts`, 'docs/reference/checks.md'],
   'generate-fault-list': ['docs/reference/faults.md', 'packages/lab/src/faults'],
-  'generate-fault-traces': ['fixtures/corpus', 'packages/lab/src/uses/reproduce/fault-traces.ts'],
+  'generate-fault-traces': ['fixtures/corpus', 'docs/reference/faults.md', 'packages/lab/src/uses/reproduce/fault-traces.ts'],
 };
 
 function stateOf(name) {
