@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { allChecks, assess } from 'aisbf-check';
 import { readNamedRecord } from 'aisbf-check/runs';
 import { scriptSchema } from 'fake-aisbf/upstreams';
@@ -10,6 +10,7 @@ import { LabUsageError } from '../../support/errors.js';
 import { labShapeFromRun } from '../../team-files/run-record/recorded-shape.js';
 import { labSpecSchema } from '../../topology/lab-spec-schema.js';
 import type { WrittenSpec } from '../../topology/spec.js';
+import { parseWithReferences } from './large-bodies.js';
 
 export const LAB_FILE = 'lab.json';
 
@@ -59,7 +60,7 @@ export async function labFrom(path: string, specs?: readonly WrittenSpec[]): Pro
     return { shape: { spec, undeclared }, upstreamHeader };
   }
   try {
-    return optionsOf(labFileSchema.parse(JSON.parse(new TextDecoder().decode(await readFile(file)))), specs);
+    return optionsOf(labFileSchema.parse(parseWithReferences(new TextDecoder().decode(await readFile(file)), dirname(file))), specs);
   } catch (cause) {
     const why = cause instanceof z.ZodError ? z.prettifyError(cause).replaceAll('\n', ' ') : String(cause);
     throw new LabUsageError(`Failed to read ${file}: ${why}. Please name a lab.json that reproduce wrote.`, { cause });

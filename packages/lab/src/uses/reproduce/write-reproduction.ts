@@ -10,6 +10,7 @@ import { applicationTests } from './application/application-test.js';
 import type { ApplicationRun } from './application/run-application.js';
 import { howWellKnown, similarFaults, trialName } from './cause-text.js';
 import { LAB_FILE, type LabFile } from './lab-file.js';
+import { stringifyWithReferences } from './large-bodies.js';
 import { isSteadyPattern } from './recorded-findings.js';
 import { describeMatch } from './result-text.js';
 import type { SearchOptions } from './search.js';
@@ -37,7 +38,14 @@ export interface Reproduction extends Pick<SearchOptions, 'nodeKind'> {
 
 const inAnyOrder = (names: readonly string[]): string => `expect.arrayContaining(${sourceOf(names)})`;
 
-function renderTest(title: string, { trial, findings, observeMs, engine, nodeKind, application = [] }: Reproduction): string {
+function testsOfApplication({ trial, findings, application = [] }: Reproduction) {
+  // A replay returns its failures in a fixed order, but a fault may choose them at random.
+  const isIntermittent = trial.faults.length > 0 && !findings.every(({ pattern }) => isSteadyPattern(pattern));
+  return applicationTests(application, isIntermittent);
+}
+
+function renderTest(title: string, reproduction: Reproduction, ofApplication: ReturnType<typeof applicationTests>): string {
+  const { trial, findings, observeMs, engine, nodeKind } = reproduction;
   const expectations = findings.map(withSuspects).map(({ id, suspects, specs: failedSpecs, pattern }) => {
     // Which specs meet an intermittent failure is chance.
     const isSteady = trial.checks?.includes(SPECS_CHECK) === true && isSteadyPattern(pattern);
@@ -51,12 +59,10 @@ function renderTest(title: string, { trial, findings, observeMs, engine, nodeKin
 );`;
   });
   const { needs, imports, option } = testEngine({ engine, nodeKind, faults: trial.faults });
-  // A replay returns its failures in a fixed order, but a fault may choose them at random.
-  const isIntermittent = trial.faults.length > 0 && !findings.every(({ pattern }) => isSteadyPattern(pattern));
-  const ofApplication = applicationTests(application, isIntermittent);
+  const importOfFs = ofApplication.files.length === 0 ? '' : "import { readFileSync } from 'node:fs';\n";
   return `// Written by \`aisbf-check reproduce\`. This test passes as long as the lab of ${LAB_FILE} shows the recorded failure.
 ${needs}
-import { ${['labFrom', ...imports, ...ofApplication.imports].toSorted().join(', ')} } from 'aisbf-check/lab/reproduce';
+${importOfFs}import { ${['labFrom', ...imports, ...ofApplication.imports].toSorted().join(', ')} } from 'aisbf-check/lab/reproduce';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import { expect } from 'vitest';
 
@@ -151,8 +157,10 @@ export async function writeReproduction(folder: string, reproduction: Reproducti
   if (first === undefined) return;
   const texts = trial.replays ? REPLAY_TEXTS : similarFaults(trial).length > 0 ? { ...REPLAY_TEXTS, title: SIMILAR_TITLE } : first;
   await mkdir(folder, { recursive: true });
-  await writeFile(join(folder, LAB_FILE), `${JSON.stringify(labFileOf(reproduction), null, 2)}\n`);
-  await writeTest(join(folder, 'repro.test.ts'), renderTest(texts.title, reproduction));
+  const ofApplication = testsOfApplication(reproduction);
+  for (const { name, text } of ofApplication.files) await writeFile(join(folder, name), text);
+  await writeFile(join(folder, LAB_FILE), `${stringifyWithReferences(labFileOf(reproduction), ofApplication.files)}\n`);
+  await writeTest(join(folder, 'repro.test.ts'), renderTest(texts.title, reproduction, ofApplication));
   await writeFile(join(folder, 'compose.yaml'), renderCompose(folder, projectFolder(process.cwd())));
   await writeFile(join(folder, 'README.md'), renderReadme(texts, reproduction));
 }

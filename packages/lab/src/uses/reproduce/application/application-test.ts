@@ -1,4 +1,5 @@
 import { MARKER_IN_JSON } from 'aisbf-check/runs';
+import { type BodyFile, bodyFilesOf, MARKER_PLACEHOLDER } from '../large-bodies.js';
 import { sourceOf } from '../source-of.js';
 import type { ApplicationRequest } from './application-requests.js';
 import { describeResult } from './application-text.js';
@@ -24,11 +25,16 @@ function bodySource({ json, text }: ApplicationRequest): string | undefined {
   return `JSON.stringify(${[first, ...afterMarkers].join('')})`;
 }
 
-function fetchSource(request: ApplicationRequest): string {
+function bodyFileSource(request: ApplicationRequest, { name }: BodyFile): string {
+  const text = `readFileSync(new URL('${name}', import.meta.url), 'utf8')`;
+  return hasMarker(request) ? `${text}.replaceAll('${MARKER_PLACEHOLDER}', JSON.stringify(cacheBypass()).slice(1, -1))` : text;
+}
+
+function fetchSource(request: ApplicationRequest, file: BodyFile | undefined): string {
   const { identity, method, path, headers, timeoutMs } = request;
   const hasToken = identity !== undefined && headers['authorization'] === undefined;
   const fields = Object.entries(headers).map(([name, value]) => `${sourceOf(name)}: ${sourceOf(value)}`);
-  const body = bodySource(request);
+  const body = file === undefined ? bodySource(request) : bodyFileSource(request, file);
   const options = [
     `method: ${sourceOf(method)}`,
     `headers: { ${[...(hasToken ? ["authorization: 'Bearer ' + apiKey"] : []), ...fields].join(', ')} }`,
@@ -39,7 +45,7 @@ function fetchSource(request: ApplicationRequest): string {
   return `fetch(new URL(baseURL).origin + ${sourceOf(path)}, {\n${options.map((option) => `  ${option},\n`).join('')}})`;
 }
 
-function testSource(run: ApplicationRun, isIntermittent: boolean): string | undefined {
+function testSource(run: ApplicationRun, isIntermittent: boolean, file: BodyFile | undefined): string | undefined {
   const { request, results } = run;
   const failures = failuresIn(run);
   const failure = failures.find(({ status }) => status === request.recordedStatus) ?? failures[0];
@@ -55,7 +61,7 @@ function testSource(run: ApplicationRun, isIntermittent: boolean): string | unde
   const ${client};
   // Put your own client in place of fetch.${bypass}
   const send = () =>
-    ${indented(fetchSource(request), 4)};
+    ${indented(fetchSource(request, file), 4)};
   const results = [];
   for (let count = 0; count < ${count}; count += 1) {
     results.push(await resultOf(send, ${indented(sourceOf(expected), 4)}));
@@ -66,11 +72,13 @@ function testSource(run: ApplicationRun, isIntermittent: boolean): string | unde
 `;
 }
 
-/** Returns a test for each request that failed, and the names that these tests import from `aisbf-check/lab/reproduce`. */
+/** Returns a test for each request that failed, the names that they import from `aisbf-check/lab/reproduce`, and the files that they read. */
 export function applicationTests(runs: readonly ApplicationRun[], isIntermittent: boolean) {
   const failed = runs.filter((run) => failuresIn(run).length > 0);
+  const files = bodyFilesOf(failed.map(({ request }) => request));
   return {
-    source: failed.map((run) => testSource(run, isIntermittent)).join(''),
+    source: failed.map((run) => testSource(run, isIntermittent, files.get(run.request))).join(''),
+    files: [...files.values()],
     imports: [...(failed.some(({ request }) => hasMarker(request)) ? ['cacheBypass'] : []), ...(failed.length > 0 ? ['resultOf'] : [])],
   };
 }

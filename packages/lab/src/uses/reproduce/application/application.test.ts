@@ -73,7 +73,7 @@ test.each([
 });
 
 test('no test is written for a request that did not fail', () => {
-  expect(applicationTests([{ request, results: [PASSED] }], false)).toEqual({ source: '', imports: [] });
+  expect(applicationTests([{ request, results: [PASSED] }], false)).toEqual({ source: '', imports: [], files: [] });
 });
 
 /** Runs a written test with a client that returns these statuses in a cycle, and returns the prompts that it sent. */
