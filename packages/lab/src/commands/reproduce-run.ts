@@ -22,7 +22,7 @@ import { planReproduction, type ReproductionPlan } from '../uses/reproduce/plan-
 import { replayCommand, searchLines, trialLine } from '../uses/reproduce/result-text.js';
 import { searchFaults } from '../uses/reproduce/search.js';
 import { createSearchLab } from '../uses/reproduce/search-lab.js';
-import { emptyTrial } from '../uses/reproduce/trial.js';
+import { emptyTrial, replayOfSetup } from '../uses/reproduce/trial.js';
 import { labFileOf, writeReproduction } from '../uses/reproduce/write-reproduction.js';
 
 export interface ReproduceCommandOptions {
@@ -75,12 +75,13 @@ async function searchAndWrite(
   if (search.best === undefined || search.best.labFindings.length === 0) return { ...search, test: undefined, application: [] };
   const { trial, setup, labFindings: findings, observeMs } = search.best;
   const shape = { ...plan.shape, spec: search.spec };
-  const injected = omitUndefined({ faults: trial.faults, replay: setup.replay });
+  const replay = replayOfSetup(setup);
+  const injected = omitUndefined({ faults: trial.faults, replay });
   const minimal = minimise && (await minimiseReproduction(shape, injected, findings, trial.checks ?? [], searchOptions, log));
   const tested = minimal
     ? { shape: { ...shape, spec: minimal.spec }, trial: { ...trial, checks: minimal.checks } }
     : { shape, trial, observeMs };
-  const lab = { ...tested, replay: setup.replay };
+  const lab = { ...tested, replay };
   const application = await runApplication({ ...optionsOf(labFileOf(lab)), engine, nodeKind }, plan.requests);
   await writeReproduction(folder, { ...lab, findings, application, engine: options.engine, nodeKind });
   return { ...search, test: join(folder, 'repro.test.ts'), application };

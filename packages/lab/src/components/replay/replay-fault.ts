@@ -81,6 +81,14 @@ function providerPlaces(lab: Lab, { assumptions, providers: rules, responses }: 
   );
 }
 
+function hideNodes(lab: Lab, ids: readonly string[]): Undo {
+  const names = lab.spec.nodes.filter(({ id }) => ids.includes(id)).map(({ name }) => name);
+  // A minimised lab may have no other node left.
+  if (names.length === 0 || names.length === lab.nodes.length) return noop;
+  lab.balancer.upstreams.put(EDIT_KEY, (upstreams) => upstreams.filter(({ name }) => !names.includes(name)));
+  return () => lab.balancer.upstreams.drop(EDIT_KEY);
+}
+
 async function startProxies(lab: Lab, replay: Replay): Promise<readonly Undo[]> {
   const replayer = new Replayer(replay, () => lab.internals.providerSettings.script);
   replayers.set(lab, replayer);
@@ -90,7 +98,7 @@ async function startProxies(lab: Lab, replay: Replay): Promise<readonly Undo[]> 
   const removals = await Promise.all(
     places.map(({ at, choose }) => at.intercept(replayInterceptor(async (request) => (pausedLabs.has(lab) ? undefined : choose(request))))),
   );
-  return [() => lab.internals.cluster.drop(EDIT_KEY), ...removals];
+  return [() => lab.internals.cluster.drop(EDIT_KEY), hideNodes(lab, replay.hiddenNodes ?? []), ...removals];
 }
 
 /** A replay is injected and reverted like a fault. Each injection starts at the first recorded response. */

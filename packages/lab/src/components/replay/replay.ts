@@ -38,7 +38,7 @@ const turnRuleSchema = z.strictObject({
   turns: turnsSchema,
   /** After `turns`, the cycle goes on with these, which have the rate of an intermittent failure. */
   laterTurns: turnsSchema.optional(),
-  /** A client of the balancer gets the balancer's error page with this status instead of the node's response. Null means that the balancer hides the failure. */
+  /** A client of the balancer gets this item of `responses`, such as an error page, instead of the node's failure. Null hides the failure. */
   throughBalancer: z.int().nonnegative().nullable().optional(),
 });
 
@@ -83,6 +83,8 @@ export const replaySchema = z.strictObject({
   requests: z.array(turnRuleSchema.extend({ kind: requestKindSchema })).optional(),
   /** A request of any other kind takes the first scope that has it. */
   scopes: z.array(turnRuleSchema.extend({ scope: scopeSchema })).optional(),
+  /** The balancer sends nothing to these nodes, because the recorded one hid their failures. */
+  hiddenNodes: z.array(z.string()).optional(),
   /** The first rule that fits a call decides. */
   providers: z.array(providerRuleSchema).optional(),
   /** With these, the lab compares each call of a provider with the client's chat, and answers what arrived. */

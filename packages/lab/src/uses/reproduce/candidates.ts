@@ -14,7 +14,7 @@ export interface RecordedSymptoms {
   readonly finding?: Finding | undefined;
   /** The sets of components that may be at fault. */
   readonly suspects: readonly (readonly Suspect[])[];
-  readonly failures: readonly { readonly check: string; readonly code: string }[];
+  readonly failures: readonly { readonly check: string; readonly code: string; readonly httpStatus?: number | undefined }[];
 }
 
 export interface PlacedFault {
@@ -61,14 +61,17 @@ const givesFinding = ({ id }: Fault, finding: Pick<Finding, 'id'> | undefined): 
 const overlap = (left: readonly string[], right: readonly string[]): number =>
   intersection(uniq(left), right).length / Math.max(1, union(left, right).length);
 
+/** The traces come from labs without specs, so a spec's failure is compared by its code. Only the check of sizes has a code for 413. */
+function traceEndOf({ check, code, httpStatus }: RecordedSymptoms['failures'][number]): string {
+  if (check !== SPECS_CHECK) return `${check} ${code}`;
+  return httpStatus === 413 ? ' size-refused' : ` ${code}`;
+}
+
 /** Returns how well a fault fits, whatever its target. It is 0 if the fault cannot give these failures. */
 function fitOf(fault: Fault, { finding, failures }: RecordedSymptoms): number {
   const traces = faultTraces[fault.id];
   if (traces === undefined) return UNTRACED_FIT;
-  // The traces come from labs without specs, so only the code of a spec's failure can be compared.
-  const known = failures.flatMap(
-    ({ check, code }) => traces.failures.find((trace) => trace.endsWith(`${check === SPECS_CHECK ? '' : check} ${code}`)) ?? [],
-  );
+  const known = failures.flatMap((failure) => traces.failures.find((trace) => trace.endsWith(traceEndOf(failure))) ?? []);
   const knownShare = known.length / Math.max(1, failures.length);
   const fit = knownShare + overlap(known, traces.failures);
   if (!givesFinding(fault, finding)) return knownShare < MIN_KNOWN_FAILURES ? 0 : fit;

@@ -14,7 +14,10 @@ export interface FindingState {
 export interface TriedFault extends PlacedFault {
   /** The index of the recorded finding for which the fault was injected. */
   readonly triedFor: number;
-  /** The indexes of all findings that it may have caused, because one fault may be behind several. Its first trial narrows them. */
+  /**
+   * The indexes of the findings that the fault may have caused, because one fault may be behind several. At first these are all findings
+   * that have it as a candidate. After its first trial, only those remain that appeared in that trial.
+   */
   readonly candidateFor: readonly number[];
 }
 
@@ -22,8 +25,10 @@ export const countOf = (wanted: FindingState['match'], states: readonly FindingS
   states.filter(({ match }) => match === wanted).length;
 
 /**
- * Decides whether the search goes on from a trial. A fault that misses its own finding is dropped, whatever else appeared meanwhile.
- * @param triedFor the index of the finding for which the trial added a fault
+ * Decides whether the search keeps what a trial injected, and adds later faults to it. The trial must show more findings than before, or
+ * turn a similar one into the same, and must lose none that decides the result. A fault is dropped if its own finding is still missing.
+ * @param before the states with what the search has kept so far
+ * @param triedFor the index of the finding for which the trial added a fault. A replay has none.
  */
 export function isProgress(before: readonly FindingState[], after: readonly FindingState[], triedFor?: number): boolean {
   const losesFinding = after.some(({ isMain, match }, index) => isMain && match === 'missing' && before[index]?.match !== 'missing');
@@ -41,6 +46,7 @@ export interface FaultsWithStates {
 
 /** Limits `candidateFor` of each added fault to the findings that appeared with it, because other faults explain the rest. */
 export function narrowAddedFaults(before: FaultsWithStates, after: FaultsWithStates): readonly TriedFault[] {
+  // If the trial replaced a fault and a finding of that fault remained, the new fault gives it.
   const ofReplaced = difference(before.faults, after.faults).flatMap(({ candidateFor }) => candidateFor);
   const hasAppeared = (index: number): boolean =>
     after.states[index]?.match === 'same' && (before.states[index]?.match !== 'same' || ofReplaced.includes(index));
@@ -50,7 +56,8 @@ export function narrowAddedFaults(before: FaultsWithStates, after: FaultsWithSta
 }
 
 /**
- * Returns the faults that may be named as a cause. The others only give similar failures.
+ * Returns the faults that may be named as a cause. Such a fault gives the very finding for which it was tried, or else similar failures
+ * for that one and another finding that decides the result. The other faults only give similar failures.
  * @param control the states without any fault. No fault is the cause of a finding that the lab has without it.
  */
 export function causesAmong(

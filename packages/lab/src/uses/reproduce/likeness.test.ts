@@ -55,3 +55,24 @@ describe.each([false, true])('a rotation whose members all fail (intermittent: %
     expect(compareFailures([{ ...recorded, varies }], [inLab], new Set()).shown.has(recorded.id)).toBe(matches);
   });
 });
+
+describe('a test that met a cooldown', () => {
+  const id = 'specs/n1/alice/-/direct/bot';
+  const error = (kind: string): Failure => ({ id, code: 'upstream-failed', status: 'fail', signature: '500', error: kind });
+  const cooldown = (...after: readonly string[]): Failure => ({
+    ...error('cooldown'),
+    signature: '503',
+    cooldownErrors: after.length === 0 ? undefined : after,
+  });
+  test.each([
+    ['is shown by the error that started it', cooldown('400'), error('400'), true],
+    ['is shown by a cooldown after that error', cooldown('400'), cooldown('400'), true],
+    ['is not shown by another error', cooldown('400'), error('404'), false],
+    ['is not shown by a cooldown after another error', cooldown('400'), cooldown('503'), false],
+    ['is not shown by a test that passes', cooldown('400'), { ...error('400'), status: 'pass' }, false],
+    ['that the run did not start is shown by a cooldown', cooldown(), cooldown(), true],
+    ['that the run did not start is not shown by an error', cooldown(), error('400'), false],
+  ] satisfies readonly [string, Failure, Failure, boolean][])('%s', (_name, recorded, inLab, matches) => {
+    expect(compareFailures([{ ...recorded, varies: false }], [inLab], new Set()).shown.has(id)).toBe(matches);
+  });
+});

@@ -9,6 +9,7 @@ export interface Failure {
   readonly id: CaseId;
   readonly code: string;
   readonly status?: JudgedCase['verdict']['status'];
+  readonly httpStatus?: number | undefined;
   /** How the test case failed. Unrelated failures share a code, so it includes what was returned, and by whom. */
   readonly signature: string;
   /** The kind of error that the response quotes. */
@@ -51,6 +52,7 @@ export function failureOf(view: RunView, testCase: JudgedCase): Failure {
     id: testCase.id,
     code,
     status,
+    httpStatus: reading?.status,
     signature: [status, code, specFailure?.assertion?.kind, data.status, data.refusal, response].join(' '),
     error: decisive && errorKindOf(decisive),
     members: decisive && memberErrorsOf(view, decisive),

@@ -6,11 +6,10 @@ import type { Replay } from '../../components/replay/replay.js';
 import { withAutoselect, withRole } from '../../team-files/cluster-file/declared-shape.js';
 import { expectedResponses, promptOf } from '../../team-files/cluster-file/expected-responses.js';
 import { modelCallsInSpecs, type Spec } from '../../team-files/cluster-file/spec-calls.js';
-import { recordedListings } from '../../team-files/run-record/recorded-listings.js';
+import { type RecordedListings, recordedListings } from '../../team-files/run-record/recorded-listings.js';
 import {
   createLabProvider,
   labShapeFromListings,
-  labShapeFromRun,
   type RecordedShape,
   recordedCluster,
 } from '../../team-files/run-record/recorded-shape.js';
@@ -19,7 +18,7 @@ import { type ApplicationRequest, applicationRequests } from './application/appl
 import { controlSpecs, sparingControls, specsForChecks } from './control-specs.js';
 import { preferredMember, recordedNodeRoutes } from './node-routes.js';
 import { type RecordedFinding, type RecordedResults, recordedResults } from './recorded-findings.js';
-import { type ReplayDepth, recordedReplay } from './recorded-replay.js';
+import { nodesHiddenByBalancer, type ReplayDepth, recordedReplay } from './recorded-replay.js';
 import { createAddressRemover, readingOf } from './recorded-response.js';
 import {
   decisiveObservation,
@@ -40,6 +39,8 @@ export interface ReproductionPlan {
   readonly requests: readonly ApplicationRequest[];
   /** One sentence for each failed spec that no lab can reproduce. */
   readonly leftOut: readonly string[];
+  /** The nodes whose failures the recorded balancer hid. */
+  readonly hiddenNodes: readonly string[];
   replayOf(findings: readonly RecordedFinding[], depth: ReplayDepth): Replay;
 }
 
@@ -47,9 +48,9 @@ export interface ReproductionPlan {
 const MAX_APPLICATION_REQUESTS = 3;
 
 /** Returns a healthy lab that also has the models and accounts that the specs name. */
-function shapeForSpecs(view: RunView, specs: readonly Spec[]): RecordedShape {
-  if (specs.length === 0) return labShapeFromRun(view);
+function shapeForSpecs(view: RunView, specs: readonly Spec[], listings: RecordedListings): RecordedShape {
   const declared = recordedCluster(view);
+  if (specs.length === 0) return labShapeFromListings(declared, listings, view.ctx.contract.parseModel);
   const calls = modelCallsInSpecs(specs);
   const routesOfSpecs = calls
     .filter(({ model, shouldSucceed }) => shouldSucceed && parseModel(model) !== undefined)
@@ -59,7 +60,6 @@ function shapeForSpecs(view: RunView, specs: readonly Spec[]): RecordedShape {
     identities: declared.identities.map((identity) => withRole(identity, declared, calls)),
     routes: withAutoselect([...declared.routes, ...routesOfSpecs]),
   };
-  const listings = recordedListings(view);
   const { spec, ...shape } = labShapeFromListings(cluster, listings, parseModel);
   return {
     ...shape,
@@ -71,6 +71,18 @@ function shapeForSpecs(view: RunView, specs: readonly Spec[]): RecordedShape {
       allowsHarm: declared.allow.includes('harm'),
       dashboards: (declared.dashboards ?? []).map(({ id, username }) => ({ id, username })),
     },
+  };
+}
+
+const NO_LISTINGS: RecordedListings = { providers: new Map(), rotations: new Map(), autoselects: new Map() };
+
+/** Returns a lab with the routes that the cluster file and these specs name. What the nodes listed came from the team's files, and stays out. */
+export function shapeWithoutFiles(view: RunView, specs: readonly Spec[]): RecordedShape {
+  const shape = shapeForSpecs(view, specs, NO_LISTINGS);
+  return {
+    ...shape,
+    spec: { ...shape.spec, ...(specs.length > 0 && { specs: specs.map((spec) => writtenSpec(spec)) }) },
+    script: expectedResponses({ ...view.ctx.cluster, routes: [], specs }),
   };
 }
 
@@ -125,7 +137,7 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
     allSpecs.filter(({ name }) => requests.some(({ spec }) => spec === name)),
   );
 
-  const healthy = shapeForSpecs(view, served);
+  const healthy = shapeForSpecs(view, served, recordedListings(view));
   const calledModels = [...view.ctx.cluster.routes, ...modelCallsInSpecs(served)].map(({ model }) => model);
   const nodeRoutes = recordedNodeRoutes(view, healthy.spec, calledModels);
   const lab: LabSpec = { ...healthy.spec, ...(nodeRoutes.length > 0 && { nodeRoutes }) };
@@ -141,9 +153,9 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
       script: uniqWith([...wrongReplies, ...expectedResponses({ ...view.ctx.cluster, routes: [], specs: served })], isEqual),
     },
     leftOut: dropped.map((spec) => `Spec "${spec.name}" cannot run in the lab: ${whyNotRunnable(spec)}.`),
+    hiddenNodes: nodesHiddenByBalancer(view, recorded.findings),
     replayOf(findings, depth) {
-      const failed = findings.flatMap((finding) => finding.cases);
-      const replay = recordedReplay(view, failed, failedSpecs, depth);
+      const replay = recordedReplay(view, findings, failedSpecs, depth);
       return specs.length > failedSpecs.length ? sparingControls(replay) : replay;
     },
   };

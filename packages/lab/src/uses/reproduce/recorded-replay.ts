@@ -7,9 +7,10 @@ import { requestKindOf } from '../../components/replay/request-kind.js';
 import { promptOf } from '../../team-files/cluster-file/expected-responses.js';
 import { modelCallsInSpecs, type Spec } from '../../team-files/cluster-file/spec-calls.js';
 import { metOwnCooldown } from './cooldowns.js';
-import { findOrigins } from './origins/find-origins.js';
+import { avoidedNodes, findOrigins } from './origins/find-origins.js';
 import { errorOf, type SentRequest } from './origins/sent-request.js';
 import { writeReplay } from './origins/write-replay.js';
+import type { RecordedFinding } from './recorded-findings.js';
 import { createAddressRemover, responseOfProvider, responseToClient } from './recorded-response.js';
 import { decisiveObservation, failsOnTime, type JudgedCase } from './spec-failures.js';
 
@@ -55,15 +56,24 @@ function delays(view: RunView, late: readonly JudgedCase[]): ReadonlyMap<Observa
   return new Map(view.record.observations.filter(isLate).map((one) => [one, Math.round(one.durationMs)]));
 }
 
-/** Returns the HTTP requests of the record in their order, each with the response that the lab must return if it failed. */
-function sentRequests(view: RunView, failed: readonly JudgedCase[], depth: ReplayDepth): readonly SentRequest[] {
+/**
+ * Returns the HTTP requests of the record in their order, each with the response that the lab must return if it failed.
+ * @param unreplayable stands for a failure that no HTTP server can return, such as a refused connection
+ */
+function sentRequests(
+  view: RunView,
+  findings: readonly RecordedFinding[],
+  depth: ReplayDepth,
+  unreplayable?: ReplayedResponse,
+): readonly SentRequest[] {
+  const failed = findings.flatMap(({ cases }) => cases);
   const [late, others] = partition(failed, (testCase) => failsOnTime(view, testCase));
   const delayOf = delays(view, late);
   const wrong = wrongResponses(view, others);
   function failureOf(observation: Observation): ReplayedResponse | undefined {
     if (!wrong.has(observation)) return delayOf.has(observation) ? { delayMs: delayOf.get(observation) } : undefined;
     const ofProvider = depth === 'provider' ? responseOfProvider(observation) : undefined;
-    return ofProvider === undefined ? responseToClient(observation) : { ...ofProvider, isFromProvider: true };
+    return ofProvider === undefined ? (responseToClient(observation) ?? unreplayable) : { ...ofProvider, isFromProvider: true };
   }
   const prompts = specPrompts(view.ctx.cluster.specs ?? []);
   return sortBy(view.record.observations, ['atMs']).flatMap((observation) => {
@@ -80,12 +90,23 @@ function sentRequests(view: RunView, failed: readonly JudgedCase[], depth: Repla
 }
 
 /**
- * Builds the replay of some failed test cases, in which each failure stands where it arose: at a provider, a node or the balancer.
+ * Builds the replay of some findings, in which each failure stands where it arose: at a provider, a node or the balancer.
  * Each kind of request keeps its recorded order of right and wrong responses, and so their rate.
  * @param specs those that run in the lab
  */
-export function recordedReplay(view: RunView, failed: readonly JudgedCase[], specs: readonly Spec[], depth: ReplayDepth): Replay {
+export function recordedReplay(view: RunView, findings: readonly RecordedFinding[], specs: readonly Spec[], depth: ReplayDepth): Replay {
   const nodes = view.ctx.cluster.nodes.map(({ id }) => id);
-  const sent = sentRequests(view, failed, depth);
-  return writeReplay(findOrigins(sent, view.record.observations, nodes), specPrompts(specs), createAddressRemover(view));
+  const diagnosed = depth === 'provider' ? findings.map(({ finding }) => finding) : [];
+  const origins = findOrigins(sentRequests(view, findings, depth), view.record.observations, nodes, diagnosed);
+  return writeReplay(origins, specPrompts(specs), createAddressRemover(view));
+}
+
+/** Returns the nodes whose failures the recorded balancer hid from its clients. The lab's balancer would pass a fault of theirs on. */
+export function nodesHiddenByBalancer(view: RunView, findings: readonly RecordedFinding[]): readonly string[] {
+  const nodes = view.ctx.cluster.nodes.filter(({ drain }) => drain === undefined).map(({ id }) => id);
+  const sent = sentRequests(view, findings, 'provider', { ending: 'reset' });
+  const diagnosed = findings.map(({ finding }) => finding);
+  const hidden = avoidedNodes(findOrigins(sent, view.record.observations, nodes, diagnosed), nodes);
+  // If every node fails only its direct requests, the balancer avoids none of them.
+  return hidden.length < nodes.length ? hidden : [];
 }

@@ -53,12 +53,12 @@ export function describeResponse({ status, ending, text, delayMs }: ReplayedResp
 }
 
 function replayLines({ requests = [], responses = [], providers = [] }: Replay): readonly string[] {
-  const replayed = requests.flatMap(({ kind, turns }) =>
+  const replayed = requests.flatMap(({ kind, turns, laterTurns = [] }) =>
     turns
       .flatMap((turn) => responses[turn ?? -1] ?? [])
       .map((response) => {
         const author = response.isFromProvider ? `the provider of ${kind.model}` : (kind.node ?? 'the balancer');
-        return { line: `${author} ${describeResponse(response)}`, isPartial: turns.includes(null) };
+        return { line: `${author} ${describeResponse(response)}`, isPartial: [...turns, ...laterTurns].includes(null) };
       }),
   );
   const outages = providers.map(({ provider, nodes, response }) => {
@@ -153,6 +153,10 @@ export function searchLines(search: Search, recorded: RecordedResults, next: Nex
     ...rows('similar', similarLines(trial)),
     ...rows('routes', routes),
     ...rows('replays', replayLines(setup.replay ?? {}), MAX_LISTED),
+    ...rows(
+      'balancer',
+      (setup.hiddenNodes ?? []).map((node) => `sends nothing to ${node}, because the recorded one hid its failures`),
+    ),
     ...applicationRows,
     ...rows('matches', [describeMatch(trial)]),
     ...findingRows(trial),

@@ -46,7 +46,7 @@ function symptomsOf({ finding, failures }: RecordedFinding, spec: LabSpec, byFin
   return {
     finding: byFinding ? finding : undefined,
     suspects: [culprits, ...rivals, ...(specs === undefined ? [] : [...culprits.map((one) => [one]), ...atPlace])],
-    failures: failures.map(({ id, code }) => ({ check: id.split('/')[0] ?? '', code })),
+    failures: failures.map(({ id, code, httpStatus }) => ({ check: id.split('/')[0] ?? '', code, httpStatus })),
   };
 }
 
@@ -101,7 +101,9 @@ export async function searchFaults(
   const isRejected = search.trials.some(({ faults, replays, failed }) => faults.length === 0 && !replays && failed !== undefined);
   const hasFailedCheck = recorded.findings.some(({ cases }) => !cases.every(isSpecCase));
   // The lab rejects a spec, such as one that names a drained node. The checks can still lead to the fault.
-  return isRejected && shape.spec.specs !== undefined && hasFailedCheck ? searchShape({ ...shape, spec: omit(shape.spec, ['specs']) }) : search;
+  return isRejected && shape.spec.specs !== undefined && hasFailedCheck
+    ? searchShape({ ...shape, spec: omit(shape.spec, ['specs']) })
+    : search;
 }
 
 async function searchInLab(
@@ -130,7 +132,9 @@ async function searchInLab(
       untried.add(JSON.stringify([setup.faults.map(faultName), setup.replay]));
       return;
     }
-    const ran = earlier ?? (await lab.runTrial(setup, recorded));
+    // A replay hides its own failures. Faults and routes break the node itself, so the balancer has to avoid it.
+    const hiddenNodes = setup.faults.length > 0 || spec.nodeRoutes !== undefined ? plan.hiddenNodes : [];
+    const ran = earlier ?? (await lab.runTrial({ ...setup, hiddenNodes }, recorded));
     const isKept = isProgress(states(), ran.states, triedFor);
     if (earlier !== undefined && !isKept) return;
     const control = attempts.find((one) => one.setup.faults.length === 0 && one.setup.replay === undefined)?.states;

@@ -11,6 +11,8 @@ import { forgetFailures } from '../shared/forget-failures.js';
 import { faultName, faultsKnownFor, type PlacedFault } from './candidates.js';
 import { countOf, type FindingState } from './kept-faults.js';
 import { compareFailures, type FailureSimilarity, failureOf, hasFewOthers, hasMostFailures, similarityOf } from './likeness.js';
+import { randomProviderOf } from './origins/random-failures.js';
+import { providersOf } from './origins/sent-request.js';
 import type { RecordedFinding, RecordedResults } from './recorded-findings.js';
 import { callsOfSpecs } from './recorded-replay.js';
 import { diagnosisKindOf, isSameKind } from './same-diagnosis.js';
@@ -53,6 +55,8 @@ export interface ReproductionTrial {
 export interface TrialSetup {
   readonly faults: readonly PlacedFault[];
   readonly replay?: Replay;
+  /** The nodes to which the balancer sends nothing. */
+  readonly hiddenNodes?: readonly string[];
   /** The findings whose responses `replay` holds. */
   readonly replayed?: readonly RecordedFinding[];
   /** The specs that the lab's made-up answers would pass. If one fails on the words of an answer, the nodes made the difference. */
@@ -92,12 +96,19 @@ function failsInAnyLab(view: RunView, testCase: JudgedCase, recorded: JudgedCase
   return failsOnData(failure) && !isEqual(testCase.verdict.data['received'], recorded?.verdict.data['received']);
 }
 
+/** A provider that is replayed at its recorded rate may fail any chat, also one that passed in the record. */
+function failsByChance(view: RunView, { verdict }: JudgedCase, replayed: readonly RecordedFinding[]): boolean {
+  const providers = replayed.flatMap(({ finding }) => randomProviderOf(finding) ?? []);
+  const failedChats = verdict.evidence.flatMap((key) => view.seen.get(key) ?? []).filter(isFailedChat);
+  return failedChats.some((chat) => providersOf(chat).some((provider) => providers.includes(provider)));
+}
+
 function compareWithRecord({ view, document, causes, wordings }: Assessment, recorded: RecordedResults, setup: TrialSetup) {
   const { faults, replayed = [], scriptedSpecs = [] } = setup;
   const recordedCases = new Map(recorded.findings.flatMap(({ failures, cases }) => failures.map(({ id }, index) => [id, cases[index]])));
   const replayedIds = new Set(replayed.flatMap(({ failures }) => failures.map(({ id }) => id)));
   const labFailures = view.cells
-    .filter(({ id, verdict }) => verdict.status === 'fail' || recordedCases.has(id))
+    .filter((one) => recordedCases.has(one.id) || (one.verdict.status === 'fail' && !failsByChance(view, one, replayed)))
     .filter(
       (one) =>
         (replayedIds.has(one.id) && one.cell.entry !== undefined) || !failsInAnyLab(view, one, recordedCases.get(one.id), scriptedSpecs),
@@ -196,11 +207,16 @@ export function emptyTrial({ findings }: RecordedResults): ReproductionTrial {
   return { faults: [], replays: false, outcome, likeness, findings: summaries, findsTheSame: false, found: [] };
 }
 
+/** Returns all of the record that the lab imitates beside its faults. */
+export const replayOfSetup = ({ replay, hiddenNodes = [] }: TrialSetup): Replay | undefined =>
+  hiddenNodes.length === 0 ? replay : { ...replay, hiddenNodes: [...hiddenNodes] };
+
 /** Injects the faults and the replay, diagnoses the lab, and reverts them. */
 export async function runTrial(lab: Lab, setup: TrialSetup, recorded: RecordedResults): Promise<Attempt> {
   const { faults, replay } = setup;
   const named = { faults: faults.map(faultName), replays: (replay?.responses ?? replay?.providers) !== undefined };
-  const injected = [...faults.map(({ fault, target }) => fault.on(lab, target)), ...(replay ? [replayFault(replay).on(lab, '')] : [])];
+  const imitated = replayOfSetup(setup);
+  const injected = [...faults.map(({ fault, target }) => fault.on(lab, target)), ...(imitated ? [replayFault(imitated).on(lab, '')] : [])];
   // A failed `node-health` test hints at a node that fails intermittently, which needs the default time of observation.
   const observeMs = recorded.findings.some(({ finding }) => finding.checks.includes('node-health')) ? undefined : 0;
   const runOnly = (ids: readonly string[]) => runChecksOnLab(lab, { observeMs, checks: allChecks.filter(({ id }) => ids.includes(id)) });

@@ -1,10 +1,12 @@
 import type { Assessment } from 'aisbf-check';
+import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import { describe, expect, test } from 'vitest';
 import { down, nodesAt, rejected, runOf, type Situation } from '../../../../../aisbf-check/testing/stored/incidents.js';
 import { labSpec } from '../../../topology/lab-spec.js';
+import { shapeWithoutFiles } from '../plan-reproduction.js';
 import { recordedResults } from '../recorded-findings.js';
-import { noTestLines } from './check-text.js';
-import { outcomeIn, tryChecksOnFiles } from './checks-on-files.js';
+import { areFilesCleared, noTestLines } from './check-text.js';
+import { outcomeIn, tryChecksOnFiles, withControls } from './checks-on-files.js';
 import { judgeRepair } from './run-checks.js';
 
 const checks = ['node-health', 'identities'];
@@ -36,8 +38,44 @@ describe('a finding of checks gets a test', () => {
     ['is a warning beside an error', { ...finding, isMain: false }, /it is a warning/],
     ['comes from a custom check', { ...finding, cases: ofCustomCheck }, /custom checks/],
   ])('not if it %s, and no lab is started for it', async (_case, one, why) => {
-    const { outcomes } = await tryChecksOnFiles(broken.view, { ...recorded, findings: [one] }, () => expect.unreachable('A lab started'));
+    const start = () => expect.unreachable('A lab started');
+    const { outcomes } = await tryChecksOnFiles(broken.view, { ...recorded, findings: [one] }, start, start);
     expect(noTestLines(outcomes)).toEqual([expect.stringMatching(why)]);
+  });
+});
+
+describe("a lab without the team's files", () => {
+  const OTHER_RELEASE = '0.99.92';
+  const healthy = run({});
+  const controlled = (release: string, control: Assessment | undefined, onDefault = control) =>
+    withControls([outcomeOf(broken)], [finding], broken.view, release, async (_checks, tried) => (tried === release ? control : onDefault));
+
+  test.each([
+    ['is healthy', healthy],
+    ['has the finding on another node', run({ edits: [rejectsAdmin('aisbf-3')] })],
+    ['cannot run', undefined],
+  ])('leaves the finding its test if it %s', async (_case, control) => {
+    const outcomes = await controlled(OTHER_RELEASE, control);
+    expect(outcomes).toEqual([outcomeOf(broken)]);
+    expect(areFilesCleared(outcomes)).toBe(false);
+  });
+
+  test.each([
+    ['on the default release', DEFAULT_RELEASE, broken, /so your files are not the cause$/],
+    ['on both releases', OTHER_RELEASE, broken, /so your files are not the cause$/],
+    ['on a release, and another one on the default', OTHER_RELEASE, run({ edits: [down(2)] }), /so your files are not the cause$/],
+    ['only on the recorded release', OTHER_RELEASE, healthy, /not the cause, but the release: .* on AISBF 0\.99\.92, and not on/],
+  ])('takes the test if it has the finding %s', async (_case, release, onDefault, why) => {
+    const outcomes = await controlled(release, broken, onDefault);
+    expect(noTestLines(outcomes)).toEqual([expect.stringMatching(why)]);
+    expect(areFilesCleared(outcomes)).toBe(true);
+  });
+
+  test("has each route that a spec names, whether or not the team's nodes have it, and no other of theirs", () => {
+    const { view } = healthy;
+    const [spec = expect.unreachable('The cluster has no spec')] = view.ctx.cluster.specs ?? [];
+    const steps = spec.steps.map((step) => (step.action.kind === 'chat' ? { ...step, action: { ...step.action, model: 'rotation/lost' } } : step));
+    expect(shapeWithoutFiles(view, [{ ...spec, steps }]).spec.rotations).toEqual([{ id: 'lost', members: [expect.anything()] }]);
   });
 });
 

@@ -1,17 +1,21 @@
 import { type Assessment, allChecks, type Finding, fingerprintOf, type RunView, suspectsName } from 'aisbf-check';
 import { testsThatShow } from 'aisbf-check/runs';
 import { intersection, union, uniq } from 'es-toolkit';
+import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import type { Lab } from '../../../api/lab.js';
 import { compareFailures, failureOf, similarityOf } from '../likeness.js';
 import type { RecordedFinding, RecordedResults } from '../recorded-findings.js';
 import { diagnosisKindOf, isSameKind } from '../same-diagnosis.js';
 import { isSpecCase, type JudgedCase, SPECS_CHECK } from '../spec-failures.js';
 import { emptyTrial, type ReproductionTrial } from '../trial.js';
+import type { RunControl } from './control-labs.js';
 import { nodesWithSettings, runChecksById, type TestedFinding } from './run-checks.js';
 
 /** Why a finding of checks gets no test. */
 export type NoTest =
   | { readonly kind: 'does-not-decide' | 'custom-check' | 'passes' | 'not-run' }
+  /** A lab without the team's files has the finding too. `release` is set if the lab's default release does not. */
+  | { readonly kind: 'files-are-not-the-cause'; readonly release?: string }
   | { readonly kind: 'fails-otherwise'; readonly cases: readonly JudgedCase[]; readonly titles: readonly string[] };
 
 export type CheckOutcome =
@@ -81,6 +85,30 @@ export function outcomeIn({ run, checks }: CheckRun, view: RunView, recorded: Re
   return { finding, inLab, extra, test };
 }
 
+/**
+ * Takes the test from each finding that a lab has without the team's files too, because no change of those files could turn it green.
+ * @param outcomes one for each of the findings
+ */
+export async function withControls(
+  outcomes: readonly CheckOutcome[],
+  findings: readonly RecordedFinding[],
+  view: RunView,
+  release: string,
+  runControl: RunControl,
+): Promise<readonly CheckOutcome[]> {
+  const checks = uniq(outcomes.flatMap(({ test }) => test?.checks ?? []));
+  const control = checks.length === 0 ? undefined : await runControl(checks, release);
+  const tested = findings.filter((_, index) => outcomes[index]?.test !== undefined);
+  const inAnyLab = tested.filter((one) => control !== undefined && sameFindingIn(control, view, one) !== undefined);
+  const onDefault = inAnyLab.length === 0 || release === DEFAULT_RELEASE ? undefined : await runControl(checks, DEFAULT_RELEASE);
+  return outcomes.map((outcome) => {
+    const recorded = inAnyLab.find(({ finding }) => finding === outcome.finding);
+    if (recorded === undefined) return outcome;
+    const isOfRelease = onDefault !== undefined && whyNotInLab(onDefault, recorded).kind === 'passes';
+    return { finding: outcome.finding, why: { kind: 'files-are-not-the-cause', ...(isOfRelease && { release }) } };
+  });
+}
+
 function trialOf({ run, checks }: CheckRun, recorded: RecordedResults, outcomes: readonly CheckOutcome[]): ReproductionTrial {
   const failures = recorded.findings.flatMap((one) => one.failures);
   const inLab = run.view.cells.filter(isOpen).map((one) => failureOf(run.view, one));
@@ -110,13 +138,24 @@ function trialOf({ run, checks }: CheckRun, recorded: RecordedResults, outcomes:
  * Runs the failed checks of some recorded findings on a lab of the team's files, whose providers are healthy.
  * @param start starts that lab. It is not called if no finding can get a test.
  */
-export async function tryChecksOnFiles(view: RunView, recorded: RecordedResults, start: () => Promise<Lab>): Promise<ChecksOnFiles> {
+export async function tryChecksOnFiles(
+  view: RunView,
+  recorded: RecordedResults,
+  start: () => Promise<Lab>,
+  runControl: RunControl,
+): Promise<ChecksOnFiles> {
   const tried = recorded.findings.filter((one) => one.isMain && builtInChecksOf(one).length > 0);
   const untried = recorded.findings
     .filter((one) => !tried.includes(one))
     .map(({ finding, isMain }): CheckOutcome => ({ finding, why: { kind: isMain ? 'custom-check' : 'does-not-decide' } }));
   if (tried.length === 0) return { outcomes: untried, trial: undefined };
 
+  const { last, outcomes: onFiles, release } = await runOnFiles(view, recorded, tried, start);
+  const outcomes = await withControls(onFiles, tried, view, release, runControl);
+  return { outcomes: [...outcomes, ...untried], trial: trialOf(last, { ...recorded, findings: tried }, outcomes) };
+}
+
+async function runOnFiles(view: RunView, recorded: RecordedResults, tried: readonly RecordedFinding[], start: () => Promise<Lab>) {
   await using lab = await start();
   const runOnly = async (checks: readonly string[]): Promise<CheckRun> => ({ checks, run: await runChecksById(lab, checks) });
   let last = await runOnly(recorded.failingChecks);
@@ -129,5 +168,5 @@ export async function tryChecksOnFiles(view: RunView, recorded: RecordedResults,
     last = await runOnly(allRecorded);
     outcomes = tried.map((one, index) => (first[index]?.test === undefined ? outcomeIn(last, view, one, lab.spec) : first[index]));
   }
-  return { outcomes: [...outcomes, ...untried], trial: trialOf(last, { ...recorded, findings: tried }, outcomes) };
+  return { last, outcomes, release: lab.spec.release };
 }

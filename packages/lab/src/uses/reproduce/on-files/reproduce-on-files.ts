@@ -8,13 +8,14 @@ import { unscriptedExpectations } from '../../../team-files/cluster-file/unscrip
 import { listingsOfNode } from '../../../team-files/run-record/recorded-listings.js';
 import { type LabSpec, routesOfNode } from '../../../topology/spec.js';
 import { specsForChecks } from '../control-specs.js';
-import type { ReproductionPlan } from '../plan-reproduction.js';
+import { type ReproductionPlan, shapeWithoutFiles } from '../plan-reproduction.js';
 import type { RecordedFinding } from '../recorded-findings.js';
 import type { Search, SearchOptions } from '../search.js';
 import { isSpecCase, type JudgedCase } from '../spec-failures.js';
 import type { Attempt, ReproductionTrial } from '../trial.js';
 import { writtenSpec } from '../written-spec.js';
 import { type CheckOutcome, restsOnChecks, tryChecksOnFiles } from './checks-on-files.js';
+import { createControlRunner } from './control-labs.js';
 import { labOnFiles, type RecordedCluster } from './lab-on-files.js';
 import { settingsThatFakesIgnore } from './node-kind.js';
 import { failuresOfSpecs, type ProviderBehaviour, specNamesOf, trySpecsOnFiles } from './specs-on-files.js';
@@ -130,8 +131,15 @@ export async function reproduceOnFiles(
   const ofChecks = { ...plan.recorded, findings: plan.recorded.findings.filter((one) => restsOnChecks(one) && !hasTest(one)) };
   const keptSpecs = plan.failedSpecs.filter(({ name }) => shown.includes(name));
   const withShownSpecs = clusterOf(view, plan, shown);
-  const forChecks = { specsForChecks: specsForChecks(view, keptSpecs).map((spec) => writtenSpec(spec)) };
-  const checks = await tryChecksOnFiles(view, ofChecks, () => startLab({ ...labWith({ ...withShownSpecs, ...forChecks }), log }));
+  const ofRoutes = specsForChecks(view, keptSpecs);
+  const forChecks = { specsForChecks: ofRoutes.map((spec) => writtenSpec(spec)) };
+  const runControl = createControlRunner(shapeWithoutFiles(view, [...keptSpecs, ...ofRoutes]), { engine: options.engine, nodeKind, log });
+  const checks = await tryChecksOnFiles(
+    view,
+    ofChecks,
+    () => startLab({ ...labWith({ ...withShownSpecs, ...forChecks }), log }),
+    runControl,
+  );
   const tested = checks.outcomes.flatMap(({ finding, test }) => (test === undefined ? [] : [[fingerprintOf(finding), test] as const]));
 
   const recorded = {

@@ -6,7 +6,7 @@ import { describeMatch, findingRows, lostToolsLines, MAX_LISTED, rows, startComm
 import { isSpecCase } from '../spec-failures.js';
 import { testCommand } from '../test-file.js';
 import { callRows } from './call-text.js';
-import { checkNotes, noTestLines } from './check-text.js';
+import { areFilesCleared, checkNotes, noTestLines } from './check-text.js';
 import { ignoredSettingLines } from './node-kind.js';
 import { recordedLines } from './recorded-text.js';
 import type { SearchOnFiles } from './reproduce-on-files.js';
@@ -18,13 +18,14 @@ const WHAT_A_LAB_LACKS =
 export const EXPORT_ADVICE =
   'an export has no texts of specs, and other names than your files, so --config needs the run record. Please name the record that it was exported from, or omit --config';
 
-function whyNotReproduced({ best, test, isExport }: SearchOnFiles): string {
+function whyNotReproduced({ best, test, isExport, checks }: SearchOnFiles): string {
   if (isExport) return EXPORT_ADVICE;
   if (best === undefined) return 'the record has no failed spec or check that a lab can run. Please write a spec, or omit --config';
   const { failed } = best.trial;
   if (failed !== undefined) return `the specs could not run in the lab. ${failed.replaceAll(/\s*\n\s*/g, ' ')}`;
   if (test !== undefined) return "the lab's failures match the record only in part";
-  if (best.view === undefined) return 'a lab of your files does not have the recorded finding';
+  if (best.view === undefined)
+    return areFilesCleared(checks) ? 'your files are not the cause' : 'a lab of your files does not have the recorded finding';
   const hasFailures = best.view?.cells.some(({ verdict }) => verdict.status === 'fail');
   return hasFailures ? 'the specs fail in the lab, but not as in the record' : 'the lab did not show the recorded failure';
 }
@@ -41,11 +42,12 @@ function notes({ best, otherNodes, unscripted, spec, nodeKind, checks }: SearchO
   const ofPassingNodes = mayDiffer
     ? ['tests that passed in the record fail here. If nodes have other files, please add --config NODE=DIR']
     : [];
+  const mayBeFiles = best.trial.outcome === 'not-reproduced' && !(best.view === undefined && areFilesCleared(checks));
   return [
     ...ignoredSettingLines(spec, nodeKind),
     ...unscripted.map((name) => `the lab cannot make up a right answer for "${name}". Please add one under "script" in regression.json`),
     ...checkNotes(checks, spec),
-    ...(best.trial.outcome === 'not-reproduced' ? [...ofOtherNodes, ...ofPassingNodes, WHAT_A_LAB_LACKS] : []),
+    ...(mayBeFiles ? [...ofOtherNodes, ...ofPassingNodes, WHAT_A_LAB_LACKS] : []),
   ];
 }
 

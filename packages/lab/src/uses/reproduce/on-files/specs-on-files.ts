@@ -55,7 +55,7 @@ export function failuresOfSpecs(view: RunView, { recorded, failedSpecs }: Reprod
 }
 
 /** Says what it means for the files that a test case fails once the providers behave as recorded. */
-function outcomeWithProviders(view: RunView, testCase: JudgedCase): Outcome {
+export function outcomeWithProviders(view: RunView, testCase: JudgedCase): Outcome {
   if (failsOnOwnCooldown(view, testCase)) return 'replayed';
   // The lab's nodes differ in nothing but their files.
   if (view.cells.some(({ cell, verdict }) => cell.part === testCase.cell.part && verdict.status === 'pass')) return 'reproduced';

@@ -1,4 +1,4 @@
-import { groupBy, omit, sumBy } from 'es-toolkit';
+import { groupBy, omit, sumBy, uniq } from 'es-toolkit';
 import { UPSTREAM_HEADER } from '../../../components/net/balancer-upstreams.js';
 import type { ReplayedResponse } from '../../../components/replay/replay.js';
 import { httpResponseOf, readingOf, responseToClient } from '../recorded-response.js';
@@ -12,6 +12,8 @@ export interface BalancerPart {
   readonly requests: readonly SentRequest[];
   /** Returns what the balancer makes of a node's failure: another response, null if it hides it, or undefined if it passes it on. */
   responseFor(node: string, example: SentRequest): ReplayedResponse | null | undefined;
+  /** Whether the balancer kept its clients from a node on which these direct requests failed, as health checks and retries do. */
+  avoids(node: string, examples: readonly SentRequest[]): boolean;
 }
 
 /** A request to the balancer, with the nodes on which it would have failed. */
@@ -26,15 +28,20 @@ const MAX_CHANCE = 0.05;
 const hasNoResponse = ({ observation }: SentRequest): boolean => observation.outcome.kind === 'unanswered';
 const isGatewayPage = ({ observation }: SentRequest): boolean => readingOf(observation).isFromGateway;
 
-/** A balancer decides by the method and the status whether it tries another node. */
-const classOf = (request: SentRequest): string =>
-  `${request.kind.method} ${isLate(request) ? 'late' : httpResponseOf(request.observation)?.status}`;
+/** A balancer decides by the method and the status whether it tries another node. Without a connection, the method does not matter. */
+function classOf(request: SentRequest): string {
+  if (hasNoResponse(request) && responseToClient(request.observation) === undefined) return 'no connection';
+  return `${request.kind.method} ${isLate(request) ? 'late' : httpResponseOf(request.observation)?.status}`;
+}
 
 /** nginx lists every upstream that it has tried. */
 const wasRetried = ({ observation }: SentRequest): boolean => httpResponseOf(observation)?.servedBy?.raw.includes(',') === true;
 
 const hasPassed = (request: SentRequest): boolean =>
   !(hasFailed(request) || hasNoResponse(request) || isGatewayPage(request) || isFailedChat(request.observation));
+
+/** The request passed on a node where it always fails directly, so the balancer reaches that node by another way. */
+const passedDespite = (request: SentRequest, { node, rate }: NodeFailure): boolean => rate === 1 && node === nodeOf(request);
 
 /** Returns the failure of a node that the balancer passed on, or turned into its own error page. */
 function causeOf({ request, failures }: Exposure): NodeFailure | undefined {
@@ -79,13 +86,14 @@ export function balancerPart(
     return !named.includes(node) && (1 - 1 / nodeCount) ** named.length < MAX_CHANCE && !shown.some((one) => one.node === node);
   }
 
+  const passed = exposures.filter(({ request }) => hasPassed(request));
+
   /** A request that passed shows nothing if it may have reached only a healthy node. */
   function hides(failureClass: string): boolean {
     let chance = 1;
-    for (const { request, failures } of exposures.filter((exposure) => hasPassed(exposure.request))) {
+    for (const { request, failures } of passed) {
       const alike = failures.filter(({ example }) => classOf(example) === failureClass);
-      const passedOnFailingNode = alike.some(({ node, rate }) => rate === 1 && node === nodeOf(request));
-      if (passedOnFailingNode || (alike.length > 0 && wasRetried(request))) return true;
+      if (alike.some((failure) => passedDespite(request, failure)) || (alike.length > 0 && wasRetried(request))) return true;
       chance *= 1 - failingShare(alike);
     }
     return chance < MAX_CHANCE;
@@ -93,6 +101,14 @@ export function balancerPart(
 
   return {
     requests: exposures.map((exposure) => (explained.has(exposure) ? { ...exposure.request, failure: undefined } : exposure.request)),
+    avoids(node, examples) {
+      const isReached =
+        shown.some((one) => one.node === node) ||
+        passed.some(({ request, failures }) => failures.some((failure) => failure.node === node && passedDespite(request, failure)));
+      const isHidden = (failureClass: string): boolean =>
+        !shown.some(({ example }) => classOf(example) === failureClass) && hides(failureClass);
+      return examples.length > 0 && !isReached && (getsNoTraffic(node) || uniq(examples.map(classOf)).every(isHidden));
+    },
     responseFor(node, example) {
       if (getsNoTraffic(node)) return null;
       const alike = shown.filter((one) => classOf(one.example) === classOf(example));

@@ -1,11 +1,13 @@
 import type { Observation } from 'aisbf-check';
-import { identity, noop, range } from 'es-toolkit';
+import { identity, range } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
 import type { Replay } from '../../../components/replay/replay.js';
 import { Replayer } from '../../../components/replay/replayer.js';
+import { metOwnCooldown } from '../cooldowns.js';
 import { kindOf } from '../recorded-replay.js';
 import { responseOfProvider, responseToClient } from '../recorded-response.js';
-import { findOrigins } from './find-origins.js';
+import { avoidedNodes, findOrigins, type Origins } from './find-origins.js';
+import type { Diagnosed } from './random-failures.js';
 import { errorOf } from './sent-request.js';
 import { writeReplay } from './write-replay.js';
 
@@ -36,7 +38,11 @@ const ok = (raw?: string) => http(200, COMPLETION, raw);
 const diskFull = (raw?: string) => http(507, { detail: 'No space left on device' }, raw);
 const page = (status: number, raw?: string) => http(status, `<html><body><h1>${status}</h1></body></html>`, raw);
 const fromProvider = (status: number, message = 'No.') => http(500, { detail: `Error code: ${status} - ${message}` });
-const withoutResponse = (reason: 'reset' | 'headers-timeout'): Outcome => ({ kind: 'unanswered', class: reason, message: reason });
+const withoutResponse = (reason: 'reset' | 'refused' | 'headers-timeout'): Outcome => ({ kind: 'unanswered', class: reason, message: reason });
+const streamError = (error: string): Outcome => {
+  const [headers, body] = [{ 'content-type': 'text/event-stream' }, `data: ${JSON.stringify({ error })}\n\n`];
+  return { kind: 'answered', answer: { kind: 'http', status: 200, headers, body, truncated: false, headersMs: 1 } };
+};
 const WITHHELD: Outcome = { kind: 'withheld', because: 'would-trip-cooldown', detail: '' };
 
 function chat(to: string, model: string, prompt: string, outcome: Outcome): Observation {
@@ -72,18 +78,21 @@ const controls = (model: string, ...outcomes: readonly Outcome[]) => onNodes(mod
 const balanced = (...outcomes: readonly Outcome[]) => outcomes.map((outcome) => chat('balancer', 'beta/chat', TICKET, outcome));
 const thrice = (outcome: Outcome) => [outcome, outcome, outcome];
 
-function replayOf(observations: readonly Observation[]): Replay {
+function originsOf(observations: readonly Observation[], findings: readonly Diagnosed[] = []): Origins {
   const sent = observations.flatMap((observation) => {
     const kind = kindOf(observation, [TICKET, OTHER]);
-    if (kind === undefined) return [];
+    if (kind === undefined || metOwnCooldown(observations, observation)) return [];
     const ofProvider = responseOfProvider(observation);
-    const response = ofProvider === undefined ? responseToClient(observation) : { ...ofProvider, isFromProvider: true as const };
+    const response = ofProvider === undefined ? (responseToClient(observation) ?? { ending: 'reset' as const }) : { ...ofProvider, isFromProvider: true as const };
     return [
       { observation, kind, failure: errorOf(observation) === undefined ? undefined : response, isControl: kind.contains === undefined },
     ];
   });
-  return writeReplay(findOrigins(sent, observations, NODES), [TICKET], identity);
+  return findOrigins(sent, observations, NODES, findings);
 }
+
+const replayOf = (observations: readonly Observation[], findings?: readonly Diagnosed[]): Replay =>
+  writeReplay(originsOf(observations, findings), [TICKET], identity);
 
 /** Follows chats through a round-robin balancer, a node and the members of their route. Returns who answered each, and how. */
 async function applicationGets(replay: Replay, model = 'beta/chat', content = TICKET, count = NODES.length): Promise<string> {
@@ -107,9 +116,9 @@ async function applicationGets(replay: Replay, model = 'beta/chat', content = TI
   }
   const results: string[] = [];
   for (const turn of range(count)) {
-    let close = noop;
-    results.push(await send(NODES[turn % NODES.length] ?? '', (listener) => (close = listener)));
-    close();
+    const listeners: (() => void)[] = [];
+    results.push(await send(NODES[turn % NODES.length] ?? '', (listener) => listeners.push(listener)));
+    for (const close of listeners) close();
   }
   return results.join(' ');
 }
@@ -234,5 +243,80 @@ describe('a provider', () => {
     ],
   ])('%s', async (_situation, observations, model, prompt, expected) => {
     expect(await applicationGets(replayOf(observations), model, prompt)).toBe(expected);
+  });
+});
+
+describe('a cooldown', () => {
+  const inCooldown = http(503, { detail: 'Provider temporarily unavailable' });
+  test.each([
+    ['that a control chat started', [...controls('beta/chat', fromProvider(401)), ...specs(...thrice(inCooldown))], 'beta:401 beta:401 beta:401'],
+    ['that the spec started', specs(fromProvider(400), inCooldown, inCooldown), 'beta:400 beta:400 beta:400'],
+    ['that the run found in place', specs(...thrice(inCooldown)), '503 503 503'],
+    ['beside the error of another provider', [...controls('spare/chat', fromProvider(401)), ...specs(...thrice(inCooldown))], '503 503 503'],
+  ])('%s', async (_situation, observations, expected) => {
+    expect(await applicationGets(replayOf(observations))).toBe(expected);
+  });
+});
+
+describe('a provider that fails intermittently', () => {
+  const beta = { factor: 'provider', level: 'beta' } as const;
+  const ofProvider: Diagnosed = { id: 'provider-intermittent', culprits: [beta] };
+  const ofLink: Diagnosed = { ...ofProvider, culprits: [{ factor: 'node', level: 'n3' }, beta] };
+  const busy = fromProvider(529);
+  const lost = http(500, { detail: 'Connection error.' });
+  const onThird = (outcome: Outcome) => [...specs(ok(), ok(), outcome), ...controls('beta/chat', ...thrice(ok()))];
+  const onTwoNodes = [...specs(ok(), ok(), busy), ...controls('beta/chat', ok(), busy, WITHHELD), ...controls('beta/chat', ok())];
+
+  async function failuresPerNode(observations: readonly Observation[], finding: Diagnosed, prompt = TICKET, model = 'beta/chat') {
+    const results = (await applicationGets(replayOf(observations, [finding]), model, prompt, 13 * NODES.length)).split(' ');
+    // The first round repeats the record, and the next 12 have the rate.
+    const later = results.slice(NODES.length);
+    return NODES.map((_, node) => later.filter((result, turn) => turn % NODES.length === node && result.includes(':')).length);
+  }
+
+  test.each([
+    ['2 of 6 chats, on two nodes', onTwoNodes, ofProvider, [4, 4, 4]],
+    ['1 of 6 chats, with its own status', onThird(busy), ofProvider, [2, 2, 2]],
+    ['only control chats', [...specs(...thrice(ok())), ...controls('beta/chat', ok(), busy, busy)], ofProvider, [4, 4, 4]],
+    ['only a chat through the balancer', [...specs(...thrice(ok())), ...balanced(busy)], ofProvider, [3, 3, 3]],
+    ['1 of 2 chats of a node that the diagnosis suspects', onThird(busy), ofLink, [0, 0, 6]],
+    ['1 of 2 chats of a node, without a status', onThird(lost), ofProvider, [0, 0, 6]],
+    ['every chat of a node, in another finding', specs(ok(), ok(), busy), { ...ofLink, id: 'node-cannot-reach-provider' }, [0, 0, 12]],
+  ])('fails %s', async (_situation, observations, finding, counts) => {
+    expect(await failuresPerNode(observations, finding)).toEqual(counts);
+  });
+
+  test('fails any prompt, and no other provider', async () => {
+    expect(await failuresPerNode(onTwoNodes, ofProvider, OTHER)).toEqual([4, 4, 4]);
+    expect(await failuresPerNode(onTwoNodes, ofProvider, OTHER, 'spare/chat')).toEqual([0, 0, 0]);
+  });
+});
+
+describe('the balancer avoids a node', () => {
+  const refused = withoutResponse('refused');
+  const dead = specs(ok(), refused, ok());
+  const passing = (count: number) => range(count).map(() => ok());
+  test.each([
+    ['that is dead, if too many requests passed for chance', [...dead, ...balanced(...passing(8))], ['n2']],
+    ['that is dead, if it tried the next one', [...dead, ...balanced(ok('n2, n3'))], ['n2']],
+    ['that returns errors, if it tried the next one', [...specs(ok(), diskFull(), ok()), ...balanced(ok('n2, n3'))], ['n2']],
+    ['not if it kept the dead node', [...dead, ...balanced(page(502), ...passing(12))], []],
+    ['not if few requests passed', [...dead, ...balanced(...passing(2))], []],
+    ['not if its test was withheld', [...dead, ...balanced(WITHHELD)], []],
+    ['not if that node served it', [...dead, ...balanced(ok('n2'))], []],
+    ['not if no node failed', [...specs(...thrice(ok())), ...balanced(...range(8).map(() => ok('n1')))], []],
+  ])('%s', (_situation, observations, expected) => {
+    expect(avoidedNodes(originsOf(observations), NODES)).toEqual(expected);
+  });
+});
+
+test.each([
+  ['a plain chat', fromProvider(400, 'The prompt was filtered (violence).')],
+  ['a stream', streamError('Kilo API streaming error (400): The prompt was filtered (violence).')],
+  ['a stream of an SDK', streamError("Error code: 400 - {'error': {'message': 'The prompt was filtered (violence).'}}")],
+])("the error of %s keeps the provider's status and message", (_name, outcome) => {
+  expect(responseOfProvider(chat('n1', 'beta/chat', TICKET, outcome))).toMatchObject({
+    status: 400,
+    body: JSON.stringify({ error: { message: 'The prompt was filtered (violence).' } }),
   });
 });

@@ -7,7 +7,8 @@ import { type BalancerPart, balancerPart } from './balancer-part.js';
 import { type FailedScope, failedScopes } from './failed-scopes.js';
 import { createFailureFinder } from './node-failures.js';
 import { type Outage, providerOutages } from './provider-outages.js';
-import { hasFailed, providersOf, type SentRequest } from './sent-request.js';
+import { type Diagnosed, randomFailures, withRandomFailure } from './random-failures.js';
+import { hasFailed, providersOf, type RandomFailure, type SentRequest } from './sent-request.js';
 
 /** The failures of a record, sorted by where they arose. */
 export interface Origins {
@@ -15,13 +16,17 @@ export interface Origins {
   readonly balancer: BalancerPart;
   readonly scopes: readonly FailedScope[];
   readonly outages: readonly Outage[];
+  readonly random: readonly RandomFailure[];
 }
 
 /** If providers failed a spec on every node that sent it, they would have failed it on the nodes where it was withheld or met their cooldown. */
 function withheldAtProviders(observations: readonly Observation[], direct: readonly SentRequest[]): readonly SentRequest[] {
   const callOf = ({ question }: Observation) => (question.kind === 'http' ? question.chat?.declared?.call : undefined);
   const isProviderError = (request: SentRequest): boolean =>
-    hasFailed(request) && isFailedChat(request.observation) && readingOf(request.observation).author === 'provider';
+    hasFailed(request) &&
+    request.random === undefined &&
+    isFailedChat(request.observation) &&
+    readingOf(request.observation).author === 'provider';
   return observations.flatMap((withheld) => {
     const { outcome, question } = withheld;
     const { node } = question.factors;
@@ -34,12 +39,31 @@ function withheldAtProviders(observations: readonly Observation[], direct: reado
   });
 }
 
-/** @param observations all of the record, with the requests that the run withheld */
-export function findOrigins(sent: readonly SentRequest[], observations: readonly Observation[], nodes: readonly string[]): Origins {
+/**
+ * @param observations all of the record, with the requests that the run withheld
+ * @param findings say which providers failed at random
+ */
+export function findOrigins(
+  requests: readonly SentRequest[],
+  observations: readonly Observation[],
+  nodes: readonly string[],
+  findings: readonly Diagnosed[] = [],
+): Origins {
+  const random = randomFailures(findings, requests, observations, nodes);
+  const sent = requests.map((request) => withRandomFailure(request, random));
   const [toBalancer, toNodes] = partition(sent, ({ kind }) => kind.node === undefined);
   const direct = [...toNodes, ...withheldAtProviders(observations, toNodes)];
   const outages = providerOutages(sent, nodes);
   const nodeScopes = failedScopes(direct);
   const balancer = balancerPart(toBalancer, nodes.length, createFailureFinder(nodes, direct, nodeScopes, outages));
-  return { direct, balancer, outages, scopes: [...nodeScopes, ...failedScopes(balancer.requests)] };
+  return { direct, balancer, outages, random, scopes: [...nodeScopes, ...failedScopes(balancer.requests)] };
+}
+
+/** Returns the failing nodes from which the balancer kept its clients. If a spec failed on a node, its request stands for those clients. */
+export function avoidedNodes({ direct, balancer }: Origins, nodes: readonly string[]): readonly string[] {
+  return nodes.filter((node) => {
+    const failed = direct.filter((request) => request.kind.node === node && hasFailed(request));
+    const ofSpecs = failed.filter(({ observation }) => observation.question.step !== undefined);
+    return balancer.avoids(node, ofSpecs.length > 0 ? ofSpecs : failed);
+  });
 }

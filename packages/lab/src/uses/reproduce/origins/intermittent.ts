@@ -1,7 +1,13 @@
-import { range } from 'es-toolkit';
+import { clamp, range } from 'es-toolkit';
 import { errorOf, hasFailed, type SentRequest } from './sent-request.js';
 
 const CYCLE_LENGTH = 12;
+
+/** Spreads failures evenly over a cycle, in which true is a failure. With the offset 0, the cycle begins with one. */
+export function cycleWithRate(rate: number, offset: number): readonly boolean[] {
+  const failures = clamp(Math.round(CYCLE_LENGTH * rate), 1, CYCLE_LENGTH - 1);
+  return range(offset, CYCLE_LENGTH + offset).map((turn) => (turn * failures) % CYCLE_LENGTH < failures);
+}
 
 /**
  * The run sends a spec once, so its turns would make an intermittent failure a permanent one. Other requests to the same place show the rate.
@@ -17,6 +23,5 @@ export function intermittentCycle(example: SentRequest, kinds: readonly (readonl
     alike.some(hasError) && !alike.slice(alike.findIndex(hasError)).every(hasFailed);
   const series = error === undefined ? [] : kinds.filter(recovers).flat();
   if (series.length < CYCLE_LENGTH) return undefined;
-  const failures = Math.max(1, Math.round((CYCLE_LENGTH * series.filter(hasError).length) / series.length));
-  return range(1, CYCLE_LENGTH + 1).map((turn) => (turn * failures) % CYCLE_LENGTH < failures);
+  return cycleWithRate(series.filter(hasError).length / series.length, 1);
 }

@@ -28,7 +28,7 @@ export function createFailureFinder(
     nodes.flatMap((node) => {
       const alike = byKind[keyOfKind(request.kind, node)] ?? [];
       const failed = alike.filter(hasFailed);
-      if (failed[0] !== undefined) return { node, rate: failed.length / alike.length, example: failed[0] };
+      if (failed[0] !== undefined) return { node, rate: failed[0].random?.rate ?? failed.length / alike.length, example: failed[0] };
       const wider = scopes.find(({ scope }) => isInScope({ ...request.kind, node }, scope)) ?? outageFailing(outages, request, node);
       return wider === undefined ? [] : { node, rate: 1, example: wider.control };
     });

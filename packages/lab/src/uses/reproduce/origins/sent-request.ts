@@ -10,6 +10,19 @@ export interface SentRequest {
   readonly failure: ReplayedResponse | undefined;
   /** A control is a request of the checker's own. Its content is trivial, so that cannot be what a component refuses. */
   readonly isControl: boolean;
+  /** The random failure that such a chat may meet, whether or not this one did. */
+  readonly random?: RandomFailure;
+}
+
+/** A provider fails a share of its chats, whatever they say. */
+export interface RandomFailure {
+  /** The nodes whose chats meet it. */
+  readonly nodes: readonly string[];
+  /** The models, as a client names them, that have no other provider. */
+  readonly models: readonly string[];
+  readonly rate: number;
+  /** A chat that failed. */
+  readonly example: SentRequest;
 }
 
 export const hasFailed = ({ failure }: SentRequest): boolean => failure !== undefined;

@@ -2,9 +2,9 @@ import { groupBy, isEqual, omit, uniq } from 'es-toolkit';
 import type { ProviderRule, Replay, ReplayedResponse, Scope, TurnRule } from '../../../components/replay/replay.js';
 import { omitUndefined } from '../../../support/omit-undefined.js';
 import type { Origins } from './find-origins.js';
-import { intermittentCycle } from './intermittent.js';
+import { cycleWithRate, intermittentCycle } from './intermittent.js';
 import { keyOfKind } from './node-failures.js';
-import { hasFailed, type SentRequest } from './sent-request.js';
+import { hasFailed, type RandomFailure, type SentRequest } from './sent-request.js';
 
 type RemoveAddresses = (response: ReplayedResponse) => ReplayedResponse;
 
@@ -42,7 +42,21 @@ export function writeReplay(origins: Origins, labPrompts: readonly string[], rem
 
   const inLab = [...direct, ...balancer.requests].filter(({ kind }) => kind.contains === undefined || labPrompts.includes(kind.contains));
   const kinds = Object.values(groupBy(inLab, ({ kind }) => keyOfKind(kind)));
+  /** Each node begins at another point of the cycle, because failures in a row would start a cooldown. */
+  function randomRule({ nodes, rate, example }: RandomFailure, node: string | undefined): TurnRule {
+    // A client of the balancer meets the failure on the nodes.
+    if (node === undefined) return { turns: [null] };
+    const turns = cycleWithRate(rate, nodes.indexOf(node)).map((fails) => (fails ? turnOf(example.failure) : null));
+    const replacement = balancer.responseFor(node, example);
+    return { turns, ...(replacement !== undefined && { throughBalancer: turnOf(replacement) }) };
+  }
+
   function ruleOf(alike: readonly SentRequest[]): TurnRule {
+    const [first] = alike;
+    if (first?.random !== undefined) {
+      const { turns: laterTurns, ...rule } = randomRule(first.random, first.kind.node);
+      return { turns: alike.map(({ failure }) => turnOf(failure)), laterTurns, ...rule };
+    }
     const example = alike.find(hasFailed);
     if (example === undefined) return { turns: [null] };
     const turns = alike.map(({ failure }) => turnOf(failure));
@@ -56,14 +70,18 @@ export function writeReplay(origins: Origins, labPrompts: readonly string[], rem
   }
 
   const requests = kinds.flatMap((alike) => alike.slice(0, 1).map(({ kind }) => ({ kind, ...ruleOf(alike) })));
-  const replayed = requests.filter(({ turns }) => turns.some((turn) => turn !== null));
+  const replayed = requests.filter(({ turns, laterTurns = [] }) => [...turns, ...laterTurns].some((turn) => turn !== null));
   // Without a rule that names its prompt, a spec that passed would take the turns of other chats.
   const passing = labPrompts
     .filter((prompt) => !replayed.some(({ kind }) => kind.contains === prompt))
     .flatMap((prompt) => requests.find(({ kind }) => kind.contains === prompt) ?? []);
-  const scopes = origins.scopes
+  const steadyScopes = origins.scopes
     .map(({ scope, control }) => ({ scope, ...ruleOf([control]) }))
     .filter((rule, index, all) => !isRedundant(rule, all.slice(index + 1)));
+  const randomScopes = origins.random.flatMap((random) =>
+    random.nodes.flatMap((node) => random.models.map((model) => ({ scope: { node, method: 'POST', model }, ...randomRule(random, node) }))),
+  );
+  const scopes = [...steadyScopes, ...randomScopes];
   const providers = providerRules(origins, removeAddresses);
   return {
     isAtOrigin: true,
