@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
 import { answered } from '../../../../aisbf-check/testing/checks/outcomes.js';
 import { type Edit, http, instead } from '../../../../aisbf-check/testing/stored/edits.js';
@@ -20,7 +21,7 @@ function runWith(refusingNodes: readonly string[]) {
   return runOf({ checks: ['specs'], without: ['entry'], edits: [edit] });
 }
 
-const nodesOf = (ids: readonly { readonly id: string }[]) => ids.map(({ id }) => id.split('/')[1]);
+const nodesOf = (ids: readonly { readonly id: string }[]) => uniq(ids.map(({ id }) => id.split('/')[1]));
 
 describe.each([
   ['that the spec started', ['aisbf-2'], ['aisbf-2']],

@@ -132,7 +132,8 @@ describe('the time limit', () => {
 });
 
 test('faults are tried without the nodes that the recorded balancer hid', async () => {
-  const hiddenIn = async (name: string) => (await search(planOf(name), (trial) => (trial === '' ? 'missing' : 'same'))).best?.setup.hiddenNodes;
+  const hiddenIn = async (name: string) =>
+    (await search(planOf(name), (trial) => (trial === '' ? 'missing' : 'same'))).best?.setup.hiddenNodes;
   expect(await hiddenIn('balancer-hides-dead-node@aisbf-3')).toEqual([expect.any(String)]);
   expect(await hiddenIn('node-down@current')).toEqual([]);
 });

@@ -74,7 +74,9 @@ describe("a lab without the team's files", () => {
   test("has each route that a spec names, whether or not the team's nodes have it, and no other of theirs", () => {
     const { view } = healthy;
     const [spec = expect.unreachable('The cluster has no spec')] = view.ctx.cluster.specs ?? [];
-    const steps = spec.steps.map((step) => (step.action.kind === 'chat' ? { ...step, action: { ...step.action, model: 'rotation/lost' } } : step));
+    const steps = spec.steps.map((step) =>
+      step.action.kind === 'chat' ? { ...step, action: { ...step.action, model: 'rotation/lost' } } : step,
+    );
     expect(shapeWithoutFiles(view, [{ ...spec, steps }]).spec.rotations).toEqual([{ id: 'lost', members: [expect.anything()] }]);
   });
 });

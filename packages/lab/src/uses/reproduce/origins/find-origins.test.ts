@@ -38,7 +38,11 @@ const ok = (raw?: string) => http(200, COMPLETION, raw);
 const diskFull = (raw?: string) => http(507, { detail: 'No space left on device' }, raw);
 const page = (status: number, raw?: string) => http(status, `<html><body><h1>${status}</h1></body></html>`, raw);
 const fromProvider = (status: number, message = 'No.') => http(500, { detail: `Error code: ${status} - ${message}` });
-const withoutResponse = (reason: 'reset' | 'refused' | 'headers-timeout'): Outcome => ({ kind: 'unanswered', class: reason, message: reason });
+const withoutResponse = (reason: 'reset' | 'refused' | 'headers-timeout'): Outcome => ({
+  kind: 'unanswered',
+  class: reason,
+  message: reason,
+});
 const streamError = (error: string): Outcome => {
   const [headers, body] = [{ 'content-type': 'text/event-stream' }, `data: ${JSON.stringify({ error })}\n\n`];
   return { kind: 'answered', answer: { kind: 'http', status: 200, headers, body, truncated: false, headersMs: 1 } };
@@ -83,7 +87,10 @@ function originsOf(observations: readonly Observation[], findings: readonly Diag
     const kind = kindOf(observation, [TICKET, OTHER]);
     if (kind === undefined || metOwnCooldown(observations, observation)) return [];
     const ofProvider = responseOfProvider(observation);
-    const response = ofProvider === undefined ? (responseToClient(observation) ?? { ending: 'reset' as const }) : { ...ofProvider, isFromProvider: true as const };
+    const response =
+      ofProvider === undefined
+        ? (responseToClient(observation) ?? { ending: 'reset' as const })
+        : { ...ofProvider, isFromProvider: true as const };
     return [
       { observation, kind, failure: errorOf(observation) === undefined ? undefined : response, isControl: kind.contains === undefined },
     ];
@@ -249,10 +256,18 @@ describe('a provider', () => {
 describe('a cooldown', () => {
   const inCooldown = http(503, { detail: 'Provider temporarily unavailable' });
   test.each([
-    ['that a control chat started', [...controls('beta/chat', fromProvider(401)), ...specs(...thrice(inCooldown))], 'beta:401 beta:401 beta:401'],
+    [
+      'that a control chat started',
+      [...controls('beta/chat', fromProvider(401)), ...specs(...thrice(inCooldown))],
+      'beta:401 beta:401 beta:401',
+    ],
     ['that the spec started', specs(fromProvider(400), inCooldown, inCooldown), 'beta:400 beta:400 beta:400'],
     ['that the run found in place', specs(...thrice(inCooldown)), '503 503 503'],
-    ['beside the error of another provider', [...controls('spare/chat', fromProvider(401)), ...specs(...thrice(inCooldown))], '503 503 503'],
+    [
+      'beside the error of another provider',
+      [...controls('spare/chat', fromProvider(401)), ...specs(...thrice(inCooldown))],
+      '503 503 503',
+    ],
   ])('%s', async (_situation, observations, expected) => {
     expect(await applicationGets(replayOf(observations))).toBe(expected);
   });
