@@ -33,7 +33,13 @@ export function brokenAdviceRules({ view, document: { findings, remarks = [] } }
   if (failures.length === 0 || allow.includes('harm')) return [];
   const repeats = view.cells.flatMap((testCase) => (testCase.verdict.status === 'pass' ? [] : (repeatCommand(testCase, view) ?? [])));
   const commands = [...findings.map(({ next }) => next), ...repeats];
-  const warnedNodes = /repair or restart (.+) first/.exec(findings[0]?.firstCheck ?? remarks.join('\n'))?.[1]?.split(/, | and /) ?? [];
+  const nodesIn = (sentence: RegExp) => sentence.exec(findings[0]?.firstCheck ?? remarks.join('\n'))?.[1]?.split(/, | and /) ?? [];
+  const nodesToRepair = nodesIn(/repair or restart (.+?) first/);
+  const warnedNodes = [...nodesToRepair, ...nodesIn(/has completed a chat on (.+?), or (that node|those nodes)/)];
+  const suspects = findings.flatMap(({ culprits }) => culprits).map(({ level }) => level);
+  const needlessRepairs = nodesToRepair
+    .filter((node) => !suspects.includes(node))
+    .map((node) => `says to repair ${node}, which is no suspect`);
   const mistakes = failures.flatMap(({ node, providers }) => {
     const overProvider = chats.filter((chat) => chat.providers.some((provider) => providers.includes(provider)));
     const workingNodes = overProvider.filter(({ result }) => result === 'completed').map((chat) => chat.node);
@@ -43,9 +49,9 @@ export function brokenAdviceRules({ view, document: { findings, remarks = [] } }
       urls.some((url) => command.includes(`${url}/`)) && overProvider.some(({ model }) => command.includes(model));
     return [
       ...(commands.some(sendsChat) ? [`offers a chat over ${providers.join()}, which has failed on ${node}`] : []),
-      ...(workingNodes.length > 0 && !warnedNodes.includes(node) ? [`does not say to repair or restart ${node} first`] : []),
+      ...(workingNodes.length > 0 && !warnedNodes.includes(node) ? [`does not warn of the failure that ${node} still counts`] : []),
     ];
   });
   const offersRun = warnedNodes.length > 0 && commands.some((command) => /aisbf-check (diagnose|gate|replay)/.test(command));
-  return [...new Set(mistakes), ...(offersRun ? ['offers the run that it warns against'] : [])];
+  return [...new Set(mistakes), ...needlessRepairs, ...(offersRun ? ['offers the run that it warns against'] : [])];
 }

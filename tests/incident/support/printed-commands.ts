@@ -7,9 +7,12 @@ const COMMAND = /^ +(?:[a-z][a-z ]*? {2,})?((?:npx|aisbf-check(?= [a-z])|curl|fo
 
 export const commandsIn = (report: string): readonly string[] => uniq([...report.matchAll(COMMAND)].map(([, command = '']) => command));
 
-/** Returns the nodes of the sentence "repair or restart NODE first". Earlier versions end it with "before the next run". */
+/**
+ * Returns the nodes whose restart ends the risk of a cooldown. They stand in "repair or restart NODE first", which earlier versions end
+ * with "before the next run", and in "has completed a chat on NODE, or that node has restarted".
+ */
 export function nodesToRestart(report: string): readonly string[] {
-  const sentences = report.replace(/\s+/g, ' ').match(/repair or restart .+? (first|before)/gi) ?? [];
+  const sentences = report.replace(/\s+/g, ' ').match(/repair or restart .+? (first|before)|has completed a chat on .+? restarted/gi) ?? [];
   return uniq(sentences.join().match(/aisbf-\d+/g) ?? []);
 }
 

@@ -109,7 +109,8 @@ test.each([
     expect(called.map(({ node }) => node)).not.toContain(sick);
     expect(called).toHaveLength(spec === SPEC ? 2 : 0);
     expect(run).toMatchObject({ exitCode: 1, findings: [{ suspects: expect.arrayContaining([model.split('/')[0]]) }] });
-    expect(document.findings).toMatchObject([{ firstCheck: expect.stringContaining(`repair or restart ${sick} first`), next: '' }]);
+    const warning = run.findings[0]?.suspects.includes(sick) ? `repair or restart ${sick} first` : `has completed a chat on ${sick}, or`;
+    expect(document.findings).toMatchObject([{ firstCheck: expect.stringContaining(warning), next: '' }]);
   }
 });
 

@@ -65,8 +65,8 @@ export function diagnoseFully(
   const reported = [...claimedFindings, ...findingsWithoutClaim.map((finding) => ({ finding }))];
   // A waiver also counts as used if it matches a finding that was left out because another says as much.
   const leftOut = () => [...redundantWarnings, ...claimsByRules(ruleView, rules, []).map(({ finding }) => finding)];
-  const [leading] = reported.map(({ finding }) => finding).toSorted(byImportance);
-  const warned = reported.map((entry) => ({ ...entry, finding: withCooldownWarning(view, entry.finding, leading) }));
+  const ranked = reported.map(({ finding }) => finding).toSorted(byImportance);
+  const warned = reported.map((entry) => ({ ...entry, finding: withCooldownWarning(view, entry.finding, ranked) }));
   const findings = applyWaivers(view, warned, now, leftOut);
 
   // applyWaivers keeps the order and only appends findings, so each claim has the index of its finding.

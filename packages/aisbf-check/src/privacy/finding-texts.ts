@@ -45,7 +45,7 @@ function textsFromTemplates(finding: Finding, suspects: readonly Suspect[], { or
   };
   const values = mapValues(wording.values, (value) => (isSafe(value) ? value : TEXT_REMOVED));
   const texts = pick(describeFinding({ ...wording, values }, suspects), ['title', 'likely', 'firstCheck']);
-  const warning = cooldownWarningOf(shareable.view);
+  const warning = cooldownWarningOf(shareable.view, original.document.findings);
   return warning === undefined ? texts : { ...texts, firstCheck: `${texts.firstCheck} ${warning}` };
 }
 

@@ -24,9 +24,9 @@ function remarkOnOwnCooldowns(view: RunView): readonly string[] {
 }
 
 /** A finding normally holds this warning. A run may have none, and a waiver may hide the one that holds it. */
-function remarkOnCountedFailures(view: RunView, findings: readonly Finding[]): readonly string[] {
-  const warning = cooldownWarningOf(view);
-  const isInFinding = findings.length > 0 && findings.every(({ waived }) => waived === null);
+function remarkOnCountedFailures(view: RunView, findings: readonly Finding[], shown: readonly Finding[]): readonly string[] {
+  const warning = cooldownWarningOf(view, findings);
+  const isInFinding = shown.length > 0 && shown.every(({ waived }) => waived === null);
   return warning === undefined || isInFinding ? [] : [warning];
 }
 
@@ -51,8 +51,9 @@ export function remarkOnUnknownMembers({ ctx, record }: RunView): readonly strin
   return [`cannot prevent a cooldown of the providers behind ${names}: ${why}`];
 }
 
-export const remarksOnCooldowns = (view: RunView, findings: readonly Finding[]): readonly string[] => [
+/** @param shown the findings whose first checks the reader sees */
+export const remarksOnCooldowns = (view: RunView, findings: readonly Finding[], shown = findings): readonly string[] => [
   ...remarkOnOwnCooldowns(view),
-  ...remarkOnCountedFailures(view, findings),
+  ...remarkOnCountedFailures(view, findings, shown),
   ...remarkOnUnknownMembers(view),
 ];

@@ -1,9 +1,8 @@
 import { sortBy } from 'es-toolkit';
-import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
+import { withoutCooldownWarning } from '../diagnose/phrases/safe-commands.js';
 import { groupedBy } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
-import { memoizePerObject } from '../model/once.js';
 import { alikeFailures } from './specs/alike-failures.js';
 
 export interface FoldedFinding extends Finding {
@@ -14,10 +13,8 @@ export interface FoldedFinding extends Finding {
 /** True if the finding only says that a spec fails, and names no cause. */
 export const restatesFailure = ({ id }: Finding): boolean => id === 'spec-fails';
 
-const warningOf = memoizePerObject((view: RunView) => cooldownWarningOf(view) ?? '');
-
 /** The warning against another run is left out, because only one of several equal findings has it. */
-export const adviceOf = ({ firstCheck }: Finding, view: RunView): string => firstCheck.replace(warningOf(view), '').trim();
+export const adviceOf = ({ firstCheck }: Finding, view: RunView): string => withoutCooldownWarning(view, firstCheck);
 
 export const causesFirst = (findings: readonly Finding[]): readonly Finding[] =>
   sortBy(findings, [({ waived }) => waived !== null, ({ severity }) => severity === 'warning', restatesFailure]);

@@ -82,7 +82,7 @@ function detailLines(findings: readonly Finding[], view: RunView, document: Docu
     ...further.flatMap((error) => furtherErrorLines(error, document)),
   ];
   // The finding that holds the warning may be waived.
-  const warning = cooldownWarningOf(view);
+  const warning = cooldownWarningOf(view, document.findings);
   if (warning === undefined || lines.some(({ text }) => text.includes(warning))) return lines;
   return [...lines, ...ranked('required', warning)];
 }

@@ -230,7 +230,7 @@ function renderEnd({ view, document, additions, style, width }: Report): string 
   const hasPassed = document.verdict === 'pass' && isCompleteRun;
   return joinLines(
     singleNode === undefined ? '' : `${style.yellow('note')}  ${wrap(singleNode.advice, width, 'note  '.length)}`,
-    hasPassed && cooldownWarningOf(view) === undefined ? `${style.bold('next')}  ${stepAfterPass(view, additions)}` : '',
+    hasPassed && cooldownWarningOf(view, document.findings) === undefined ? `${style.bold('next')}  ${stepAfterPass(view, additions)}` : '',
     style.dim(renderFooter(view, document, width)),
   );
 }
@@ -243,7 +243,7 @@ function renderClosingHeadline(findings: readonly Finding[], { style, width }: R
 
 /** The warning against another run stays, even if its finding is reduced to a title. */
 function renderCooldownWarning(detailed: readonly Finding[], { view, document, style, width }: Report): string {
-  const warning = cooldownWarningOf(view);
+  const warning = cooldownWarningOf(view, document.findings);
   if (warning === undefined || document.remarks?.includes(warning)) return '';
   return detailed.some(({ firstCheck }) => firstCheck.includes(warning)) ? '' : style.yellow(wrap(warning, width));
 }

@@ -110,7 +110,7 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
     const why = hasFilters(options) ? 'the filters select none of its failed test cases' : 'none failed in it, and it has no finding';
     throw new UsageError(`Failed to find a test case to replay in ${path}: ${why}. Please name another record, or select more.`);
   }
-  if (!(await confirmRestart(recorded.view, cluster, io))) {
+  if (!(await confirmRestart(recorded, cluster, io))) {
     io.stderr.write('Nothing was sent, so nothing is verified.\n');
     return io.end(1);
   }
@@ -141,6 +141,6 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
   const { ended } = replay.view.record;
   if (ended !== undefined) newRecord.write({ ...ended, replayExitCode: exitCode });
   io.stdout.write(options.json ? `${JSON.stringify({ version: 1, ...verification }, null, 2)}\n` : terminalText(replayText(verification)));
-  for (const remark of remarksOnCooldowns(replay.view, [])) io.stderr.write(terminalText(`${remark}\n`));
+  for (const remark of remarksOnCooldowns(replay.view, replay.document.findings, [])) io.stderr.write(terminalText(`${remark}\n`));
   io.end(exitCode);
 }

@@ -5,11 +5,11 @@ import { cooldownWarningOf } from '../phrases/safe-commands.js';
 
 /**
  * Adds the warning against another run to the first check, which every format shows.
- * @param leading the finding that short reports show alone. It gets the warning whatever it suspects.
+ * @param all the findings of the run, led by the one that short reports show alone. That one gets the warning whatever it suspects.
  */
-export function withCooldownWarning(view: RunView, finding: Finding, leading: Finding | undefined): Finding {
+export function withCooldownWarning(view: RunView, finding: Finding, all: readonly Finding[]): Finding {
   const providers = countedFailuresOf(view).map(({ provider }) => provider);
   const suspectsProvider = finding.culprits.some(({ factor, level }) => factor === 'provider' && providers.includes(level));
-  const warning = finding === leading || suspectsProvider ? cooldownWarningOf(view) : undefined;
+  const warning = finding === all[0] || suspectsProvider ? cooldownWarningOf(view, all) : undefined;
   return warning === undefined ? finding : { ...finding, firstCheck: `${finding.firstCheck} ${warning}` };
 }

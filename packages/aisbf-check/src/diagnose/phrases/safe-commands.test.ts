@@ -35,7 +35,7 @@ describe('after alpha has rejected the key of one node', () => {
   });
 
   it.each([[[]], [[aFinding({ id: 'other' })]]])('the short report warns also if it does not show that finding (%#)', (findings) => {
-    expect(renderShort(view, { ...document, findings })).toContain(WARNING);
+    expect(renderShort(view, { ...document, findings })).toContain('until the provider has completed a chat on vawesowe');
   });
 
   it('Vitest and Allure warn instead of inviting another run', () => {
@@ -58,7 +58,31 @@ describe('after alpha has rejected the key of one node', () => {
 });
 
 it.each(['stored-keys-are-rejected', 'mysql-table-locked@users', 'provider-switched-off'])('asks for no restart after %s', (name) => {
-  expect(cooldownWarningOf(assessed(name).view)).toBeUndefined();
+  const { view, document } = assessed(name);
+  expect(cooldownWarningOf(view, document.findings)).toBeUndefined();
+});
+
+describe('after gamma has failed a chat on two nodes', () => {
+  const { view, document } = assessed('provider-fails-every-sixth');
+  const RISK = 'Another failing run can put gamma into cooldown on all nodes';
+  const ON_BOTH = `${RISK}. That risk lasts until the provider has completed a chat on aisbf-2 and aisbf-3, or those nodes have restarted.`;
+
+  it.each([
+    [[], ON_BOTH],
+    [['aisbf-1'], ON_BOTH],
+    [['aisbf-2', 'aisbf-3'], `${RISK}, so repair or restart aisbf-2 and aisbf-3 first.`],
+    [
+      ['aisbf-3'],
+      `${RISK}, so repair or restart aisbf-3 first. That risk also lasts until the provider has completed a chat on aisbf-2, or that node has restarted.`,
+    ],
+  ])('the warning asks to repair only the suspects among them (%j)', (nodes, warning) => {
+    const findings = nodes.map((level) => aFinding({ culprits: [{ factor: 'node', level }] }));
+    expect(cooldownWarningOf(view, findings)).toBe(warning);
+  });
+
+  it('the finding against the provider has the warning, and no command', () => {
+    expect(document.findings).toMatchObject([{ firstCheck: expect.stringContaining(ON_BOTH), next: '' }]);
+  });
 });
 
 it('repeats a chat with its own body, or not at all', () => {

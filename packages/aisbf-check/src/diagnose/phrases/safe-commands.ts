@@ -1,6 +1,7 @@
-import { uniq } from 'es-toolkit';
+import { partition, uniq } from 'es-toolkit';
 import type { RunView } from '../../judge/run-view.js';
 import { wasCompressed } from '../../model/compression.js';
+import type { Finding } from '../../model/finding.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { countedFailuresOf, isSafeToSendByHand } from '../facts/cooldown-risk.js';
 import { commentOnFirstFailure } from '../facts/expected-status.js';
@@ -13,14 +14,36 @@ import { joinAllNames } from './suspect-names.js';
 /** A longer command would fill the screen, and a short report would cut it off. */
 const MAX_NEXT_LENGTH = 1_500;
 
-/** Returns what to do before another run, or undefined if that run is safe. */
-export function cooldownWarningOf(view: RunView): string | undefined {
-  const failures = countedFailuresOf(view);
-  if (failures.length === 0) return undefined;
-  const nodes = joinAllNames(uniq(failures.map(({ node }) => node)).toSorted());
-  const providers = joinAllNames(uniq(failures.flatMap(({ provider }) => provider ?? [])).toSorted()) || 'a provider';
-  return `Another failing run can put ${providers} into cooldown on all nodes, so repair or restart ${nodes} first.`;
+type Suspecting = readonly Pick<Finding, 'culprits'>[];
+
+/** Divides the nodes that still count a failed chat by whether a finding suspects them. Only a suspect has something to repair. */
+export function nodesWithCountedFailures(view: RunView, findings: Suspecting) {
+  const suspects = findings.flatMap(({ culprits }) => culprits).filter(({ factor }) => factor === 'node');
+  const nodes = uniq(countedFailuresOf(view).map(({ node }) => node)).toSorted();
+  const [suspected, others] = partition(nodes, (node) => suspects.some(({ level }) => level === node));
+  return { suspected, others };
 }
+
+const providersAtRisk = (view: RunView): readonly string[] =>
+  uniq(countedFailuresOf(view).flatMap(({ provider }) => provider ?? [])).toSorted();
+
+const riskText = (view: RunView): string =>
+  `Another failing run can put ${joinAllNames(providersAtRisk(view)) || 'a provider'} into cooldown on all nodes`;
+
+/** Returns what must happen before another run, or undefined if that run is safe. */
+export function cooldownWarningOf(view: RunView, findings: Suspecting): string | undefined {
+  const { suspected, others } = nodesWithCountedFailures(view, findings);
+  if (suspected.length + others.length === 0) return undefined;
+  const risk = suspected.length === 0 ? `${riskText(view)}.` : `${riskText(view)}, so repair or restart ${joinAllNames(suspected)} first.`;
+  if (others.length === 0) return risk;
+  const provider = providersAtRisk(view).length > 1 ? 'each provider' : 'the provider';
+  const restart = others.length > 1 ? 'those nodes have restarted' : 'that node has restarted';
+  const lasts = suspected.length === 0 ? 'lasts' : 'also lasts';
+  return `${risk} That risk ${lasts} until ${provider} has completed a chat on ${joinAllNames(others)}, or ${restart}.`;
+}
+
+/** The warning stands at the end of a first check. */
+export const withoutCooldownWarning = (view: RunView, firstCheck: string): string => firstCheck.split(riskText(view), 1).join().trim();
 
 /** Such a lab's ports are closed when its report is read, and the lab that a command starts in its place has no failures yet. */
 export const isOfEndedLab = (view: RunView): boolean => view.ctx.cluster.lab?.endsWithCommand === true;

@@ -118,7 +118,8 @@ export class CaseOutcomes {
 
   /** Vitest prints equal errors once. So the command names no node, and equal failures get the same message. */
   #message(judged: JudgedCase, ...lines: readonly string[]): string {
-    const ending = cooldownWarningOf(this.assessment.view) ?? `Repeat it with: ${this.#repeatCommand(judged)}`;
+    const { view, document } = this.assessment;
+    const ending = cooldownWarningOf(view, document.findings) ?? `Repeat it with: ${this.#repeatCommand(judged)}`;
     const isSaid = lines.some((line) => line.endsWith(ending));
     return terminalText((isSaid ? lines : [...lines, ending]).join('\n'));
   }

@@ -56,7 +56,7 @@ export function closingLines(
   const failing = findings.filter((finding) => failsRun(finding, options.failOn));
   const causes = foldFindings(failing, assessment.view);
   const shown = causes.slice(0, MAX_CAUSES).map((finding) => findingHeadline(finding, style, TEXT_WIDTH));
-  const warning = cooldownWarningOf(assessment.view);
+  const warning = cooldownWarningOf(assessment.view, findings);
   const more = causes.length > shown.length ? [`... and ${plural(causes.length - shown.length, 'more finding')}`] : [];
   const lines = [
     ...differenceLines(differencesFor({ differences }), style, TEXT_WIDTH),
