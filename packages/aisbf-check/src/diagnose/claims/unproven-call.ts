@@ -1,4 +1,6 @@
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { responseView } from '../../contracts/http-response.js';
+import { providerErrorIn } from '../../contracts/provider-error.js';
 import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
@@ -6,12 +8,13 @@ import { errorTextOf, majorityErrorClass, quotedStatusIn } from '../facts/stated
 import type { Claim } from '../rule.js';
 import { makeClaim } from './make-claim.js';
 
-function mayPrecedeCall(errors: readonly ExchangeWithResponse[]): boolean {
+/** True if only specs got these errors, and neither a quoted response nor a known wording shows that a provider was called. */
+export function mayPrecedeCall(errors: readonly ExchangeWithResponse[]): boolean {
   const errorClass = majorityErrorClass(errors)?.id;
   if (errorClass !== 'software' && errorClass !== 'unknown') return false;
-  return errors.every(
-    (error) => error.request.step !== undefined && error.reading.author === 'provider' && quotedStatusIn(errorTextOf(error)) === 0,
-  );
+  const quotesProvider = (error: ExchangeWithResponse): boolean =>
+    quotedStatusIn(errorTextOf(error)) > 0 || providerErrorIn(responseView(error.http).json) !== undefined;
+  return errors.every((error) => error.request.step !== undefined && error.reading.author === 'provider' && !quotesProvider(error));
 }
 
 /**

@@ -102,6 +102,18 @@ export function majorityErrorClass<Failure extends Exchange>(
   return { id: majority, errors: errors.filter((_, index) => reasons[index] === majority) };
 }
 
+/** The messages of Python's built-in exceptions, beside those of the class `software`. A `KeyError` consists of its quoted key. */
+const PYTHON_EXCEPTION =
+  /^'async (for|with)' |object (has no attribute|has no len|is not (an )?(async )?(iterable|iterator|subscriptable)|does not support|can't be (used in|awaited)|cannot be interpreted)|is not JSON serializable|index out of range|indices must be integers|^can only concatenate|^unhashable type|values to unpack|^cannot (unpack|access local variable)|referenced before assignment|^invalid literal for|^could not convert string|argument must be |^expected str|by zero$|^maximum recursion depth|^'\w+'$/;
+
+/** True if the error is a Python exception of the node. If it quotes an HTTP status, the exception may be the provider's. */
+export function isExceptionOfNode(exchange: Exchange): boolean {
+  const error = errorFieldsOf(exchange);
+  if (error.status) return false;
+  const errorClass = classifyError(error);
+  return errorClass === 'software' || (errorClass === undefined && PYTHON_EXCEPTION.test(error.text));
+}
+
 /** True for the response that a node sends after an uncaught exception. The reason is only in the node's log. */
 export const isBareServerError = ({ http }: Exchange): boolean => http?.status === 500 && http.body.trim() === 'Internal Server Error';
 

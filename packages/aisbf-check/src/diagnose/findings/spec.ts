@@ -154,6 +154,13 @@ export const specFailsOnComponent = {
       fix: null,
       firstCheck: "Look for the error from {anySuspect} in a node's log.",
     },
+    // A node reports its own exception like the failure of the provider that it was about to call.
+    'no-response-quoted': {
+      title: '{specsFail} before or during the call to {anySuspect}',
+      layer: null,
+      adviceFits: 'any',
+      firstCheck: CLUE_ADVICE.exception.firstCheck,
+    },
     'empty-answer': {
       title: '{specsFail}: empty response from {anySuspect}',
       firstCheck:

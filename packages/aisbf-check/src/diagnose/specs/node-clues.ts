@@ -3,10 +3,9 @@ import { isBlockedPrompt, isOwnRejection } from '../../contracts/error-texts.js'
 import { unknownMarketReferenceIn } from '../../contracts/market-reference.js';
 import { isUnservedPath } from '../../contracts/unserved-path.js';
 import { identityOf, plural } from '../../judge/result-queries.js';
-import { classifyError } from '../../model/error-classes.js';
 import { misspeltModelOf } from '../facts/logged-model.js';
 import { isCompleted } from '../facts/provider-calls.js';
-import { errorFieldsOf, errorTextOf } from '../facts/stated-error.js';
+import { errorTextOf, isExceptionOfNode } from '../facts/stated-error.js';
 import { marketReferenceRemedy } from '../phrases/market-text.js';
 import type { Clue, FailedChat } from './clue.js';
 
@@ -61,17 +60,12 @@ export function rejectionByNodeClue({ chat }: FailedChat): Clue | undefined {
 }
 
 /**
- * Recognizes a Python exception in the node. If the error quotes an HTTP status of a provider, the exception may be the provider's.
+ * Recognizes a Python exception in the node.
  *
  * @example "'int' object is not callable"
  */
 export function exceptionInNodeClue({ chat }: FailedChat): Clue | undefined {
-  if (isCompleted(chat)) return undefined;
-  const error = errorFieldsOf(chat);
-  const quotesProviderStatus = Boolean(error.status);
-  if (quotesProviderStatus) return undefined;
-  const isPythonException = classifyError(error) === 'software';
-  if (!isPythonException) return undefined;
+  if (isCompleted(chat) || !isExceptionOfNode(chat)) return undefined;
   return { variant: 'exception', clearsProviders: true, facts: ['the error is a Python exception, and quotes no provider response'] };
 }
 

@@ -1,6 +1,7 @@
 import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
+import { mayPrecedeCall } from '../claims/unproven-call.js';
 import { isOutsideTokenScope } from '../facts/denials.js';
 import { decisiveExchange } from '../facts/exchanges.js';
 import { differsOnlyInTime, specOfCase } from '../facts/spec-cases.js';
@@ -101,6 +102,8 @@ export function claimsWithoutScope(view: RunView, failures: readonly JudgedCase[
 function specificVariantOf(view: RunView, failures: readonly JudgedCase[], { kind }: FailureScope) {
   const hasEmptyReply = (failure: JudgedCase): boolean => decisiveExchange(view, failure)?.reading.meaning.isEmpty === true;
   if (kind === 'provider-error' && failures.every(hasEmptyReply)) return 'empty-answer';
+  const errors = failures.flatMap((failure) => decisiveExchange(view, failure) ?? []);
+  if (kind === 'provider-error' && mayPrecedeCall(errors)) return 'no-response-quoted';
   // If a node gets wrong replies and no errors, the advice points to its route and providers, and not to its database.
   if (kind === 'node' && failures.every((failure) => hasWrongReply(view, failure))) return 'wrong-replies';
   if (kind === 'identity') return tokenVariantsOf(view, failures)[0];
