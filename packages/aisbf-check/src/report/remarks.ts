@@ -1,9 +1,11 @@
+import { errorTextIn } from '../contracts/error-message.js';
 import { routedPath } from '../contracts/inference-paths.js';
 import { inferenceKindAt } from '../contracts/provider-endpoints.js';
 import { interpretResponse } from '../contracts/reading.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
 import { blockingProviders } from '../diagnose/facts/blocking-providers.js';
 import { unreportedFailures } from '../diagnose/facts/failed-probes.js';
+import { quotedStatusIn } from '../diagnose/facts/stated-error.js';
 import { groupedBy, unique } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import { failureText } from '../model/failure-text.js';
@@ -18,8 +20,12 @@ import { plural } from './words.js';
 const MAX_KINDS = 2;
 
 function describeFailure({ question, outcome }: Observation): string {
-  const { author, status, words } = interpretResponse(question, outcome);
-  const result = outcome.kind === 'unanswered' ? failureText(outcome.class) : `HTTP ${status}`;
+  const reading = interpretResponse(question, outcome);
+  const { author, status, words } = reading;
+  // A node wraps the status of a provider in one of its own.
+  const providerStatus = author === 'provider' ? quotedStatusIn(errorTextIn(reading)) : 0;
+  const response = providerStatus > 0 ? `the provider's HTTP ${providerStatus}` : `HTTP ${status}`;
+  const result = outcome.kind === 'unanswered' ? failureText(outcome.class) : response;
   // Only requests to the stores have no destination.
   if (!('to' in question)) return `${author === 'store' ? `"${words}"` : result} from ${question.kind === 'redis' ? 'Redis' : 'MySQL'}`;
   const target = destinationName(question.to);

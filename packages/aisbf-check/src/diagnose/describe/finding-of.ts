@@ -17,6 +17,7 @@ import { adviceThatKeepsLogin, withAccessProxyHint } from './access-proxy-advice
 import { factsOf, textsOf } from './claim-texts.js';
 import { decisiveRequestCommand } from './decisive-request.js';
 import { differenceTitle } from './difference-title.js';
+import { failedModelHint } from './failed-model.js';
 import { ignoredProxyAdvice } from './ignored-proxy-advice.js';
 import { denialAdvice, knownAdvice } from './known-advice.js';
 import { withObservedExtent } from './observed-extent.js';
@@ -56,12 +57,13 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
   const denied = adviceThatKeepsLogin(view, claim) ?? requestAdvice(ownView, claim) ?? denialAdvice(ownView, claim);
   const usualAdvice = () => advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck };
   const chosenAdvice = denied === undefined ? usualAdvice() : { firstCheck: denied };
+  const modelHint = failedModelHint(ownView, claim, chosenAdvice.firstCheck);
   const next = once(() => withCacheComment(claim.finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim)));
   return {
     ...omit(claim.finding, ['facts', 'likely']),
     title: specificTitle(view, claim) ?? title,
     ...chosenAdvice,
-    firstCheck: compact([ignoredProxyAdvice(view, claim), withAccessProxyHint(view, claim, chosenAdvice.firstCheck)]).join(' '),
+    firstCheck: compact([ignoredProxyAdvice(view, claim), withAccessProxyHint(view, claim, chosenAdvice.firstCheck), modelHint]).join(' '),
     ...omitUndefined({ pattern }),
     ...acceptLinesOf(view, claim),
     symptom: observedSymptom(view, claim),

@@ -29,6 +29,8 @@ import { alwaysFailingIdentities } from './failing-identities.js';
 export interface Control {
   readonly node: string;
   readonly provider: string;
+  /** The key of the chat's request. Each failed chat without a stream has one. */
+  readonly key?: string | undefined;
   /** `cooldown` means that the node did not call the provider, because it has paused or disabled it. An object is a failure. */
   readonly outcome: 'ok' | 'cooldown' | { readonly code: ProviderCode };
 }
@@ -83,7 +85,9 @@ function controlFromCase(view: RunView, chat: JudgedCase): Control | undefined {
   if (hasCode(chat, 'in-cooldown')) return { node, provider, outcome: 'cooldown' };
   const { code } = chat.verdict;
   const mayBeProvidersFailure = isFailedCase(chat) && isProviderCode(code);
-  return mayBeProvidersFailure && !pointsAwayFromProvider(chat) ? { node, provider, outcome: { code } } : undefined;
+  return mayBeProvidersFailure && !pointsAwayFromProvider(chat)
+    ? { node, provider, key: chat.verdict.evidence[0], outcome: { code } }
+    : undefined;
 }
 
 /** A control is evidence against a provider, so a provider code is not enough: no detail may point to the node or to a proxy instead. */
@@ -112,7 +116,7 @@ function controlsFromRequests(view: RunView, known: readonly Control[]): readonl
     if (unreliableRequestKeys.has(key) || alwaysFailingIdentities(view).has(factors.identity ?? '')) return [];
     const outcome = outcomeOfRequest(observation);
     if (outcome === undefined || isHarmlessDemandForStream(view, target.provider, observation)) return [];
-    return [{ ...target, outcome }];
+    return [{ ...target, key, outcome }];
   });
 }
 

@@ -70,7 +70,7 @@ function isReported(view: RunView, { explained: idsExplainedByFindings }: Diagno
   return idsExplainedByFindings.has(testCase.id) && !wasRefusedForCooldown(testCase, view);
 }
 
-const passedWithExpectedError = ({ ctx }: RunView, testCase: JudgedCase): boolean =>
+export const passedWithExpectedError = ({ ctx }: RunView, testCase: JudgedCase): boolean =>
   isPassedCase(testCase) && ctx.cluster.routes.some(({ id, expect }) => id === testCase.cell.route && expect.status !== 200);
 
 /** Suspects of other kinds than these, such as a route, account for no probe. */

@@ -4,6 +4,7 @@ import { attributionsOf } from '../locate/cases/remainder.js';
 import { withoutClaimsOnDeparted } from '../rules/dns-nodes.js';
 import { claimsForExceededLimits } from '../rules/exceeded-limits.js';
 import { claimsForFlakyTests } from '../rules/flaky-tests.js';
+import { claimsForUnexplainedErrors } from '../rules/provider-warnings.js';
 import { claimsForSkippedRoutes } from '../rules/skipped-routes.js';
 import { attachSpecsToClaims } from '../specs/attach-to-claims.js';
 import { claimsForSpecs } from '../specs/unexplained-failures.js';
@@ -74,8 +75,12 @@ const addSkippedRoutes: ReviseClaims = (view, claims) => {
   return [...claims, ...claimsForSkippedRoutes(view, explainedIds)];
 };
 
-/** Reports the tests that passed only when they were repeated. */
-const addFlakyTests: ReviseClaims = (view, claims) => [...claims, ...claimsForFlakyTests(view, claims)];
+/** Reports what failed although its tests passed: the tests that needed a repeat, and the chats that providers failed beside them. */
+const addFlakyTests: ReviseClaims = (view, claims) => [
+  ...claims,
+  ...claimsForFlakyTests(view, claims),
+  ...claimsForUnexplainedErrors(view, claims),
+];
 
 /** All passes, in the order in which they run. */
 export const PASSES: Passes = {

@@ -1,12 +1,16 @@
 import { difference } from 'es-toolkit';
-import { probedNodesOf, type ResultCode, unique } from '../../judge/result-queries.js';
-import type { RunView } from '../../judge/run-view.js';
+import { hasResponse } from '../../contracts/exchange.js';
+import { isFailedCase, probedNodesOf, type ResultCode, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { routesReachingProviders } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
-import type { NamedFinding } from '../claims/named-finding.js';
+import { type MatchedFinding, type NamedFinding, wordingOf } from '../claims/named-finding.js';
 import { ambiguousUnlessCalled } from '../claims/unproven-call.js';
+import { builtInRejectionsOf } from '../facts/built-in-rejections.js';
 import { commonPermanentCause, commonStatusOf, failedCallsTo, isUsersProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
+import { failuresAt, type ProviderFailure, soleModelOf } from '../facts/provider-failures.js';
+import { completedModelsOf, hasOtherModel } from '../facts/provider-models.js';
 import type { ProviderStatus } from '../facts/provider-status.js';
 import {
   hasProvenSubstitutes,
@@ -35,8 +39,11 @@ function findingIdFor(codes: readonly string[]): (typeof FINDINGS_BY_CODES)[numb
   return FINDINGS_BY_CODES.find((finding) => coversAllCodes(finding.codes))?.id ?? 'provider-down';
 }
 
-function failureOf(view: RunView, group: readonly ProviderStatus[]) {
-  const calls = group.flatMap(({ provider }) => failedCallsTo(view, provider));
+function failureOf(
+  view: RunView,
+  group: readonly ProviderStatus[],
+  calls = group.flatMap(({ provider }) => failedCallsTo(view, provider)),
+) {
   const status = commonStatusOf(calls);
   const errorClass = majorityErrorClass(calls)?.id;
   // A failed connection is the usual failure of a provider, so the title does not name it.
@@ -60,7 +67,10 @@ type FailureKind = ReturnType<typeof failureOf>['kind'];
 /** False for a provider that only exceeds a limit of time or cost. */
 const isError = ({ id }: FailureKind): boolean => id !== 'provider-slow' && id !== 'provider-too-expensive';
 
-function rejectionFinding({ error = 'an error', isUserOwned }: FailureKind, cause: NonNullable<FailureKind['cause']>): NamedFinding {
+function rejectionFinding(
+  { error = 'an error', isUserOwned }: Pick<FailureKind, 'error' | 'isUserOwned'>,
+  cause: NonNullable<FailureKind['cause']>,
+): NamedFinding {
   const id = 'provider-rejects-calls';
   switch (cause) {
     case 'quota':
@@ -91,6 +101,62 @@ function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly:
     : { id: 'provider-down-covered', variant: isCalledDirectly ? 'called-directly-with-error' : 'with-error', values: { error } };
 }
 
+/** A title that names only the provider would blame its other models too. */
+function withModel(view: RunView, finding: NamedFinding, failures: readonly ProviderFailure[]): NamedFinding | MatchedFinding {
+  const [model, [provider = '', ...others]] = [soleModelOf(failures), unique(failures.map((failure) => failure.provider))];
+  if (finding.id !== 'provider-down' && finding.id !== 'provider-down-covered') return finding;
+  if (model === undefined || others.length > 0 || !hasOtherModel(view, provider, model)) return finding;
+  const { variants, values } = wordingOf(finding);
+  return { id: finding.id, variants: [...variants, 'one-model'], values: { ...values, model } };
+}
+
+/** The application is not affected, so this is a warning, although the provider completed no built-in chat. */
+export function builtInRejectionClaim(view: RunView, provider: string, explains: readonly JudgedCase[]): Claim | undefined {
+  const rejections = builtInRejectionsOf(view, provider);
+  const cause = commonPermanentCause(rejections?.calls ?? []);
+  if (rejections === undefined || cause === undefined) return undefined;
+  const status = commonStatusOf(rejections.calls);
+  const claim = makeClaim('provider', {
+    finding: rejections.isAboutRequest
+      ? { id: 'provider-rejects-calls', variant: 'built-in-chat' }
+      : rejectionFinding(
+          { error: status === undefined ? undefined : `HTTP ${status}`, isUserOwned: isUsersProvider(view, provider) },
+          cause,
+        ),
+    isHarmless: true,
+    suspects: [providerSuspect(provider)],
+    facts: [`${provider} completed every spec and route that calls it`],
+    // Each command that repeats the rejected chat would bring the provider closer to a cooldown.
+    next: '',
+    explains,
+  });
+  return { ...claim, standsAlone: true };
+}
+
+/** Blames the models that complete no chat, at a provider whose other models work. */
+export function failingModelsClaim(
+  view: RunView,
+  status: ProviderStatus,
+  failures: readonly ProviderFailure[],
+  explains: readonly JudgedCase[],
+): Claim {
+  const { provider, failing } = status;
+  const calls = failures.map(({ chat }) => chat).filter(hasResponse);
+  const { kind } = failureOf(view, [status], calls);
+  const routesSurvive = !explains.some(isFailedCase) && routesSurviveWithout(view, provider, new Set());
+  const suspects = [providerSuspect(provider)];
+  const claim = makeClaim('provider', {
+    finding: withModel(view, findingFor(kind, routesSurvive, false, false), failures),
+    isHarmless: routesSurvive,
+    suspects,
+    facts: [`${provider} completes chats with ${joinAllNames(completedModelsOf(view, provider))}`],
+    explains,
+    // No other node was given these models, so the link of the one that was may be the cause.
+    ...(failing.length === 1 && { attribution: 'aliased' as const, rivals: [[...failing.map(nodeSuspect), ...suspects]] }),
+  });
+  return kind.id === 'provider-down' ? ambiguousUnlessCalled(view, claim, calls) : claim;
+}
+
 /** `broken` has all providers that complete through no node. */
 export function failingProvidersClaim(view: RunView, group: readonly ProviderStatus[], broken: ReadonlySet<string>): Claim {
   const providers = group.map(({ provider }) => provider);
@@ -108,8 +174,13 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
   // If the failure was seen through only one node, that node's link to the provider may be the cause.
   const isSeenOnOneNode = node !== undefined && otherNodes.length === 0 && (nodesInCooldown.length > 0 || probedNodesOf(view).length === 1);
   const suspects = providers.map(providerSuspect);
+  const finding = findingFor(kind, rotationsHaveSubstitute || routesSurvive, directRoutes.length > 0, isProven);
   const claim = makeClaim('provider', {
-    finding: findingFor(kind, rotationsHaveSubstitute || routesSurvive, directRoutes.length > 0, isProven),
+    finding: withModel(
+      view,
+      finding,
+      providers.flatMap((provider) => failuresAt(view, provider)),
+    ),
     isHarmless: routesSurvive,
     suspects,
     facts: [

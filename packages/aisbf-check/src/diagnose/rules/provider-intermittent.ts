@@ -10,6 +10,7 @@ import { patternOfSeries, requestSeriesOfComponent } from '../facts/failure-patt
 import { brokenNodes } from '../facts/node-states.js';
 import { commonPermanentCause, isCompleted, providerStatusOf } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
+import { failuresOfBrokenModels } from '../facts/provider-failures.js';
 import { providerStatuses } from '../facts/provider-status.js';
 import { isWrongSettingRuledOut } from '../facts/responding-providers.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
@@ -30,7 +31,7 @@ const failsEveryStream = (view: RunView, provider: string): boolean =>
   providerStatuses(streamControlsOf(view)).some((status) => status.provider === provider && status.working.length === 0);
 
 /** A known cause, such as a rejected key, is not intermittent, unless controls rule out the node, the user and a change during the run. */
-function hasLastingCause(view: RunView, failures: readonly Exchange[], completed: readonly Exchange[]): boolean {
+export function hasLastingCause(view: RunView, failures: readonly Exchange[], completed: readonly Exchange[]): boolean {
   const onSameNode = completed.filter(({ request }) => nodesIn(failures).includes(request.factors.node ?? ''));
   const laterAsSameUser = completed.filter(({ request, fromMs }) =>
     failures.some((failure) => failure.toMs <= fromMs && failure.request.factors.identity === request.factors.identity),
@@ -47,7 +48,11 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
       (call) =>
         !brokenNodes(view).has(call.request.factors.node ?? '') && (hasResponse(call) || isOnlyHangingProvider(view, call, provider)),
     );
-  const [completed, failures] = partition(calls, isCompleted);
+  const brokenModelKeys = new Set(failuresOfBrokenModels(view, provider).map(({ chat }) => chat.request.key));
+  const [completed, failures] = partition(
+    calls.filter(({ request }) => !brokenModelKeys.has(request.key)),
+    isCompleted,
+  );
   const [firstFailure] = failures;
   if (firstFailure === undefined || completed.length === 0) return [];
   const failingNodes = nodesIn(failures);
@@ -59,7 +64,8 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   // Failures on some nodes and completions on others are the matter of the rule `provider`.
   if (!alsoCompletesOnFailingNode) return [];
   if (hasLastingCause(view, failures, completed)) return [];
-  const explains = casesExplainedByProvider(view, provider).filter(
+  const cases = casesExplainedByProvider(view, provider).filter(({ verdict }) => !brokenModelKeys.has(verdict.evidence[0] ?? ''));
+  const explains = cases.filter(
     (testCase) =>
       !isFailedCase(testCase) ||
       testCase.basis?.author === 'provider' ||

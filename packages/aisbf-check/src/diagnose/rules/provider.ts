@@ -1,16 +1,20 @@
-import { failedWith, probedNodesOf } from '../../judge/result-queries.js';
-import type { RunView } from '../../judge/run-view.js';
+import { partition } from 'es-toolkit';
+import { failedWith, isFailedCase, probedNodesOf } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { asWarningIfSpareServes } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
+import { decisiveChat } from '../facts/chats.js';
 import { providerControlsOf, streamControlsOf } from '../facts/controls.js';
 import { isCausedByNodeItself } from '../facts/node-own-error.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
+import { failuresOfBrokenModels } from '../facts/provider-failures.js';
+import { mayHaveSameModel } from '../facts/provider-models.js';
 import { type ProviderStatus, providerStatuses, separateOverpriced } from '../facts/provider-status.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
-import { failingProvidersClaim, groupsByCause } from './provider-failures.js';
+import { builtInRejectionClaim, failingModelsClaim, failingProvidersClaim, groupsByCause } from './provider-failures.js';
 
 const failsEverywhere = ({ failing, working }: ProviderStatus): boolean => failing.length > 0 && working.length === 0;
 const failsOnSomeNodes = ({ failing, working }: ProviderStatus): boolean => failing.length > 0 && working.length > 0;
@@ -31,6 +35,25 @@ function streamClaim(view: RunView, status: ProviderStatus): Claim {
   });
 }
 
+/** True if the test case failed on a chat with a model that completes nowhere, although its provider works. */
+const failedOnBrokenModel = (view: RunView, provider: string, { verdict }: JudgedCase): boolean =>
+  failuresOfBrokenModels(view, provider).some(({ chat }) => chat.request.key === verdict.evidence[0]);
+
+function modelsClaim(view: RunView, status: ProviderStatus): Claim {
+  const failures = failuresOfBrokenModels(view, status.provider);
+  const mayHaveBrokenModel = (testCase: JudgedCase): boolean => {
+    const chat = isFailedCase(testCase) ? decisiveChat(view, testCase) : undefined;
+    return chat === undefined || failures.some((failure) => mayHaveSameModel(view, status.provider, failure.chat, chat));
+  };
+  return failingModelsClaim(view, status, failures, casesExplainedByProvider(view, status.provider).filter(mayHaveBrokenModel));
+}
+
+function downClaims(view: RunView, group: readonly ProviderStatus[], broken: ReadonlySet<string>): readonly Claim[] {
+  const harmless = group.flatMap(({ provider: id }) => builtInRejectionClaim(view, id, casesExplainedByProvider(view, id)) ?? []);
+  const others = group.filter(({ provider: id }) => !harmless.some(({ finding }) => finding.culprits[0]?.level === id));
+  return others.length === 0 ? harmless : [...harmless, asWarningIfSpareServes(view, failingProvidersClaim(view, others, broken))];
+}
+
 function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
   return makeClaim('provider', {
     finding: {
@@ -40,7 +63,9 @@ function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
     },
     suspects: [nodeSuspect(node), providerSuspect(status.provider)],
     facts: [],
-    explains: casesExplainedByProvider(view, status.provider, node),
+    explains: casesExplainedByProvider(view, status.provider, node).filter(
+      (testCase) => !failedOnBrokenModel(view, status.provider, testCase),
+    ),
   });
 }
 
@@ -50,7 +75,11 @@ export const provider: Rule = {
   propose(view) {
     const faultyNodes = brokenNodes(view);
     const { overpriced, reachability } = separateOverpriced(providerControlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
-    const statuses = providerStatuses(reachability);
+    // A chat with another model is no control for a node's link, so the failures of a model that works nowhere are judged apart.
+    const [ofBrokenModels, comparable] = partition(reachability, ({ provider: id, key }) =>
+      failuresOfBrokenModels(view, id).some(({ chat }) => chat.request.key === key),
+    );
+    const statuses = providerStatuses(comparable);
     const down = statuses.filter(failsEverywhere);
     const neverWorking = new Set(statuses.filter(({ working }) => working.length === 0).map((status) => status.provider));
     const failsPlainChats = (id: string): boolean =>
@@ -58,7 +87,8 @@ export const provider: Rule = {
     const streamStatuses = providerStatuses(streamControlsOf(view).filter((control) => !failsPlainChats(control.provider)));
     return [
       ...streamStatuses.filter(failsEverywhere).map((status) => streamClaim(view, status)),
-      ...groupsByCause(view, down, statuses).map((group) => asWarningIfSpareServes(view, failingProvidersClaim(view, group, neverWorking))),
+      ...groupsByCause(view, down, statuses).flatMap((group) => downClaims(view, group, neverWorking)),
+      ...providerStatuses(ofBrokenModels).map((status) => asWarningIfSpareServes(view, modelsClaim(view, status))),
       ...providerStatuses(overpriced).map((status) => overpricedClaim(view, failingProvidersClaim(view, [status], neverWorking))),
       ...statuses.filter(failsOnSomeNodes).flatMap((status) => {
         // An error that the node itself caused says nothing about its link to the provider.

@@ -1,7 +1,8 @@
 import { casesWithIds, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { isSkippedForProvider } from '../claims/declared-routes.js';
+import { isSkippedForProvider, wasSpared } from '../claims/declared-routes.js';
+import { builtInRejectionsOf } from '../facts/built-in-rejections.js';
 import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
 import type { Claim } from '../rule.js';
 import { involvesClaimSuspects, suspectNames } from './claim-suspects.js';
@@ -56,7 +57,10 @@ function wouldHaveFailedRun(view: RunView, test: JudgedCase, failedProviders: re
 function withSkippedTests(view: RunView, claim: Claim): Claim {
   const providers = suspectNames(claim, 'provider');
   const skipped = providers.length === 0 ? [] : skippedTests(view).filter((test) => involvesClaimSuspects(view, test, claim));
-  const becomesError = claim.finding.severity === 'warning' && skipped.some((test) => wouldHaveFailedRun(view, test, providers));
+  // A provider that rejects only built-in chats would have completed a test that it completed on another target.
+  const servesSpecs = providers.every((provider) => builtInRejectionsOf(view, provider) !== undefined);
+  const unproven = skipped.filter((test) => !(servesSpecs && wasSpared(view, test)));
+  const becomesError = claim.finding.severity === 'warning' && unproven.some((test) => wouldHaveFailedRun(view, test, providers));
   return {
     ...claim,
     finding: becomesError ? { ...claim.finding, severity: 'error' } : claim.finding,

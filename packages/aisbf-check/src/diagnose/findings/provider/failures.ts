@@ -19,6 +19,18 @@ const CAUSES_OF_FAILED_CALLS = [
 
 const NAMED_ERROR_VARIANT = { title: providerCallsTitle('fail with {error}'), likely: CAUSES_OF_FAILED_CALLS } as const;
 
+const MODEL_VARIANT = {
+  title: 'Calls to model {model} of provider {suspect} fail',
+  likely: [
+    {
+      cause: '{suspect} cannot serve {model}, for example for lack of memory or capacity',
+      check: 'check whether its log or status page names that model',
+    },
+    { cause: 'The provider has an outage, or rejects the request', check: 'check whether its other models fail too' },
+  ],
+  firstCheck: "From a node's machine, send one request for {model} to the endpoint of {suspect}, and read the whole response.",
+} as const;
+
 export const providerDown = {
   id: 'provider-down',
   title: { one: 'Provider {suspect} fails on every node', several: 'Providers {suspects} fail on every node' },
@@ -30,6 +42,7 @@ export const providerDown = {
   firstCheck: ENDPOINT_CHECK,
   variants: {
     'with-error': NAMED_ERROR_VARIANT,
+    'one-model': MODEL_VARIANT,
     'not-called': { ...CLUE_ADVICE['not-called'], title: 'Rotations fail without a call to {quotedSuspects}', fix: null },
     'no-response-quoted': {
       title: 'A spec fails before or during the call to {quotedSuspects}',
@@ -78,6 +91,7 @@ export const providerDownCovered = {
   firstCheck: ENDPOINT_CHECK,
   variants: {
     'with-error': NAMED_ERROR_VARIANT,
+    'one-model': MODEL_VARIANT,
     unproven: { title: providerCallsTitle('fail; routes have another member'), likely: CAUSES_OF_FAILED_CALLS },
     // A declared route calls the provider without a rotation, so no other provider can take over.
     'called-directly': {

@@ -81,6 +81,13 @@ export const providerRejectsCalls = {
       firstCheck: 'Compare the request with what the quoted error from {suspects} requires.',
       adviceFits: [],
     },
+    'built-in-chat': {
+      title: 'Provider {suspect} rejects only the built-in chat of aisbf-check',
+      severity: 'warning',
+      fix: null,
+      firstCheck:
+        'Find the rule behind the quoted error at {suspect}, and allow the chats that begin with "aisbf-check". Until then, each run skips some tests.',
+    },
     forbidden: {
       title: providerCallsTitle('are denied with {error}'),
       likely: [

@@ -7,6 +7,7 @@ import { isTimeout } from '../../../model/lost-connection.js';
 import { chatsOf, errorKeyOf, isEmptyStream, isProviderError, nodeOfChat, reachableProvidersOf } from '../../facts/chats.js';
 import { brokenNodes } from '../../facts/node-states.js';
 import { isCompleted, providerStatusOf } from '../../facts/provider-calls.js';
+import { mayHaveSameModel } from '../../facts/provider-models.js';
 import { possibleRespondersOf } from '../../facts/responding-providers.js';
 import { errorFieldsOf } from '../../facts/stated-error.js';
 import { ERROR_ADVICE } from '../../phrases/error-advice.js';
@@ -48,9 +49,11 @@ export function compareCalls(view: RunView, provider: string, failures: readonly
     ...controlsWithoutError.filter(isFromProvider).filter(failsWithoutError),
   ];
   const passes = uncachedCompletions(calls).filter((chat) => isFromProvider(chat) && !failsWithoutError(chat));
+  // A provider may fail one model and serve the others, so a pass with another model does not show that the suspects make the difference.
+  const withSameModel = controls.filter((control) => failedAtSuspects.some((failed) => mayHaveSameModel(view, provider, failed, control)));
   return {
     atSuspects: { failed: failedAtSuspects, passed: intersection(suspectCalls, passes) },
-    elsewhere: { failed: failedElsewhere, passed: intersection(controlsThatWouldShow(failedAtSuspects, controls), passes) },
+    elsewhere: { failed: failedElsewhere, passed: intersection(controlsThatWouldShow(failedAtSuspects, withSameModel), passes) },
   };
 }
 
