@@ -109,11 +109,14 @@ export function accessThatShows(finding: Finding, view: RunView, cases: readonly
 }
 
 /** A route also passes while its broken member is in cooldown. Only a chat with that provider shows the repair. */
-export function controlsThatShow({ culprits }: Finding, view: RunView): TestsOnNodes {
+export function controlsThatShow({ id, culprits }: Finding, view: RunView): TestsOnNodes {
   const providers = culprits.filter(({ factor }) => factor === 'provider');
   return providers.flatMap(({ level }) => {
-    const failed = providerControlsOf(view).filter(({ provider, outcome }) => provider === level && outcome !== 'ok');
-    return failed.length === 0 ? [] : [{ spec: controlName(level), nodes: uniq(failed.map(({ node }) => lastingName(view, node))) }];
+    const controls = providerControlsOf(view).filter(({ provider }) => provider === level);
+    const failed = controls.filter(({ outcome }) => outcome !== 'ok');
+    // A provider that fails at random may have passed all its controls. One on any node is then needed.
+    const needsControl = failed.length > 0 || (id === 'provider-intermittent' && controls.length > 0);
+    return !needsControl ? [] : [{ spec: controlName(level), nodes: uniq(failed.map(({ node }) => lastingName(view, node))) }];
   });
 }
 

@@ -1,10 +1,9 @@
-import { partition } from 'es-toolkit';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { ResultStatus } from '../../model/test-result.js';
 import type { Assessment } from '../../run/assess.js';
-import { chosenRun, earlierFinding, findingStateIn } from '../../run/repair/finding-state.js';
+import { chosenRun, earlierFinding, type FindingState, findingStateIn } from '../../run/repair/finding-state.js';
 
 export interface ChangedCase {
   readonly id: CaseId;
@@ -14,6 +13,7 @@ export interface ChangedCase {
 
 export interface Comparison {
   readonly added: readonly Finding[];
+  /** These include an earlier finding whose provider failed again in the same way. */
   readonly ongoing: readonly Finding[];
   readonly resolved: readonly Finding[];
   /** Findings that are gone although their tests did not pass. It is left out if there are none. */
@@ -39,11 +39,14 @@ export function compareRuns(before: Assessment, after: Assessment): Comparison {
   // A finding with other suspects is listed as added, so it stands for no earlier one.
   const later = chosenRun(after, []);
   const gone = findingsNotIn(earlierFindings, laterFindings);
-  const [resolved, untested] = partition(gone, (finding) => findingStateIn(later, earlierFinding(finding, before)).state !== 'untested');
+  const states = gone.map((finding) => ({ finding, state: findingStateIn(later, earlierFinding(finding, before)).state }));
+  const goneAnd = (...wanted: readonly FindingState['state'][]) =>
+    states.filter(({ state }) => wanted.includes(state)).map(({ finding }) => finding);
+  const untested = goneAnd('untested');
   return {
     added,
-    ongoing: laterFindings.filter((finding) => !added.includes(finding)),
-    resolved,
+    ongoing: [...laterFindings.filter((finding) => !added.includes(finding)), ...goneAnd('ongoing')],
+    resolved: goneAnd('fixed', 'removed'),
     ...(untested.length > 0 && { untested }),
     changed: common.flatMap(({ id, verdict: { status } }) => {
       const earlierStatus = earlierStatuses.get(id);

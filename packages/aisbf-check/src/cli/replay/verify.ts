@@ -85,9 +85,12 @@ function stateOf({ finding, cases }: ChosenFinding, runs: Runs): FindingState {
   return findingStateIn({ ...later, passed }, earlierFinding(finding, recorded));
 }
 
+const providerRecurrenceOf = (found: FindingState): string | undefined =>
+  found.state === 'ongoing' && found.failedAgain ? `${joinAllNames(found.failedAgain)} failed again in the same way` : undefined;
+
 /** The finding may be back although its tests pass, or may have moved to another suspect. */
-function recurrenceOf(finding: Finding, { state }: FindingState, { recorded, replay }: Runs): Outcome | undefined {
-  if (state === 'ongoing') return { outcome: 'still-fails', why: '' };
+function recurrenceOf(finding: Finding, found: FindingState, { recorded, replay }: Runs): Outcome | undefined {
+  if (found.state === 'ongoing') return { outcome: 'still-fails', why: providerRecurrenceOf(found) ?? '' };
   const known = new Set(recorded.document.findings.map(fingerprintOf));
   const moved = replay.document.findings.find((later) => later.id === finding.id && failsRun(later) && !known.has(fingerprintOf(later)));
   return moved && { outcome: 'different', why: moved.title };
@@ -99,9 +102,12 @@ function missingProof({ finding, cases }: ChosenFinding, found: FindingState | u
   const isUntested = found?.state === 'untested';
   if (isUntested && found.unready !== undefined)
     return `${joinAllNames(found.unready)} left DNS, as a pod does that is not ready. Only a new pod rules that out. If you scaled down, set count to the new number`;
-  const needed = [...accessThatShows(finding, recorded.view, cases), ...(isUntested ? controlsThatShow(finding, recorded.view) : [])];
+  const recurrence = found && providerRecurrenceOf(found);
+  const controls = isUntested || recurrence !== undefined ? controlsThatShow(finding, recorded.view) : [];
+  const needed = [...accessThatShows(finding, recorded.view, cases), ...controls];
   const missing = needed.find((test) => !areTestedAgain([test], passedTests(replay)));
   if (missing !== undefined) return `this run could not use all that the recorded one did ${missing.spec}`;
+  if (recurrence !== undefined) return `it may have passed by chance: ${recurrence}`;
   const { exitCode, findings } = replay.document;
   if (cases.length > 0 || exitCode === 0) return undefined;
   return `only a green run shows this repair: ${findings.find((later) => failsRun(later))?.title ?? 'this one is inconclusive'}`;

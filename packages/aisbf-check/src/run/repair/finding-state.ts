@@ -7,6 +7,7 @@ import { isSameFile } from './components.js';
 import { hasLostAllWitnesses, lacksUser, withOtherWitnesses } from './departed-users.js';
 import { withoutUnchangedValues } from './disputed-values.js';
 import { NodeChanges } from './node-changes.js';
+import { providersFailingAgain } from './provider-errors.js';
 import {
   blamesComponent,
   coversWhatRemains,
@@ -42,7 +43,8 @@ export interface LaterRun {
 }
 
 export type FindingState =
-  | { readonly state: 'ongoing' | 'fixed' }
+  /** `failedAgain` are the suspected providers that failed in the same way, although the run lacks the finding. */
+  | { readonly state: 'ongoing' | 'fixed'; readonly failedAgain?: readonly string[] }
   /** `unready` are the nodes that left DNS. */
   | { readonly state: 'untested'; readonly unready?: readonly string[] }
   | { readonly state: 'removed'; readonly removed: readonly string[] };
@@ -87,6 +89,10 @@ export function findingStateIn(run: LaterRun, finding: EarlierFinding): FindingS
   const removed = outlastsRemoval ? [] : removedSuspects(tests, facts, { ...run, passed }, runs);
   if (run.isComplete && removed.length > 0) return { state: 'removed', removed };
   if (lacksUser(sighting, runs)) return { state: 'untested' };
+
+  // The tests of a finding can pass by chance, or on another member, while its provider still fails.
+  const failedAgain = providersFailingAgain(facts.providerErrors ?? [], later.providerErrors ?? [], (id) => nodes.counterpart(id)?.id);
+  if (failedAgain.length > 0 && narrower.length === 0) return { state: 'ongoing', failedAgain };
 
   const blamesNode = facts.suspects.some(({ factor }) => factor === 'node');
   const laterIdsOf = (id: string) => {

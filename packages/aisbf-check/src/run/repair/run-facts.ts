@@ -11,6 +11,7 @@ import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { casesThatShow, testNameOf } from '../tested-again.js';
 import { type Components, componentsOf } from './components.js';
 import { type DisputedValue, majorityValuesOf, oddValuesOf } from './disputed-values.js';
+import { type ProviderError, providerErrorsBehind, providerErrorsOf } from './provider-errors.js';
 import { type RouteMembers, routeMembersOf } from './route-members.js';
 import { soleUsersOf } from './sole-users.js';
 
@@ -33,6 +34,8 @@ export interface RunFacts extends Components {
   readonly majorityValues?: readonly DisputedValue[];
   /** The identities that have a password instead of a token. This field is absent if there are none. */
   readonly dashboards?: readonly string[];
+  /** This field is absent if no provider failed a chat. */
+  readonly providerErrors?: readonly ProviderError[];
 }
 
 /** Where a finding showed. */
@@ -45,6 +48,8 @@ export interface FindingFacts {
   readonly specs: readonly string[];
   /** This field is absent if no node failed a comparison. */
   readonly oddValues?: readonly DisputedValue[];
+  /** This field is absent unless the finding suspects a provider of failed chats. */
+  readonly providerErrors?: readonly ProviderError[];
 }
 
 /** A healthy cluster skips some built-in tests, but no spec. */
@@ -60,6 +65,7 @@ export const runFactsOf = memoizePerObject(({ view, causes }: Assessment): RunFa
     .map(({ id, cell }) => ({ spec: testNameOf(view, cell), cause: causes.get(id)?.map(fingerprintOf).join('\n') }));
   const majorityValues = majorityValuesOf(view);
   const dashboards = (cluster.dashboards ?? []).map(({ id }) => id);
+  const providerErrors = providerErrorsOf(view);
   return {
     ...componentsOf(cluster),
     routes: routeMembersOf(view),
@@ -67,6 +73,7 @@ export const runFactsOf = memoizePerObject(({ view, causes }: Assessment): RunFa
     openTests: uniqBy(open, (test) => JSON.stringify(test)),
     ...(majorityValues.length > 0 && { majorityValues }),
     ...(dashboards.length > 0 && { dashboards }),
+    ...(providerErrors.length > 0 && { providerErrors }),
   };
 });
 
@@ -75,6 +82,7 @@ export function findingFactsOf(finding: Finding, run: Assessment): FindingFacts 
   const cases = shown.map(({ cell }) => cell);
   const oddValues = oddValuesOf(finding, run.view, shown);
   const soleUsers = soleUsersOf(shown, run.view);
+  const providerErrors = providerErrorsBehind(finding, run.view, shown);
   return {
     suspects: finding.culprits,
     nodes: uniq(compact(cases.map(({ node }) => node))),
@@ -82,5 +90,6 @@ export function findingFactsOf(finding: Finding, run: Assessment): FindingFacts 
     ...(soleUsers.length > 0 && { soleUsers }),
     specs: uniq(compact(cases.map((testCase) => declaredSpecNameOf(run.view.ctx.cluster, testCase)))),
     ...(oddValues.length > 0 && { oddValues }),
+    ...(providerErrors.length > 0 && { providerErrors }),
   };
 }

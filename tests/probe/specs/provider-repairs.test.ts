@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
+import { specs } from '../../../packages/aisbf-check/src/checks/verify/specs/check.js';
+import { compareRuns } from '../../../packages/aisbf-check/src/cli/compare/compare-runs.js';
+import { chooseFindings } from '../../../packages/aisbf-check/src/cli/replay/chosen-findings.js';
+import { isFixed, verify } from '../../../packages/aisbf-check/src/cli/replay/verify.js';
+import { fingerprintOf } from '../../../packages/aisbf-check/src/model/fingerprint.js';
+import { runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
+import { trackFindingEpisodes } from '../../../packages/nightly/src/history/episodes.js';
+import { summariseRun } from '../../../packages/nightly/src/history/run-summary.js';
+import { ALL_TIME, HistoryStore } from '../../../packages/nightly/src/history/store.js';
+import { startCluster } from './scripted-cluster.js';
+import { type Answer, errorOf, failingOnce, respondWith, specOn } from './scripted-providers.js';
+
+const SPECS = ['east/big', 'east/small', 'west/small'].map((model) => specOn(model, 'passes: 2 of 3')).join('\n');
+
+/** Returns whether the first finding of a run counts as repaired after a later one: in `replay`, in `compare`, and in the history. */
+async function verdictsOn(before: Answer, after: Answer): Promise<readonly boolean[]> {
+  let answer = before;
+  const { cluster, env } = await startCluster(SPECS, (request) => respondWith(answer)(request));
+  const run = () => runChecks({ cluster, env, checks: [specs], allow: ['spends', 'harm'] });
+  const recorded = await run();
+  answer = after;
+  const replay = await run();
+  const finding = recorded.document.findings[0] ?? expect.unreachable('the first run has no finding');
+
+  using store = new HistoryStore(':memory:');
+  const summaries = [recorded, replay].map((one) => summariseRun(one, allChecks));
+  store.add(summaries.map((summary) => ({ file: summary.at, summary })));
+  const episodes = trackFindingEpisodes(store.runs(store.seriesOf(summariseRun(replay, allChecks).subject).id, ALL_TIME));
+  const { cases, findings } = verify(chooseFindings(recorded, {}), [], { recorded, replay });
+  return [
+    [...cases, ...findings].some(isFixed),
+    compareRuns(recorded, replay).resolved.includes(finding),
+    episodes.some(({ fingerprint, until }) => fingerprint === fingerprintOf(finding) && until !== null),
+  ];
+}
+
+const OVERLOADED = errorOf(529, 'Overloaded');
+const OLD_KEY = errorOf(401, 'Incorrect API key');
+const healthy: Answer = () => undefined;
+const only =
+  (prefix: string, answer: Answer): Answer =>
+  (chat) =>
+    chat.model.startsWith(prefix) ? answer(chat) : undefined;
+const always = (prefix: string, error = OVERLOADED) => only(prefix, () => error);
+const once = (prefix: string, error = OVERLOADED, ...nodes: string[]) => only(prefix, failingOnce(error, ...nodes));
+const oldKeyOn = (node: string) => only('east/', (chat) => (chat.node === node ? OLD_KEY : undefined));
+const atRandom = () => once('east/big', OVERLOADED, 'n1', 'n2');
+
+test.for([
+  ['an outage has ended', always('east/'), healthy, true],
+  ['an outage has become two errors', always('east/'), atRandom(), false],
+  ['an outage has become one error', always('east/'), once('east/', OVERLOADED, 'n2'), false],
+  ['random errors have ended', atRandom(), healthy, true],
+  ['one random error comes again, with another model', atRandom(), once('east/small', OVERLOADED, 'n3'), false],
+  ['another provider has that error', atRandom(), once('west/', OVERLOADED, 'n1'), true],
+  ['the key was renewed, and the provider is overloaded', always('east/', OLD_KEY), atRandom(), true],
+  ['a model was repaired, and another has its error once', always('east/big'), once('east/small', OVERLOADED, 'n1'), true],
+  ['a model still has its error once', always('east/big'), once('east/big', OVERLOADED, 'n1'), false],
+  ["a node's key was renewed, and another node has its error once", oldKeyOn('n1'), once('east/', OLD_KEY, 'n2'), true],
+  ['a node has its error once more', oldKeyOn('n1'), once('east/', OLD_KEY, 'n1'), false],
+] as const)('replay, compare and the history agree if %s', async ([, before, after, isRepaired]) => {
+  expect(await verdictsOn(before, after)).toEqual([isRepaired, isRepaired, isRepaired]);
+});
