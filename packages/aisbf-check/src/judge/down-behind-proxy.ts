@@ -4,6 +4,7 @@ import { type Exchange, hasResponse, httpExchanges } from '../contracts/exchange
 import type { Responses } from '../engine/judging.js';
 import { fail } from '../engine/results.js';
 import { destinationName } from '../model/key.js';
+import type { Observation } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { dataString, hasCode } from './result-queries.js';
 import type { JudgedCase } from './run-view.js';
@@ -41,6 +42,21 @@ function nodesLostToBalancer(exchanges: readonly Exchange[]): readonly string[] 
   return silent.filter(
     (node) => !servingNodes.has(node) && (doUnnamedErrorsCount || errors.some((error) => servingNodeOf(error) === node)),
   );
+}
+
+const isUnreachedByProxy = ({ outcome }: Observation): boolean =>
+  outcome.kind === 'unanswered' && outcome.proxy?.trouble === 'target-unreachable';
+
+/** Counts the proxy's errors against the nodes that are down. The balancer would otherwise seem to be the only place where requests fail. */
+export function withLossesOfDownNodes(observations: readonly Observation[]): readonly Observation[] {
+  if (!observations.some(isUnreachedByProxy)) return observations;
+  const downNodes = nodesLostToBalancer(httpExchanges(observations));
+  return observations.map((observation): Observation => {
+    const { question, outcome } = observation;
+    const isToDownNode = question.kind === 'http' && downNodes.includes(destinationName(question.to));
+    if (!isToDownNode || outcome.kind !== 'unanswered' || !isUnreachedByProxy(observation)) return observation;
+    return { ...observation, outcome: { ...outcome, class: 'unreachable' } };
+  });
 }
 
 /** Fails the test cases of each node that neither the declared proxy nor the balancer reaches, as a run without a proxy would. */

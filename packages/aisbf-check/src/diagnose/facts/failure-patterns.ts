@@ -1,3 +1,4 @@
+import { withLossesOfDownNodes } from '../../judge/down-behind-proxy.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -15,7 +16,7 @@ import type { Claim } from '../rule.js';
 const seriesCache = new WeakMap<RunView['seen'], readonly RequestSeries[]>();
 
 export function requestSeriesOfRun({ seen, ctx }: RunView): readonly RequestSeries[] {
-  const series = seriesCache.get(seen) ?? groupRequestsBySite([...seen.all()], ctx.cluster);
+  const series = seriesCache.get(seen) ?? groupRequestsBySite(withLossesOfDownNodes([...seen.all()]), ctx.cluster);
   seriesCache.set(seen, series);
   return series;
 }
