@@ -6,6 +6,7 @@
 import { balancerRootRequests } from '../engine/balancer/balancer-roots.js';
 import { connectionRequests } from '../engine/balancer/new-connections.js';
 import { usualControlChatsCost, usualRouteChatCost } from '../engine/chat/chat-cases.js';
+import { usualRouteMemberCost } from '../engine/chat/route-member-tests.js';
 import type { CheckContext, CostPart } from '../engine/check.js';
 import { whyChangesAreForbidden } from '../engine/convergence.js';
 import { chatsFor, costOfReads } from '../engine/cost-parts.js';
@@ -98,6 +99,8 @@ const routeChat: Estimate = (testCase, ctx) => {
   return [usualRouteChatCost(testCase), ...(needsControls ? usualControlChatsCost(ctx, node) : [])];
 };
 
+const routeTest: Estimate = (testCase, ctx) => [...routeChat(testCase, ctx), ...usualRouteMemberCost(ctx, testCase)];
+
 const sharedDatabase: Estimate = ({ node, part }, ctx) => {
   if (part === 'dashboard') return [costOfReads(balancerRequestCount(ctx))];
   if (node === undefined) return [];
@@ -185,9 +188,9 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'private-responses': privateResponses,
   'request-size': () => [costOfReads(1)],
   'cross-origin': () => [costOfReads(1)],
-  'route-matrix': ifSpending((testCase, ctx) => (specThatCalls(ctx, testCase) === undefined ? routeChat(testCase, ctx) : [])),
+  'route-matrix': ifSpending((testCase, ctx) => (specThatCalls(ctx, testCase) === undefined ? routeTest(testCase, ctx) : [])),
   'duplicate-chats': ifSpending(duplicateChats),
-  latency: ifSpending(routeChat),
+  latency: ifSpending(routeTest),
   cost: ifSpending(routeChat),
   streaming: ifSpending((testCase) => (testsSpecStreams(testCase) ? [] : [chatsFor('streams arrive whole and unbuffered', 1)])),
   [SPECS_CHECK]: usualSpecCost,

@@ -3,6 +3,7 @@ import type { HttpResponse } from '../model/observation.js';
 import { hasToken } from './event-stream.js';
 import { responseView } from './http-response.js';
 import { streamEvents } from './stream-events.js';
+import { FINISH_REASONS_AT_LIMIT } from './useful-completion.js';
 
 export interface ToolCall {
   readonly id?: string;
@@ -101,4 +102,10 @@ export function reportedUsage(http: HttpResponse) {
     promptTokens: usage?.effective_context ?? usage?.prompt_tokens,
     completionTokens: usage?.completion_tokens,
   };
+}
+
+/** For some types of provider, a node reports `stop` for every reply. So a reply that used exactly the request's `limit` counts too. */
+export function endedAtTokenLimit(http: HttpResponse, limit: unknown): boolean {
+  const usedWholeLimit = limit !== undefined && reportedUsage(http).completionTokens === limit;
+  return usedWholeLimit || FINISH_REASONS_AT_LIMIT.includes(completionDetails(http).finishReason?.toLowerCase() ?? '');
 }

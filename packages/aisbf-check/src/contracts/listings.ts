@@ -26,6 +26,14 @@ export function rotationsOf(json: unknown): ReadonlyMap<string, readonly Member[
   );
 }
 
+const rotationSchema = z.looseObject({
+  providers: z.array(z.looseObject({ provider_id: z.string(), models: z.array(z.unknown()).nullish() })),
+});
+
+/** Returns the providers that a rotation names without any model, from `GET /api/rotations/ID`. */
+export const providersWithoutModels = (json: unknown): readonly string[] =>
+  (parseListing(rotationSchema, json)?.providers ?? []).filter(({ models }) => !models?.length).map(({ provider_id }) => provider_id);
+
 /**
  * Returns the rotations that each autoselect chooses among, from `GET /api/autoselect`. `selector` is the model that makes the choice. It is
  * set only if the listing names it as provider and model, which released nodes do not (measured on 0.99.87).

@@ -6,10 +6,13 @@ import type { Observation } from '../model/observation.js';
  */
 export function isGeneralEvidence({ question, outcome }: Observation): boolean {
   const specStep = question.step;
+  const isOk = outcome.kind === 'answered' && outcome.answer.kind === 'http' && outcome.answer.status === 200;
+  // A route would fail over from the error of a member.
+  if (question.kind === 'http' && question.testsMember && !isOk) return false;
   if (specStep === undefined) return true;
   const isChat = question.kind === 'http' && question.chat !== undefined;
   if (!isChat || specStep.mayFailProvider === true) return false;
   // A missing response says nothing if the step chose its own time-out.
   if (outcome.kind === 'unanswered') return specStep.timeoutMs === undefined;
-  return outcome.kind === 'answered' && outcome.answer.kind === 'http' && outcome.answer.status === 200;
+  return isOk;
 }

@@ -28,6 +28,7 @@ import { coverageFindingsOf } from './rules/coverage.js';
 import { findingsOfMissingNodes, withNodeAddresses } from './rules/dns-nodes.js';
 import { allRules } from './rules/registry.js';
 import { diagnoseShard } from './rules/shard-finding.js';
+import { findingsOfMemberErrors } from './specs/member-errors.js';
 import { withSpecsAsRouteCalls } from './specs/route-calls.js';
 import { isSpecClaim } from './specs/spec-claims.js';
 import { findingsOfUnclearSpecs, isCoveredByDroppedFieldClaims } from './specs/unclear-specs.js';
@@ -61,6 +62,10 @@ export function diagnoseFully(
     ...findingsOfExpiredDrains(view.ctx.cluster),
     ...coverageFindingsOf(view),
     ...specWarnings,
+    ...findingsOfMemberErrors(
+      view,
+      claimedFindings.map(({ finding }) => finding),
+    ),
   ];
   const reported = [...claimedFindings, ...findingsWithoutClaim.map((finding) => ({ finding }))];
   // A waiver also counts as used if it matches a finding that was left out because another says as much.

@@ -39,6 +39,10 @@ export interface CheckContext {
   readonly legacyLogins?: true;
   /** Set for the record of an older version, which chose the delays to confirm without regard to the distance to the cluster. */
   readonly legacyDistance?: true;
+  /** Set for the record of an older version, which did not test each member that takes turns. */
+  readonly legacyMembers?: true;
+  /** The nodes on which the run tests specs or routes. A run that is narrowed to some nodes tests the members there. */
+  readonly testedNodes?: ReadonlySet<string>;
   /** Set in a quick run until a chat fails. The chat of one of these specs may then count as the call of a route. */
   readonly sharedChats?: { readonly specs: ReadonlySet<string> };
   /** The routes that only specs declare, as a record states them. By default they are worked out from `cluster`. */

@@ -28,12 +28,17 @@ type Choices = Pick<
   | 'legacyReads'
   | 'legacyLogins'
   | 'legacyDistance'
+  | 'legacyMembers'
+  | 'testedNodes'
   | 'briefChats'
   | 'sharedChats'
 >;
 
 const specNamesIn = ({ cells }: PlannedCases): ReadonlySet<string> =>
   new Set(cells.flatMap(({ check, part }) => (check === SPECS_CHECK ? (part ?? []) : [])));
+
+const testedNodesIn = ({ cells }: PlannedCases): ReadonlySet<string> =>
+  new Set(cells.flatMap(({ check, route, node }) => (check === SPECS_CHECK || route !== undefined ? (node ?? []) : [])));
 
 /** Returns what decides a run's probes, beside its cluster file. A replay must yield the same probes, so both read it from the record. */
 export function recordedChoices({ probes = 1, quick }: Start, planned: PlannedCases | undefined): Choices {
@@ -46,6 +51,8 @@ export function recordedChoices({ probes = 1, quick }: Start, planned: PlannedCa
     ...(probes < 6 && { legacyReads: true }),
     ...(probes < 7 && { legacyLogins: true }),
     ...(probes < 8 && { legacyDistance: true }),
+    ...(probes < 8 && { legacyMembers: true }),
+    ...(probes >= 8 && planned !== undefined && { testedNodes: testedNodesIn(planned) }),
     ...(probes >= 2 && quick === true && { briefChats: true }),
     ...(planned?.sharesChats === true && { sharedChats: { specs: specNamesIn(planned) } }),
   };

@@ -68,6 +68,8 @@ export interface ChatHarm {
   readonly atOnce?: true;
   /** True if a store is timed during the chat, to find out why all chats are slow. Late chats are then no reason to skip it. */
   readonly timesStore?: true;
+  /** Set if a member gets the chat of a test directly. A control chat with this model has just completed at its provider, on its node. */
+  readonly controlModel?: string;
   /** A label for chats that differ only in their prompts. Each shard of a run has its own prompts, but all shards use the same labels. */
   readonly variant?: string;
 }
@@ -117,6 +119,8 @@ export interface HttpRequest extends Base {
    * password guessing, and get this client blocked.
    */
   readonly afterChats?: true;
+  /** True if the request tests the members that take turns. It comes last in a budget, and its failure fails no test case. */
+  readonly testsMember?: true;
   /** The request shows how a node ends the run, so it is sent even if the run has lost much time. */
   readonly closesRun?: true;
   /** The delay before the request is sent, for effects that appear only after a while. The request holds no lock or slot while it waits. */

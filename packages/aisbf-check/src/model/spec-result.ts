@@ -45,8 +45,6 @@ export interface SpecKind {
     /** The members of the route whose answers met the spec when each was called by itself, and those that missed it. */
     readonly passingMembers: readonly string[];
     readonly failingMembers: readonly string[];
-    /** The errors of the members that gave no answer when each was called by itself, by `PROVIDER/MODEL`. */
-    readonly memberErrors: Readonly<Record<string, string>>;
     /** The providers at which a call of this test failed. More failures could make AISBF disable them, so a repetition needs `allow: [harm]`. */
     readonly failedProviders: readonly string[];
   };

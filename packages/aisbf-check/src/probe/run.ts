@@ -33,7 +33,7 @@ import { type Inspector, sendAll } from './scheduler/scheduler.js';
 import { sendBatch } from './scheduler/send-batch.js';
 import { Session } from './session.js';
 import type { ShardOf } from './shard.js';
-import { isBalancerFine } from './spot-check.js';
+import { isBalancerFine, maxSpotCheckRequests } from './spot-check.js';
 import { doAllNodesHang } from './targets/hanging-chats.js';
 import { inFlight, inFlightForAtLeast, waitingStateOf } from './targets/in-flight.js';
 import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-waiting.js';
@@ -173,6 +173,7 @@ async function executeRun(
     );
     if (specRoutes.length > 0 && cluster.budget !== undefined)
       session.budget.reserve(budgetReserve(checks, planningContext, runStarted), session.ledgers.specProbes);
+    if (findDoubt !== undefined) session.budget.reserveForClosing(maxSpotCheckRequests(planningContext));
     const { cells, notApplicable, worstCase, share } = plan;
     const planned: Planned = {
       type: 'planned',

@@ -18,6 +18,10 @@ export const BALANCER_TESTS: readonly string[] = ['balancer-parity', 'node-healt
 /** These requests go twice round the nodes and one undeclared upstream. */
 const spotCheckSize = ({ cluster }: CheckContext): number => 2 * (probedNodes(cluster).length + 1);
 
+/** Each node's root page is read, and the requests through the balancer may be followed by as many empty chats. */
+export const maxSpotCheckRequests = (ctx: CheckContext): number =>
+  ctx.cluster.entry === undefined ? 0 : probedNodes(ctx.cluster).length + 2 * spotCheckSize(ctx);
+
 /** Whether a few requests through the balancer get a node's response. It accuses nobody: a doubt only calls for the full sample. */
 function* passesSpotCheck(ctx: CheckContext): Judging<boolean> {
   const earlier = httpExchanges((yield* afterAll()).all()).filter(({ request }) => request.to.kind === 'balancer');

@@ -1,11 +1,11 @@
 import { errorTextIn } from '../contracts/error-message.js';
 import { routedPath } from '../contracts/inference-paths.js';
 import { inferenceKindAt } from '../contracts/provider-endpoints.js';
+import { quotedStatusIn } from '../contracts/quoted-status.js';
 import { interpretResponse } from '../contracts/reading.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
 import { blockingProviders } from '../diagnose/facts/blocking-providers.js';
 import { unreportedFailures } from '../diagnose/facts/failed-probes.js';
-import { quotedStatusIn } from '../diagnose/facts/stated-error.js';
 import { groupedBy, unique } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import { failureText } from '../model/failure-text.js';
@@ -15,6 +15,7 @@ import type { Observation } from '../model/observation.js';
 import { remarkOnBypassedCache } from './bypassed-cache.js';
 import { remarksOnCooldowns } from './cooldown-remarks.js';
 import { remarkOnSpelling } from './respelt-models.js';
+import { remarkOnUntestedMembers } from './untested-members.js';
 import { plural } from './words.js';
 
 const MAX_KINDS = 2;
@@ -70,7 +71,7 @@ function remarkOnSentTokens({ ctx, record }: RunView): readonly string[] {
   ];
 }
 
-/** A remark is a sentence about a cooldown, failed probes, a slow provider, a defect of the release, a model's spelling or the cache. It changes no result. */
+/** A remark is a sentence about a cooldown, failed probes, a slow provider, a defect of the release, a model's spelling, the cache or untested members. It changes no result. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
   ...remarksOnCooldowns(view, diagnosis.findings),
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
@@ -78,4 +79,5 @@ export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[
   ...remarkOnSentTokens(view),
   ...remarkOnSpelling(view),
   ...remarkOnBypassedCache(view),
+  ...remarkOnUntestedMembers(view),
 ];

@@ -91,7 +91,9 @@ function testsToProve(cause: Cause, view: RunView): readonly string[] | undefine
 
 /** Whether a chat suggests that a provider fails or is slow on some node. Only equal built-in chats on each node can tell. */
 function needsControls(view: RunView, doubtful: readonly JudgedCase[]): boolean {
-  const chats = httpExchanges(view.seen.all()).filter(({ request }) => request.chat !== undefined && !request.step?.mayFailProvider);
+  const chats = httpExchanges(view.seen.all()).filter(
+    ({ request }) => request.chat !== undefined && !request.step?.mayFailProvider && !request.testsMember,
+  );
   const late = doubtful.filter((testCase) => isTimingFailure(testCase) || testCase.verdict.flaky === true);
   const lateKeys = new Set(late.flatMap((testCase) => observationsOf(testCase, view.seen)).map(({ question }) => question.key));
   return chats.some(({ request, http, lost = '', reading: { meaning } }) => {

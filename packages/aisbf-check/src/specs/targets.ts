@@ -20,7 +20,7 @@ function targetsNamed(ctx: CheckContext, names: readonly string[]): readonly Des
   return [...nodes.map(toNode), ...(includesBalancer ? [BALANCER] : [])];
 }
 
-function specTargets(ctx: CheckContext, { on }: Spec): readonly Destination[] {
+export function specTargets(ctx: CheckContext, { on }: Spec): readonly Destination[] {
   if (typeof on !== 'string') return targetsNamed(ctx, on);
   const nodes = nodeIds(ctx).map(toNode);
   return on === 'all' && hasBalancer(ctx) ? [...nodes, BALANCER] : nodes;

@@ -1,9 +1,11 @@
+import { pick } from 'es-toolkit';
 import type { Expectation } from '../../cluster-file/cluster.js';
 import type { ChatMeaning } from '../../contracts/contract.js';
 import { exchangeOf } from '../../contracts/exchange.js';
 import { chatCases, chatCost, splitOffSharedReadCost } from '../../engine/chat/chat-cases.js';
 import type { ChatKind } from '../../engine/chat/chat-result.js';
 import { judgeRouteChat, type RouteChat } from '../../engine/chat/route-chat.js';
+import { maxRouteMemberCost, withRouteMemberTests } from '../../engine/chat/route-member-tests.js';
 import { type Check, type CheckContext, defineCheck } from '../../engine/check.js';
 import { type DeclarationName, missingSettingReason } from '../../engine/declare.js';
 import { type Judging, observe } from '../../engine/judging.js';
@@ -42,6 +44,8 @@ export interface RouteLimit {
   judge(response: LimitedResponse, limit: number): TestResult<LimitKind>;
   /** Whether the response must be confirmed by a second chat. By default it never is. */
   needsConfirmation?(observation: Observation, limit: number): boolean;
+  /** True if each member that takes turns must keep the limit too. */
+  readonly holdsForMembers?: true;
 }
 
 export interface LimitedResponse {
@@ -67,6 +71,19 @@ function* confirmResponse(
   return parsedResponseOf(repetition)?.code === 'completed' ? repetition : undefined;
 }
 
+/** `route-matrix` reports a member whose reply is wrong, so here any completion is held to the limit. */
+function judgeMember(
+  limit: RouteLimit,
+  maximum: number,
+  chatResult: TestResult<ChatKind>,
+  observation: Observation | undefined,
+): TestResult<LimitKind> {
+  const meaning = observation && parsedResponseOf(observation);
+  if (observation === undefined || meaning?.code !== 'completed') return needMissing('a completed chat', chatResult.reason);
+  const result = limit.judge({ observation, meaning }, maximum);
+  return { ...result, evidence: [observation.question.key], data: { ...pick(chatResult.data, ['meaning', 'status']), ...result.data } };
+}
+
 function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): Judging<TestResult<LimitKind>> {
   const { verdict, sent } = yield* judgeRouteChat(ctx, testCase);
   if (verdict.status === 'not-evaluated') return verdict;
@@ -86,7 +103,11 @@ function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): 
   const repeatedChat = yield* confirmResponse(limit, sent, maximum);
   const result = limit.judge({ observation, meaning, ...omitUndefined({ repeatedChat }) }, maximum);
   const evidence = [question.key, ...(repeatedChat === undefined ? [] : [repeatedChat.question.key])];
-  return { ...result, evidence, data: { ...verdict.data, ...result.data }, factors };
+  const ofRoute = { ...result, evidence, data: { ...verdict.data, ...result.data }, factors };
+  if (limit.holdsForMembers === undefined) return ofRoute;
+  return yield* withRouteMemberTests<TestResult<LimitKind>>(ctx, testCase, ofRoute, (chatResult, direct) =>
+    judgeMember(limit, maximum, chatResult, direct),
+  );
 }
 
 /**
@@ -109,7 +130,10 @@ export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
     cells: (ctx) => chatCases(ctx, limit.id, routesWithLimit(ctx)),
     isChatOfEach: true,
     worstCase: (testCase, ctx) => chatCost(ctx, testCase),
-    worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
+    worstCaseParts: (testCase, ctx) => [
+      ...splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
+      ...(limit.holdsForMembers ? maxRouteMemberCost(ctx, testCase) : []),
+    ],
     // `route-matrix` sends the same requests, so a plan counts them once.
     asksAs: 'route-matrix',
     *judge(testCase, ctx) {

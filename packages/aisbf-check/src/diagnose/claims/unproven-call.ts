@@ -1,10 +1,11 @@
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import { providerErrorIn } from '../../contracts/provider-error.js';
+import { quotedStatusIn } from '../../contracts/quoted-status.js';
 import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { errorTextOf, majorityErrorClass, quotedStatusIn } from '../facts/stated-error.js';
+import { errorTextOf, majorityErrorClass } from '../facts/stated-error.js';
 import type { Claim } from '../rule.js';
 import { makeClaim } from './make-claim.js';
 

@@ -1,6 +1,7 @@
 import { difference, maxBy } from 'es-toolkit';
 import type { Author } from '../../contracts/author.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { quotedStatusIn } from '../../contracts/quoted-status.js';
 import { casesWithIds, didNotPass, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
@@ -11,7 +12,7 @@ import { configuredNames } from '../facts/node-listings.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
 import { isWrongSettingRuledOut } from '../facts/responding-providers.js';
 import { hasError } from '../facts/spec-cases.js';
-import { errorFieldsOf, errorTextOf, majorityErrorClass, quotedStatusIn, unsentFieldOf } from '../facts/stated-error.js';
+import { errorFieldsOf, errorTextOf, majorityErrorClass, unsentFieldOf } from '../facts/stated-error.js';
 import { ERROR_ADVICE, type Parties } from '../phrases/error-advice.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
 import { joinAllNames } from '../phrases/suspect-names.js';

@@ -4,11 +4,10 @@ import type { Member } from '../../contracts/contract.js';
 import { missingNameIn } from '../../contracts/error-message.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { memberName } from '../../model/member-result.js';
 import { decisiveChat, modelOfChat, nodeOfChat } from './chats.js';
 import { nodeListings } from './node-listings.js';
 import { errorTextOf } from './stated-error.js';
-
-export const memberName = ({ provider, model }: Member): string => `${provider}/${model}`;
 
 /**
  * Returns each rotation that a chat may use, as a list of its members. They come from the configuration that the chat's node reports,

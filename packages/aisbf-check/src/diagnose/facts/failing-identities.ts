@@ -1,9 +1,10 @@
+import { quotedStatusIn } from '../../contracts/quoted-status.js';
 import { directChats, isConclusive, isPassedCase, isUser, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { classifyError } from '../../model/error-classes.js';
 import { memoizePerObject } from '../../model/once.js';
 import { decisiveExchange } from './exchanges.js';
-import { errorTextOf, quotedStatusIn } from './stated-error.js';
+import { errorTextOf } from './stated-error.js';
 
 /**
  * Finds the identities whose chats fail with every provider, while another identity's

@@ -2,6 +2,7 @@ import { minBy, uniq } from 'es-toolkit';
 import type { Member } from '../../contracts/contract.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import { DEFAULT_COOLDOWN_SECONDS } from '../../contracts/failure-counts.js';
+import { wasReset } from '../../engine/chat/member-reset.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { passedOverMembers } from './chat-members.js';
@@ -63,7 +64,7 @@ function chatThatStartedCooldown(view: RunView, provider: string, chats: readonl
  * @example On aisbf-1, a chat with a broken alpha fails. A rotation that prefers alpha then completes through beta, and is returned.
  */
 function certainStart(view: RunView, provider: string, chats: readonly Exchange[]): Exchange | undefined {
-  const failures = chats.filter((chat) => isFailureAt(provider, chat));
+  const failures = chats.filter((chat) => isFailureAt(provider, chat) && !wasReset({ question: chat.request }, view.seen.all()));
   const failovers = chats.filter((chat) => isCertainFailoverFrom(view, provider, chat));
   // A node counts no failures against a provider that a user has configured.
   const areFailuresCounted = !provider.startsWith('user/');

@@ -1,11 +1,12 @@
 import type { Exchange, ExchangeWithResponse } from '../../contracts/exchange.js';
+import { quotedStatusIn } from '../../contracts/quoted-status.js';
 import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError } from '../../model/error-classes.js';
 import { memoizePerObject } from '../../model/once.js';
 import { exchangesWith } from './exchanges.js';
 import { brokenNodes } from './node-states.js';
-import { errorFieldsOf, quotedStatusIn } from './stated-error.js';
+import { errorFieldsOf } from './stated-error.js';
 
 export const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
 

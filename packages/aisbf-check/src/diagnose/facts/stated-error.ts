@@ -3,6 +3,7 @@ import { errorTextIn, quotedField } from '../../contracts/error-message.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import { providerErrorIn } from '../../contracts/provider-error.js';
+import { quotedStatusIn } from '../../contracts/quoted-status.js';
 import { storeReplyIn } from '../../contracts/store-errors.js';
 import { unique } from '../../judge/result-queries.js';
 import { classifyError, type ErrorFields, type QuotedErrorClass } from '../../model/error-classes.js';
@@ -11,12 +12,6 @@ import { classifyError, type ErrorFields, type QuotedErrorClass } from '../../mo
 // These functions read that quotation, so that it can be sorted into a class such as `quota`, `credentials` or `connection-limit`.
 
 export const errorTextOf = ({ reading }: Exchange): string => errorTextIn(reading);
-
-/** Matches a provider's status as a node quotes it: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
-const QUOTED_STATUS = /(?:Error code: |(?:(?:Client|Server) error|Redirect response) '|error \()(\d{3})/;
-
-/** Returns the provider's HTTP status that a node's error message quotes, or 0 if it quotes none. */
-export const quotedStatusIn = (text: string): number => Number(QUOTED_STATUS.exec(text)?.[1] ?? 0);
 
 /**
  * Extracts from an error message the fields by which errors are classified.

@@ -230,6 +230,11 @@ export const routeExpectationFails = {
       fix: 'route-policy',
       firstCheck: 'Give {suspect} a model that stays within the limit, or raise its expect.{key} in the cluster file.',
     },
+    member: {
+      title: 'Route {suspect} misses its {key} with {members}',
+      fix: 'route-policy',
+      firstCheck: 'Replace {members} in the rotation, or lower the weight. If such a reply is acceptable, change `expect` of {suspect}.',
+    },
   },
 } as const satisfies FindingDefinition;
 

@@ -11,6 +11,8 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { makeClaim } from '../claims/make-claim.js';
+import { wrongMemberFacts, wrongMembersOf } from '../facts/tested-members.js';
+import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
 /** `key` is the name of the limit in a route's `expect`. `field` is the field of a test result that holds the measured value. */
@@ -28,13 +30,18 @@ function claimFor({ key, field, name, unit }: Limit, route: string, failures: re
   const limit = Math.max(...failures.map((testCase) => dataNumber(testCase, 'max')));
   const range = unique([Math.min(...measuredValues), Math.max(...measuredValues)]).join(' to ');
   const providers = unique(failures.flatMap(providersOf));
+  const members = joinNamesShort(wrongMembersOf(failures));
   return makeClaim('exceeded-limits', {
-    finding: { id: 'route-expectation-fails', variant: 'limit', values: { key, name } },
+    finding:
+      members === ''
+        ? { id: 'route-expectation-fails', variant: 'limit', values: { key, name } }
+        : { id: 'route-expectation-fails', variant: 'member', values: { key, members } },
     suspects: [{ factor: 'route', level: route }],
     facts: [
+      ...wrongMemberFacts(failures),
       `expected: at most ${limit} ${unit} (${key})`,
       `received: ${range} ${unit}`,
-      ...(providers.length > 0 ? [`providers that it may reach: ${providers.join(', ')}`] : []),
+      ...(providers.length > 0 && members === '' ? [`providers that it may reach: ${providers.join(', ')}`] : []),
     ],
     explains: failures,
   });

@@ -3,7 +3,9 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { decisiveExchange } from '../facts/exchanges.js';
+import { wrongMemberFacts, wrongMembersOf } from '../facts/tested-members.js';
 import { repeatRequestCommand } from '../phrases/safe-commands.js';
+import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 const MAX_EXAMPLES = 2;
@@ -43,13 +45,19 @@ function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): 
       isBlockedByOtherFailure(testCase),
   );
   const request = decisiveExchange(view, first)?.request;
+  const key = unique(unmet.flatMap((testCase) => dataString(testCase, 'unmet') ?? [])).join(' and ');
+  const members = joinNamesShort(wrongMembersOf(unmet));
   const claim = makeClaim('unmet-expectations', {
-    finding: {
-      id: 'route-expectation-fails',
-      values: { key: unique(unmet.flatMap((testCase) => dataString(testCase, 'unmet') ?? [])).join(' and ') },
-    },
+    finding:
+      members === ''
+        ? { id: 'route-expectation-fails', variant: undefined, values: { key } }
+        : { id: 'route-expectation-fails', variant: 'member', values: { key, members } },
     suspects: [{ factor: 'route', level: route }],
-    facts: [...expectedAndReceived(unmet), ...(identities.length < byIdentity.size ? [`it fails as ${identities.join(', ')}`] : [])],
+    facts: [
+      ...wrongMemberFacts(unmet),
+      ...expectedAndReceived(unmet),
+      ...(identities.length < byIdentity.size ? [`it fails as ${identities.join(', ')}`] : []),
+    ],
     next: request && repeatRequestCommand(view, request),
     explains: [...unmet, ...skippedLimits],
   });

@@ -2,6 +2,7 @@ import { intersection } from 'es-toolkit';
 import { dataNumber, dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
+import { providersOfWrongMembers } from '../facts/tested-members.js';
 import { comparableTests } from './equal-requests.js';
 import { attemptsOf } from './repeat-counts.js';
 import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
@@ -15,6 +16,8 @@ interface Replies {
   readonly rightFrom: readonly PossibleProviders[];
   /** The providers that certainly gave a wrong reply. */
   readonly wrongFrom: readonly string[];
+  /** The providers of the members that take turns, and are wrong where another is right. */
+  readonly wrongInTurn: readonly string[];
 }
 
 function collectReplies(view: RunView, failure: JudgedCase): Replies {
@@ -30,6 +33,7 @@ function collectReplies(view: RunView, failure: JudgedCase): Replies {
   return {
     rightFrom: [...rightReplies, ...passingMembers.map((member) => [member])],
     wrongFrom: unique([...certainlyWrong, ...failingMembers]),
+    wrongInTurn: providersOfWrongMembers(tests),
   };
 }
 
@@ -53,9 +57,12 @@ export function repliesToSameRequest(view: RunView, failure: JudgedCase): Replie
  */
 export function providersAtFault(view: RunView, failure: JudgedCase): readonly string[] {
   if (!hasWrongReply(view, failure)) return [];
-  const { rightFrom, wrongFrom } = repliesToSameRequest(view, failure);
-  const certainlyRight = rightFrom.filter((providers) => providers.length === 1).flat();
+  const { rightFrom, wrongFrom, wrongInTurn } = repliesToSameRequest(view, failure);
   const candidates = possibleServingProviders(view, failure);
+  // Such a provider may be right with another model.
+  const proven = intersection(candidates, wrongInTurn);
+  if (proven.length > 0) return proven;
+  const certainlyRight = rightFrom.filter((providers) => providers.length === 1).flat();
   const suspects = candidates.filter((provider) => wrongFrom.includes(provider) && !certainlyRight.includes(provider));
   const passesWithoutSuspects = rightFrom.some((providers) => intersection(providers, suspects).length === 0);
   return passesWithoutSuspects ? suspects : [];

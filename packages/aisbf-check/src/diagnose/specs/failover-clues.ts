@@ -1,7 +1,8 @@
 import type { Member } from '../../contracts/contract.js';
 import { optionalPartsOf } from '../../contracts/release-limits.js';
 import { dataString, isPassedCase } from '../../judge/result-queries.js';
-import { memberName, passedOverMembers } from '../facts/chat-members.js';
+import { memberName } from '../../model/member-result.js';
+import { passedOverMembers } from '../facts/chat-members.js';
 import { chatsOf, modelOfChat } from '../facts/chats.js';
 import { nodeListings } from '../facts/node-listings.js';
 import { isCompleted } from '../facts/provider-calls.js';

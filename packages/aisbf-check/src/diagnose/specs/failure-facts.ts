@@ -2,6 +2,7 @@ import { intersection, uniqBy } from 'es-toolkit';
 import { dataNumber, dataString, dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { casesBySpec, isResponseWrittenByNode, specOfCase } from '../facts/spec-cases.js';
+import { wrongMembersOf } from '../facts/tested-members.js';
 import { ageText } from '../phrases/cache-text.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import { cachedResponseOf } from './cached-responses.js';
@@ -66,6 +67,8 @@ function failingMemberFacts(wrongReplies: readonly JudgedCase[]): readonly strin
  * @example "answered by beta; the same request passes with alpha"
  */
 export function providerFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
+  // The direct chats say more, and name the model too.
+  if (wrongMembersOf(failures).length > 0) return [];
   const wrongReplies = failures.filter((failure) => hasWrongReply(view, failure) && !isResponseWrittenByNode(view, failure));
   if (wrongReplies.length === 0) return passingSiblingFacts(view, failures[0]);
   const providersOfWrongReplies = wrongReplies.map((failure) => possibleServingProviders(view, failure));

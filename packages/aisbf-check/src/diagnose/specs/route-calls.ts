@@ -92,7 +92,7 @@ function observationsForRules(view: RunView, calls: readonly JudgedCase[]): read
  * passed calls and one failed call of that route. They see nothing of a spec that sends `GET /api/typo`.
  */
 export function withSpecsAsRouteCalls<V extends RunView>(view: V): V {
-  if (specCases(view).length === 0) return view;
+  if (specCases(view).length === 0 && [...view.seen.all()].every(isGeneralEvidence)) return view;
   const { ctx, seen } = view;
   const specs = specsWithCalls(view);
   const calls = specs.flatMap((spec) => spec.calls);

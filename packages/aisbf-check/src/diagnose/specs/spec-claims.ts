@@ -5,6 +5,7 @@ import { mayPrecedeCall } from '../claims/unproven-call.js';
 import { isOutsideTokenScope } from '../facts/denials.js';
 import { decisiveExchange } from '../facts/exchanges.js';
 import { differsOnlyInTime, specOfCase } from '../facts/spec-cases.js';
+import { wrongMemberFacts } from '../facts/tested-members.js';
 import { responsePrefixText } from '../phrases/cache-text.js';
 import { suspectsLocationPhrase } from '../phrases/counts-sentence.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
@@ -58,7 +59,7 @@ function servingProvidersText(view: RunView, failures: readonly JudgedCase[]): s
 function commonParts(view: RunView, failures: readonly JudgedCase[], clues: readonly Clue[], sourceFacts: readonly string[]) {
   const clueFacts = clues.flatMap(({ facts }) => facts);
   return {
-    facts: [...clueFacts, ...repeatFacts(view, failures), ...sourceFacts, ...expectationFacts(failures)],
+    facts: [...clueFacts, ...wrongMemberFacts(failures), ...repeatFacts(view, failures), ...sourceFacts, ...expectationFacts(failures)],
     next: nextCommand(view, failures),
     explains: failures,
     // The finding is only a warning if the user gave all its specs `severity: warning`.

@@ -1,8 +1,8 @@
 import { sumBy } from 'es-toolkit';
 import { z } from 'zod';
-import { completionDetails, reportedUsage } from '../../contracts/completion-details.js';
+import { completionDetails, endedAtTokenLimit, reportedUsage } from '../../contracts/completion-details.js';
 import { contentSchema } from '../../contracts/schemas.js';
-import { FINISH_REASONS_AT_LIMIT, textOf } from '../../contracts/useful-completion.js';
+import { textOf } from '../../contracts/useful-completion.js';
 import { plural } from '../../judge/result-queries.js';
 import { type Clue, type FailedChat, missedOneOf, TEXT_EXPECTATIONS, TOOL_EXPECTATIONS } from './clue.js';
 
@@ -31,10 +31,7 @@ export function earlyEndClue(failed: FailedChat): Clue | undefined {
 
   const tokens = reportedUsage(http).completionTokens;
   const limit = requestSchema.safeParse(request.body).data?.max_tokens ?? undefined;
-  // For some types of provider, a node reports `stop` for every reply. So a reply that used exactly its limit counts as cut off too.
-  const usedWholeLimit = limit !== undefined && tokens === limit;
-  const wasCutOff = FINISH_REASONS_AT_LIMIT.includes(reason) || usedWholeLimit;
-  if (!wasCutOff) return undefined;
+  if (!endedAtTokenLimit(http, limit)) return undefined;
 
   const afterTokens = tokens === undefined ? '' : ` after ${plural(tokens, 'token')}`;
   const end = `the reply ended with finish_reason "${reason}"${afterTokens}`;

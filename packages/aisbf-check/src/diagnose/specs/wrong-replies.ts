@@ -1,10 +1,12 @@
-import { dataNumber, dataString, dataStrings, failedWith, providersOf } from '../../judge/result-queries.js';
+import { dataNumber, dataString, dataStrings, failedWith, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { providerOfMember } from '../../model/member-result.js';
 import type { Assertion, Expected, Spec } from '../../model/spec.js';
 import { ROUTE_EXPECTATIONS } from '../../specs/run-on-members.js';
 import { decisiveChat } from '../facts/chats.js';
 import { possibleRespondersOf } from '../facts/responding-providers.js';
 import { specOfCase } from '../facts/spec-cases.js';
+import { wrongMembersOf } from '../facts/tested-members.js';
 
 export const assertionsOf = ({ steps }: Spec): readonly Assertion[] => steps.flatMap(({ expect }) => expect);
 
@@ -42,6 +44,8 @@ export function hasWrongReply(view: RunView, test: JudgedCase): boolean {
  * @example A chat to `beta/m` gives `['beta']`. A chat to a rotation over alpha and beta gives both, if nothing rules one of them out.
  */
 export function possibleServingProviders(view: RunView, test: JudgedCase): readonly string[] {
+  const wrongMembers = wrongMembersOf([test]);
+  if (wrongMembers.length > 0) return unique(wrongMembers.map(providerOfMember));
   const knownProvider = dataString(test, 'servedProvider') ?? test.factors.provider;
   if (knownProvider !== undefined) return [knownProvider];
   // An autoselect route also calls a provider that only chooses the model. For such a route, `responders` lists those that can reply.

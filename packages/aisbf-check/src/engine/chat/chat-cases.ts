@@ -61,7 +61,7 @@ export function splitOffSharedReadCost({ requests, completions }: Cost, { node }
 }
 
 /** An estimate cannot know the members of a rotation. It assumes this many providers in the cluster. */
-const USUAL_PROVIDERS = 3;
+export const USUAL_PROVIDERS = 3;
 
 const CONTROL_PURPOSE = 'a control chat shows that each provider of a route works';
 

@@ -2,6 +2,7 @@ import type { Expectation } from '../../cluster-file/cluster.js';
 import type { ChatMeaning } from '../../contracts/contract.js';
 import { matchEach, orSlowPattern, SlowPatternError } from '../../contracts/user-pattern.js';
 import { failureText } from '../../model/failure-text.js';
+import type { MemberData } from '../../model/member-result.js';
 import type { HttpResponse } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -23,7 +24,7 @@ export type ChatCode =
   | 'internal-error'
   | 'gateway-error';
 
-export type ChatData = {
+export type ChatData = MemberData & {
   readonly meaning: ChatMeaning['code'];
   /** The name of the upstream exactly as the balancer's header gives it. */
   readonly servedRaw: string;

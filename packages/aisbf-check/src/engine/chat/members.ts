@@ -31,7 +31,7 @@ const fromMembers = (members: readonly Member[]): RouteProviders => ({
 });
 
 /** A rotation calls its members of the highest weight in turns. If a weight is unknown, any member may be the first. */
-function firstChoicesOf(members: readonly Member[]): readonly Member[] {
+export function firstChoicesOf(members: readonly Member[]): readonly Member[] {
   const highest = Math.max(...members.map(({ weight = Number.NEGATIVE_INFINITY }) => weight));
   return members.filter(({ weight = highest }) => weight === highest);
 }

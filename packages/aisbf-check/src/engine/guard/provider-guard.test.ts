@@ -90,3 +90,32 @@ it.each<[string, ChatResult, boolean]>([
 ])('a lost chat is repeated only if its provider is well on all nodes: it %s on another', (_, result, isRepeated) => {
   expect(guardWith({ 'n1/alpha': result }).allowsRepeat(direct('n2', 'alpha', 1))).toBe(isRepeated);
 });
+
+const ofMember = (nth: number): HttpRequest => ({ ...direct('n1', 'alpha', nth), testsMember: true });
+
+it("after a member's test has failed, its node sends the provider nothing more, not even a declared route", () => {
+  const guard = guardWith({ 'n2/alpha': DOWN });
+  guard.record(ofMember(1), ['n1'], DOWN);
+  expect([ofMember(2), direct('n1', 'alpha', 3), declared('n1')].map((request) => send(guard, 'n1', request))).toEqual([
+    false,
+    false,
+    false,
+  ]);
+});
+
+it.each([
+  ['has completed a chat there', OK, true],
+  ['has completed none', undefined, false],
+])('a provider that %s gets the one control chat that resets its count: %s', (_, control, isSent) => {
+  const guard = guardWith({ 'n1/alpha': control });
+  const reset = direct('n1', 'alpha', 2);
+  guard.record(ofMember(1), ['n1'], DOWN);
+  guard.allowReset(reset, ['n1']);
+  expect([reset, direct('n1', 'alpha', 3)].map((request) => send(guard, 'n1', request))).toEqual([isSent, false]);
+});
+
+it('the tests of members start no cooldown even if the user accepts harm', () => {
+  const guard = new ProviderGuard(true);
+  guard.record(ofMember(1), ['n1'], DOWN);
+  expect([ofMember(2), direct('n1', 'alpha', 3)].map((request) => send(guard, 'n1', request))).toEqual([false, true]);
+});

@@ -36,7 +36,7 @@ export class ProviderGuard {
   /** The declared routes that have failed, each with the target on which it failed (`routeOnTarget`). */
   readonly #failedRoutes = new Set<string>();
 
-  /** @param harmAllowed true if the user accepts cooldowns; the guard then forbids nothing */
+  /** @param harmAllowed true if the user accepts cooldowns; the guard then forbids only the tests of members */
   constructor(readonly harmAllowed: boolean) {}
 
   /**
@@ -47,11 +47,12 @@ export class ProviderGuard {
    */
   forbids(request: HttpRequest, targets: readonly string[]): string | undefined {
     const { chat } = request;
-    if (this.harmAllowed || chat === undefined) return undefined;
+    if (chat === undefined || (this.harmAllowed && request.testsMember !== true)) return undefined;
     // `sentinel` holds the name of a route whose members are unknown.
     if (chat.sentinel !== undefined) return this.#unknownProviders.forbids(chat.sentinel);
     if (!chat.providers) return 'the providers that this chat may reach are unknown, so they cannot be protected';
     const links = this.#linksOf(request, targets).filter((link) => this.#mayReach(request, link));
+    if (links.some(({ allowedReset }) => allowedReset === request.key)) return undefined;
     const riskyLinks = links.filter((link) => riskOf(link, request, this.#lateChats) !== undefined);
     const [firstRisky] = riskyLinks;
     if (firstRisky === undefined || this.#isSentDespiteRisk(request, riskyLinks, links)) return undefined;
@@ -79,7 +80,7 @@ export class ProviderGuard {
    */
   #isSentDespiteRisk(request: HttpRequest, riskyLinks: readonly ProviderLink[], links: readonly ProviderLink[]): boolean {
     const declared = request.chat?.declared;
-    if (declared === undefined || !isDeclaredRouteCall(request)) return false;
+    if (declared === undefined || !isDeclaredRouteCall(request) || riskyLinks.some(({ isClosed }) => isClosed)) return false;
     if (this.#wasRouteTriedEnough(declared.route, request, riskyLinks)) return false;
     const isNewCall = !this.#firstTargetByCall.has(declared.call);
     const isTargetOfCall = isNewCall || this.#isFirstTargetOfCall(request);
@@ -148,6 +149,11 @@ export class ProviderGuard {
     return resetChats;
   }
 
+  /** Lets one control chat follow a member's chat that its provider rejected. That provider must have completed a chat on the node. */
+  allowReset(reset: HttpRequest, targets: readonly string[]): void {
+    for (const link of this.#linksOf(reset, targets)) if (link.directChat === 'completed') link.allowedReset = reset.key;
+  }
+
   /** Takes over a failure from an earlier run, and assumes the highest count for it, so that this run does not add a second failure. */
   failedEarlier({ node, provider }: FailedCall): void {
     const link = this.#link(provider, node);
@@ -184,6 +190,7 @@ export class ProviderGuard {
     if (countsAgainstProvider(result)) {
       if (chat.declared) this.#failedRoutes.add(routeOnTarget(chat.declared.route, request));
       countFailure(links, chat, result);
+      if (request.testsMember) for (const link of links) link.isClosed = true;
       return;
     }
     this.#recordLateness(links, request, result);
@@ -213,6 +220,7 @@ export class ProviderGuard {
     if (link.lastFailure?.kind === 'needs-stream') return;
     link.failures = 0;
     link.lastFailure = undefined;
+    link.isClosed = false;
   }
 
   /**

@@ -31,6 +31,10 @@ export interface ProviderLink {
   lastFailure?: LinkFailure | undefined;
   /** A direct chat that the runner can send to bring the count back to 0. It is set after a route may have passed over this provider. */
   resetChat?: HttpRequest | undefined;
+  /** Set once the test of a member has failed here. The run could do without that chat, so it takes no further risk on this link. */
+  isClosed?: boolean;
+  /** The key of the one control chat that may follow all the same, because the provider rejected only the content of that chat. */
+  allowedReset?: string;
 }
 
 interface LinkFailure {
@@ -134,5 +138,5 @@ function mayBeRejected({ step }: HttpRequest, chat: ChatHarm): boolean {
   const isFromSpec = step !== undefined;
   // A route that the user declared may have its own prompt, unless a built-in one (`variant`) replaces it.
   const mayHaveUserPrompt = chat.declared !== undefined && chat.variant === undefined;
-  return chat.stream === true || isFromSpec || mayHaveUserPrompt;
+  return chat.stream === true || isFromSpec || mayHaveUserPrompt || chat.controlModel !== undefined;
 }

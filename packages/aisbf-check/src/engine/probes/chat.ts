@@ -59,7 +59,7 @@ export function promptFor(ctx: CheckContext, options: Pick<ChatOptions, 'to' | '
 }
 
 /** Streams need a longer response: a single word arrives in one chunk whether or not a proxy buffers it. */
-const STREAM_PROMPT = 'please count from one to twenty in words.';
+export const STREAM_PROMPT = 'please count from one to twenty in words.';
 
 /** Applies the route's prompt or the stream prompt. It stays unique, so that no cache responds in place of the provider. */
 function withCustomPrompt({ salt }: CheckContext, prompt: string, { routePrompt, stream }: ChatOptions): string {
@@ -73,11 +73,13 @@ function withCustomPrompt({ salt }: CheckContext, prompt: string, { routePrompt,
 /** A member of a rotation with such a provider id is another route. */
 const NESTED_ROUTE = /^\s*(rotation|autoselect(ion)?)s?\s*$/i;
 
+export const isNestedRoute = (provider: string): boolean => NESTED_ROUTE.test(provider);
+
 /** Whether an autoselect may get the chat. A user may have an own rotation of the same name, which no listing shows. */
 export function mayReachAutoselect({ model, identity, providers = [] }: Pick<ChatOptions, 'model' | 'identity' | 'providers'>): boolean {
-  if (providerRoutingKind(model) === 'direct') return NESTED_ROUTE.test(model.id);
+  if (providerRoutingKind(model) === 'direct') return isNestedRoute(model.id);
   const areMembersKnown = model.kind === 'rotation' && identity.kind === 'global' && providers.length > 0;
-  return !areMembersKnown || providers.some((provider) => NESTED_ROUTE.test(provider));
+  return !areMembersKnown || providers.some(isNestedRoute);
 }
 
 /** A built-in prompt needs no such marker, because it begins with a unique word. */

@@ -29,6 +29,7 @@ export const HTTP_REQUEST_FIELDS = {
   pauseMs: KEEP,
   health: KEEP,
   afterChats: KEEP,
+  testsMember: KEEP,
   // `key` identifies the request in the record, and includes its path.
   key: REWRITE,
   step: REWRITE,
@@ -107,6 +108,7 @@ export const CHAT_FIELDS = {
   isOtherInference: KEEP,
   atOnce: KEEP,
   timesStore: KEEP,
+  controlModel: { service: 'keep', export: 'drop' },
   variant: { service: 'keep', export: 'drop' },
 } as const satisfies FieldRules<ChatHarm>;
 

@@ -42,6 +42,7 @@ export const RESULT_DATA_FIELDS = {
   setting: KEEP,
   trouble: KEEP,
   differsOnlyInTime: KEEP,
+  whyUntested: KEEP,
   // These may quote a spec, a request or a response.
   sourceLine: DROP,
   expectedJson: DROP,
@@ -74,6 +75,10 @@ export const RESULT_DATA_FIELDS = {
   convergedAfterMs: OBSERVED_VALUE,
   passingMembers: OBSERVED_VALUE,
   failingMembers: OBSERVED_VALUE,
+  rightMembers: OBSERVED_VALUE,
+  wrongMembers: OBSERVED_VALUE,
+  untestedRoute: OBSERVED_VALUE,
+  untestedMembers: OBSERVED_VALUE,
   failedProviders: OBSERVED_VALUE,
 } as const satisfies FieldRules<ProbeData & SpecKind['data'] & ChatData>;
 

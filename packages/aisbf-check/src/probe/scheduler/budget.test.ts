@@ -54,3 +54,15 @@ it.each<Budget>([{ requests: 2 }, { completions: 2 }, { tokens: 600 }])(
     for (const request of [READ, CHAT, { ...ON_SPEC_ROUTE, key: 'control' }]) expect(ledger.shortfallFor([request])).toBeUndefined();
   },
 );
+
+it.each<[Budget, boolean]>([
+  [{ completions: 1 }, false],
+  [{ completions: 2 }, true],
+  [{ requests: 6 }, false],
+  [{ requests: 7 }, true],
+])("with %j, a member's chat leaves room for its reset and for the end of the run: %s", (budget, isSent) => {
+  const ledger = new BudgetLedger(budget);
+  ledger.reserveForClosing(5);
+  const ofMember: HttpRequest = { ...CHAT, testsMember: true, chat: { kind: 'direct', providers: ['alpha'], controlModel: 'm' } };
+  expect([ledger.charge(ofMember) === undefined, ledger.charge(CHAT)]).toEqual([isSent, undefined]);
+});

@@ -35,6 +35,7 @@ const usedUp = (limit: number, unit: string, sent: number): string =>
 export class BudgetLedger {
   #used = NO_USAGE;
   #reserve: { readonly cost: Cost; readonly specProbes: ReadonlySet<string> } | undefined;
+  #closingRequests = 0;
 
   constructor(readonly limit: Budget = {}) {}
 
@@ -43,7 +44,20 @@ export class BudgetLedger {
     this.#reserve = { cost, specProbes };
   }
 
+  /** Keeps requests from the tests of members, for what a run still sends after its test cases. */
+  reserveForClosing(requests: number): void {
+    this.#closingRequests = requests;
+  }
+
+  /** The chat of a member also leaves room for the control chat that must follow if it is rejected. */
+  #reservedFromMemberTest(request: HttpRequest): Usage {
+    const reset = request.chat?.controlModel === undefined ? NO_USAGE : usageOf(request);
+    return { ...reset, requests: reset.requests + this.#closingRequests };
+  }
+
   #reservedFrom(probeRequests: readonly HttpRequest[]): Usage {
+    const memberTest = probeRequests.find(({ testsMember }) => testsMember);
+    if (memberTest !== undefined) return this.#reservedFromMemberTest(memberTest);
     if (this.#reserve === undefined) return NO_USAGE;
     const { cost, specProbes } = this.#reserve;
     const extraChat = probeRequests.find(({ chat, key }) => chat?.isOnSpecRoute && !specProbes.has(key));

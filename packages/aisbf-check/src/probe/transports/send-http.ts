@@ -1,4 +1,5 @@
 import { failoversOf } from '../../engine/chat/failover.js';
+import { resetAfterRejection } from '../../engine/chat/member-reset.js';
 import { chatResultOf, isLateCompletion } from '../../engine/guard/chat-result.js';
 import { valueFrom } from '../../engine/judging.js';
 import { confirmationRequest } from '../../engine/probes/confirmation-request.js';
@@ -66,6 +67,7 @@ export async function sendHttp(session: Session, request: HttpRequest, options: 
     if (!holdsTokenLock) await resetFailures(session, request);
     const observation = await sendAndConfirm(session, request, options);
     for (const failover of failoversAfter(session, request)) session.providerGuard.recordFailover(request, failover);
+    await resetRejectedMember(session, request);
     if (!holdsTokenLock) await resetFailures(session, request);
     return observation;
   } finally {
@@ -83,6 +85,14 @@ async function resetFailures(session: Session, request: HttpRequest): Promise<vo
     const { outcome, fromMs, sent } = await sendInTurn(session, reset, {});
     session.observe(reset, outcome, fromMs, sent);
   }
+}
+
+async function resetRejectedMember(session: Session, request: HttpRequest): Promise<void> {
+  const reset = request.testsMember && session.context && valueFrom(resetAfterRejection(session.context, request), session.seen);
+  if (reset === undefined) return;
+  session.providerGuard.allowReset(reset, possibleTargetsOf(reset, session.cluster));
+  const { outcome, fromMs, sent } = await sendInTurn(session, reset, {});
+  session.observe(reset, outcome, fromMs, sent);
 }
 
 async function sendAndConfirm(session: Session, request: HttpRequest, options: SendOptions): Promise<Observation> {
@@ -201,7 +211,7 @@ async function send(session: Session, active: ActiveRequest<HttpRequest>, option
   }
 }
 
-const mustStand = ({ chat, step }: HttpRequest): boolean => Boolean(chat?.atOnce || step?.mayFailProvider);
+const mustStand = ({ chat, step, testsMember }: HttpRequest): boolean => Boolean(chat?.atOnce || step?.mayFailProvider || testsMember);
 
 function safeRepeatOf({ providerGuard }: Session, request: HttpRequest, { maySkip }: SendOptions): HttpRequest | undefined {
   const isSafe = !mustStand(request) && (request.chat === undefined || providerGuard.allowsRepeat(request));

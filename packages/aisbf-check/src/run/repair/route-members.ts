@@ -1,11 +1,11 @@
 import { compact, intersection, union, uniq } from 'es-toolkit';
 import { fallbackOf } from '../../contracts/listings.js';
 import { modelName, parseModel } from '../../contracts/model-grammar.js';
-import { memberName } from '../../diagnose/facts/chat-members.js';
 import { providerControlsOf } from '../../diagnose/facts/controls.js';
 import { jsonFrom, type NodeListings, nodeListings } from '../../diagnose/facts/node-listings.js';
 import { specCalls } from '../../engine/spec-calls.js';
 import type { RunView } from '../../judge/run-view.js';
+import { memberName } from '../../model/member-result.js';
 
 /** The routes as a run read them. All names are those of models, such as `rotation/support` or `alpha/small`. */
 export interface RouteMembers {

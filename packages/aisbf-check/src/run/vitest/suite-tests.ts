@@ -4,6 +4,7 @@ import { SPECS_CHECK } from '../../model/spec.js';
 import { isCaseSelected } from '../../probe/plan.js';
 import { remarkOnUnknownMembers } from '../../report/cooldown-remarks.js';
 import { terminalText } from '../../report/terminal-text.js';
+import { remarkOnUntestedMembers } from '../../report/untested-members.js';
 import { specOf } from '../../specs/spec-of.js';
 import { onlyCases } from '../only-cases.js';
 import { CaseOutcomes } from './case-outcomes.js';
@@ -40,7 +41,8 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.
   if (document.verdict === 'unknown') test('every required check was evaluated', () => expectNoFindings(document));
   for (const notice of skippedSpecNotices(selected, view, 'clusterTests')) process.stderr.write(`${notice}\n`);
-  for (const remark of remarkOnUnknownMembers(view)) process.stderr.write(terminalText(`Note: ${remark}.\n`));
+  for (const remark of [...remarkOnUnknownMembers(view), ...remarkOnUntestedMembers(view)])
+    process.stderr.write(terminalText(`Note: ${remark}.\n`));
   for (const failing of nothingSentTests(outcomes, 'clusterTests')) defineFindingTest(failing, retry);
   const ordered = sortBy(selected, [({ cell }) => filters['check']?.indexOf(cell.check) ?? 0]);
   for (const { id, cell } of ordered) {

@@ -17,7 +17,8 @@ import type { StepCall } from '../step-call.js';
 /** A placeholder for a caller without a token. It selects the URL paths for global tokens. Its empty token is never sent. */
 const WITHOUT_TOKEN: Identity = { id: NOBODY, kind: 'global', token: new Secret(NOBODY, '') };
 
-export const callerOf = ({ ctx, identity }: StepCall): Identity => identityOf(ctx.cluster, identity) ?? WITHOUT_TOKEN;
+export const callerOf = ({ ctx, identity }: Pick<StepCall, 'ctx' | 'identity'>): Identity =>
+  identityOf(ctx.cluster, identity) ?? WITHOUT_TOKEN;
 
 const isSingleProvider = (model: ModelRef): boolean => providerRoutingKind(model) === 'direct';
 

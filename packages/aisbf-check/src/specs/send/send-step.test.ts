@@ -11,7 +11,8 @@ const chat = (model = 'alpha/m', more = '') => `as: ops, chat: { model: "${model
 const post = (path: string, fields = 'model: alpha/m') => `as: ops, request: POST /api/${path}, json: { ${fields} }`;
 const MESSAGES = 'messages: [{ role: user, content: hi }]';
 const MAY_HARM: Settings = { cluster: { allow: ['spends', 'mutates', 'harm'] } };
-const lastRequest = (keys: string, settings = MAY_HARM) => simulate(keys, undefined, settings).steps.at(-1) ?? expect.unreachable();
+const lastRequest = (keys: string, settings = MAY_HARM) =>
+  simulate(keys, undefined, settings).steps.findLast(({ testsMember }) => !testsMember) ?? expect.unreachable();
 const lineOf = ({ to, method, path }: HttpRequest) => `${destinationName(to)} ${method} ${path}`;
 
 it.each<[string, object]>([

@@ -13,6 +13,7 @@ export const latency = routeLimitCheck({
   limitOf: ({ maxLatencyMs }) => maxLatencyMs,
   // One late response may be due to a machine pause, a garbage collection or a model being loaded, so the chat is repeated.
   needsConfirmation: ({ durationMs }, max) => durationMs > max,
+  holdsForMembers: true,
   judge({ observation, repeatedChat }, max) {
     const ms = Math.round(observation.durationMs);
     if (ms <= max) return pass(`the response took ${ms} ms, within the limit of ${max} ms`, NO_EVIDENCE, { ms, max });

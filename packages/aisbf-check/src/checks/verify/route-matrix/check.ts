@@ -1,6 +1,7 @@
 import { chatCases, chatCost, splitOffSharedReadCost } from '../../../engine/chat/chat-cases.js';
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
 import { judgeRouteCall, judgeRouteChat } from '../../../engine/chat/route-chat.js';
+import { maxRouteMemberCost, withRouteMemberTests } from '../../../engine/chat/route-member-tests.js';
 import { type Check, defineCheck } from '../../../engine/check.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
@@ -24,11 +25,14 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   isChatOfEach: true,
   worstCase: (testCase, ctx) => chatCost(ctx, testCase),
   // All test cases read the same listings from the nodes.
-  worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
+  worstCaseParts: (testCase, ctx) => [
+    ...splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
+    ...maxRouteMemberCost(ctx, testCase),
+  ],
   *judge(testCase, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing a route requires a completion');
     const specChat = yield* specChatFor(ctx, testCase);
     const { verdict } = yield* specChat === undefined ? judgeRouteChat(ctx, testCase) : judgeRouteCall(ctx, testCase, specChat);
-    return verdict;
+    return yield* withRouteMemberTests(ctx, testCase, verdict, (chatResult) => chatResult);
   },
 });

@@ -9,10 +9,10 @@ import type { SpecResultKind } from '../../../specs/call-result.js';
 import { maxCostParts, usualCostParts } from '../../../specs/cost.js';
 import { whyNotRun } from '../../../specs/permissions.js';
 import { maxCostOnMembers, runOnMembers } from '../../../specs/run-on-members.js';
-import { runTest } from '../../../specs/run-test.js';
 import { specOf } from '../../../specs/spec-of.js';
 import type { SpecTest } from '../../../specs/step-call.js';
 import { testCasesOf } from '../../../specs/targets.js';
+import { maxCostOfMembers, runTestWithMembers, usualCostOfMembers } from '../../../specs/test-members.js';
 
 function testOf(ctx: CheckContext, testCase: TestCase): SpecTest | undefined {
   const spec = specOf(ctx.cluster, testCase);
@@ -29,12 +29,12 @@ function runnableTest(ctx: CheckContext, testCase: TestCase): SpecTest | undefin
 function worstCaseParts(testCase: TestCase, ctx: CheckContext): readonly CostPart[] {
   const test = runnableTest(ctx, testCase);
   if (test === undefined) return [];
-  return ctx.isRepetition ? [maxCostOnMembers(test)] : maxCostParts(test);
+  return ctx.isRepetition ? [maxCostOnMembers(test)] : [...maxCostParts(test), ...maxCostOfMembers(test)];
 }
 
 export function usualSpecCost(testCase: TestCase, ctx: CheckContext): readonly CostPart[] {
   const test = runnableTest(ctx, testCase);
-  return test === undefined ? [] : usualCostParts(test);
+  return test === undefined ? [] : [...usualCostParts(test), ...usualCostOfMembers(test)];
 }
 
 export const specs: Check<SpecResultKind> = defineCheck({
@@ -55,6 +55,6 @@ export const specs: Check<SpecResultKind> = defineCheck({
   *judge(testCase, ctx) {
     const test = testOf(ctx, testCase);
     if (test === undefined) return notEvaluated('withheld', `the record has no spec ${testCase.part}`, [], { because: 'not-asked' });
-    return whyNotRun(ctx, test.spec, test.identity) ?? (yield* ctx.isRepetition ? runOnMembers(test) : runTest(test));
+    return whyNotRun(ctx, test.spec, test.identity) ?? (yield* ctx.isRepetition ? runOnMembers(test) : runTestWithMembers(test));
   },
 });

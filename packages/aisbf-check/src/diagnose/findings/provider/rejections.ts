@@ -35,6 +35,12 @@ export const providerRejectsCalls = {
   fix: 'route-policy',
   firstCheck: 'Compare the quoted error with the plan, billing and limits of the account at {suspect}.',
   variants: {
+    member: {
+      title: 'Provider {suspect} fails a request that its rotation completes',
+      severity: 'warning',
+      firstCheck:
+        'Remove the cause of the quoted error at {suspect}, or lower its weight. The rotation fails over, but repeated errors start a cooldown.',
+    },
     model: {
       title: {
         one: 'Provider {suspect} returns an error about the requested model',

@@ -9,6 +9,7 @@ import { remarkOnUnknownMembers } from '../../../report/cooldown-remarks.js';
 import { remarkOnSpelling } from '../../../report/respelt-models.js';
 import { rolloutText } from '../../../report/rollout-text.js';
 import { terminalText } from '../../../report/terminal-text.js';
+import { remarkOnUntestedMembers } from '../../../report/untested-members.js';
 import { readShortForms } from '../../../specs/file/read-short-forms.js';
 import { testFilesOf } from '../../../specs/file/spec-entries.js';
 import { settleAssessment } from '../../assess.js';
@@ -173,9 +174,12 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
     notices: [
       ...warnings,
       ...findingNotices(result.document, failOn),
-      ...[...remarkOnUnknownMembers(result.view), ...remarkOnSpelling(result.view), ...remarkOnBypassedCache(result.view)].map((remark) =>
-        terminalText(`Note: ${remark}.`),
-      ),
+      ...[
+        ...remarkOnUnknownMembers(result.view),
+        ...remarkOnSpelling(result.view),
+        ...remarkOnBypassedCache(result.view),
+        ...remarkOnUntestedMembers(result.view),
+      ].map((remark) => terminalText(`Note: ${remark}.`)),
       ...coverageNotices(result, scope, checkTests),
       ...filterNotices(scope, job),
       ...skippedSpecNotices(selectedCases, result.view, 'aisbfCheck'),

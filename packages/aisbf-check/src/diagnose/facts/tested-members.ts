@@ -1,0 +1,26 @@
+import { difference } from 'es-toolkit';
+import { dataStrings, unique } from '../../judge/result-queries.js';
+import type { JudgedCase } from '../../judge/run-view.js';
+import { providerOfMember } from '../../model/member-result.js';
+
+// After a test has passed through a rotation, the run sends its chat directly to each member that takes turns.
+
+const membersIn = (tests: readonly JudgedCase[], list: 'rightMembers' | 'wrongMembers'): readonly string[] =>
+  unique(tests.flatMap((test) => dataStrings(test, list)));
+
+export const wrongMembersOf = (tests: readonly JudgedCase[]): readonly string[] => membersIn(tests, 'wrongMembers');
+
+/** Returns the providers of the members that were wrong in all of these tests. Another member must have been right, as a control. */
+export function providersOfWrongMembers(tests: readonly JudgedCase[]): readonly string[] {
+  const right = membersIn(tests, 'rightMembers');
+  return right.length === 0 ? [] : unique(difference(wrongMembersOf(tests), right).map(providerOfMember));
+}
+
+/** Names the provider and the model of each member that these tests failed with. */
+export function wrongMemberFacts(failures: readonly JudgedCase[]): readonly string[] {
+  const wrong = wrongMembersOf(failures);
+  if (wrong.length === 0) return [];
+  const right = difference(membersIn(failures, 'rightMembers'), wrong);
+  const control = right.length === 0 ? '' : `, and passes with ${right.join(', ')}`;
+  return [`the members take turns: sent directly, the chat fails with ${wrong.join(', ')}${control}`];
+}

@@ -1,0 +1,67 @@
+import { dataObject, groupedBy, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Finding } from '../../model/finding.js';
+import { providerOfMember } from '../../model/member-result.js';
+import { specOf } from '../../specs/spec-of.js';
+import { describeFinding } from '../claims/describe-finding.js';
+import { countedFailuresOf } from '../facts/cooldown-risk.js';
+import { providerSuspect } from '../facts/suspects.js';
+import { safeRerunCommand } from '../phrases/safe-commands.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
+
+// A route fails over from a member that returns an error. So that error fails no test, and is a warning.
+
+const ID = 'provider-rejects-calls';
+const MAX_QUOTED_ERRORS = 3;
+
+interface MemberError {
+  readonly test: JudgedCase;
+  readonly member: string;
+  readonly error: string;
+}
+
+/** The repeats of a failed test record errors too, but no `rightMembers`. The finding of that test quotes them. */
+const memberErrorsOf = (view: RunView): readonly MemberError[] =>
+  view.cells
+    .filter(({ verdict }) => 'rightMembers' in verdict.data)
+    .flatMap((test) => Object.entries(dataObject(test, 'memberErrors')).map(([member, error]) => ({ test, member, error: String(error) })));
+
+function errorFacts(errors: readonly MemberError[]): readonly string[] {
+  const testName = ({ cell }: JudgedCase): string => (cell.route === undefined ? `spec "${cell.part}"` : `route ${cell.route}`);
+  const lines = unique(errors.map(({ test, member, error }) => `${member}, for ${testName(test)}: ${error}`));
+  const more = lines.length - MAX_QUOTED_ERRORS;
+  return [...lines.slice(0, MAX_QUOTED_ERRORS), ...(more > 0 ? [`and ${more} more`] : [])];
+}
+
+function countFacts(view: RunView, provider: string): readonly string[] {
+  const counted = countedFailuresOf(view).filter((failure) => failure.provider === provider && failure.chat.request.testsMember);
+  const nodes = joinAllNames(unique(counted.map(({ node }) => node)).toSorted());
+  return counted.length === 0 ? [] : [`the count of failures stays on ${nodes}, so this run sent ${provider} nothing more there`];
+}
+
+function findingOf(view: RunView, provider: string, errors: readonly MemberError[]): Finding {
+  const suspects = [providerSuspect(provider)];
+  const specs = unique(errors.flatMap(({ test }) => specOf(view.ctx.cluster, test.cell)?.name ?? []));
+  const [spec] = specs;
+  const none = { failed: 0, of: 0 };
+  return {
+    ...describeFinding({ id: ID, variant: 'member' }, suspects),
+    culprits: suspects,
+    ...(spec !== undefined && { specs }),
+    evidence: { inside: none, outside: none, facts: [...errorFacts(errors), ...countFacts(view, provider)] },
+    next: safeRerunCommand(view, spec === undefined ? {} : { spec }) ?? '',
+    checks: unique(errors.map(({ test }) => test.cell.check)),
+    attribution: 'attributed',
+    rivals: [],
+    waived: null,
+  };
+}
+
+/** Returns a warning for each provider that returned an error when a member got the chat of a test, unless a finding already says so. */
+export function findingsOfMemberErrors(view: RunView, others: readonly Finding[]): readonly Finding[] {
+  const reported = others.filter(({ id }) => id === ID).flatMap(({ culprits }) => culprits.map(({ level }) => level));
+  const byProvider = groupedBy(memberErrorsOf(view), ({ member }) => providerOfMember(member));
+  return [...byProvider]
+    .filter(([provider]) => !reported.includes(provider))
+    .map(([provider, errors]) => findingOf(view, provider, errors));
+}

@@ -1,0 +1,37 @@
+/** Why a run could not test each member that takes turns. With the first three, it is unknown whether any do. */
+export const WHY_UNTESTED = [
+  'no-global-token',
+  'not-listed',
+  'no-models',
+  'selection',
+  'spares',
+  'several-steps',
+  'budget',
+  'time',
+  'provider-failed',
+  'refused',
+  'token-limit',
+  'route-settings',
+  'stream',
+  'inconclusive',
+] as const;
+
+export type WhyUntested = (typeof WHY_UNTESTED)[number];
+
+/** What the members of a rotation did when each got a test's chat directly. A member is written `PROVIDER/MODEL`. */
+export type MemberData = {
+  readonly rightMembers: readonly string[];
+  readonly wrongMembers: readonly string[];
+  /** The errors of the members that gave no reply. */
+  readonly memberErrors: Readonly<Record<string, string>>;
+  /** The route whose members were not all tested, such as `rotation/support`. */
+  readonly untestedRoute: string;
+  readonly whyUntested: WhyUntested;
+  /** The members to which that reason applies, if they are known. */
+  readonly untestedMembers: readonly string[];
+};
+
+export const memberName = ({ provider, model }: { readonly provider: string; readonly model: string }): string => `${provider}/${model}`;
+
+/** The name of a model may hold slashes, but the id of a provider may not. */
+export const providerOfMember = (name: string): string => name.split('/', 1)[0] ?? name;

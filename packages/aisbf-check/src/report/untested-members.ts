@@ -1,0 +1,53 @@
+import { joinNamesShort } from '../diagnose/phrases/suspect-names.js';
+import { dataString, dataStrings, groupedBy, isPassedCase, unique } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
+import { WHY_UNTESTED, type WhyUntested } from '../model/member-result.js';
+
+interface Names {
+  readonly members: string;
+  readonly tests: string;
+}
+
+const REASONS: Readonly<Record<WhyUntested, (names: Names) => string>> = {
+  'no-global-token': () => 'only a global token can list them',
+  'not-listed': () => 'the nodes do not list them',
+  'no-models': ({ members }) => `the rotation lists no models for ${members}`,
+  selection: () => 'a selection model decides which of them get a chat',
+  spares: () => 'they are spares, and serve because the preferred member fails',
+  'several-steps': ({ tests }) => `only a spec of one step is sent to each, unlike ${tests}`,
+  budget: () => 'the budget was used up',
+  time: () => 'the run ended before their chats',
+  'provider-failed': ({ members }) => `${members} had failed, and a further chat could start a cooldown`,
+  refused: ({ members }) => `a node refused the direct chat to ${members}`,
+  'token-limit': ({ members }) => `the direct reply of ${members} ended at a token limit, which the rotation may raise`,
+  'route-settings': ({ tests }) => `what ${tests} expects may depend on the rotation's own settings`,
+  stream: ({ tests }) => `a member gets no stream, which ${tests} needs`,
+  inconclusive: ({ members }) => `the direct chat to ${members} gave no result`,
+};
+
+const WHY_UNKNOWN: readonly WhyUntested[] = ['no-global-token', 'not-listed', 'no-models'];
+
+function namesIn(tests: readonly JudgedCase[]): Names {
+  return {
+    members: joinNamesShort(unique(tests.flatMap((test) => dataStrings(test, 'untestedMembers')))),
+    tests: joinNamesShort(unique(tests.map(({ cell }) => `"${cell.part ?? cell.route}"`))),
+  };
+}
+
+/** A passed test proves no more than the members that it reached, so one remark says where it may have missed some. */
+export function remarkOnUntestedMembers({ cells }: RunView): readonly string[] {
+  const byReason = groupedBy(cells.filter(isPassedCase), (test) => dataString(test, 'whyUntested'));
+  const sentenceOf = (reasons: readonly WhyUntested[], opening: (routes: string) => string): readonly string[] => {
+    const present = reasons.filter((why) => byReason.has(why));
+    if (present.length === 0) return [];
+    const testsWith = (why: WhyUntested): readonly JudgedCase[] => byReason.get(why) ?? [];
+    const routes = unique(present.flatMap(testsWith).flatMap((test) => dataString(test, 'untestedRoute') ?? [])).toSorted();
+    return [`${opening(joinNamesShort(routes))}: ${present.map((why) => REASONS[why](namesIn(testsWith(why)))).join('; ')}`];
+  };
+  const whyKnown = WHY_UNTESTED.filter((why) => !WHY_UNKNOWN.includes(why));
+  const sentences = [
+    ...sentenceOf(whyKnown, (routes) => `members of ${routes} take turns, and this run could not test each`),
+    ...sentenceOf(WHY_UNKNOWN, (routes) => `it is unknown whether members of ${routes} take turns`),
+  ];
+  return sentences.length === 0 ? [] : [sentences.join('; and ')];
+}

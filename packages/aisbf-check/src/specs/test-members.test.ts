@@ -1,0 +1,146 @@
+import { describe, expect, it } from 'vitest';
+import { admin } from '../../testing/checks/context.js';
+import { answered } from '../../testing/checks/outcomes.js';
+import { chatAnswer, type Script, type Settings, SKIPPED_FOR_COOLDOWN, simulate } from '../../testing/specs/simulate.js';
+import type { Outcome } from '../model/observation.js';
+
+const rotation = (weights: Record<string, number>) => ({
+  model_name: 'r',
+  models: Object.entries(weights).map(([member, weight]) => ({ provider_id: member.split('/')[0], name: member.split('/')[1], weight })),
+});
+const autoselect = (...ids: string[]) => ({ model_name: 'a', available_models: ids.map((id) => ({ model_id: id })) });
+
+const LISTINGS: Readonly<Record<string, object>> = {
+  '/api/rotations': {
+    even: rotation({ 'alpha/m': 9, 'beta/m': 9, 'gamma/m': 1 }),
+    models: rotation({ 'beta/big': 9, 'beta/m': 9 }),
+    ranked: rotation({ 'alpha/m': 9, 'beta/m': 1, 'gamma/m': 1 }),
+    outer: rotation({ 'rotation/even': 9, 'gamma/m': 1 }),
+    circle: rotation({ 'rotation/circle': 9, 'alpha/m': 9, 'beta/m': 9 }),
+    below: rotation({ 'alpha/m': 9, 'rotation/even': 1 }),
+    open: rotation({ 'alpha/m': 9 }),
+  },
+  '/api/rotations/open': { providers: [{ provider_id: 'beta', models: [] }] },
+  '/api/autoselect': { one: autoselect('even'), two: autoselect('ranked', 'even'), calm: autoselect('ranked', 'open') },
+};
+
+const chat = (model: string, more = '') => `chat: { model: "${model}", prompt: hi, ${more} }`;
+const OK = 'expect: { content: ok }';
+const EVEN = `${chat('rotation/even')}, ${OK}`;
+const WRONG = chatAnswer('wrong');
+const providerError = (status: number): Outcome => answered(500, { detail: `Error code: ${status} - no` });
+
+/** `replies` are those of beta/m to the spec's chat, in order. The last one is repeated. */
+function run(keys: string, replies: readonly Outcome[] = [], settings: Settings = {}, script: Script = () => undefined) {
+  const counts = new Map<string, number>();
+  const { result, steps } = simulate(
+    `as: ops, ${keys}`,
+    (request, target, count) => {
+      const listing = LISTINGS[request.path];
+      if (listing !== undefined) return answered(200, listing);
+      if (request.step === undefined || !JSON.stringify(request.body ?? '').includes('"beta/m"')) return script(request, target, count);
+      const nth = counts.get(target) ?? 0;
+      counts.set(target, nth + 1);
+      return replies[nth] ?? replies.at(-1);
+    },
+    settings,
+  );
+  return { result, direct: steps.filter(({ testsMember }) => testsMember) };
+}
+
+describe('a wrong reply of beta/m', () => {
+  it.each([
+    EVEN,
+    `${EVEN}, passes: 2 of 3`,
+    `${EVEN}, on: balancer`,
+    `${chat('rotation/models')}, ${OK}`,
+    `${chat('rotation/outer')}, ${OK}`,
+    `${chat('rotation/circle')}, ${OK}`,
+    `${chat('autoselect/one')}, ${OK}`,
+    `request: POST /api/v1/chat/completions, json: { model: rotation/even, messages: [{ role: user, content: hi }] }, expect: { body: { not: { contains: wrong } } }`,
+  ])('fails %s', (keys) => {
+    const { result } = run(keys, [WRONG]);
+    expect(result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'], rightMembers: [expect.any(String)] } });
+  });
+
+  it.each<[string, Settings?]>([
+    [`${chat('rotation/ranked')}, ${OK}`],
+    [`${chat('rotation/below')}, ${OK}`],
+    [`${chat('autoselect/calm')}, ${OK}`],
+    [`${chat('alpha/m')}, ${OK}`],
+    [EVEN, { legacyMembers: true }],
+  ])('is never asked for by %s, which passes without a remark', (keys, settings = {}) => {
+    const { result, direct } = run(keys, [WRONG], settings);
+    expect([result.status, result.data['whyUntested'], direct]).toEqual(['pass', undefined, []]);
+  });
+
+  it('is confirmed on the node of the test, and fails nothing if that node gets a right one', () => {
+    const onOtherNode: Script = ({ step, factors }, target) =>
+      step && factors.provider === 'gamma' && target === 'n2' ? WRONG : undefined;
+    const listing = { even: rotation({ 'alpha/m': 9, 'gamma/m': 9 }) };
+    const { result, steps } = simulate(`as: ops, ${EVEN}`, (request, ...rest) =>
+      request.path === '/api/rotations' ? answered(200, listing) : onOtherNode(request, ...rest),
+    );
+    expect(steps.filter(({ factors }) => factors.provider === 'gamma').map(({ factors }) => factors.node)).toEqual(['n2', 'n1']);
+    expect(result).toMatchObject({ status: 'pass', data: { rightMembers: ['alpha/m', 'gamma/m'] } });
+  });
+});
+
+it.each<[string, readonly Outcome[]]>([
+  [EVEN, []],
+  [`${EVEN}, passes: 2 of 3`, [WRONG, chatAnswer('ok')]],
+  [`${chat('rotation/even')}, expect: { content: ok, servedBy: [alpha, beta, gamma] }`, []],
+])('%s passes with each member', (keys, replies) => {
+  const { result } = run(keys, replies);
+  expect(result).toMatchObject({ status: 'pass', data: { rightMembers: ['alpha/m', 'beta/m'] } });
+  expect(result.data['whyUntested']).toBeUndefined();
+});
+
+it('spreads the members over the nodes of the run, and sends no spare a chat', () => {
+  const placesIn = (settings: Settings) => run(EVEN, [], settings).direct.map(({ factors }) => `${factors.provider} on ${factors.node}`);
+  expect(placesIn({})).toEqual(['alpha on n1', 'beta on n2']);
+  expect(placesIn({ testedNodes: new Set(['n1']) })).toEqual(['alpha on n1', 'beta on n1']);
+});
+
+it("a provider's error is quoted, and fails nothing", () => {
+  const { result, direct } = run(`${EVEN}, passes: 2 of 3`, [providerError(400)]);
+  expect(result).toMatchObject({ status: 'pass', data: { memberErrors: { 'beta/m': expect.stringContaining('Error code: 400 - no') } } });
+  expect(direct.filter(({ factors }) => factors.provider === 'beta')).toHaveLength(1);
+});
+
+it('an empty completion is a wrong reply, because a route does not fail over from it', () => {
+  expect(run(EVEN, [chatAnswer('')]).result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'] } });
+});
+
+const CUT_OFF = answered(200, { id: 'c', choices: [{ message: { role: 'assistant', content: 'o' }, finish_reason: 'length' }] });
+const usage = (tokens: number) => ({ usage: { prompt_tokens: 1, completion_tokens: tokens, total_tokens: tokens + 1 } });
+const withUsage: Script = ({ step }) => step && chatAnswer('ok', usage(1));
+const onlyRouteAdds: Script = ({ step, testsMember }) => (step && !testsMember ? chatAnswer('ok', { routed: true }) : undefined);
+const alphaIsDown: Script = ({ factors }) => (factors.provider === 'alpha' ? providerError(503) : undefined);
+
+it.each<[why: string, keys: string, replies?: readonly Outcome[], settings?: Settings, script?: Script]>([
+  ['token-limit', EVEN, [CUT_OFF]],
+  ['token-limit', `${chat('rotation/even', 'max_tokens: 4')}, ${OK}`, [chatAnswer('o', usage(4))]],
+  ['route-settings', `${chat('rotation/even')}, expect: { maxTokens: 9 }`, [chatAnswer('ok', usage(50))], {}, withUsage],
+  ['route-settings', `${chat('rotation/even')}, expect: { json: { routed: true } }`, [], {}, onlyRouteAdds],
+  ['refused', EVEN, [answered(403, { detail: 'Invalid authentication token' })]],
+  ['provider-failed', EVEN, [SKIPPED_FOR_COOLDOWN]],
+  ['provider-failed', EVEN, [], {}, alphaIsDown],
+  ['budget', EVEN, [{ kind: 'withheld', because: 'budget', detail: 'used up' }]],
+  ['several-steps', `steps: [{ request: GET /x }, { ${EVEN} }]`, [WRONG]],
+  ['selection', `${chat('autoselect/two')}, ${OK}`, [WRONG]],
+  ['spares', `${chat('rotation/ranked')}, ${OK}`, [WRONG], {}, alphaIsDown],
+  ['no-models', `${chat('rotation/open')}, ${OK}`, [WRONG]],
+])('a member is untested (%s) in %s, which passes', (whyUntested, keys, replies = [], settings = {}, script = () => undefined) => {
+  expect(run(keys, replies, settings, script).result).toMatchObject({ status: 'pass', data: { whyUntested } });
+});
+
+it('without a global token, it is unknown whether members take turns', () => {
+  const { result } = simulate(`as: root1, ${EVEN}`, undefined, { cluster: { identities: [admin] } });
+  expect(result).toMatchObject({ status: 'pass', data: { whyUntested: 'no-global-token', untestedRoute: 'rotation/even' } });
+});
+
+it('a reply through the route that ended at a token limit still fails', () => {
+  const { result, direct } = run(EVEN, [], {}, ({ step }) => step && CUT_OFF);
+  expect([result.status, direct]).toEqual(['fail', []]);
+});
