@@ -4,6 +4,7 @@ import { describe } from 'vitest';
 const SUITES = {
   'after-a-run': () => import('./after-a-run.suite.js'),
   faults: () => import('./faults.suite.js'),
+  'member-limits': () => import('./member-limits.suite.js'),
   incident: () => import('./incident.suite.js'),
 };
 
