@@ -55,6 +55,7 @@ function readmeFile(keys: object = {}): string {
 await lab.upstreams.script([{ when: { contains: 'order 4711' }, toolCall: { name: 'get_order' } }]);
 
 const NO_PREVENTION = 'cannot prevent a cooldown of the providers behind autoselect/coding-default: add a global token';
+const UNKNOWN_TURNS = 'it is unknown whether members of autoselect/coding-default take turns: only a global token can list them';
 
 describe("README's file on a healthy cluster", () => {
   const { neighbours } = parse(lab.clusterFile);
@@ -72,7 +73,7 @@ describe("README's file on a healthy cluster", () => {
   });
 
   test.each([
-    ['without a global token', USER_TOKEN_ONLY, ['spends'], [NO_PREVENTION]],
+    ['without a global token', USER_TOKEN_ONLY, ['spends'], [NO_PREVENTION, UNKNOWN_TURNS]],
     ['with a global token', BOTH_TOKENS, ['spends'], []],
     ['without chats', USER_TOKEN_ONLY, [], []],
   ] as const)('says whether it can prevent a cooldown, %s', async (_, identities, allow, remarks) => {
