@@ -35,10 +35,19 @@ test.each([
   expect(document.findings[0]?.evidence.facts).toContain('answered by beta; the same request passes with alpha');
 });
 
+const ROTATION_STEP = '{ chat: { model: "rotation:r", prompt: "which bird?" }, expect: { content: heron } }';
+const ROTATION_TWICE = `- { name: a, as: ops, steps: [${ROTATION_STEP}, ${ROTATION_STEP}] }\n`;
+
+test('a passed spec of a rotation whose member is wrong fails with the same provider as a direct spec', async () => {
+  const { document } = await runSpecs(chat('a', 'rotation:r') + chat('b', 'beta/m'), wrongFrom(/beta/), { allow });
+  expect(document.findings).toMatchObject([{ title: '2 specs fail with provider beta' }]);
+});
+
 test.each([
   ['another prompt', chat('a', 'alpha/m', { prompt: 'hello' })],
   ['another expectation', chat('a', 'alpha/m', { expects: 'finishReason: stop' })],
-  ['a route that may reach the same provider', chat('a', 'rotation:r')],
+  // With a second step, the run cannot send this chat to each member.
+  ['a route that may reach the same provider', ROTATION_TWICE],
 ])('a spec with %s is no control, so the provider is named and not blamed', async (_, other) => {
   const { document } = await runSpecs(other + chat('b', 'beta/m'), wrongFrom(/beta/), { allow });
   expect(document.findings).toMatchObject([{ id: 'spec-fails', layer: null }]);

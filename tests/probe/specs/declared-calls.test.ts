@@ -133,7 +133,9 @@ test.each([
     SPEC.replace('name: support', `name: ${word}`).replace('prompt: hi', `prompt: ${word}`),
   );
   const { received, exitCode } = await runSpecs(specs.join('\n'), respond, { allow: ['spends'] });
-  expect(received.filter(({ body }) => String(body).includes('accepted'))).toHaveLength(expectedCalls);
+  const accepted = received.filter(({ body }) => String(body).includes('accepted'));
+  expect(accepted.filter((request) => modelOf(request) === 'rotation/support')).toHaveLength(expectedCalls);
+  expect(accepted).toHaveLength(expectedCalls === 0 ? 0 : expectedCalls + ROTATIONS.support.models.length);
   expect(exitCode).toBe(1);
 });
 
@@ -178,7 +180,10 @@ test('a cooldown that a spec starts behind a spare with the same model is report
   };
   const { document, ...run } = await runSpecs(SPEC, respond, { allow: ['spends'], nodeIds: ['n1'] });
   expect(run).toMatchObject({ exitCode: 0, findings: [{ id: 'provider-unavailable', severity: 'warning', suspects: ['alpha'] }] });
-  expect(document.remarks).toEqual([expect.stringMatching(/through n1 put alpha into cooldown on all nodes until \d\d:\d\d:\d\d UTC, if/)]);
+  expect(document.remarks).toEqual([
+    expect.stringMatching(/through n1 put alpha into cooldown on all nodes until \d\d:\d\d:\d\d UTC, if/),
+    expect.stringMatching(/take turns.*alpha\/m had failed/),
+  ]);
 });
 
 test('once every node has left a chat hanging, no more are sent, and the specs go under one finding', async () => {
@@ -201,5 +206,6 @@ test('the control chats of a slow route wait as long as its spec does', async ()
     question.kind === 'http' && question.chat?.kind === 'direct' ? timeoutsOf(view.ctx, question).requestTimeoutMs : [],
   );
   // Each node sends each member one chat, and one node repeats them because it cannot tell which member answered.
-  expect(timeouts).toEqual(Array(8).fill({ ms: 300_000, key: 'timeoutMs of the spec' }));
+  // The members take turns, so each then gets a control chat and the spec's chat.
+  expect(timeouts).toEqual(Array(12).fill({ ms: 300_000, key: 'timeoutMs of the spec' }));
 });

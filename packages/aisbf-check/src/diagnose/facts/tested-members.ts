@@ -10,6 +10,9 @@ const membersIn = (tests: readonly JudgedCase[], list: 'rightMembers' | 'wrongMe
 
 export const wrongMembersOf = (tests: readonly JudgedCase[]): readonly string[] => membersIn(tests, 'wrongMembers');
 
+export const providersOfRightMembers = (tests: readonly JudgedCase[]): readonly string[] =>
+  unique(membersIn(tests, 'rightMembers').map(providerOfMember));
+
 /** Returns the providers of the members that were wrong in all of these tests. Another member must have been right, as a control. */
 export function providersOfWrongMembers(tests: readonly JudgedCase[]): readonly string[] {
   const right = membersIn(tests, 'rightMembers');

@@ -1,8 +1,8 @@
-import { intersection } from 'es-toolkit';
+import { difference, intersection } from 'es-toolkit';
 import { dataNumber, dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { providersOfWrongMembers } from '../facts/tested-members.js';
+import { providersOfRightMembers, providersOfWrongMembers } from '../facts/tested-members.js';
 import { comparableTests } from './equal-requests.js';
 import { attemptsOf } from './repeat-counts.js';
 import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
@@ -31,9 +31,9 @@ function collectReplies(view: RunView, failure: JudgedCase): Replies {
   const failingMembers = tests.flatMap((test) => dataStrings(test, 'failingMembers'));
   const certainlyWrong = wrongReplies.filter((providers) => providers.length === 1).flat();
   return {
-    rightFrom: [...rightReplies, ...passingMembers.map((member) => [member])],
+    rightFrom: [...rightReplies, ...[...passingMembers, ...providersOfRightMembers(tests)].map((member) => [member])],
     wrongFrom: unique([...certainlyWrong, ...failingMembers]),
-    wrongInTurn: providersOfWrongMembers(tests),
+    wrongInTurn: difference(providersOfWrongMembers(tests), passingMembers),
   };
 }
 

@@ -5,6 +5,7 @@ import type { Repetition } from '../../record/events.js';
 import { maxOwnRequests } from '../../specs/cost.js';
 import { isDirect } from '../facts/case-kinds.js';
 import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
+import { wrongMembersOf } from '../facts/tested-members.js';
 import { countRounds, failedOnlyInRepeats, rateOfRepeats } from './repeat-counts.js';
 import { isSafeToRepeat, mayStartCooldown } from './repeat-safety.js';
 
@@ -43,7 +44,9 @@ function mostlyPassWhenRepeated(tests: readonly JudgedCase[]): boolean {
  * @example A spec gets a wrong reply on aisbf-2, and passes on aisbf-1 and aisbf-3. The round repeats all three tests.
  */
 export function roundWithControls(view: RunView, failures: readonly JudgedCase[], maxRequests: number): Repetition | undefined {
-  const chosenFailures = preferDirect(failures).slice(0, TESTS_PER_SIDE);
+  // A repeat through the route may reach another member, and each node has called a wrong member already.
+  const throughRoute = failures.filter((test) => wrongMembersOf([test]).length === 0);
+  const chosenFailures = preferDirect(throughRoute).slice(0, TESTS_PER_SIDE);
   const [failure] = chosenFailures;
   if (failure === undefined) return undefined;
   const spec = specOfCase(view, failure);

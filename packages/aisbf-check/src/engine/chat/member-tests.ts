@@ -42,7 +42,9 @@ const afterAllOthers = oncePerRun(function* (): Judging<void> {
   }
 });
 
-export const testsMembers = (ctx: CheckContext): boolean => ctx.legacyMembers === undefined && ctx.isRepetition === undefined;
+/** The repeat of a test sends only the test's own requests. */
+export const testsMembers = ({ legacyMembers, isRepetition, specRound }: CheckContext): boolean =>
+  (legacyMembers ?? isRepetition ?? specRound) === undefined;
 
 type NodeTurns = Turns & { readonly node: string };
 
