@@ -73,6 +73,45 @@ describe('a provider rejects the built-in chat', () => {
   });
 });
 
+describe('a member that takes turns gets one finding', () => {
+  const FAILS_REQUEST = 'warning: Provider east fails a request that its rotation completes';
+  const failing =
+    (model: string, status: number, when = (chat: Chat) => !chat.isBuiltIn): Answer =>
+    (chat) =>
+      chat.model === model && when(chat) ? errorOf(status, 'No') : undefined;
+  const twoSpecs = (model: string) => `${specOn(model)}\n- { name: second, as: ops, chat: { model: ${model}, prompt: bye } }`;
+  const ROUTE = 'routes: [{ id: main, model: "rotation/turns-of-models", identities: [ops], expect: { prompt: hi, content: ok } }]';
+
+  test.for([
+    ['it rejects two specs', twoSpecs('rotation/turns'), '', failing('east/big', 400), FAILS_REQUEST],
+    ['it fails two specs', twoSpecs('rotation/turns'), '', failing('east/big', 500), FAILS_REQUEST],
+    ['it is a second model', twoSpecs('rotation/turns-of-models'), '', failing('east/small', 404), FAILS_REQUEST],
+    ['it is the second model of a route', specOn('west/small'), ROUTE, failing('east/small', 500), FAILS_REQUEST],
+    [
+      'it fails every chat',
+      specOn('rotation/turns'),
+      '',
+      failing('east/big', 500, () => true),
+      'warning: Calls to model big of provider east fail',
+    ],
+  ] as const)('if %s', async ([, specFile, clusterKeys, answer, finding]) => {
+    const result = await runSpecs(specFile, respondWith(answer), { allow: ['spends', 'harm'], checks: [specs, routeMatrix], clusterKeys });
+    expect(summaryOf(result)).toEqual([0, finding]);
+  });
+
+  test.for([
+    ['the same error', 529, ['warning: Calls to provider east fail intermittently']],
+    ['another error', 400, ['warning: Calls to provider east fail intermittently', FAILS_REQUEST]],
+  ] as const)('for each cause, if it also fails at random with %s', async ([, status, findings]) => {
+    const specFile = `${specOn('east/big', 'passes: 2 of 3')}\n- { name: second, as: ops, chat: { model: rotation/turns, prompt: bye } }`;
+    const [atRandom, asMember] = [failingOnce(errorOf(529, 'No'), 'n2', 'n3'), failing('east/big', status)];
+    const answer: Answer = (chat) => (chat.prompt.startsWith('hi') ? atRandom(chat) : asMember(chat));
+    const result = await runSpecs(specFile, respondWith(answer), { allow: ['spends', 'harm'] });
+    expect(result.received.filter(({ body }) => body.includes('east/big') && body.includes('bye'))).not.toEqual([]);
+    expect(summaryOf(result)).toEqual([0, ...findings]);
+  });
+});
+
 describe('one model of a provider fails', () => {
   const NO_MEMORY = errorOf(500, 'Internal error');
   const big = (chat: Chat) => (chat.model === 'east/big' ? NO_MEMORY : undefined);

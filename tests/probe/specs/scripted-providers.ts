@@ -1,23 +1,31 @@
 import { mapValues } from 'es-toolkit';
 import { completion, type Reply, type Respond } from './scripted-cluster.js';
 
-// The nodes of a scripted cluster get the providers east and west. Each rotation lists its members by falling weight.
+// The nodes of a scripted cluster get the providers east and west. Each rotation lists its members by falling weight,
+// unless they take turns.
 
 const MEMBERS = {
   alone: ['east/big'],
   'two-models': ['east/big', 'east/small'],
   'east-first': ['east/big', 'west/small'],
   'west-first': ['west/small', 'east/big'],
+  turns: ['east/big', 'west/small'],
+  'turns-of-models': ['east/big', 'east/small'],
 };
 
 const ROTATIONS = mapValues(MEMBERS, (members, id) => ({
   model_name: id,
-  models: members.map((member, index) => ({ provider_id: member.split('/')[0], name: member.split('/')[1], weight: 10 - index })),
+  models: members.map((member, index) => ({
+    provider_id: member.split('/')[0],
+    name: member.split('/')[1],
+    weight: id.startsWith('turns') ? 10 : 10 - index,
+  })),
 }));
 
 export interface Chat {
   readonly node: string;
   readonly model: string;
+  readonly prompt: string;
   readonly isBuiltIn: boolean;
 }
 
@@ -30,7 +38,8 @@ export const respondWith =
     if (method === 'GET') return { json: url === '/api/rotations' ? ROTATIONS : { status: 'ok' } };
     const { model, messages } = JSON.parse(String(body));
     const completed = completion({ content: 'ok' }, { id: crypto.randomUUID(), object: 'chat.completion', created: 1, model: 'm' });
-    return answer({ node, model, isBuiltIn: messages[0].content.startsWith('aisbf-check') }) ?? completed;
+    const prompt: string = messages[0].content;
+    return answer({ node, model, prompt, isBuiltIn: prompt.startsWith('aisbf-check') }) ?? completed;
   };
 
 /** A node passes on the error of a provider in this form. */

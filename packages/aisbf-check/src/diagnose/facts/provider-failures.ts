@@ -4,7 +4,7 @@ import { isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
 import { memoizePerObject } from '../../model/once.js';
-import { chatsOf, isProviderError, nodeOfChat } from './chats.js';
+import { chatsOf, errorKeyOf, isProviderError, nodeOfChat } from './chats.js';
 import { passedWithExpectedError } from './failed-probes.js';
 import { brokenNodes } from './node-states.js';
 import { commonPermanentCause, directCallsToProvider, isCompleted } from './provider-calls.js';
@@ -42,6 +42,12 @@ export const providerFailuresOf = memoizePerObject((view: RunView): readonly Pro
 
 export const failuresAt = (view: RunView, provider: string): readonly ProviderFailure[] =>
   providerFailuresOf(view).filter((failure) => failure.provider === provider);
+
+/** True if the failure is that of a member's direct chat, and no other chat with the provider got its error. The request may then be the cause. */
+export function isOnlyOfMemberTests(view: RunView, { provider, chat }: ProviderFailure): boolean {
+  const withSameError = failuresAt(view, provider).filter((other) => errorKeyOf(other.chat) === errorKeyOf(chat));
+  return withSameError.every((other) => other.chat.request.testsMember);
+}
 
 /** With these errors, the provider has not looked at the model of the request. */
 const BEFORE_THE_MODEL: readonly QuotedErrorClass[] = ['no-connection', 'name-resolution', 'tls', 'certificate', 'proxy', 'credentials'];

@@ -4,7 +4,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { chatsOf, modelOfChat, nodeOfChat } from '../facts/chats.js';
 import { isCompleted } from '../facts/provider-calls.js';
-import { type ProviderFailure, providerFailuresOf } from '../facts/provider-failures.js';
+import { isOnlyOfMemberTests, type ProviderFailure, providerFailuresOf } from '../facts/provider-failures.js';
 import { provenResponderOf } from '../facts/provider-models.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
@@ -63,7 +63,8 @@ function claimFor(view: RunView, provider: string, failures: readonly Exchange[]
 
 /** Warns of the errors of providers that no claim accounts for. A time-out is left out, because a stalled node causes it too. */
 export function claimsForUnexplainedErrors(view: RunView, otherClaims: readonly Claim[]): readonly Claim[] {
-  const errors = providerFailuresOf(view).filter(({ chat }) => chat.http !== undefined);
+  // A member may fail one request every time, which has a warning of its own.
+  const errors = providerFailuresOf(view).filter((failure) => failure.chat.http !== undefined && !isOnlyOfMemberTests(view, failure));
   if (errors.length === 0) return [];
   const suspects = otherClaims.flatMap(({ finding }) => finding.culprits);
   const explained = casesWithIds(

@@ -5,6 +5,7 @@ import { providerOfMember } from '../../model/member-result.js';
 import { specOf } from '../../specs/spec-of.js';
 import { describeFinding } from '../claims/describe-finding.js';
 import { countedFailuresOf } from '../facts/cooldown-risk.js';
+import { failuresAt, isOnlyOfMemberTests } from '../facts/provider-failures.js';
 import { providerSuspect } from '../facts/suspects.js';
 import { safeRerunCommand } from '../phrases/safe-commands.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
@@ -59,9 +60,12 @@ function findingOf(view: RunView, provider: string, errors: readonly MemberError
 
 /** Returns a warning for each provider that returned an error when a member got the chat of a test, unless a finding already says so. */
 export function findingsOfMemberErrors(view: RunView, others: readonly Finding[]): readonly Finding[] {
-  const reported = others.filter(({ id }) => id === ID).flatMap(({ culprits }) => culprits.map(({ level }) => level));
+  const isReported = (provider: string): boolean => {
+    const suspecting = others.filter(({ culprits }) => culprits.some(({ factor, level }) => factor === 'provider' && level === provider));
+    const ofMembers = failuresAt(view, provider).filter(({ chat }) => chat.request.testsMember);
+    const failsOtherChatsAlike = ofMembers.length > 0 && !ofMembers.some((failure) => isOnlyOfMemberTests(view, failure));
+    return suspecting.some(({ id }) => id === ID || failsOtherChatsAlike);
+  };
   const byProvider = groupedBy(memberErrorsOf(view), ({ member }) => providerOfMember(member));
-  return [...byProvider]
-    .filter(([provider]) => !reported.includes(provider))
-    .map(([provider, errors]) => findingOf(view, provider, errors));
+  return [...byProvider].filter(([provider]) => !isReported(provider)).map(([provider, errors]) => findingOf(view, provider, errors));
 }
