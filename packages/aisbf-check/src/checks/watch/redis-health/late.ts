@@ -1,9 +1,6 @@
 import { groupBy } from 'es-toolkit';
-import { httpExchanges } from '../../../contracts/exchange.js';
-import type { CheckContext } from '../../../engine/check.js';
 import type { Responses } from '../../../engine/judging.js';
 import type { Observation, StoreWatch } from '../../../model/observation.js';
-import { distanceIn } from '../../../patterns/distance.js';
 import { PAUSE_MS, pausesOf } from '../../../patterns/pauses.js';
 import { quantile } from '../../../patterns/quantile.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
@@ -17,12 +14,6 @@ const SLACK_MS = 10;
 const WARM_UP_POLLS = 3;
 
 export type SlowReply = TimeSpan;
-
-/** Returns the round trip to Redis. It is no longer than that to the nodes, or than the quickest reply. */
-export function redisDistanceMs(ctx: CheckContext, { medianMs, looks = [] }: StoreWatch, sent: Iterable<Observation>): number {
-  const repliesMs = looks.flatMap(([_sentMs, tookMs, _kind, failed]) => (failed ? [] : [tookMs]));
-  return Math.min(distanceIn(ctx, httpExchanges(sent)).roundTripMs, medianMs, ...repliesMs);
-}
 
 /** Returns the replies that were slow, after subtracting the round trip and the time for which this process was blocked. */
 export const lateReplies = ({ late }: StoreWatch, watchStartMs: number, distanceMs = 0): readonly SlowReply[] =>

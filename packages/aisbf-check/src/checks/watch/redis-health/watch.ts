@@ -12,7 +12,8 @@ import type { HttpRequest, RedisRequest } from '../../../model/probe-request.js'
 import { PAUSE_MS } from '../../../patterns/pauses.js';
 import { netLengthMs } from '../../../patterns/time-spans.js';
 import { mayRepeatReads } from '../repeated-reads.js';
-import { isProvenLate, lateReplies, redisDistanceMs, type SlowReply } from './late.js';
+import { redisDistanceMs } from './distance.js';
+import { isProvenLate, lateReplies, type SlowReply } from './late.js';
 
 /** Redis is watched for at least this long, even in a short run. */
 const MIN_WATCH_MS = 500;
