@@ -1,7 +1,15 @@
 import type { Assessment } from 'aisbf-check';
 import { allChecks } from 'aisbf-check/runs';
 import { expect, test } from 'vitest';
-import { down, nodesAt, runOf, type Situation, specFailsOn } from '../../../aisbf-check/testing/stored/incidents.js';
+import {
+  down,
+  nodesAt,
+  replacing,
+  runOf,
+  type Situation,
+  specFailsOn,
+  storedCluster,
+} from '../../../aisbf-check/testing/stored/incidents.js';
 import type { ExportedFinding } from '../history/metric-tables.js';
 import { summariseRun } from '../history/run-summary.js';
 import type { PastRun } from '../history/store.js';
@@ -41,4 +49,15 @@ test.for<readonly [string, readonly Situation[], readonly string[]]>([
   ['a night without the permission for chats ends nothing', [onSecond, { allow: [] }], ['node:aisbf-2']],
 ])('%s', ([, nights, suspects]) => {
   expect(suspectsAfter(...nights)).toEqual(suspects);
+});
+
+test('the history gets nothing of a response that failed a spec', () => {
+  const [step = expect.unreachable()] = storedCluster().specs?.[0]?.steps ?? [];
+  const schema = { type: 'object', propertyNames: { not: { pattern: '@' } }, additionalProperties: { type: 'string' } };
+  const spec = { steps: [{ ...step, expect: [{ kind: 'schema', schema, at: step.at } as const] }] };
+  const run = runOf({ spec, edits: [replacing({ chat: true }, '"choices"', '"erika@shop.test":1,"choices"')] });
+  const { reported } = findingsToExport(run, [], [summariseRun(run, allChecks)]);
+  expect(JSON.stringify(run.document.findings.map(({ unmet }) => unmet))).toContain('erika');
+  expect(reported).toMatchObject([{ subject: { unmet: [{ expectation: 'schema' }] } }]);
+  expect(JSON.stringify(reported)).not.toContain('erika');
 });

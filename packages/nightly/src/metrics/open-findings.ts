@@ -1,4 +1,4 @@
-import { type Assessment, fingerprintOf } from 'aisbf-check';
+import { type Assessment, type Finding, fingerprintOf } from 'aisbf-check';
 import { activeSpecNames, assessmentFor, findingSeriesOf, identify, isWaivedIn, standsFor } from 'aisbf-check/runs';
 import { difference, pick } from 'es-toolkit';
 import { type FindingEpisode, trackFindingEpisodes } from '../history/episodes.js';
@@ -42,6 +42,12 @@ function withoutRetiredSpecs(finding: RunFinding, activeSpecs: readonly string[]
 const soleSpecsOf = ({ failedSpecs = [], facts }: RunFinding): readonly string[] =>
   failedSpecs.filter(({ spec, group }) => group === undefined && facts?.specs.includes(spec)).map(({ spec }) => spec);
 
+/** The conditions of a failed expectation are left out. They may quote a response, and no waiver names them. */
+const subjectOf = (finding: Finding): ExportedFinding['subject'] => ({
+  ...pick(finding, ['id', 'culprits', 'severity']),
+  unmet: (finding.unmet ?? []).map((failure) => pick(failure, ['spec', 'expectation'])),
+});
+
 function reportedFindings(run: Assessment, runs: readonly PastRun[]): readonly ExportedFinding[] {
   const { document, view } = run;
   if (document.findings.length === 0) return [];
@@ -62,7 +68,7 @@ function reportedFindings(run: Assessment, runs: readonly PastRun[]): readonly E
       fingerprint,
       episodes: episodes.map((episode) => episode.fingerprint),
       soleSpecs: stored.filter((one) => one.fingerprint === fingerprint).flatMap(soleSpecsOf),
-      subject: pick(finding, ['id', 'culprits', 'severity', 'unmet']),
+      subject: subjectOf(finding),
     };
   });
 }
