@@ -17,6 +17,7 @@ const RESPONSES = {
   'a redirect to a maintenance page': redirect('https://status.test/maintenance'),
   'a page with 401': page(401),
   'a page with 403': page(403),
+  'a 403 that rejects a key': answered(403, '<html>Expired API key</html>', { headers: HTML }),
   'a page with 502': page(502),
   "a node's denial": answered(403, { error: 'Invalid authentication token' }),
 } satisfies Record<string, Outcome>;
@@ -45,6 +46,7 @@ test.for([
   ['variables', 'a redirect that names a way back', 'all', RENEW],
   ['variables', 'a redirect to a maintenance page', 'all', MAY_HAVE_EXPIRED],
   ['variables', 'a page with 401', 'all', MAY_HAVE_EXPIRED],
+  ['variables', 'a 403 that rejects a key', 'all', MAY_HAVE_EXPIRED],
   ['variables', 'a page with 403', 'all', MAY_HAVE_EXPIRED],
   ['variables', 'a page with 403', 'the API', MAY_HAVE_EXPIRED],
   ['variables', 'a page with 403', 'the root', /^(?!Renew).* If the access proxy wrote these responses, renew CLIENT_ID and CLIENT_SECRET/],
@@ -63,4 +65,15 @@ test.for([
   expect(run.document.exitCode).toBe(1);
   expect(run.document.findings[0]?.firstCheck).toMatch(firstCheck);
   if (declared === 'variables') expect(assessmentFor('service', run).document.findings[0]?.firstCheck).toMatch(firstCheck);
+});
+
+test('a credential that expires during the run gets no advice to open the API', () => {
+  let apiRequests = 0;
+  const toApi = http({ balancer: true, ...PATHS['the API'] });
+  const { findings } = runOf({
+    entry: { url: '', ...storedCluster().entry, ...DECLARED.variables },
+    checks: ['node-health', 'specs', 'balancer-parity'],
+    edits: [instead((request, stored) => toApi(request, stored) && ++apiRequests > 2, page(401))],
+  }).document;
+  expect(findings[0]?.firstCheck).toMatch(MAY_HAVE_EXPIRED);
 });

@@ -5,6 +5,7 @@ import { hasCode } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { balancerErrorsOf, mayComeFromAccessProxy, redirectOf } from '../facts/balancer-errors.js';
 import { exchangesWith } from '../facts/exchanges.js';
+import { majorityErrorClass } from '../facts/stated-error.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import { failuresOf, suspectsOf } from '../resolve/claim-helpers.js';
 import type { Claim } from '../rule.js';
@@ -76,7 +77,8 @@ export function adviceThatKeepsLogin(view: RunView, claim: Claim): string | unde
   if (redirect?.isLogin) return adviceAfterLogin(entry);
   if (redirect?.isMoved === false)
     return `${possibleRejection(entry)} Open ${redirect.address}. If it is not a page of that proxy, find the balancer's rule that redirects API requests to it.`;
-  if (!errors.some(({ http }) => http.status === 401) || !mayHaveExpired(view, claim)) return undefined;
+  const asksForLogin = errors.some(({ http }) => http.status === 401) || majorityErrorClass(errors)?.id === 'credentials';
+  if (!asksForLogin) return undefined;
   return `${possibleRejection(entry)} Find the rule that makes the balancer ask for its own login (\`auth_basic\` or \`auth_request\` in nginx), and check that it accepts the declared headers.`;
 }
 
