@@ -1,3 +1,4 @@
+import { appendFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { specs } from '../../../packages/aisbf-check/src/checks/verify/specs/check.js';
@@ -9,18 +10,19 @@ import { runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
 import { trackFindingEpisodes } from '../../../packages/nightly/src/history/episodes.js';
 import { summariseRun } from '../../../packages/nightly/src/history/run-summary.js';
 import { ALL_TIME, HistoryStore } from '../../../packages/nightly/src/history/store.js';
-import { startCluster } from './scripted-cluster.js';
+import { completion, startCluster } from './scripted-cluster.js';
 import { type Answer, errorOf, failingOnce, respondWith, specOn } from './scripted-providers.js';
 
 const SPECS = ['east/big', 'east/small', 'west/small'].map((model) => specOn(model, 'passes: 2 of 3')).join('\n');
 
 /** Returns whether the first finding of a run counts as repaired after a later one: in `replay`, in `compare`, and in the history. */
-async function verdictsOn(before: Answer, after: Answer): Promise<readonly boolean[]> {
+async function verdictsOn(before: Answer, after: Answer, specFile = SPECS, laterKeys = ''): Promise<readonly boolean[]> {
   let answer = before;
-  const { cluster, env } = await startCluster(SPECS, (request) => respondWith(answer)(request));
+  const { cluster, env } = await startCluster(specFile, (request) => respondWith(answer)(request));
   const run = () => runChecks({ cluster, env, checks: [specs], allow: ['spends', 'harm'] });
   const recorded = await run();
   answer = after;
+  appendFileSync(cluster, laterKeys);
   const replay = await run();
   const finding = recorded.document.findings[0] ?? expect.unreachable('the first run has no finding');
 
@@ -62,4 +64,22 @@ test.for([
   ['a node has its error once more', oldKeyOn('n1'), once('east/', OLD_KEY, 'n1'), false],
 ] as const)('replay, compare and the history agree if %s', async ([, before, after, isRepaired]) => {
   expect(await verdictsOn(before, after)).toEqual([isRepaired, isRepaired, isRepaired]);
+});
+
+const WRONG = completion({ content: 'no' });
+const REJECTED = errorOf(400, 'Not supported');
+const toSpec = (prefix: string, reply = WRONG) => only(prefix, ({ isBuiltIn }) => (isBuiltIn ? undefined : reply));
+/** This is enough for the controls and the route on each node. */
+const TIGHT_BUDGET = 'budget: { completions: 9 }';
+
+test.for([
+  ['a wrong member is right again', toSpec('west/'), healthy, '', true],
+  ['a wrong member is right again, and another one rejects the chat', toSpec('west/'), toSpec('east/', REJECTED), '', true],
+  ['a wrong member returns an error', toSpec('west/'), toSpec('west/', errorOf(429, 'Slow down')), '', false],
+  ['the budget does not reach a wrong member', toSpec('west/'), toSpec('west/'), TIGHT_BUDGET, false],
+  ['a member accepts the chat again', toSpec('west/', REJECTED), healthy, '', true],
+  ['the budget does not reach a member that rejects the chat', toSpec('west/', REJECTED), toSpec('west/', REJECTED), TIGHT_BUDGET, false],
+] as const)('where members take turns, they agree if %s', async ([, before, after, laterKeys, isRepaired]) => {
+  const spec = specOn('rotation/turns', 'expect: { content: ok }');
+  expect(await verdictsOn(before, after, spec, laterKeys)).toEqual([isRepaired, isRepaired, isRepaired]);
 });

@@ -22,6 +22,8 @@ export type WhyUntested = (typeof WHY_UNTESTED)[number];
 export type MemberData = {
   readonly rightMembers: readonly string[];
   readonly wrongMembers: readonly string[];
+  /** The members that gave no reply to judge, because of an error or because they were not tested. */
+  readonly unprovenMembers: readonly string[];
   /** The errors of the members that gave no reply. */
   readonly memberErrors: Readonly<Record<string, string>>;
   /** The route whose members were not all tested, such as `rotation/support`. */

@@ -1,11 +1,13 @@
 import { omit, uniq } from 'es-toolkit';
 import { providerControlsOf } from '../diagnose/facts/controls.js';
+import { type MemberError, memberErrorsOf } from '../diagnose/facts/tested-members.js';
 import { observationsOf } from '../judge/observer/timing-failures.js';
 import { dataString, groupedBy, isFailedCase, isPassedCase } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { caseId } from '../model/case-id.js';
 import type { Finding, Suspect } from '../model/finding.js';
 import { fingerprintOf, suspectsName } from '../model/fingerprint.js';
+import { providerOfMember } from '../model/member-result.js';
 import { memoizePerObject } from '../model/once.js';
 import type { TestCase } from '../model/test-case.js';
 import type { Assessment } from '../report/assessment.js';
@@ -120,6 +122,12 @@ export function controlsThatShow({ id, culprits }: Finding, view: RunView): Test
   });
 }
 
+/** The warning about a member's error has no test cases of its own, because the tests passed through the route. */
+export function memberErrorsBehind({ id, culprits }: Finding, view: RunView, cases: readonly JudgedCase[]): readonly MemberError[] {
+  if (id !== 'provider-rejects-calls' || cases.length > 0) return [];
+  return memberErrorsOf(view).filter(({ member }) => culprits.some(({ level }) => level === providerOfMember(member)));
+}
+
 const involves = ({ cell }: JudgedCase, { factor, level }: Suspect): boolean =>
   (factor === 'node' || factor === 'identity' || factor === 'route' || factor === 'entry') && cell[factor] === level;
 
@@ -133,7 +141,9 @@ export function testsThatShow(finding: Finding, run: Assessment): TestsOnNodes {
   const isShownBySpecs = cases.every((one) => isFailedCase(one) && declaredSpecNameOf(view.ctx.cluster, one.cell) !== undefined);
   const oneOf = (group: string, members: readonly JudgedCase[]) => testsOnNodes(view, members).map((test) => ({ ...test, group }));
   const casesOf = (suspect: Suspect) => cases.filter((testCase) => involves(testCase, suspect));
+  const withMemberErrors = memberErrorsBehind(finding, view, cases).map(({ test }) => test);
   return [
+    ...oneOf(finding.id, withMemberErrors),
     ...(isShownBySpecs ? testsOnNodes(view, cases) : oneOf(finding.id, cases)),
     ...finding.culprits.flatMap((suspect) => oneOf(suspectsName([suspect]), casesOf(suspect))),
     ...accessThatShows(finding, view, cases),

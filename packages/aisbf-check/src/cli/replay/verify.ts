@@ -102,6 +102,8 @@ function missingProof({ finding, cases }: ChosenFinding, found: FindingState | u
   const isUntested = found?.state === 'untested';
   if (isUntested && found.unready !== undefined)
     return `${joinAllNames(found.unready)} left DNS, as a pod does that is not ready. Only a new pod rules that out. If you scaled down, set count to the new number`;
+  if (isUntested && found.unproven !== undefined)
+    return `the members take turns, and this run got no reply to judge from ${joinAllNames(found.unproven)}`;
   const recurrence = found && providerRecurrenceOf(found);
   const controls = isUntested || recurrence !== undefined ? controlsThatShow(finding, recorded.view) : [];
   const needed = [...accessThatShows(finding, recorded.view, cases), ...controls];

@@ -1,6 +1,6 @@
 import { difference } from 'es-toolkit';
-import { dataStrings, unique } from '../../judge/result-queries.js';
-import type { JudgedCase } from '../../judge/run-view.js';
+import { dataObject, dataStrings, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { providerOfMember } from '../../model/member-result.js';
 
 // After a test has passed through a rotation, the run sends its chat directly to each member that takes turns.
@@ -27,3 +27,15 @@ export function wrongMemberFacts(failures: readonly JudgedCase[]): readonly stri
   const control = right.length === 0 ? '' : `, and passes with ${right.join(', ')}`;
   return [`the members take turns: sent directly, the chat fails with ${wrong.join(', ')}${control}`];
 }
+
+export interface MemberError {
+  readonly test: JudgedCase;
+  readonly member: string;
+  readonly error: string;
+}
+
+/** The repeats of a failed test record errors too, but no `rightMembers`. The finding of that test quotes them. */
+export const memberErrorsOf = (view: RunView): readonly MemberError[] =>
+  view.cells
+    .filter(({ verdict }) => 'rightMembers' in verdict.data)
+    .flatMap((test) => Object.entries(dataObject(test, 'memberErrors')).map(([member, error]) => ({ test, member, error: String(error) })));

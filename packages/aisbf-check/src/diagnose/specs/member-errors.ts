@@ -1,4 +1,4 @@
-import { dataObject, groupedBy, unique } from '../../judge/result-queries.js';
+import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { providerOfMember } from '../../model/member-result.js';
@@ -7,6 +7,7 @@ import { describeFinding } from '../claims/describe-finding.js';
 import { countedFailuresOf } from '../facts/cooldown-risk.js';
 import { failuresAt, isOnlyOfMemberTests } from '../facts/provider-failures.js';
 import { providerSuspect } from '../facts/suspects.js';
+import { type MemberError, memberErrorsOf } from '../facts/tested-members.js';
 import { safeRerunCommand } from '../phrases/safe-commands.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 
@@ -14,18 +15,6 @@ import { joinAllNames } from '../phrases/suspect-names.js';
 
 const ID = 'provider-rejects-calls';
 const MAX_QUOTED_ERRORS = 3;
-
-interface MemberError {
-  readonly test: JudgedCase;
-  readonly member: string;
-  readonly error: string;
-}
-
-/** The repeats of a failed test record errors too, but no `rightMembers`. The finding of that test quotes them. */
-const memberErrorsOf = (view: RunView): readonly MemberError[] =>
-  view.cells
-    .filter(({ verdict }) => 'rightMembers' in verdict.data)
-    .flatMap((test) => Object.entries(dataObject(test, 'memberErrors')).map(([member, error]) => ({ test, member, error: String(error) })));
 
 function errorFacts(errors: readonly MemberError[]): readonly string[] {
   const testName = ({ cell }: JudgedCase): string => (cell.route === undefined ? `spec "${cell.part}"` : `route ${cell.route}`);

@@ -130,12 +130,14 @@ function* testEach<R extends TestResult>(
 
 function dataOf(tested: readonly Tested<unknown>[]): Partial<MemberData> {
   if (tested.length === 0) return {};
-  const namesOf = (kind: 'right' | 'wrong'): readonly string[] =>
+  const namesOf = (kind: MemberOutcome<unknown>['kind']): readonly string[] =>
     tested.filter(({ outcome }) => outcome.kind === kind).map(({ name }) => name);
   const errors = tested.flatMap(({ name, outcome }) => (outcome.kind === 'error' ? [[name, outcome.error] as const] : []));
+  const unprovenMembers = [...namesOf('error'), ...namesOf('untested')];
   return {
     rightMembers: namesOf('right'),
     ...(namesOf('wrong').length > 0 && { wrongMembers: namesOf('wrong') }),
+    ...(unprovenMembers.length > 0 && { unprovenMembers }),
     ...(errors.length > 0 && { memberErrors: Object.fromEntries(errors) }),
   };
 }

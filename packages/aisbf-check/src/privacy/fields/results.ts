@@ -77,6 +77,7 @@ export const RESULT_DATA_FIELDS = {
   failingMembers: OBSERVED_VALUE,
   rightMembers: OBSERVED_VALUE,
   wrongMembers: OBSERVED_VALUE,
+  unprovenMembers: OBSERVED_VALUE,
   untestedRoute: OBSERVED_VALUE,
   untestedMembers: OBSERVED_VALUE,
   failedProviders: OBSERVED_VALUE,

@@ -6,6 +6,7 @@ import { areTestedAgain, passedTests, type TestsOnNodes, testsThatShow } from '.
 import { isSameFile } from './components.js';
 import { hasLostAllWitnesses, lacksUser, withOtherWitnesses } from './departed-users.js';
 import { withoutUnchangedValues } from './disputed-values.js';
+import { membersLackingProof } from './member-proof.js';
 import { NodeChanges } from './node-changes.js';
 import { providersFailingAgain } from './provider-errors.js';
 import {
@@ -45,8 +46,8 @@ export interface LaterRun {
 export type FindingState =
   /** `failedAgain` are the suspected providers that failed in the same way, although the run lacks the finding. */
   | { readonly state: 'ongoing' | 'fixed'; readonly failedAgain?: readonly string[] }
-  /** `unready` are the nodes that left DNS. */
-  | { readonly state: 'untested'; readonly unready?: readonly string[] }
+  /** `unready` are the nodes that left DNS. `unproven` are the failed members that gave no reply this time. */
+  | { readonly state: 'untested'; readonly unready?: readonly string[]; readonly unproven?: readonly string[] }
   | { readonly state: 'removed'; readonly removed: readonly string[] };
 
 function removedSuspects(tests: TestsOnNodes, facts: FindingFacts, { passed = [], isChosen }: LaterRun, runs: TwoRuns): readonly string[] {
@@ -93,6 +94,8 @@ export function findingStateIn(run: LaterRun, finding: EarlierFinding): FindingS
   // The tests of a finding can pass by chance, or on another member, while its provider still fails.
   const failedAgain = providersFailingAgain(facts.providerErrors ?? [], later.providerErrors ?? [], (id) => nodes.counterpart(id)?.id);
   if (failedAgain.length > 0 && narrower.length === 0) return { state: 'ongoing', failedAgain };
+  const unproven = membersLackingProof(facts.failedMembers ?? [], later.unprovenMembers ?? []);
+  if (unproven.length > 0) return { state: 'untested', unproven };
 
   const blamesNode = facts.suspects.some(({ factor }) => factor === 'node');
   const laterIdsOf = (id: string) => {

@@ -11,6 +11,7 @@ import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { casesThatShow, testNameOf } from '../tested-again.js';
 import { type Components, componentsOf } from './components.js';
 import { type DisputedValue, majorityValuesOf, oddValuesOf } from './disputed-values.js';
+import { failedMembersOf, type MemberInTest, unprovenMembersOf } from './member-proof.js';
 import { type ProviderError, providerErrorsBehind, providerErrorsOf } from './provider-errors.js';
 import { type RouteMembers, routeMembersOf } from './route-members.js';
 import { soleUsersOf } from './sole-users.js';
@@ -34,6 +35,8 @@ export interface RunFacts extends Components {
   readonly majorityValues?: readonly DisputedValue[];
   /** The identities that have a password instead of a token. This field is absent if there are none. */
   readonly dashboards?: readonly string[];
+  /** This field is absent if each member that takes turns passed. */
+  readonly unprovenMembers?: readonly MemberInTest[];
   /** This field is absent if no provider failed a chat. */
   readonly providerErrors?: readonly ProviderError[];
 }
@@ -48,6 +51,8 @@ export interface FindingFacts {
   readonly specs: readonly string[];
   /** This field is absent if no node failed a comparison. */
   readonly oddValues?: readonly DisputedValue[];
+  /** This field is absent unless a member failed a direct chat of the finding. */
+  readonly failedMembers?: readonly MemberInTest[];
   /** This field is absent unless the finding suspects a provider of failed chats. */
   readonly providerErrors?: readonly ProviderError[];
 }
@@ -66,6 +71,7 @@ export const runFactsOf = memoizePerObject(({ view, causes }: Assessment): RunFa
   const majorityValues = majorityValuesOf(view);
   const dashboards = (cluster.dashboards ?? []).map(({ id }) => id);
   const providerErrors = providerErrorsOf(view);
+  const unprovenMembers = unprovenMembersOf(view);
   return {
     ...componentsOf(cluster),
     routes: routeMembersOf(view),
@@ -73,6 +79,7 @@ export const runFactsOf = memoizePerObject(({ view, causes }: Assessment): RunFa
     openTests: uniqBy(open, (test) => JSON.stringify(test)),
     ...(majorityValues.length > 0 && { majorityValues }),
     ...(dashboards.length > 0 && { dashboards }),
+    ...(unprovenMembers.length > 0 && { unprovenMembers }),
     ...(providerErrors.length > 0 && { providerErrors }),
   };
 });
@@ -83,6 +90,7 @@ export function findingFactsOf(finding: Finding, run: Assessment): FindingFacts 
   const oddValues = oddValuesOf(finding, run.view, shown);
   const soleUsers = soleUsersOf(shown, run.view);
   const providerErrors = providerErrorsBehind(finding, run.view, shown);
+  const failedMembers = failedMembersOf(finding, run.view, shown);
   return {
     suspects: finding.culprits,
     nodes: uniq(compact(cases.map(({ node }) => node))),
@@ -90,6 +98,7 @@ export function findingFactsOf(finding: Finding, run: Assessment): FindingFacts 
     ...(soleUsers.length > 0 && { soleUsers }),
     specs: uniq(compact(cases.map((testCase) => declaredSpecNameOf(run.view.ctx.cluster, testCase)))),
     ...(oddValues.length > 0 && { oddValues }),
+    ...(failedMembers.length > 0 && { failedMembers }),
     ...(providerErrors.length > 0 && { providerErrors }),
   };
 }

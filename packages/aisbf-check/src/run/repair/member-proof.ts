@@ -1,0 +1,49 @@
+import { sortBy, uniqBy } from 'es-toolkit';
+import { dataString, dataStrings, isPassedCase } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Finding } from '../../model/finding.js';
+import { memberErrorsBehind, testNameOf } from '../tested-again.js';
+
+// A test passes although one of the members that take turns gave no reply. That pass shows no repair of this member.
+
+export interface MemberInTest {
+  readonly test: string;
+  /** `PROVIDER/MODEL`, or `ANY_MEMBER` if the run could not list the members. */
+  readonly member: string;
+}
+
+const ANY_MEMBER = '*';
+
+/** The order is fixed, because the history stores equal facts only once. */
+function distinct(members: readonly MemberInTest[]): readonly MemberInTest[] {
+  const keyOf = (one: MemberInTest): string => JSON.stringify(one);
+  return sortBy(uniqBy(members, keyOf), [keyOf]);
+}
+
+const membersIn = (view: RunView, tests: readonly JudgedCase[], namesIn: (test: JudgedCase) => readonly string[]) =>
+  distinct(tests.flatMap((test) => namesIn(test).map((member) => ({ test: testNameOf(view, test.cell), member }))));
+
+/** Returns the members whose direct chat gave a finding, with a wrong reply or an error. */
+export function failedMembersOf(finding: Finding, view: RunView, cases: readonly JudgedCase[]): readonly MemberInTest[] {
+  const errors = memberErrorsBehind(finding, view, cases).map(({ test, member }) => ({ test: testNameOf(view, test.cell), member }));
+  return distinct([...errors, ...membersIn(view, cases, (test) => dataStrings(test, 'wrongMembers'))]);
+}
+
+/** Returns the members that take turns in a passed test, and gave no right reply in any of its test cases. */
+export function unprovenMembersOf(view: RunView): readonly MemberInTest[] {
+  const passed = view.cells.filter(isPassedCase);
+  const right = membersIn(view, passed, (test) => dataStrings(test, 'rightMembers'));
+  const unproven = membersIn(view, passed, (test) => {
+    // A member without models is untested in every run, and has hidden no other member.
+    const isUnlisted = (dataString(test, 'whyUntested') ?? 'no-models') !== 'no-models' && !('rightMembers' in test.verdict.data);
+    return isUnlisted ? [ANY_MEMBER] : dataStrings(test, 'unprovenMembers');
+  });
+  return unproven.filter(({ test, member }) => !right.some((one) => one.test === test && (member === ANY_MEMBER || one.member === member)));
+}
+
+/** Returns the failed members that a later run left unproven. One that has stopped taking turns needs no proof. */
+export function membersLackingProof(failed: readonly MemberInTest[], unproven: readonly MemberInTest[]): readonly string[] {
+  const lacksProof = ({ test, member }: MemberInTest): boolean =>
+    unproven.some((later) => later.test === test && (later.member === ANY_MEMBER || later.member === member));
+  return [...new Set(failed.filter(lacksProof).map(({ member }) => member))];
+}
