@@ -117,13 +117,15 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
     ({ name }) => unrunnable.includes(name),
   );
   const controls = failedSpecs.length > 0 && isEqual(recorded.checks, [SPECS_CHECK]) ? controlSpecs(view) : [];
-  const hasFailedCheck = cases.some((testCase) => !isSpecCase(testCase));
+  // A finding without a test case rests on the chats of checks that passed.
+  const restsOnChecks =
+    cases.some((testCase) => !isSpecCase(testCase)) || recorded.findings.some((one) => one.isMain && one.cases.length === 0);
   // A check may fail on the text of a spec that passes, as for an old response in the cache.
   const checkedSpecs = allSpecs.filter(
     ({ name }) => !unrunnable.includes(name) && cases.some((testCase) => !isSpecCase(testCase) && testCase.verdict.data['spec'] === name),
   );
   const wholeSpecs = union(failedSpecs, checkedSpecs);
-  const specs = [...wholeSpecs, ...controls, ...(hasFailedCheck ? specsForChecks(view, wholeSpecs) : [])];
+  const specs = [...wholeSpecs, ...controls, ...(restsOnChecks ? specsForChecks(view, [...wholeSpecs, ...controls]) : [])];
 
   const failedOnCache = assessment.document.findings.flatMap(({ symptom, specs: names = [] }) =>
     symptom === 'stale-or-cross-environment-cache' ? names : [],
