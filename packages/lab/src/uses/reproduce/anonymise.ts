@@ -128,6 +128,7 @@ export function anonymise(named: ReproductionPlan): ReproductionPlan {
     requests: plan.requests.map((request) => renameRequest(request, rename, renameValue)),
     leftOut: leftOut.map(rename),
     hiddenNodes: plan.hiddenNodes.map(rename),
+    servingNodes: plan.servingNodes.map(rename),
     replayOf: (findings, depth) =>
       replaySchema.parse(
         mapTexts(plan.replayOf(findings, depth), (text, key) => (RESPONSE_KEYS.has(key) ? renameInResponse(text) : renameValue(text, key))),

@@ -18,7 +18,7 @@ import { type ApplicationRequest, applicationRequests } from './application/appl
 import { controlSpecs, sparingControls, specsForChecks } from './control-specs.js';
 import { preferredMember, recordedNodeRoutes } from './node-routes.js';
 import { type RecordedFinding, type RecordedResults, recordedResults } from './recorded-findings.js';
-import { nodesHiddenByBalancer, type ReplayDepth, recordedReplay } from './recorded-replay.js';
+import { type HarmlessNodes, harmlessNodes, type ReplayDepth, recordedReplay } from './recorded-replay.js';
 import { createAddressRemover, readingOf } from './recorded-response.js';
 import {
   decisiveObservation,
@@ -31,7 +31,7 @@ import {
 } from './spec-failures.js';
 import { whyNotRunnable, writtenSpec } from './written-spec.js';
 
-export interface ReproductionPlan {
+export interface ReproductionPlan extends HarmlessNodes {
   readonly recorded: RecordedResults;
   readonly failedSpecs: readonly Spec[];
   readonly shape: RecordedShape;
@@ -39,8 +39,6 @@ export interface ReproductionPlan {
   readonly requests: readonly ApplicationRequest[];
   /** One sentence for each failed spec that no lab can reproduce. */
   readonly leftOut: readonly string[];
-  /** The nodes whose failures the recorded balancer hid. */
-  readonly hiddenNodes: readonly string[];
   replayOf(findings: readonly RecordedFinding[], depth: ReplayDepth): Replay;
 }
 
@@ -155,7 +153,7 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
       script: uniqWith([...wrongReplies, ...expectedResponses({ ...view.ctx.cluster, routes: [], specs: served })], isEqual),
     },
     leftOut: dropped.map((spec) => `Spec "${spec.name}" cannot run in the lab: ${whyNotRunnable(spec)}.`),
-    hiddenNodes: nodesHiddenByBalancer(view, recorded.findings),
+    ...harmlessNodes(view, recorded.findings),
     replayOf(findings, depth) {
       const replay = recordedReplay(view, findings, failedSpecs, depth);
       return specs.length > failedSpecs.length ? sparingControls(replay) : replay;

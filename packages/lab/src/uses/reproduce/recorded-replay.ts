@@ -101,12 +101,20 @@ export function recordedReplay(view: RunView, findings: readonly RecordedFinding
   return writeReplay(origins, specPrompts(specs), createAddressRemover(view));
 }
 
-/** Returns the nodes whose failures the recorded balancer hid from its clients. The lab's balancer would pass a fault of theirs on. */
-export function nodesHiddenByBalancer(view: RunView, findings: readonly RecordedFinding[]): readonly string[] {
+/** The failing nodes that failed no client of the recorded balancer. The lab's balancer would pass a fault of theirs on. */
+export interface HarmlessNodes {
+  /** The balancer avoided these. */
+  readonly hiddenNodes: readonly string[];
+  /** These failed only the requests that were sent to them directly, and served the balancer. */
+  readonly servingNodes: readonly string[];
+}
+
+export function harmlessNodes(view: RunView, findings: readonly RecordedFinding[]): HarmlessNodes {
   const nodes = view.ctx.cluster.nodes.filter(({ drain }) => drain === undefined).map(({ id }) => id);
   const sent = sentRequests(view, findings, 'provider', { ending: 'reset' });
   const diagnosed = findings.map(({ finding }) => finding);
-  const hidden = avoidedNodes(findOrigins(sent, view.record.observations, nodes, diagnosed), nodes);
-  // If every node fails only its direct requests, the balancer avoids none of them.
-  return hidden.length < nodes.length ? hidden : [];
+  const origins = findOrigins(sent, view.record.observations, nodes, diagnosed);
+  // The lab's balancer needs a node.
+  const unlessAll = (some: readonly string[]): readonly string[] => (some.length < nodes.length ? some : []);
+  return { hiddenNodes: unlessAll(avoidedNodes(origins, nodes)), servingNodes: unlessAll(nodes.filter(origins.balancer.isServedBy)) };
 }

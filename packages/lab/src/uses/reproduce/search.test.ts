@@ -138,6 +138,21 @@ test('faults are tried without the nodes that the recorded balancer hid', async 
   expect(await hiddenIn('node-down@current')).toEqual([]);
 });
 
+describe('a node that failed only directly', () => {
+  const plan = planOf('node-wants-proxy-protocol@field');
+
+  test('leaves the balancer after a fault, because the recorded clients got no failure', async () => {
+    const { best } = await search(plan, () => 'same');
+    expect(best).toMatchObject({ setup: { hiddenNodes: ['aisbf-2'] }, trial: { causes: [expect.stringContaining('aisbf-2')] } });
+  });
+
+  test('stays if the finding needs it there', async () => {
+    const matches: FindingState['match'][] = ['same', 'similar'];
+    const { best } = await search(plan, () => matches.shift() ?? 'missing');
+    expect([best?.setup.hiddenNodes, matches]).toEqual([[], []]);
+  });
+});
+
 describe('a spec that the balancer refuses', () => {
   function refusedWith(status: number): ReproductionPlan {
     const page = answered(status, `<html><body><h1>${status}</h1></body></html>`);

@@ -76,6 +76,18 @@ async function withFaultBehindRoutes(lab: SearchLab, plain: Attempt, fault: stri
   return { ...plain, trial: { ...plain.trial, faults: [fault], causes: isCause ? [fault] : [] } };
 }
 
+/**
+ * A fault may also break the balancer's way to a node that failed only directly. The balancer then has to avoid that node,
+ * unless the lab is further from the record without it.
+ */
+async function withoutServingNodes(lab: SearchLab, best: Attempt, { recorded, servingNodes }: ReproductionPlan): Promise<Attempt> {
+  const { setup, states, trial } = best;
+  if (servingNodes.length === 0 || setup.faults.length === 0 || !isShown(trial)) return best;
+  const other = await lab.runTrial({ ...setup, hiddenNodes: union(setup.hiddenNodes ?? [], servingNodes) }, recorded);
+  const isAsClose = isEqual(other.states, states) && other.trial.likeness.more <= trial.likeness.more;
+  return isAsClose ? { ...other, trial: { ...other.trial, causes: trial.causes ?? [] } } : best;
+}
+
 interface SearchSetup extends TrialSetup {
   readonly faults: readonly TriedFault[];
 }
@@ -198,5 +210,7 @@ async function searchInLab(
   await tryReplay();
   const openMain = openFindings().filter(({ isMain }) => isMain);
   await tryFaults(openMain, 'all');
-  return { best: bestMatch(attempts, keptAttempt), spec, trials: attempts.map(({ trial }) => trial), untried: untried.size };
+  const closest = bestMatch(attempts, keptAttempt);
+  const best = closest && (await withoutServingNodes(lab, closest, plan));
+  return { best, spec, trials: attempts.map(({ trial }) => trial), untried: untried.size };
 }

@@ -14,6 +14,8 @@ export interface BalancerPart {
   responseFor(node: string, example: SentRequest): ReplayedResponse | null | undefined;
   /** Whether the balancer kept its clients from a node on which these direct requests failed, as health checks and retries do. */
   avoids(node: string, examples: readonly SentRequest[]): boolean;
+  /** Whether the node served the balancer a request that it failed directly, and failed none of the balancer's. */
+  isServedBy(node: string): boolean;
 }
 
 /** A request to the balancer, with the nodes on which it would have failed. */
@@ -99,12 +101,16 @@ export function balancerPart(
     return chance < MAX_CHANCE;
   }
 
+  const passesOn = (node: string): boolean => shown.some((one) => one.node === node);
+  const isServedBy = (node: string): boolean =>
+    !passesOn(node) &&
+    passed.some(({ request, failures }) => failures.some((failure) => failure.node === node && passedDespite(request, failure)));
+
   return {
+    isServedBy,
     requests: exposures.map((exposure) => (explained.has(exposure) ? { ...exposure.request, failure: undefined } : exposure.request)),
     avoids(node, examples) {
-      const isReached =
-        shown.some((one) => one.node === node) ||
-        passed.some(({ request, failures }) => failures.some((failure) => failure.node === node && passedDespite(request, failure)));
+      const isReached = passesOn(node) || isServedBy(node);
       const isHidden = (failureClass: string): boolean =>
         !shown.some(({ example }) => classOf(example) === failureClass) && hides(failureClass);
       return examples.length > 0 && !isReached && (getsNoTraffic(node) || uniq(examples.map(classOf)).every(isHidden));
