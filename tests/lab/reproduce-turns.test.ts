@@ -14,6 +14,7 @@ const step = (id: string) => ({
   expect: { toolCall: { name: 'find_parcel' } },
 });
 const greeting = (id: string) => ({ chat: { model: `rotation/${id}`, prompt: 'Good morning' } });
+const timedGreeting = (id: string) => ({ ...greeting(id), expect: { maxLatencyMs: 60_000 } });
 
 let project: Workspace;
 let printed: string;
@@ -56,6 +57,7 @@ test('the test stays red while the bad member has a turn, and is green once it h
   const cases = [
     ['diluted', diluted, step, 'failed'],
     ['forgiving', diluted, (id: string) => ({ ...step(id), passes: '1 of 3' }), 'failed'],
+    ['timed', diluted, (id: string) => ({ steps: [step(id), timedGreeting(id)], passes: '1 of 3' }), 'failed'],
     ['cached', diluted, (id: string) => ({ ...step(id), cache: 'allow' }), 'failed'],
     ['steps', diluted, (id: string) => ({ steps: [step(id), greeting(id)] }), 'failed'],
     ['spare', { ...diluted, local: 1 }, step, 'passed'],

@@ -32,6 +32,7 @@ export interface SpecKind {
     readonly receivedJson: string;
     /** True if `sameOnAllNodes` failed only on timestamps, in which healthy nodes differ too. */
     readonly differsOnlyInTime: boolean;
+    /** A flaky test has those of its failed attempts. */
     readonly unmetExpectations: readonly UnmetExpectation[];
     /** The nodes on which the step failed, or `balancer`. The list is empty for an SQL or Redis step. */
     readonly failedOn: readonly string[];

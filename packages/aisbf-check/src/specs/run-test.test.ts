@@ -113,6 +113,11 @@ it.each<[string, number, RegExp, Outcome[]]>([
   expect(run.steps.map(({ step }) => step?.isFollowUp === true)).toEqual([false, ...Array(count - 1).fill(keys.startsWith('within'))]);
 });
 
+it('a flaky test keeps what its failed attempts did not meet', () => {
+  const { result } = simulate(`${CHAT}, passes: 1 of 2, expect: { content: ok }`, inTurn(WRONG, OK));
+  expect(result).toMatchObject({ status: 'pass', flaky: true, data: { unmetExpectations: [{ expectation: 'content' }] } });
+});
+
 describe('a spec with several steps', () => {
   const ON_OTHERS = 'steps: [{ request: GET /x }, { request: GET /y, on: others, within: 100ms }]';
 

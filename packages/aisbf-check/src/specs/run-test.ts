@@ -127,8 +127,11 @@ export function* runTest(test: SpecTest): Judging<SpecResult> {
     if (result.status === 'pass') passed.push(result);
     else failed.push(result);
     const tally = `${passed.length} of ${attempt} attempts passed`;
-    if (passed.length === needed)
-      return failed.length === 0 ? result : { ...result, reason: `${tally}; ${failed[0]?.reason}`, flaky: true };
+    if (passed.length === needed) {
+      if (failed.length === 0) return result;
+      const unmetExpectations = failed.flatMap(({ data }) => data.unmetExpectations ?? []);
+      return { ...result, reason: `${tally}; ${failed[0]?.reason}`, flaky: true, data: { ...result.data, unmetExpectations } };
+    }
     if (failed.length > attempts - needed) return { ...result, reason: `${result.reason} (${tally}, and ${needed} of ${attempts} must)` };
   }
 }

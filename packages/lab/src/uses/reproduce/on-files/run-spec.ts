@@ -1,13 +1,13 @@
 import { allChecks } from 'aisbf-check';
 import { escapeControls } from 'aisbf-check/runs';
 import { groupBy, uniq, uniqBy } from 'es-toolkit';
+import { z } from 'zod';
 import type { Lab } from '../../../api/lab.js';
 import { takeProviderCalls } from '../../../components/replay/replay-fault.js';
 import type { AnsweredCall } from '../../../components/replay/replayer.js';
 import { clearResponseCaches } from '../../../faults/helpers/delete-redis-keys.js';
 import { send } from '../../../support/send.js';
 import { standInNote } from '../../../team-files/aisbf-config/provider-types.js';
-import { hasTrait } from '../../../team-files/cluster-file/assertion-traits.js';
 import { runChecksOnLab } from '../../shared/diagnose-lab.js';
 import { cacheBypass } from '../application/plain-client.js';
 import { callsOfSpecs } from '../recorded-replay.js';
@@ -26,15 +26,18 @@ export interface SpecResult {
 const placeOf = ({ cell }: JudgedCase): string => cell.node ?? cell.entry ?? 'cluster';
 const didNotPass = ({ verdict }: JudgedCase): boolean => verdict.status !== 'pass';
 
+const onlyLateSchema = z.array(z.object({ isLate: z.literal(true) })).optional();
+
+/** In a lab only times vary, so any other attempt that `passes` forgives has met a member that always fails. */
+const hadWrongAttempt = ({ verdict }: JudgedCase): boolean => !onlyLateSchema.safeParse(verdict.data['unmetExpectations']).success;
+
 async function runOnce(lab: Lab, name: string) {
   // Calls of earlier requests do not belong to this spec.
   takeProviderCalls(lab);
   const { view } = await runChecksOnLab(lab, { checks: allChecks.filter(({ id }) => id === SPECS_CHECK), specs: [name], observeMs: 0 });
   const tests = view.cells.filter((one) => isSpecCase(one) && one.cell.part === name && one.verdict.status !== 'not-applicable');
   const specs = (view.ctx.cluster.specs ?? []).filter((spec) => spec.name === name);
-  // In a lab only times vary, so any other attempt that `passes` forgives has met a member that always fails.
-  const mayVary = specs.some(({ steps }) => steps.some(({ expect }) => expect.some((assertion) => hasTrait(assertion, 'time'))));
-  const failed = tests.filter((test) => didNotPass(test) || (test.verdict.flaky === true && !mayVary));
+  const failed = tests.filter((test) => didNotPass(test) || hadWrongAttempt(test));
   return { tests, failed, chats: routedChats(specs), calls: callsOfSpecs(view, takeProviderCalls(lab)) };
 }
 
