@@ -49,7 +49,7 @@ const streamError = (error: string): Outcome => {
 };
 const WITHHELD: Outcome = { kind: 'withheld', because: 'would-trip-cooldown', detail: '' };
 
-function chat(to: string, model: string, prompt: string, outcome: Outcome, stream = false): Observation {
+function chat(to: string, model: string, prompt: string, outcome: Outcome): Observation {
   const isSpec = prompt === TICKET || prompt === OTHER;
   const isDirect = to !== 'balancer';
   return {
@@ -62,7 +62,7 @@ function chat(to: string, model: string, prompt: string, outcome: Outcome, strea
       bearer: { kind: 'identity', id: 'ops' },
       method: 'POST',
       path: PATH,
-      body: { model, stream, messages: [{ role: 'user', content: prompt }] },
+      body: { model, messages: [{ role: 'user', content: prompt }] },
       chat: { kind: 'direct', providers: membersOf(model).map(providerOf), ...(isSpec && { declared: { route: model, call: prompt } }) },
       ...(isSpec && { step: {} }),
     },
@@ -75,8 +75,8 @@ function chat(to: string, model: string, prompt: string, outcome: Outcome, strea
   };
 }
 
-const onNodes = (model: string, prompt: string, outcomes: readonly Outcome[], stream = false) =>
-  outcomes.map((outcome, index) => chat(`n${index + 1}`, model, prompt, outcome, stream));
+const onNodes = (model: string, prompt: string, outcomes: readonly Outcome[]) =>
+  outcomes.map((outcome, index) => chat(`n${index + 1}`, model, prompt, outcome));
 const specs = (...outcomes: readonly Outcome[]) => onNodes('beta/chat', TICKET, outcomes);
 const controls = (model: string, ...outcomes: readonly Outcome[]) => onNodes(model, 'Say ok.', outcomes);
 const balanced = (...outcomes: readonly Outcome[]) => outcomes.map((outcome) => chat('balancer', 'beta/chat', TICKET, outcome));
@@ -299,17 +299,6 @@ describe('a provider that fails intermittently', () => {
     ['every chat of a node, in another finding', specs(ok(), ok(), busy), { ...ofLink, id: 'node-cannot-reach-provider' }, [0, 0, 12]],
   ])('fails %s', async (_situation, observations, finding, counts) => {
     expect(await failuresPerNode(observations, finding)).toEqual(counts);
-  });
-
-  test.each([
-    ['on every node, if one got its status', 529, NODES],
-    ['on no node, if one got another status', 400, []],
-  ])('fails the streams of a rotation with a spare %s', (_situation, status, nodes) => {
-    const streams = onNodes('rotation/shop', TICKET, [WITHHELD, WITHHELD, streamError(`Kilo API streaming error (${status}): No.`)], true);
-    const { scopes = [] } = replayOf([...onTwoNodes, ...streams], [ofProvider]);
-    expect(scopes.filter(({ scope }) => scope.model === 'rotation/shop')).toMatchObject(
-      nodes.map((node) => ({ scope: { node, stream: true }, turns: expect.arrayContaining([null, expect.any(Number)]) })),
-    );
   });
 
   test('fails any prompt, and no other provider', async () => {

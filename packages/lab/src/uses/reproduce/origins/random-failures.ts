@@ -1,5 +1,5 @@
 import type { Finding, Observation } from 'aisbf-check';
-import { difference, isEqual, uniq } from 'es-toolkit';
+import { isEqual, uniq } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import type { ReplayedResponse } from '../../../components/replay/replay.js';
 import { providerStatusOf, responseOfProvider } from '../recorded-response.js';
@@ -17,22 +17,6 @@ function failureOf({ observation, failure }: SentRequest): ReplayedResponse | un
   return failure ?? (ofProvider && { ...ofProvider, isFromProvider: true });
 }
 
-const isOnRoute = ({ kind }: SentRequest, routes: RandomFailure['routes']): boolean =>
-  routes.some(({ model, stream }) => model === kind.model && (stream === undefined || kind.stream === true));
-
-/** A spare hides the failures of a plain chat. It may not take over a stream, which shows in a stream that got the provider's status. */
-function exposedRoutes(provider: string, sent: readonly SentRequest[], observations: readonly Observation[]): RandomFailure['routes'] {
-  const withoutSpare = observations.filter((one) => isEqual(uniq(providersOf(one)), [provider]));
-  const models = uniq(withoutSpare.flatMap(({ question }) => (question.kind === 'http' && readCompletion(question.body).model) || []));
-  const statuses = withoutSpare.flatMap((one) => providerStatusOf(one) ?? []);
-  const failedStreams = sent.filter(
-    ({ kind, observation }) =>
-      kind.stream === true && providersOf(observation).includes(provider) && statuses.includes(providerStatusOf(observation) ?? 0),
-  );
-  const streamed = difference(uniq(failedStreams.flatMap(({ kind }) => kind.model ?? [])), models);
-  return [...models.map((model) => ({ model })), ...streamed.map((model) => ({ model, stream: true as const }))];
-}
-
 /**
  * Returns the random failures that the diagnosis found. A few chats cannot show them without its controls.
  * @param observations all of the record, with the requests that the run withheld
@@ -46,8 +30,12 @@ export function randomFailures(
   return findings.flatMap((finding) => {
     const provider = randomProviderOf(finding);
     if (provider === undefined) return [];
-    const routes = exposedRoutes(provider, sent, observations);
-    const chats = sent.filter((request) => isOnRoute(request, routes)).map((chat) => ({ ...chat, failure: failureOf(chat) }));
+    const models = uniq(
+      observations.flatMap((one) =>
+        one.question.kind === 'http' && isEqual(uniq(providersOf(one)), [provider]) ? readCompletion(one.question.body).model || [] : [],
+      ),
+    );
+    const chats = sent.filter(({ kind }) => models.includes(kind.model ?? '')).map((chat) => ({ ...chat, failure: failureOf(chat) }));
     const failed = chats.filter(({ observation, failure }) => failure !== undefined && isFailedChat(observation));
     const [example] = failed;
     if (example === undefined) return [];
@@ -56,13 +44,13 @@ export function randomFailures(
     const mayBeLink = finding.culprits.some(({ factor }) => factor === 'node') || providerStatusOf(example.observation) === undefined;
     const isLink = mayBeLink && failingNodes.length === 1;
     const exposed = isLink ? chats.filter((chat) => failed.includes(chat) || nodeOf(chat) === failingNodes[0]) : chats;
-    return [{ nodes: isLink ? failingNodes : allNodes, routes, rate: failed.length / exposed.length, example }];
+    return [{ nodes: isLink ? failingNodes : allNodes, models, rate: failed.length / exposed.length, example }];
   });
 }
 
 /** Marks a chat that may meet a random failure. It is no control, because its outcome says nothing about other requests. */
 export function withRandomFailure(request: SentRequest, failures: readonly RandomFailure[]): SentRequest {
-  const { node } = request.kind;
-  const random = failures.find(({ nodes, routes }) => isOnRoute(request, routes) && (node === undefined || nodes.includes(node)));
+  const { node, model = '' } = request.kind;
+  const random = failures.find(({ nodes, models }) => models.includes(model) && (node === undefined || nodes.includes(node)));
   return random === undefined ? request : { ...request, failure: failureOf(request), isControl: false, random };
 }

@@ -18,8 +18,8 @@ export interface SentRequest {
 export interface RandomFailure {
   /** The nodes whose chats meet it. */
   readonly nodes: readonly string[];
-  /** The chats that no other provider takes over. A model is named as a client names it. */
-  readonly routes: readonly Pick<RequestKind, 'model' | 'stream'>[];
+  /** The models, as a client names them, that have no other provider. */
+  readonly models: readonly string[];
   readonly rate: number;
   /** A chat that failed. */
   readonly example: SentRequest;

@@ -79,9 +79,7 @@ export function writeReplay(origins: Origins, labPrompts: readonly string[], rem
     .map(({ scope, control }) => ({ scope, ...ruleOf([control]) }))
     .filter((rule, index, all) => !isRedundant(rule, all.slice(index + 1)));
   const randomScopes = origins.random.flatMap((random) =>
-    random.nodes.flatMap((node) =>
-      random.routes.map((route) => ({ scope: { node, method: 'POST', ...route }, ...randomRule(random, node) })),
-    ),
+    random.nodes.flatMap((node) => random.models.map((model) => ({ scope: { node, method: 'POST', model }, ...randomRule(random, node) }))),
   );
   const scopes = [...steadyScopes, ...randomScopes];
   const providers = providerRules(origins, removeAddresses);
