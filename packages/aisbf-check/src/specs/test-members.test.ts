@@ -108,6 +108,16 @@ it("a provider's error is quoted, and fails nothing", () => {
   expect(direct.filter(({ factors }) => factors.provider === 'beta')).toHaveLength(1);
 });
 
+it.each([
+  ['alpha', 'fail'],
+  ['[alpha, beta]', 'pass'],
+])('answeredBy: %s holds for each turn, so the result is %s', (providers, status) => {
+  const namesAlpha: Script = ({ step, testsMember }) =>
+    step && !testsMember ? chatAnswer('ok', { id: 'ollama-1', model: 'alpha/m' }) : undefined;
+  const { result, direct } = run(`${chat('rotation/even')}, expect: { answeredBy: ${providers} }`, [], {}, namesAlpha);
+  expect([result.status, direct.length > 0]).toEqual([status, true]);
+});
+
 it('an empty completion is a wrong reply, because a route does not fail over from it', () => {
   expect(run(EVEN, [chatAnswer('')]).result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'] } });
 });

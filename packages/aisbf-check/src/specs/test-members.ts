@@ -16,7 +16,6 @@ import { memoizePerObject } from '../model/once.js';
 import type { ChatAction, Expected, Spec, SpecStep } from '../model/spec.js';
 import { type SpecResult, withWarnings } from './call-result.js';
 import { allStepsOf } from './permissions.js';
-import { ROUTE_EXPECTATIONS } from './run-on-members.js';
 import { runAttempt, runTest } from './run-test.js';
 import { callerOf } from './send/route-members.js';
 import type { SpecTest } from './step-call.js';
@@ -25,7 +24,7 @@ import { specTargets, stepTargets } from './targets.js';
 type Kinds = readonly Expected['kind'][];
 
 /** These say nothing about a member. */
-const NOT_OF_MEMBER: Kinds = [...ROUTE_EXPECTATIONS, 'sameOnAllNodes', 'header', 'maxFirstTokenMs'];
+const NOT_OF_MEMBER: Kinds = ['servedBy', 'sameOnAllNodes', 'header', 'maxFirstTokenMs'];
 /** These see the whole response, to which a route adds fields, and which has another form in a stream. */
 const OF_WHOLE_RESPONSE: Kinds = ['body', 'json', 'schema', 'shippedSchema'];
 
