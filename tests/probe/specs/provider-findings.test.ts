@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { routeMatrix } from '../../../packages/aisbf-check/src/checks/verify/route-matrix/check.js';
 import { specs } from '../../../packages/aisbf-check/src/checks/verify/specs/check.js';
+import { statusCounts } from '../../../packages/aisbf-check/src/report/specs/spec-rows.js';
 import { runSpecs } from './scripted-cluster.js';
 import { type Answer, type Chat, errorOf, failingOnce, respondWith, specOn } from './scripted-providers.js';
 
@@ -61,6 +62,11 @@ describe('a provider rejects the built-in chat', () => {
     expect(summaryOf(result).slice(0, 2)).toEqual(expected);
     if (expected[1] !== ONLY_BUILT_IN) return;
     expect(result.document.findings).toMatchObject([{ firstCheck: expect.stringContaining('can put east into cooldown') }]);
+  });
+
+  test('a spec that passed on one node, and was withheld on the others, is not counted as skipped', async () => {
+    const { document } = await runSpecs(`${alone}\n${specOn('west/small', 'skip: later')}`, respondWith(builtIn()), { allow: ['spends'] });
+    expect(statusCounts(document.specs ?? [])).toBe('1 partly skipped, 1 skipped');
   });
 
   test.for([

@@ -1,6 +1,6 @@
 import type { ResultStatus } from '../model/test-result.js';
 
-export const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
+const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
 
 export function worstFirst<Row>(rows: readonly Row[], statusesOf: (row: Row) => readonly ResultStatus[]): readonly Row[] {
   const rankOf = (statuses: readonly ResultStatus[]): number => {

@@ -1,7 +1,7 @@
 import { countBy } from 'es-toolkit';
 import type { ResultStatus } from '../../model/test-result.js';
 import { plural } from '../words.js';
-import { WORST_FIRST, worstFirst } from '../worst-first.js';
+import { worstFirst } from '../worst-first.js';
 import type { SpecSummary, SpecTestSummary } from './spec-summary.js';
 
 export interface SpecRow {
@@ -60,9 +60,15 @@ export function convergenceText(tests: readonly SpecTestSummary[], maxNodes = Nu
 }
 
 export function statusCounts(specs: readonly SpecSummary[]): string {
-  const counts: Partial<Record<ResultStatus, number>> = countBy(specs, ({ status }) => status);
-  const presentStatuses = WORST_FIRST.filter((status) => counts[status] !== undefined);
-  return presentStatuses.map((status) => `${counts[status]} ${STATUS_WORDS[status]}`).join(', ');
+  const wordsOf = ({ status, tests }: SpecSummary): string =>
+    status === 'not-evaluated' && tests.some((test) => test.status === 'pass') ? 'partly skipped' : STATUS_WORDS[status];
+  const counts = countBy(
+    worstFirst(specs, ({ status }) => [status]),
+    wordsOf,
+  );
+  return Object.entries(counts)
+    .map(([words, count]) => `${count} ${words}`)
+    .join(', ');
 }
 
 export function specRows(
