@@ -109,6 +109,15 @@ describe('coverage in the headline', () => {
     );
   });
 
+  it.each([
+    ['completed', 'none of its built-in chats completed; remove the cause at their provider.'],
+    ['provider-error', 'none of the test chats completed; add a spec whose route works.'],
+  ])('advises on an untested store if the chat of a spec gave "%s"', (meaning, advice) => {
+    const spec = withResult(judged({ check: 'specs', node: 'n1', part: 'greets' }, 'pass', 'fine'), { data: { meaning } });
+    const write = judged({ check: 'shared-cache', node: 'n1', part: 'write' }, 'not-evaluated', '');
+    expect(lineOf([green, spec, withResult(write, { data: { because: 'would-trip-cooldown' } })])).toContain(advice);
+  });
+
   it('asks for a user token, and not for a global one, if a check lacks a user', () => {
     const reach = judged({ check: 'balancer-parity', node: 'n1', entry: 'balancer', part: 'reach' }, 'not-evaluated', '');
     const line = lineOf([green, routeGreen, withResult(reach, skippedForMissingSetting('user', 'no user'))]);

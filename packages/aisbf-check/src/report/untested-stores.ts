@@ -10,6 +10,7 @@ import { isEffectAllowed, testUserOf } from '../engine/nodes.js';
 import { observationsOf } from '../judge/observer/timing-failures.js';
 import { casesOfCheck, isConclusive } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
+import { SPECS_CHECK } from '../model/spec.js';
 import type { NotCovered } from './coverage-summary.js';
 import { settingText } from './remedies.js';
 
@@ -110,7 +111,9 @@ function obstacleOf(view: RunView, check: string, store: Store): Obstacle {
   const setting = cases.map(({ verdict }) => verdict.data.missingSetting).find(isDeclarationName);
   if (setting !== undefined) return { why: 'the cluster file gives too little access', advice: `add ${settingText(setting)}` };
   if (cases.some(({ verdict: { data } }) => data['chat'] !== undefined || data['because'] === 'would-trip-cooldown'))
-    return { why: 'none of the test chats completed', advice: 'add a spec whose route works' };
+    return casesOfCheck(view, SPECS_CHECK).some(({ verdict }) => verdict.data['meaning'] === 'completed')
+      ? { why: 'none of its built-in chats completed', advice: 'remove the cause at their provider' }
+      : { why: 'none of the test chats completed', advice: 'add a spec whose route works' };
   return { why: `the check ${check} has no result`, advice: 'see its reason with diagnose --all' };
 }
 
