@@ -9,6 +9,7 @@ import type { RunRecord } from '../../record/events.js';
 import { remarksOnCooldowns } from '../../report/cooldown-remarks.js';
 import { readableCaseId } from '../../report/specs/readable-id.js';
 import { terminalText } from '../../report/terminal-text.js';
+import { remarkOnUntestedMembers } from '../../report/untested-members.js';
 import { plural } from '../../report/words.js';
 import { assess } from '../../run/assess.js';
 import { UsageError } from '../../run/exit-codes.js';
@@ -141,6 +142,7 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
   const { ended } = replay.view.record;
   if (ended !== undefined) newRecord.write({ ...ended, replayExitCode: exitCode });
   io.stdout.write(options.json ? `${JSON.stringify({ version: 1, ...verification }, null, 2)}\n` : terminalText(replayText(verification)));
-  for (const remark of remarksOnCooldowns(replay.view, replay.document.findings, [])) io.stderr.write(terminalText(`${remark}\n`));
+  const remarks = [...remarksOnCooldowns(replay.view, replay.document.findings, []), ...remarkOnUntestedMembers(replay.view)];
+  for (const remark of remarks) io.stderr.write(terminalText(`${remark}\n`));
   io.end(exitCode);
 }
