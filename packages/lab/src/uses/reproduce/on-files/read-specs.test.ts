@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { labSpec } from '../../../topology/lab-spec.js';
 import { DATA_FILE } from './lab-on-files.js';
 import { readSpecs } from './read-specs.js';
-import { SPEC_FILE } from './spec-file.js';
+import { SPEC_FILE, specFiles } from './spec-file.js';
 import { writeRegressionTest } from './write-regression-test.js';
 
 const PROMPT = 'Größe 38, bitte';
@@ -49,6 +49,16 @@ test.each([
 ])('refuses %s, and names the line', async (_case, content, why) => {
   const folder = await writtenFolder({ [SPEC_FILE]: content });
   expect(() => readSpecs(folder, SPEC_FILE)).toThrow(why);
+});
+
+test('keeps the invisible characters of a prompt, also if an earlier version did not escape them', async () => {
+  const prompt = 'Rück\u00adgabe:\u00a0\u200f14\u200bTage';
+  const spec = { ...TICKET, steps: [chatWith(prompt)] };
+  const written = specFiles([spec]).get(SPEC_FILE) ?? '';
+  expect(written).toContain(String.raw`"Rück\u00adgabe:\u00a0\u200f14\u200bTage"`);
+  for (const text of [written, specText('ticket').replace(PROMPT, prompt)]) {
+    expect(readSpecs(await writtenFolder({ [SPEC_FILE]: text }), SPEC_FILE)).toMatchObject([spec]);
+  }
 });
 
 test('decodes the file alike if the recorded cluster is elsewhere', async () => {

@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { clusterDocument, clusterEnv, clusterText } from '../../../generated-files/cluster-document.js';
 import { makeSecrets } from '../../../generated-files/secrets.js';
 import { mapSteps } from '../../../generated-files/write-cluster-file.js';
+import { withQuotedTextsIntact } from '../../../generated-files/yaml-text.js';
 import { LabUsageError } from '../../../support/errors.js';
 import { omitUndefined } from '../../../support/omit-undefined.js';
 import type { WrittenSpec } from '../../../topology/spec.js';
@@ -14,6 +15,7 @@ import { whyNotRunnable, writtenSpec } from '../written-spec.js';
 import { DATA_FILE, readRecordedCluster } from './lab-on-files.js';
 
 const textOf = (path: string): string => decodeText(readFileSync(path));
+const yamlOf = (path: string): string => withQuotedTextsIntact(textOf(path));
 const NO_SECRET_FILES = { readFile: () => '' };
 
 /** Returns the cluster that the test's lab will have. Nothing is sent to it, so its addresses are placeholders. */
@@ -28,7 +30,7 @@ function plannedCluster(dataFile: string): Cluster {
 }
 
 function readForCluster(path: string, cluster: Cluster): readonly WrittenSpec[] {
-  return specsOf(textOf(path), cluster, path).map((spec) => {
+  return specsOf(yamlOf(path), cluster, path).map((spec) => {
     const why = whyNotRunnable(spec);
     if (why !== undefined) throw new Error(`a lab cannot run the spec "${spec.name}", because ${why}`);
     return { ...writtenSpec(spec), ...omitUndefined({ skip: spec.skip }) };
@@ -47,7 +49,7 @@ function readAsWritten(path: string): readonly WrittenSpec[] {
     return { ...step, chat: omit(data, ['file']), requestFile };
   }
   const file = { path, name: 'spec file', page: 'specs', schema: () => listSchema, env: {}, ...NO_SECRET_FILES };
-  return parseConfiguration(textOf(path), file).map((spec) => mapSteps(spec, withRequestText));
+  return parseConfiguration(yamlOf(path), file).map((spec) => mapSteps(spec, withRequestText));
 }
 
 function read(path: string, dataFile: string): readonly WrittenSpec[] {
