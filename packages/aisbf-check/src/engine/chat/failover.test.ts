@@ -10,7 +10,8 @@ function passedOver(route: string, target: string, model: string, names: Readonl
     `as: ops, chat: { model: "rotation:${route}", prompt: hi }, on: [${target}]`,
     ({ step, chat, factors }) => (step ? answer : chat && chatAnswer('ok', { model: names[factors.provider ?? ''] })),
   );
-  const failovers = valueFrom(failoversOf(ctx, steps.at(-1) ?? expect.unreachable()), responses) ?? expect.unreachable();
+  const routeChat = steps.findLast(({ testsMember }) => !testsMember) ?? expect.unreachable();
+  const failovers = valueFrom(failoversOf(ctx, routeChat), responses) ?? expect.unreachable();
   return failovers.flatMap((one) => one.passedOver.map(({ provider }) => `${provider} on ${one.node}`)).toSorted();
 }
 
