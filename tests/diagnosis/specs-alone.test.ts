@@ -243,7 +243,9 @@ describe('the response cache', () => {
     }
     for (const cache of [{}, { cache: 'allow' }]) {
       const { document } = await gate(withNeighbour({ specs: specs.map((one) => ({ ...one, ...cache })) }));
-      expect(document.findings).toMatchObject([{ severity: 'error', layer: 'cache', firstCheck: expect.stringMatching(/^Clear the/) }]);
+      expect(document.findings).toMatchObject([
+        { severity: 'error', layer: 'cache', firstCheck: expect.stringMatching(/^Log in as the admin, and clear the response cache/) },
+      ]);
       expect(document.findings[0]?.evidence.facts.join()).toContain('3 hours old');
     }
   });

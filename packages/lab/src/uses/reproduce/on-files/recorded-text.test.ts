@@ -20,9 +20,13 @@ function linesFor(...edits: readonly Edit[]): readonly string[] {
 }
 
 test('a withheld spec gets the error of the chat that failed before it', () => {
-  expect(linesFor(oldKeyOn('aisbf-2'), withheldOn('aisbf-2'))).toEqual([expect.stringMatching(/^on aisbf-2: .*401 - The key has expired$/)]);
+  expect(linesFor(oldKeyOn('aisbf-2'), withheldOn('aisbf-2'))).toEqual([
+    expect.stringMatching(/^on aisbf-2: .*401 - The key has expired$/),
+  ]);
 });
 
 test('a spec that was sent keeps its own error, which is not repeated for a withheld one', () => {
-  expect(linesFor(specFailsOn({ node: 'aisbf-1' }), withheldOn('aisbf-2'))).toEqual([expect.stringMatching(/^on aisbf-1: expected .*No tea/)]);
+  expect(linesFor(specFailsOn({ node: 'aisbf-1' }), withheldOn('aisbf-2'))).toEqual([
+    expect.stringMatching(/^on aisbf-1: expected .*No tea/),
+  ]);
 });
