@@ -57,8 +57,11 @@ const WHY_BY_WITHHOLDING: Readonly<Record<string, WhyUntested>> = {
 function outcomeWithoutReply(observation: Observation): MemberOutcome<never> | undefined {
   const { outcome, question } = observation;
   if (outcome.kind === 'withheld') return untested(WHY_BY_WITHHOLDING[outcome.because] ?? 'inconclusive');
-  if (outcome.kind === 'unanswered')
-    return isTimeout(outcome.class) ? { kind: 'error', error: failureText(outcome.class) } : untested('inconclusive');
+  if (outcome.kind === 'unanswered') {
+    // A time-out fails no test: it may be a cold start, and a repeat could start a cooldown.
+    const error = `${failureText(outcome.class)}; an application may wait as long before the rotation fails over`;
+    return isTimeout(outcome.class) ? { kind: 'error', error } : untested('inconclusive');
+  }
   const { status, author, meaning } = exchangeOf(question, observation).reading;
   if (status === 200) return undefined;
   if (meaning.code === 'in-cooldown') return untested('provider-failed');
