@@ -45,7 +45,6 @@ const model = 'rotation/quick';
 test.each([
   { chat: { model, file } },
   { chat: { model, prompt: { file } } },
-  { chat: { model, prompt: { 'fi\u200ble': file } } },
   { chat: { model, messages: { file } } },
   { chat: { model, messages: [{ role: 'user', content: { file } }] } },
   { chat: { model, prompt: 'Hi', tools: { file } } },
@@ -54,6 +53,10 @@ test.each([
   { request: 'POST /api/v1/audio/transcriptions', multipart: { audio: { file } } },
 ])('a recorded spec reads no file: %j', async (spec) => {
   await expect(loadInLab(spec)).rejects.toThrow('a spec from a run record may not name a file');
+});
+
+test('a recorded spec reads no file through a key with an invisible character', async () => {
+  await expect(loadInLab({ chat: { model, prompt: { 'fi\u200ble': file } } })).rejects.toThrow('prompt.fi\u200ble: unknown key');
 });
 
 test('a recorded spec reads no variable', async () => {
