@@ -2,7 +2,7 @@ import { severityRank } from 'aisbf-check';
 import { type EarlierFinding, findingStateIn, knownFormsOf, standsFor, type TestsOnNodes } from 'aisbf-check/runs';
 import { omit, orderBy, pick } from 'es-toolkit';
 import type { RunFinding } from './run-summary.js';
-import type { PastRun } from './store.js';
+import type { PastRun } from './run-tables.js';
 
 /** One continuous occurrence of a finding, from the first run that had it until it was resolved. */
 export interface FindingEpisode extends Pick<RunFinding, 'failedChecks'> {

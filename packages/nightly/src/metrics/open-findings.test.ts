@@ -12,7 +12,7 @@ import {
 } from '../../../aisbf-check/testing/stored/incidents.js';
 import type { ExportedFinding } from '../history/metric-tables.js';
 import { summariseRun } from '../history/run-summary.js';
-import type { PastRun } from '../history/store.js';
+import type { PastRun } from '../history/run-tables.js';
 import { findingsToExport } from './open-findings.js';
 
 function startedAt(run: Assessment, at: string): Assessment {

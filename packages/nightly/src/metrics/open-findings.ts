@@ -4,7 +4,7 @@ import { difference, pick } from 'es-toolkit';
 import { type FindingEpisode, trackFindingEpisodes } from '../history/episodes.js';
 import type { ExportedFinding } from '../history/metric-tables.js';
 import type { RunFinding } from '../history/run-summary.js';
-import type { PastRun } from '../history/store.js';
+import type { PastRun } from '../history/run-tables.js';
 
 const openEpisodesOf = (runs: readonly PastRun[]): readonly FindingEpisode[] =>
   trackFindingEpisodes(runs).filter(({ until }) => until === null);
