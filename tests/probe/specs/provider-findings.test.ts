@@ -177,3 +177,12 @@ test.for([
   const { document } = await runSpecs(specOn('rotation/alone'), respondWith(answer), { allow: ['spends'] });
   expect(document.findings).toMatchObject([{ title: `Spec "rotation/alone" fails ${how}`, layer }]);
 });
+
+test.for(['list index out of range', "'int' object is not callable"])(
+  'an error object with status 200 is that of the provider, although it says "%s"',
+  async (message) => {
+    const answer: Answer = ({ isBuiltIn }) => (isBuiltIn ? undefined : { json: { error: { message, type: 'server_error' } } });
+    const { findings } = await runSpecs(specOn('rotation/alone'), respondWith(answer), { allow: ['spends', 'harm'] });
+    expect(findings.map(({ suspects }) => suspects)).toEqual([['east']]);
+  },
+);

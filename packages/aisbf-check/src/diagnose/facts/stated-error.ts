@@ -24,12 +24,14 @@ export function errorFieldsInText(text: string): ErrorFields {
   return { text, status: quotedStatusIn(text), codes, param: quotedField(text, 'param'), ...storeReplyIn(text) };
 }
 
+/** Some providers send their error object with status 200, and the node passes it on unchanged. */
+const errorInSuccessOf = ({ http }: Exchange): ErrorFields | undefined =>
+  http?.status === 200 ? providerErrorIn(responseView(http).json) : undefined;
+
 /** Extracts the same fields from a whole response. */
 export function errorFieldsOf(exchange: Exchange): ErrorFields {
-  const { http, reading } = exchange;
-  // Some providers send their error object with status 200, and the node passes it on unchanged.
-  const errorInSuccess = http?.status === 200 ? providerErrorIn(responseView(http).json) : undefined;
-  const fields = errorInSuccess ?? errorFieldsInText(errorTextOf(exchange));
+  const { reading } = exchange;
+  const fields = errorInSuccessOf(exchange) ?? errorFieldsInText(errorTextOf(exchange));
   // A gateway (the balancer or a proxy) quotes nobody, so its own status is the one to classify.
   return reading.isFromGateway ? { ...fields, status: reading.status } : fields;
 }
@@ -101,10 +103,10 @@ export function majorityErrorClass<Failure extends Exchange>(
 const PYTHON_EXCEPTION =
   /^'async (for|with)' |object (has no attribute|has no len|is not (an )?(async )?(iterable|iterator|subscriptable)|does not support|can't be (used in|awaited)|cannot be interpreted)|is not JSON serializable|index out of range|indices must be integers|^can only concatenate|^unhashable type|values to unpack|^cannot (unpack|access local variable)|referenced before assignment|^invalid literal for|^could not convert string|argument must be |^expected str|by zero$|^maximum recursion depth|^'\w+'$/;
 
-/** True if the error is a Python exception of the node. If it quotes an HTTP status, the exception may be the provider's. */
+/** True if the error is a Python exception of the node. With a quoted HTTP status, or in a provider's error object, it may be the provider's. */
 export function isExceptionOfNode(exchange: Exchange): boolean {
   const error = errorFieldsOf(exchange);
-  if (error.status) return false;
+  if (error.status || errorInSuccessOf(exchange) !== undefined) return false;
   const errorClass = classifyError(error);
   return errorClass === 'software' || (errorClass === undefined && PYTHON_EXCEPTION.test(error.text));
 }
