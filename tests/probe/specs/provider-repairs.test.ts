@@ -10,7 +10,7 @@ import { runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
 import { trackFindingEpisodes } from '../../../packages/nightly/src/history/episodes.js';
 import { summariseRun } from '../../../packages/nightly/src/history/run-summary.js';
 import { ALL_TIME, HistoryStore } from '../../../packages/nightly/src/history/store.js';
-import { completion, startCluster } from './scripted-cluster.js';
+import { completion, startCluster, stream } from './scripted-cluster.js';
 import { type Answer, errorOf, failingOnce, respondWith, specOn } from './scripted-providers.js';
 
 const SPECS = ['east/big', 'east/small', 'west/small'].map((model) => specOn(model, 'passes: 2 of 3')).join('\n');
@@ -83,3 +83,23 @@ test.for([
   const spec = specOn('rotation/turns', 'expect: { content: ok }');
   expect(await verdictsOn(before, after, spec, laterKeys)).toEqual([isRepaired, isRepaired, isRepaired]);
 });
+
+test.for([
+  ['a wrong member is right again', toSpec('west/'), healthy, '', true],
+  ['a member accepts the chat again', toSpec('west/', REJECTED), healthy, '', true],
+  ['the budget does not reach a wrong member', toSpec('west/'), toSpec('west/'), TIGHT_BUDGET, false],
+] as const)(
+  'where a direct chat cannot show all that a streamed spec expects, they agree if %s',
+  async ([, before, after, keys, isRepaired]) => {
+    const streaming =
+      (answer: Answer): Answer =>
+      (chat) =>
+        chat.model.startsWith('rotation/') ? stream([{ content: 'ok' }]) : answer(chat);
+    const spec = `- name: streams
+  as: ops
+  forceStream: true
+  chat: { model: rotation/turns, prompt: hi, stream: true }
+  expect: { content: ok, body: { contains: DONE } }`;
+    expect(await verdictsOn(streaming(before), streaming(after), spec, keys)).toEqual([isRepaired, isRepaired, isRepaired]);
+  },
+);

@@ -1,7 +1,8 @@
-import { sortBy, uniqBy } from 'es-toolkit';
+import { difference, sortBy, uniqBy } from 'es-toolkit';
 import { dataString, dataStrings, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
+import type { WhyUntested } from '../../model/member-result.js';
 import { memberErrorsBehind, testNameOf } from '../tested-again.js';
 
 // A test passes although one of the members that take turns gave no reply. That pass shows no repair of this member.
@@ -29,6 +30,12 @@ export function failedMembersOf(finding: Finding, view: RunView, cases: readonly
   return distinct([...errors, ...membersIn(view, cases, (test) => dataStrings(test, 'wrongMembers'))]);
 }
 
+/** With these reasons, a member has replied and met all that a direct chat can show. No later run could prove more. */
+const LIMITS_OF_DIRECT_CHAT: readonly WhyUntested[] = ['stream', 'route-settings'];
+
+const membersWithGoodReply = (test: JudgedCase): readonly string[] =>
+  LIMITS_OF_DIRECT_CHAT.some((why) => why === dataString(test, 'whyUntested')) ? dataStrings(test, 'untestedMembers') : [];
+
 /** Returns the members that take turns in a passed test, and gave no right reply in any of its test cases. */
 export function unprovenMembersOf(view: RunView): readonly MemberInTest[] {
   const passed = view.cells.filter(isPassedCase);
@@ -36,7 +43,7 @@ export function unprovenMembersOf(view: RunView): readonly MemberInTest[] {
   const unproven = membersIn(view, passed, (test) => {
     // A member without models is untested in every run, and has hidden no other member.
     const isUnlisted = (dataString(test, 'whyUntested') ?? 'no-models') !== 'no-models' && !('rightMembers' in test.verdict.data);
-    return isUnlisted ? [ANY_MEMBER] : dataStrings(test, 'unprovenMembers');
+    return isUnlisted ? [ANY_MEMBER] : difference(dataStrings(test, 'unprovenMembers'), membersWithGoodReply(test));
   });
   return unproven.filter(({ test, member }) => !right.some((one) => one.test === test && (member === ANY_MEMBER || one.member === member)));
 }
