@@ -103,3 +103,9 @@ test.for([
     expect(await verdictsOn(streaming(before), streaming(after), spec, keys)).toEqual([isRepaired, isRepaired, isRepaired]);
   },
 );
+
+test("a member that rejects one spec does not keep the finding about a node's key open", async () => {
+  const oldKey: Answer = ({ node, model }) => (node === 'n2' && !model.startsWith('east/') ? OLD_KEY : undefined);
+  const verdicts = await verdictsOn(oldKey, toSpec('west/', REJECTED), specOn('rotation/turns'));
+  expect(verdicts).toEqual([true, true, true]);
+});

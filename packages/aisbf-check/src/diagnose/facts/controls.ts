@@ -120,10 +120,12 @@ function controlsFromRequests(view: RunView, known: readonly Control[]): readonl
   });
 }
 
-/** Returns undefined unless the request is a chat that names one node and one provider. */
+/** Returns undefined unless the request is a chat that names one node and one provider, and can serve as a control. */
 function targetOfRequest({ question: request }: Observation): ControlTarget | undefined {
   if (request.kind !== 'http') return undefined;
   const { chat, to, factors } = request;
+  // A member may reject the chat of one test every time, although its provider works on that node.
+  if (chat?.controlModel !== undefined) return undefined;
   // A chat of the kind `direct` names its provider, so its list of `providers` has at most that one.
   if (chat?.kind !== 'direct' || to.kind !== 'node') return undefined;
   const provider = factors.provider ?? chat.providers?.[0];
