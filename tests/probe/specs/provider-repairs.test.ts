@@ -10,6 +10,7 @@ import { runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
 import { trackFindingEpisodes } from '../../../packages/nightly/src/history/episodes.js';
 import { summariseRun } from '../../../packages/nightly/src/history/run-summary.js';
 import { ALL_TIME, HistoryStore } from '../../../packages/nightly/src/history/store.js';
+import { aWorkspace } from '../../cli/command-line.js';
 import { completion, startCluster, stream } from './scripted-cluster.js';
 import { type Answer, errorOf, failingOnce, respondWith, specOn } from './scripted-providers.js';
 
@@ -108,4 +109,24 @@ test("a member that rejects one spec does not keep the finding about a node's ke
   const oldKey: Answer = ({ node, model }) => (node === 'n2' && !model.startsWith('east/') ? OLD_KEY : undefined);
   const verdicts = await verdictsOn(oldKey, toSpec('west/', REJECTED), specOn('rotation/turns'));
   expect(verdicts).toEqual([true, true, true]);
+});
+
+test.for([
+  ['a rejected key is fixed', always('west/', OLD_KEY), true],
+  ['that rejection is not fixed', toSpec('west/', REJECTED), false],
+] as const)('while a member rejects one spec, replay says that %s', async ([, before, isRepaired]) => {
+  const [inReplay] = await verdictsOn(before, toSpec('west/', REJECTED), specOn('rotation/turns'));
+  expect(inReplay).toBe(isRepaired);
+});
+
+test('replay says which members it could not test', async () => {
+  let answer = toSpec('west/');
+  const { cluster, env } = await startCluster(specOn('rotation/turns', 'expect: { content: ok }'), (one) => respondWith(answer)(one));
+  await using workspace = await aWorkspace();
+  const run = (...words: string[]) => workspace.runWith(env, ...words, '--cluster', cluster, '--allow', 'spends');
+  await run('gate', '--check', 'specs', '--record', 'red.ndjson');
+  answer = healthy;
+  appendFileSync(cluster, TIGHT_BUDGET);
+  const { stderr } = await run('replay', 'red.ndjson');
+  expect(stderr).toContain('members of rotation/turns take turns, and this run could not test each: the budget was used up');
 });
