@@ -113,10 +113,10 @@ test("a member that rejects one spec does not keep the finding about a node's ke
 
 test.for([
   ['a rejected key is fixed', always('west/', OLD_KEY), true],
-  ['that rejection is not fixed', toSpec('west/', REJECTED), false],
-] as const)('while a member rejects one spec, replay says that %s', async ([, before, isRepaired]) => {
-  const [inReplay] = await verdictsOn(before, toSpec('west/', REJECTED), specOn('rotation/turns'));
-  expect(inReplay).toBe(isRepaired);
+  ['this rejection is not fixed', toSpec('west/', REJECTED), false],
+] as const)('while a member rejects one spec, replay, compare and the history agree that %s', async ([, before, isRepaired]) => {
+  const verdicts = await verdictsOn(before, toSpec('west/', REJECTED), specOn('rotation/turns'));
+  expect(verdicts).toEqual([isRepaired, isRepaired, isRepaired]);
 });
 
 test('replay says which members it could not test', async () => {

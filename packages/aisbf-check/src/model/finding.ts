@@ -106,7 +106,7 @@ export interface Finding {
   readonly fix: Fix | null;
   /** The components that are suspected of causing the problem. */
   readonly culprits: readonly Suspect[];
-  /** What identifies the finding across runs, if it has no suspects, or if they are nodes of a DNS name. */
+  /** Identifies the finding across runs where its suspects do not, for example if it has none, or if they are nodes of a DNS name. */
   readonly about?: string;
   /** The fingerprints of the findings that were merged into this one, or that it corrects. Another run may report them by themselves. */
   readonly replaces?: readonly string[];

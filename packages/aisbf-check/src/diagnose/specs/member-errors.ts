@@ -1,6 +1,7 @@
 import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
+import { suspectsName } from '../../model/fingerprint.js';
 import { providerOfMember } from '../../model/member-result.js';
 import { specOf } from '../../specs/spec-of.js';
 import { describeFinding } from '../claims/describe-finding.js';
@@ -37,6 +38,8 @@ function findingOf(view: RunView, provider: string, errors: readonly MemberError
   return {
     ...describeFinding({ id: ID, variant: 'member' }, suspects),
     culprits: suspects,
+    // A rejected key has the same id and suspect, and its repair must not wait for this warning to end.
+    about: `${suspectsName(suspects)},chats of members`,
     ...(spec !== undefined && { specs }),
     evidence: { inside: none, outside: none, facts: [...errorFacts(errors), ...countFacts(view, provider)] },
     next: safeRerunCommand(view, spec === undefined ? {} : { spec }) ?? '',
