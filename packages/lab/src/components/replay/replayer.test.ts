@@ -107,6 +107,8 @@ test.each([
   ['max_tokens does not support 8000. Only the default (256) is supported', 8000, [100, 300], [256], false],
   ['max_tokens is unsupported since version 2', 8000, [1, 400, 9000], [], false],
   ['max_tokens was reached before the reply ended. Try a higher value', 50, [10], [500], false],
+  ['Your budget is exhausted for this request. Reduce max_tokens or add credits', 9000, [20_000], [2000], false],
+  ['max_tokens: the requested output exceeded the maximum of this model', 9000, [20_000], [2000], false],
   // These errors quote the value, and lack the name of the field.
   ['The context holds at most 4096 tokens, and you need 4136 (40 as input, 4096 as output)', 4096, [8000, 4057], [4056, 1000], true],
   ['Maximum context length: 32,768 tokens. You asked for 40,012 (12 in the messages, 40,000 after)', 40_000, [32_757], [32_756], true],

@@ -13,6 +13,7 @@ const TOO_LOW = /\b(too (small|low|short|few)|minimum|at least|increase|(must|sh
 /** Such an error calls the rejected value itself the maximum, although it is too low. */
 const USED_UP =
   /\b(was reached|truncated|cut off|ran out|exhausted|(model|output|reply|response|answer|generation) (exceeded|reached|hit))\b/i;
+const ASKS_FOR_LESS = /\b(context|too (large|high|big)|reduce|decrease|lower)\b/i;
 
 /** A number that is part of a name, as in `gpt-4`, or a time to wait does not count. */
 const NUMBER = /(?<![\w.-])(\d+(?:\.\d+)?)\b(?!-|\.\d| (?:second|minute))/;
@@ -50,6 +51,12 @@ export function meetsOtherNumbers(message: string, rejected: number, value: numb
   return other.value < rejected ? value <= other.value : value >= other.value;
 }
 
+/** Whether the reply needed more tokens. "Exceeded" says so only if the rejected value itself is what was exceeded. */
+function isUsedUp(message: string, rejected: number): boolean {
+  const exceedsOtherLimit = /\bexceed/i.test(message) && !numbersIn(message).some(({ value }) => value === rejected);
+  return USED_UP.test(message) && !ASKS_FOR_LESS.test(message) && !exceedsOtherLimit;
+}
+
 /** Whether a message quotes a rejected value, and says something from which a better value follows. */
 export function explainsValue(message: string, rejected: number): boolean {
   const numbers = numbersIn(message).filter(({ before }) => !BEFORE_CODE.test(before));
@@ -81,7 +88,7 @@ function limitsIn(message: string, rejected: number): readonly number[] {
 }
 
 function directionOf(message: string, rejected: number, limits: readonly number[]): StatedLimit['direction'] {
-  if (limits.length === 0 && USED_UP.test(message) && !/\bcontext\b|\btoo (large|high|big)\b/i.test(message)) return 'up';
+  if (limits.length === 0 && isUsedUp(message, rejected)) return 'up';
   const [isTooHigh, isTooLow] = [TOO_HIGH.test(message), TOO_LOW.test(message)];
   const [hasLower, hasHigher] = [limits.some((limit) => limit < rejected), limits.some((limit) => limit > rejected)];
   // Both ends of a range lie on one side of the value, and the words may name only the far end.
