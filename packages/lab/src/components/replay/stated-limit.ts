@@ -57,10 +57,13 @@ function isUsedUp(message: string, rejected: number): boolean {
   return USED_UP.test(message) && !ASKS_FOR_LESS.test(message) && !exceedsOtherLimit;
 }
 
-/** Whether a message quotes a rejected value, and says something from which a better value follows. */
+/** Whether a message quotes a rejected token limit, and says something from which a better value follows. */
 export function explainsValue(message: string, rejected: number): boolean {
   const numbers = numbersIn(message).filter(({ before }) => !BEFORE_CODE.test(before));
-  if (!numbers.some(({ value }) => value === rejected)) return false;
+  const quotes = numbers.filter(({ value }) => value === rejected);
+  if (quotes.length === 0 || !/token/i.test(message)) return false;
+  // A value meets a limit that equals it, so such an error is about something else, such as the length of the prompt.
+  if (quotes.every(({ before }) => BEFORE_LIMIT.test(before)) && !isUsedUp(message, rejected)) return false;
   const sides = new Set(numbers.filter(({ value }) => value !== rejected).map(({ value }) => value < rejected));
   return statedLimit(message, rejected).direction !== undefined || sides.size === 1;
 }

@@ -22,6 +22,8 @@ test.each([
   ['quotes that limit without a hint at a better one', error('Bad value: 100000'), true],
   ['quotes it among unexplained numbers', error('Invalid: 7 / 100000 / 250000'), true],
   ['has that number as its code', error('Error code 100000: the input is too long'), true],
+  ['states a limit that happens to equal it', error('The prompt has 1525 tokens. The minimum for caching is 100000'), true],
+  ['counts something else than tokens', error('The cache key is too long: got 100000 characters'), true],
   ['quotes only other numbers', error('The prompt has 200000 tokens, and the maximum is 16384'), true],
   ['quotes a value that is no token limit', error('At most 1 image is allowed, but got 3'), true],
 ])('warns of an error exactly if an unrelated change ends it: one that %s', (_case, response, isVague) => {
