@@ -1,13 +1,14 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { range } from 'es-toolkit';
+import { intersection, range } from 'es-toolkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { aFinding } from '../../../../aisbf-check/testing/report/a-view.js';
 import { labSpec } from '../../topology/lab-spec.js';
 import type { ApplicationRequest } from './application/application-requests.js';
 import { cacheBypass } from './application/plain-client.js';
 import { labFrom } from './lab-file.js';
+import { specFiles } from './on-files/spec-file.js';
 import { writeReproduction } from './write-reproduction.js';
 
 const NEEDLE = 'invoice 4711';
@@ -48,8 +49,8 @@ test.each([
   ['many short messages', range(1000).map(() => user(NEEDLE)), undefined],
 ])('a body with %s is stored once, and the lab gets all of it', async (_name, earlier, prompt) => {
   const { folder, specs, script, filesWith } = await written(earlier, prompt);
-  expect(filesWith(NEEDLE)).toEqual(['request-1.json']);
-  expect(filesWith('request-1.json')).toEqual(['lab.json', 'repro.test.ts']);
+  expect(filesWith(NEEDLE)).toEqual(['body-1.json']);
+  expect(filesWith('body-1.json')).toEqual(['lab.json', 'repro.test.ts']);
   expect(await labFrom(folder)).toMatchObject({ shape: { spec: { specs } }, script });
 });
 
@@ -59,10 +60,17 @@ test('a small body stays in the test and in lab.json, as in the folders of earli
   expect(await labFrom(folder)).toMatchObject({ shape: { spec: { specs } } });
 });
 
+test('the files that --config writes into the same folder replace none of these', async () => {
+  const { folder, specs } = await written([], LONG);
+  const ofConfig = [...specFiles(specs).keys()];
+  expect(ofConfig).toContain('request-1.json');
+  expect(intersection(await readdir(folder), ofConfig)).toEqual([]);
+});
+
 test('a body file that is missing or lacks the value is named', async () => {
   const { folder } = await written([], LONG);
-  await writeFile(join(folder, 'request-1.json'), '{}');
-  await expect(labFrom(folder)).rejects.toThrow(/^Failed to read .*lab\.json: .*request-1\.json has no messages/);
-  await rm(join(folder, 'request-1.json'));
-  await expect(labFrom(folder)).rejects.toThrow(/^Failed to read .*lab\.json: .*ENOENT.*request-1\.json/);
+  await writeFile(join(folder, 'body-1.json'), '{}');
+  await expect(labFrom(folder)).rejects.toThrow(/^Failed to read .*lab\.json: .*body-1\.json has no messages/);
+  await rm(join(folder, 'body-1.json'));
+  await expect(labFrom(folder)).rejects.toThrow(/^Failed to read .*lab\.json: .*ENOENT.*body-1\.json/);
 });

@@ -16,21 +16,21 @@ export interface BodyFile {
   readonly text: string;
 }
 
-/** Returns a file for each request whose body is large. */
+/** Returns a file for each request whose body is large. `reproduce --config` may write `request-N.json` into the same folder. */
 export function bodyFilesOf(requests: readonly ApplicationRequest[]): ReadonlyMap<ApplicationRequest, BodyFile> {
   const files = new Map<ApplicationRequest, BodyFile>();
   for (const request of requests) {
     const { json } = request;
     const text = json === undefined ? (request.text ?? '') : JSON.stringify(json).split(MARKER_IN_JSON).join(MARKER_PLACEHOLDER);
     if (text.length > MAX_INLINE_LENGTH)
-      files.set(request, { name: `request-${files.size + 1}.${json === undefined ? 'txt' : 'json'}`, text });
+      files.set(request, { name: `body-${files.size + 1}.${json === undefined ? 'txt' : 'json'}`, text });
   }
   return files;
 }
 
 /** Stands in lab.json for a value that a body file holds. */
 const referenceSchema = z.strictObject({
-  $file: z.string().regex(/^request-\d+\.(json|txt)$/),
+  $file: z.string().regex(/^body-\d+\.(json|txt)$/),
   path: z.array(z.string()),
   /** Rules find a prompt without the white space at its ends. */
   isTrimmed: z.literal(true).optional(),
