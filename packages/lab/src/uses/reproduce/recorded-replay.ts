@@ -105,7 +105,7 @@ export function recordedReplay(view: RunView, findings: readonly RecordedFinding
 export interface HarmlessNodes {
   /** The balancer avoided these. */
   readonly hiddenNodes: readonly string[];
-  /** These failed only the requests that were sent to them directly, and served the balancer. */
+  /** These gave no response to direct requests, but served the balancer. */
   readonly servingNodes: readonly string[];
 }
 

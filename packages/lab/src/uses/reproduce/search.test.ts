@@ -151,6 +151,11 @@ describe('a node that failed only directly', () => {
     const { best } = await search(plan, () => matches.shift() ?? 'missing');
     expect([best?.setup.hiddenNodes, matches]).toEqual([[], []]);
   });
+
+  test.each(['node-slow@current', 'node-limits-concurrency@current'])('stays without another trial if it responded: %s', async (name) => {
+    const { best, tried } = await search(planOf(name), () => 'same');
+    expect([best?.setup.hiddenNodes, tried.length]).toEqual([[], 1]);
+  });
 });
 
 describe('a spec that the balancer refuses', () => {

@@ -14,7 +14,7 @@ export interface BalancerPart {
   responseFor(node: string, example: SentRequest): ReplayedResponse | null | undefined;
   /** Whether the balancer kept its clients from a node on which these direct requests failed, as health checks and retries do. */
   avoids(node: string, examples: readonly SentRequest[]): boolean;
-  /** Whether the node served the balancer a request that it failed directly, and failed none of the balancer's. */
+  /** Whether the node served the balancer a request that got no response directly, and failed none of the balancer's. */
   isServedBy(node: string): boolean;
 }
 
@@ -102,15 +102,14 @@ export function balancerPart(
   }
 
   const passesOn = (node: string): boolean => shown.some((one) => one.node === node);
-  const isServedBy = (node: string): boolean =>
-    !passesOn(node) &&
-    passed.some(({ request, failures }) => failures.some((failure) => failure.node === node && passedDespite(request, failure)));
+  const onlyDirect = passed.flatMap(({ request, failures }) => failures.filter((failure) => passedDespite(request, failure)));
 
   return {
-    isServedBy,
+    // A node that is slow or busy also passes some of the balancer's requests, although its clients suffer too.
+    isServedBy: (node) => !passesOn(node) && onlyDirect.some((failure) => failure.node === node && hasNoResponse(failure.example)),
     requests: exposures.map((exposure) => (explained.has(exposure) ? { ...exposure.request, failure: undefined } : exposure.request)),
     avoids(node, examples) {
-      const isReached = passesOn(node) || isServedBy(node);
+      const isReached = passesOn(node) || onlyDirect.some((failure) => failure.node === node);
       const isHidden = (failureClass: string): boolean =>
         !shown.some(({ example }) => classOf(example) === failureClass) && hides(failureClass);
       return examples.length > 0 && !isReached && (getsNoTraffic(node) || uniq(examples.map(classOf)).every(isHidden));
