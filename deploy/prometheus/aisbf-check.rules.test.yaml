@@ -122,6 +122,22 @@ tests:
           - { labels: '{cluster="blog",scope="--skip tls"}', value: 1 }
           - { labels: '{cluster="wiki"}', value: 1 }
 
+  - name: a job that got a filter or another name is not missed, but a lost or stopped one beside it is
+    interval: 1h
+    input_series:
+      - { series: 'aisbf_check_started_timestamp_seconds{instance="a",cluster="shop"}', values: 0x23 stale }
+      - { series: 'aisbf_check_started_timestamp_seconds{instance="a",cluster="shop",scope="--skip tls"}', values: _x24 86400+3600x36 }
+      - { series: 'aisbf_check_started_timestamp_seconds{instance="b",cluster="blog"}', values: 0x23 stale }
+      - { series: 'aisbf_check_started_timestamp_seconds{instance="b",cluster="news"}', values: _x24 86400+3600x36 }
+      - { series: 'aisbf_check_started_timestamp_seconds{instance="b",cluster="stopped"}', values: 0x60 }
+      - { series: 'aisbf_check_started_timestamp_seconds{instance="c",cluster="lost"}', values: 0x23 stale }
+    promql_expr_test:
+      - expr: *missed
+        eval_time: 60h
+        exp_samples:
+          - { labels: '{cluster="stopped"}', value: 1 }
+          - { labels: '{cluster="lost"}', value: 1 }
+
   - name: no metrics at all
     interval: 1h
     input_series: []

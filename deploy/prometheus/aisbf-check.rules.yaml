@@ -27,11 +27,18 @@ groups:
           summary: The last run of aisbf-check was inconclusive ({{ .Labels.cluster }})
           description: A required check could not be evaluated, or the run could not start. The log of the job says what to declare, permit or correct.
 
-      # A Pushgateway loses its series when it restarts, so the rule looks back 7 days. A narrowed run has a `scope`, and may be a
-      # single experiment. It counts as a job only if it ran on several days, or if its series remains and its cluster has no other run.
+      # A Pushgateway loses its series when it restarts, so the rule looks back 7 days. A series is replaced and not lost if its
+      # `instance` has a recent run under another name or filter. A narrowed run has a `scope`, and may be a single experiment.
+      # It counts as a job only if it ran on several days, or if its series remains and its cluster has no other run.
       - alert: AisbfCheckMissing
         expr: |
-          time() - max by (cluster, scope) (max_over_time(aisbf_check_started_timestamp_seconds[7d])) > 26 * 3600
+          time() - max by (cluster, scope) (
+            aisbf_check_started_timestamp_seconds
+            or (
+              max_over_time(aisbf_check_started_timestamp_seconds[7d])
+              unless ignoring (cluster, scope) time() - aisbf_check_started_timestamp_seconds{instance!=""} <= 26 * 3600
+            )
+          ) > 26 * 3600
           and on (cluster, scope) (
             max_over_time(aisbf_check_started_timestamp_seconds{scope=""}[7d])
             or max_over_time(aisbf_check_started_timestamp_seconds[7d]) - min_over_time(aisbf_check_started_timestamp_seconds[7d]) > 20 * 3600
