@@ -1,6 +1,8 @@
 import type { Assessment } from 'aisbf-check';
 import { allChecks } from 'aisbf-check/runs';
 import { expect, test } from 'vitest';
+import { unanswered } from '../../../aisbf-check/testing/checks/outcomes.js';
+import { instead } from '../../../aisbf-check/testing/stored/edits.js';
 import {
   down,
   nodesAt,
@@ -20,13 +22,18 @@ function startedAt(run: Assessment, at: string): Assessment {
   return { ...run, view: { ...run.view, record: { ...record, started: { ...record.started, at } } } };
 }
 
+interface Night extends Situation {
+  readonly exportsNothing?: true;
+}
+
 /** Returns the suspects of the errors that the last night exports. */
-function suspectsAfter(...nights: readonly Situation[]): readonly string[] {
+function suspectsAfter(...nights: readonly Night[]): readonly string[] {
   const runs: PastRun[] = [];
   let exported: readonly ExportedFinding[] = [];
-  for (const [day, situation] of nights.entries()) {
+  for (const [day, { exportsNothing, ...situation }] of nights.entries()) {
     const run = startedAt(runOf({ nodes: nodesAt('a', 'b', 'c', 'd'), ...situation }), new Date(Date.UTC(2027, 0, day + 1)).toISOString());
     runs.push(summariseRun(run, allChecks));
+    if (exportsNothing) continue;
     const { reported, repeated } = findingsToExport(run, exported, runs);
     exported = [...reported, ...repeated];
   }
@@ -36,9 +43,14 @@ function suspectsAfter(...nights: readonly Situation[]): readonly string[] {
 const [second, third] = [specFailsOn({ node: 'aisbf-2' }), specFailsOn({ node: 'aisbf-3' })];
 const onSecond: Situation = { edits: [second] };
 const onBoth: Situation = { edits: [second, third] };
+const STORE_CHECKS = ['identities', 'specs', 'redis-health'];
+const redisDown: Situation = { checks: STORE_CHECKS, edits: [instead(({ kind }) => kind === 'redis', unanswered('refused'))] };
+const healthy: Situation = { nodes: nodesAt('a', 'b', 'c') };
+const withoutRedis: Situation = { ...healthy, checks: STORE_CHECKS, without: ['redis'] };
+const byHand: Night = { allow: ['spends', 'mutates'], exportsNothing: true };
 const BOTH = 'node:aisbf-2,node:aisbf-3';
 
-test.for<readonly [string, readonly Situation[], readonly string[]]>([
+test.for<readonly [string, readonly Night[], readonly string[]]>([
   ['a fault that spreads keeps its first series', [onSecond, onBoth], [BOTH, 'node:aisbf-2']],
   ['a partial repair ends the wider series', [onBoth, onSecond], ['node:aisbf-2']],
   [
@@ -46,7 +58,15 @@ test.for<readonly [string, readonly Situation[], readonly string[]]>([
     [{ edits: [down(2)] }, { specs: [], isInterrupted: true }],
     ['node:aisbf-2'],
   ],
-  ['a night without the permission for chats ends nothing', [onSecond, { allow: [] }], ['node:aisbf-2']],
+  ['a permission that is withdrawn ends the series', [onSecond, { ...healthy, allow: [] }], []],
+  ['a store that leaves the cluster file ends the series', [redisDown, withoutRedis], []],
+  [
+    'an interrupted night ends nothing, whatever it lacks',
+    [redisDown, { ...withoutRedis, allow: [], isInterrupted: true }],
+    ['store:redis'],
+  ],
+  ['a repair ends the series after a run by hand with more permissions', [onSecond, { ...onSecond, ...byHand }, healthy], []],
+  ['a run by hand ends no series of a fault that spreads', [onSecond, { ...onSecond, ...byHand }, onBoth], [BOTH, 'node:aisbf-2']],
 ])('%s', ([, nights, suspects]) => {
   expect(suspectsAfter(...nights)).toEqual(suspects);
 });

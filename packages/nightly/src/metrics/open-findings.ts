@@ -1,7 +1,7 @@
-import { type Assessment, type Finding, fingerprintOf } from 'aisbf-check';
+import { type Assessment, type Cluster, type Finding, fingerprintOf } from 'aisbf-check';
 import { activeSpecNames, assessmentFor, findingSeriesOf, identify, isWaivedIn, standsFor } from 'aisbf-check/runs';
-import { difference, pick } from 'es-toolkit';
-import { type FindingEpisode, trackFindingEpisodes } from '../history/episodes.js';
+import { difference, isSubset, pick } from 'es-toolkit';
+import { coversPermissions, type FindingEpisode, trackFindingEpisodes } from '../history/episodes.js';
 import type { ExportedFinding } from '../history/metric-tables.js';
 import type { RunFinding } from '../history/run-summary.js';
 import type { PastRun } from '../history/run-tables.js';
@@ -48,6 +48,11 @@ const subjectOf = (finding: Finding): ExportedFinding['subject'] => ({
   unmet: (finding.unmet ?? []).map((failure) => pick(failure, ['spec', 'expectation'])),
 });
 
+const declaredIn = (cluster: Cluster): readonly string[] => [
+  ...(['entry', 'mysql', 'redis'] as const).filter((key) => cluster[key] !== undefined),
+  ...cluster.routes.map(({ id }) => `route ${id}`),
+];
+
 function reportedFindings(run: Assessment, runs: readonly PastRun[]): readonly ExportedFinding[] {
   const { document, view } = run;
   if (document.findings.length === 0) return [];
@@ -68,6 +73,7 @@ function reportedFindings(run: Assessment, runs: readonly PastRun[]): readonly E
       fingerprint,
       episodes: episodes.map((episode) => episode.fingerprint),
       soleSpecs: stored.filter((one) => one.fingerprint === fingerprint).flatMap(soleSpecsOf),
+      declared: declaredIn(view.ctx.cluster),
       subject: subjectOf(finding),
     };
   });
@@ -86,10 +92,17 @@ export function findingsToExport(
   const now = new Date(run.view.record.started.at);
   const activeSpecs = activeSpecNames(cluster);
   const reported = reportedFindings(run, runs);
+  // The history waits for a run with the same declarations and permissions. None may ever come, and the alert would then fire for ever.
+  const isWhole = runs.some((past) => past.isWhole && past.at === run.view.record.started.at);
+  const comparableRuns = runs.filter(({ allowed }) => !isWhole || coversPermissions(cluster.allow, allowed));
   const candidates = previous
+    .filter(({ declared }) => !isWhole || isSubset(declaredIn(cluster), declared))
     .filter(({ fingerprint }) => reported.every((finding) => finding.fingerprint !== fingerprint))
     .filter(({ soleSpecs }) => soleSpecs.length === 0 || soleSpecs.some((spec) => activeSpecs.includes(spec)))
     .map((finding) => ({ ...finding, isWaived: finding.isWaived || isWaivedIn(cluster, finding.subject, now) }));
-  const withActiveSpecs = runs.map((past) => ({ ...past, findings: past.findings.map((one) => withoutRetiredSpecs(one, activeSpecs)) }));
+  const withActiveSpecs = comparableRuns.map((past) => ({
+    ...past,
+    findings: past.findings.map((one) => withoutRetiredSpecs(one, activeSpecs)),
+  }));
   return { reported, repeated: stillOpen(candidates, withActiveSpecs) };
 }
