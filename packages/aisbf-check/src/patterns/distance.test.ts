@@ -32,7 +32,7 @@ describe('nodes and the balancer', () => {
   const far = fromAfar(everything, FAR_MS);
   const farOverTls = fromAfar(everything, FAR_MS, 2);
   const SLOW_NODE = ['node-health/aisbf-2/-/-/-/steady: fail too-slow'];
-  const SLOW_BALANCER = ['balancer-parity/-/-/-/balancer/answers: fail too-slow'];
+  const SLOW_BALANCER = ['balancer-parity/-/-/-/balancer/answers: fail delayed'];
 
   test.for<[string, readonly Edit[], Partial<Cluster>, readonly string[]]>([
     ['all are far', [far], {}, []],
@@ -40,7 +40,8 @@ describe('nodes and the balancer', () => {
     ['all are far, and only the balancer has TLS 1.2', [fromAfar(toNodes, FAR_MS), fromAfar(toBalancer, FAR_MS, 3)], TLS_AT_BALANCER, []],
     ['the balancer is reached over a longer way', [far, fromAfar(toBalancer, 250)], {}, []],
     ['one node is farther than the others', [fromAfar(everything, 80), fromAfar(secondNode, 220)], {}, []],
-    ['only one node is far', [fromAfar(secondNode, FAR_MS, 2)], TLS, []],
+    ['only one node is a little farther', [fromAfar(secondNode, 130, 2)], TLS, []],
+    ['only one node is behind a slow link', [fromAfar(secondNode, FAR_MS, 2)], TLS, SLOW_NODE],
     ['a near node is slow', [laterBy(secondNode, 400)], {}, SLOW_NODE],
     ['a far node is slow', [far, laterBy(secondNode, 400)], {}, SLOW_NODE],
     ['a far node is slow, with TLS', [farOverTls, laterBy(secondNode, 400)], TLS, SLOW_NODE],
@@ -63,6 +64,14 @@ describe('nodes and the balancer', () => {
   ] as const)('a far node that is %i ms slower gets the severity of a near one, %s', ([ms, severity]) => {
     const { findings } = diagnosedRerun({ checks: checksNamed(...CHECKS), edits: [far, laterBy(secondNode, ms)] });
     expect(findings).toMatchObject([{ id: 'node-slow', severity }]);
+  });
+
+  test.for([
+    ['the nodes are slow too', laterBy(everything, 150)],
+    ['all are far', fromAfar(everything, 80)],
+  ] as const)('a balancer that adds more than a second is an error if %s', ([, edit]) => {
+    const { findings } = diagnosedRerun({ checks: checksNamed(...CHECKS), edits: [edit, laterBy(toBalancer, 1200)] });
+    expect(findings).toMatchObject([{ id: 'balancer-slow', severity: 'error' }]);
   });
 
   test('a declared limit counts the whole time', () => {

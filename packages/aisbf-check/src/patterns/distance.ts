@@ -3,6 +3,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import { type Exchange, hasResponse } from '../contracts/exchange.js';
 import { destinationName } from '../model/key.js';
 import type { Destination, HttpRequest } from '../model/probe-request.js';
+import { isSlow } from './slow-thresholds.js';
 
 // From another continent, every request takes 300 ms longer, and one on a new connection up to 4 times that. The checks that measure time
 // leave this share out, so that it neither makes a component seem slow nor hides one that is.
@@ -84,7 +85,9 @@ function costsOf(cluster: Cluster, to: Destination, quickest: Durations, nodes: 
   }
   // In a short run a node may never get a request on an open connection, so the handshakes of the other nodes count too.
   const usualHandshakeMs = Math.max(handshakeMs, nodes.newMs - nearestMs);
-  return { openMs: roundTripMs, newMs: Math.min(quickest.newMs, roundTripMs + Math.min(usualHandshakeMs, trips.max * roundTripMs)) };
+  // The balancer may use the same link, so a node that is many times farther away than the nearest one counts as slow.
+  const openMs = isSlow(roundTripMs, 'response', nearestMs) ? nearestMs : roundTripMs;
+  return { openMs, newMs: Math.min(quickest.newMs, openMs + Math.min(usualHandshakeMs, trips.max * roundTripMs)) };
 }
 
 /** Measures the distance by the quickest responses of a run. Even a busy machine or cluster serves one of many requests without delay. */
@@ -95,7 +98,7 @@ export function distanceIn({ cluster, legacyDistance }: Run, exchanges: readonly
   const roundTripMs = ignoringShort(Math.min(nodes.openMs, nodes.newMs));
   const byTarget = groupBy(reads, ({ request }) => destinationName(request.to));
   const costsByTarget = mapValues(byTarget, (own) => own[0] && costsOf(cluster, own[0].request.to, quickestOf(own), nodes, roundTripMs));
-  if (Object.values(costsByTarget).every((costs) => !costs?.openMs)) return NO_DISTANCE;
+  if (Object.values(costsByTarget).every((costs) => !costs?.openMs && !costs?.newMs)) return NO_DISTANCE;
   const marker =
     (opensConnection: (request: HttpRequest) => boolean) =>
     <T extends Exchange>(unmarked: readonly T[]): readonly T[] =>

@@ -30,6 +30,8 @@ const controlNodes = ({ cluster }: CheckContext) => (probedNodes(cluster).length
 
 export const maxDelayRequests = (ctx: CheckContext): number => maxRepeatedReads(ctx, controlNodes(ctx).length);
 
+const wholeSpans = (exchanges: readonly Exchange[]) => exchanges.map(({ fromMs, toMs }) => ({ fromMs, toMs }));
+
 const nodeOf = ({ exchange }: Sample): string | undefined => exchange?.http?.servedBy?.node;
 
 /** If all late responses came from one of several nodes, the delay is on the link to that node. */
@@ -79,14 +81,14 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   const wasRateLimited = balancerObservations.some(({ admission }) => admission?.limited);
   if (nodes.length === 0 || wasRateLimited) return result;
   const byNode = Object.values(groupBy(direct, ({ request }) => destinationName(request.to)));
-  const slow = slowerThanEveryNode(
-    readsServedByFastNodes,
-    byNode,
-    readsServedByFastNodes.map(({ request }) => request.key),
-  );
+  const readKeys = readsServedByFastNodes.map(({ request }) => request.key);
+  // The allowance for distance is generous, and grows with slow nodes. It must not excuse a delay that stands out without it.
+  const slow =
+    slowerThanEveryNode(wholeSpans(readsServedByFastNodes), byNode.map(wholeSpans), readKeys) ??
+    slowerThanEveryNode(readsServedByFastNodes, byNode, readKeys);
   // A shorter delay is confirmed by the repetitions below.
   const isBeyondDoubt =
-    readsServedByFastNodes.every((read) => isSlow(Math.round(netLengthMs(read)), 'responseOnBusyMachine')) &&
+    isSlow((slow?.data.ms ?? 0) - (slow?.data.distanceMs ?? 0), 'responseOnBusyMachine') &&
     countSeparateIncidents(readsServedByFastNodes) >= MIN_SLOW_RESPONSES;
   if (slow !== undefined && isBeyondDoubt) return withData(slow, { delay: 'slow' });
   const lateRead = slowReadToRepeat(readsServedByFastNodes, direct);

@@ -4,9 +4,7 @@ import type { BalancedRequest, RootTraffic } from '../../../engine/balancer/root
 import type { CheckContext } from '../../../engine/check.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { fail, pass, unknown, withData } from '../../../engine/results.js';
-import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { TestResult } from '../../../model/test-result.js';
-import { distanceIn } from '../../../patterns/distance.js';
 import { MIN_SLOW_RESPONSES } from '../../../patterns/slowness.js';
 import { compareWithNodes, failureRateOf } from './comparison.js';
 import type { BalancerParityKind } from './kind.js';
@@ -43,7 +41,7 @@ function unknownUpstreams({ balanced, maybeNodes }: RootTraffic): readonly strin
 }
 
 const spansOf = (sent: readonly RootRequest[]) =>
-  sent.flatMap(({ fromMs, http, distanceMs }) => (http ? { fromMs, toMs: fromMs + http.headersMs, ...omitUndefined({ distanceMs }) } : []));
+  sent.flatMap(({ fromMs, http }) => (http ? { fromMs, toMs: fromMs + http.headersMs } : []));
 
 /** True if enough responses came from at least 2 nodes. A delay in all of these responses cannot be due to the connection to one node. */
 const coversSeveralNodes = (balanced: readonly BalancedRequest[]): boolean =>
@@ -70,9 +68,7 @@ export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestRes
   if (failed > 0)
     return fail('balancer-failed', `${failed} of ${of} requests through the balancer failed (${comparisonText})`, evidence, data);
   const hasEnoughRequests = of >= requestsToReachAllNodes(probedNodes(ctx.cluster).length);
-  const byNode = [...traffic.direct.values()];
-  const { mark } = distanceIn(ctx, [...balanced, ...byNode.flat()]);
-  const slow = slowerThanEveryNode(spansOf(mark(balanced)), byNode.map(mark).map(spansOf), evidence);
+  const slow = slowerThanEveryNode(spansOf(balanced), [...traffic.direct.values()].map(spansOf), evidence);
   if (slow !== undefined && (hasEnoughRequests || coversSeveralNodes(balanced))) return withData(slow, { ...data, failed: of });
   if (!hasEnoughRequests)
     return unknown('inconclusive', 'too few requests through the balancer for a result', evidence, {
