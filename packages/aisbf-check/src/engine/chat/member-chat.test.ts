@@ -48,10 +48,12 @@ it.each<[replies: string, outcome: string, passes?: MemberChat<TestResult>['pass
 
 it.each([
   [400, true],
+  [402, true],
+  [403, true],
+  [404, true],
   [413, true],
   [422, true],
   [401, false],
-  [404, false],
   [429, false],
   [500, false],
 ])("a control chat follows a member's status %i: %s", (status, isReset) => {

@@ -6,8 +6,8 @@ import type { CheckContext } from '../check.js';
 import { type Judging, observe } from '../judging.js';
 import { controlChatOf } from './controls.js';
 
-/** With these statuses, a provider rejects the content of one request. After any other error, a control chat may fail too. */
-const REJECTIONS_OF_CONTENT = [400, 413, 422];
+/** With these statuses, a provider rejects one request or one model. After any other error, a control chat may fail too. */
+const REJECTIONS = [400, 402, 403, 404, 413, 422];
 
 const variantAfter = (key: string): string => `reset after ${key}`;
 
@@ -19,7 +19,7 @@ export function* resetAfterRejection(ctx: CheckContext, request: HttpRequest): J
   const { chat, factors, to, key } = request;
   if (chat?.controlModel === undefined || factors.provider === undefined) return undefined;
   const { author, meaning } = exchangeOf(request, yield* observe(request)).reading;
-  if (author !== 'provider' || !REJECTIONS_OF_CONTENT.includes(quotedStatusIn(meaning.detail))) return undefined;
+  if (author !== 'provider' || !REJECTIONS.includes(quotedStatusIn(meaning.detail))) return undefined;
   const [reset] = yield* controlChatOf(ctx, to, { provider: factors.provider, model: chat.controlModel }, variantAfter(key));
   return reset;
 }

@@ -33,7 +33,7 @@ export interface ProviderLink {
   resetChat?: HttpRequest | undefined;
   /** Set once the test of a member has failed here. The run could do without that chat, so it takes no further risk on this link. */
   isClosed?: boolean;
-  /** The key of the one control chat that may follow all the same, because the provider rejected only the content of that chat. */
+  /** The key of the one control chat that may follow all the same, because the provider rejected only that chat or its model. */
   allowedReset?: string;
 }
 
