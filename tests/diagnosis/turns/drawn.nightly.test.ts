@@ -1,7 +1,17 @@
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { SEED } from '../../support/seed.js';
 import { drawNumber, drawOne, seededRandom, shuffled } from '../simulated/draw.js';
-import { expectGateToAgree, MODELS, PROVIDERS, providerError, QUESTION, specOn, startTurnsLab, wrongReply } from './oracle.js';
+import {
+  expectGateToAgree,
+  MODELS,
+  PROVIDERS,
+  permissionsFor,
+  providerError,
+  QUESTION,
+  specOn,
+  startTurnsLab,
+  wrongReply,
+} from './oracle.js';
 
 const DRAWS = Number(process.env['AISBF_CHECK_DRAWS'] ?? 40);
 const MEMBERS = PROVIDERS.flatMap((provider) => MODELS.map((model) => `${provider}/${model}`));
@@ -41,7 +51,7 @@ function keysOf(form: string, rotation: string): object {
 test.each(cases)('the gate agrees with the application: $id, $form, $bad $fault in $weights', async ({ id, isInner, fault, bad, form }) => {
   const rotation = isInner ? `around-${id}` : id;
   const rule = fault === 'wrong' ? wrongReply(bad) : providerError(bad, 400);
-  const { share } = await expectGateToAgree(turnsLab, rotation, [rule], keysOf(form, rotation));
+  const { share } = await expectGateToAgree(turnsLab, rotation, [rule], keysOf(form, rotation), permissionsFor(isInner));
   // At most four members take turns, so the oracle decides every case.
   expect(share === 0 || share >= 1 / 5).toBe(true);
 });

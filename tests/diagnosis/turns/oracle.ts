@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pick } from 'es-toolkit';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
+import type { Allowance } from '../../../packages/aisbf-check/src/model/effect.js';
 import type { ScriptRule } from '../../../packages/fake-aisbf/src/upstreams/script.js';
 import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import type { LabOptions } from '../../../packages/lab/src/api/lab-options.js';
@@ -18,6 +19,10 @@ export const MODELS = ['large', 'small'];
 export const QUESTION = 'When does the depot open?';
 export const RIGHT_REPLY = 'The depot opens at seven on all working days.';
 const REQUESTS = 24;
+const SPENDS: Allowance[] = ['spends'];
+
+/** The members of an inner rotation are tested only with `harm`. */
+export const permissionsFor = (isInner: boolean): Allowance[] => (isInner ? [...SPENDS, 'harm'] : SPENDS);
 
 /** The weight of each member, by `PROVIDER/MODEL`. A member may also be `rotation/ID`, or a provider without any model. */
 export type Weights = Readonly<Record<string, number>>;
@@ -78,11 +83,11 @@ export const specOn = (rotation: string, keys: object = {}) => ({
 });
 
 /** Every member replies rightly, unless one of the rules applies. `keys` go into the cluster file. */
-export async function runGate({ lab, folder }: TurnsLab, rules: readonly ScriptRule[], keys: object) {
+export async function runGate({ lab, folder }: TurnsLab, rules: readonly ScriptRule[], keys: object, allow = SPENDS) {
   await lab.upstreams.script([...rules, { when: { contains: QUESTION }, text: RIGHT_REPLY }]);
   const cluster = join(folder, 'gate.yaml');
   writeFileSync(cluster, JSON.stringify({ ...pick(parse(lab.clusterFile), ['nodes', 'entry', 'identities']), ...keys }));
-  const { document, view } = await runAndReplay({ cluster, env: lab.env, quick: true, allow: ['spends'] });
+  const { document, view } = await runAndReplay({ cluster, env: lab.env, quick: true, allow });
   const memberChats = view.record.observations.filter(
     ({ question, outcome }) => question.kind === 'http' && question.chat?.controlModel !== undefined && outcome.kind !== 'withheld',
   );
@@ -100,8 +105,8 @@ export async function failingShare({ lab }: TurnsLab, rotation: string): Promise
 }
 
 /** The gate must be red if a fifth of the application's requests fail, and green if none does. */
-export async function expectGateToAgree(turnsLab: TurnsLab, rotation: string, rules: readonly ScriptRule[], keys: object) {
-  const gate = await runGate(turnsLab, rules, keys);
+export async function expectGateToAgree(turnsLab: TurnsLab, rotation: string, rules: readonly ScriptRule[], keys: object, allow = SPENDS) {
+  const gate = await runGate(turnsLab, rules, keys, allow);
   const share = await failingShare(turnsLab, rotation);
   const titles = gate.document.findings.map(({ title }) => title).join('; ');
   if (share >= 1 / 5) expect(gate.document.exitCode, `${share} of the requests fail`).toBe(1);

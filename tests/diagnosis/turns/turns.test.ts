@@ -1,6 +1,6 @@
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { chatAs } from '../../lab/client.js';
-import { expectGateToAgree, providerError, QUESTION, runGate, specOn, startTurnsLab, wrongReply } from './oracle.js';
+import { expectGateToAgree, permissionsFor, providerError, QUESTION, runGate, specOn, startTurnsLab, wrongReply } from './oracle.js';
 
 const THREE = { 'oak/large': 10, 'elm/large': 10, 'fir/large': 10 };
 const ROTATIONS = {
@@ -28,7 +28,8 @@ test.each([
   ['one of two models of a provider', 'models', 'oak/small'],
   ['a member of an inner rotation', 'outer', 'oak/large'],
 ])('the gate is red, and names provider and model, if %s is wrong', async (_, rotation, member) => {
-  const { document, share } = await expectGateToAgree(turnsLab, rotation, [wrongReply(member)], { specs: [specOn(rotation)] });
+  const allow = permissionsFor(rotation === 'outer');
+  const { document, share } = await expectGateToAgree(turnsLab, rotation, [wrongReply(member)], { specs: [specOn(rotation)] }, allow);
   expect(share).toBeGreaterThan(1 / 5);
   expect(document.findings).toMatchObject([
     {

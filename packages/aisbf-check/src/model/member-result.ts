@@ -5,6 +5,7 @@ export const WHY_UNTESTED = [
   'no-models',
   'selection',
   'spares',
+  'inner-rotation',
   'several-steps',
   'budget',
   'time',

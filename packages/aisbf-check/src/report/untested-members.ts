@@ -14,6 +14,7 @@ const REASONS: Readonly<Record<WhyUntested, (names: Names) => string>> = {
   'no-models': ({ members }) => `the rotation lists no models for ${members}`,
   selection: () => 'a selection model decides which of them get a chat',
   spares: () => 'they are spares, and serve because the preferred member fails',
+  'inner-rotation': ({ members }) => `behind an inner rotation, a direct chat to ${members} could start a cooldown`,
   'several-steps': ({ tests }) => `only a spec of one step is sent to each, unlike ${tests}`,
   budget: () => 'the budget was used up',
   time: () => 'the run ended before their chats',

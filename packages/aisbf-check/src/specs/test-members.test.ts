@@ -54,13 +54,19 @@ describe('a wrong reply of beta/m', () => {
     `${EVEN}, passes: 2 of 3`,
     `${EVEN}, on: balancer`,
     `${chat('rotation/models')}, ${OK}`,
-    `${chat('rotation/outer')}, ${OK}`,
     `${chat('rotation/circle')}, ${OK}`,
     `${chat('autoselect/one')}, ${OK}`,
     `request: POST /api/v1/chat/completions, json: { model: rotation/even, messages: [{ role: user, content: hi }] }, expect: { body: { not: { contains: wrong } } }`,
   ])('fails %s', (keys) => {
     const { result } = run(keys, [WRONG]);
     expect(result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'], rightMembers: [expect.any(String)] } });
+  });
+
+  it('behind an inner rotation is asked for only if harm is allowed', () => {
+    const keys = `${chat('rotation/outer')}, ${OK}`;
+    const { result, direct } = run(keys, [WRONG], { cluster: { allow: ['spends'] } });
+    expect([result.status, result.data['whyUntested'], direct]).toEqual(['pass', 'inner-rotation', []]);
+    expect(run(keys, [WRONG], { cluster: { allow: ['spends', 'harm'] } }).result.data['wrongMembers']).toEqual(['beta/m']);
   });
 
   it.each<[string, Settings?]>([

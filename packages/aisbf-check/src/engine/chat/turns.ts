@@ -22,6 +22,8 @@ export interface TurnTaker extends Member {
   readonly controlModel: string;
   /** True if that chat did not complete on this node. */
   readonly hasFailed: boolean;
+  /** True if only an inner rotation names the provider, so that it got no control chat before the chats through the route. */
+  readonly lacksControl?: boolean;
 }
 
 export interface Turns {
@@ -104,6 +106,7 @@ function* findTurns(ctx: CheckContext, route: RouteOnNode): Judging<Turns> {
     ...member,
     controlModel: ([...controlled, ...direct].find(({ provider }) => provider === member.provider) ?? member).model,
     hasFailed: failed.has(member.provider),
+    lacksControl: !controlled.some(({ provider }) => provider === member.provider),
   }));
   return { members: turnTakers, rotations: entered, ...(hasAutoselect && { whyUntested: 'selection' }) };
 }
