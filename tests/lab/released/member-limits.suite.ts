@@ -20,7 +20,7 @@ const startCuttingProvider = () =>
     response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(chat === undefined ? { data: [] } : completion));
   });
 
-it('a member whose direct reply ends at a limit that its rotation raises is untested', { timeout: REAL_TIMEOUT_MS }, async () => {
+it('a member gets the token limit that its rotation raises', { timeout: REAL_TIMEOUT_MS }, async () => {
   const { port, close } = await startCuttingProvider();
   onTestFinished(close);
   await using turnsLab = await startTurnsLab(
@@ -31,5 +31,5 @@ it('a member whose direct reply ends at a limit that its rotation raises is unte
   for (const { egress } of turnsLab.lab.nodes) egress.setHost(host, { host: '127.0.0.1', port });
   const { document, share } = await expectGateToAgree(turnsLab, 'limited', [], { specs: [specOn('limited')] });
   expect({ share, findings: document.findings }).toEqual({ share: 0, findings: [] });
-  expect(document.remarks).toEqual([expect.stringMatching(/take turns.*the direct reply of elm\/large ended at a token limit/)]);
+  expect(document.remarks).toBeUndefined();
 });

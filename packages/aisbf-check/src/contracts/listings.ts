@@ -34,6 +34,15 @@ const rotationSchema = z.looseObject({
 export const providersWithoutModels = (json: unknown): readonly string[] =>
   (parseListing(rotationSchema, json)?.providers ?? []).filter(({ models }) => !models?.length).map(({ provider_id }) => provider_id);
 
+const limitedModelSchema = z.looseObject({ name: z.string(), max_tokens: z.int().positive() });
+
+/** Returns the `max_tokens` that a rotation gives the chats of one member, from `GET /api/rotations/ID`. */
+export const memberTokenLimitIn = (json: unknown, { provider, model }: Member): number | undefined =>
+  (parseListing(rotationSchema, json)?.providers ?? [])
+    .filter(({ provider_id }) => provider_id === provider)
+    .flatMap(({ models }) => (models ?? []).map((entry) => parseListing(limitedModelSchema, entry)))
+    .find((entry) => entry?.name === model)?.max_tokens;
+
 /**
  * Returns the rotations that each autoselect chooses among, from `GET /api/autoselect`. `selector` is the model that makes the choice. It is
  * set only if the listing names it as provider and model, which released nodes do not (measured on 0.99.87).

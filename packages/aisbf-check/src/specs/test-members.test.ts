@@ -1,3 +1,4 @@
+import { isPlainObject } from 'es-toolkit';
 import { describe, expect, it } from 'vitest';
 import { admin } from '../../testing/checks/context.js';
 import { answered } from '../../testing/checks/outcomes.js';
@@ -124,6 +125,17 @@ it.each([
   expect([result.status, direct.length > 0]).toEqual([status, true]);
 });
 
+const LIMITED = { providers: [{ provider_id: 'beta', models: [{ name: 'm', max_tokens: 12 }] }] };
+const listsLimit: Script = ({ path }) => (path === '/api/rotations/even' ? answered(200, LIMITED) : undefined);
+
+it.each([
+  ['', [undefined, 12]],
+  ['max_tokens: 50', [50, 50]],
+])("a member's direct chat gets the token limit that its rotation would add to { %s }", (fields, limits) => {
+  const { direct } = run(`${chat('rotation/even', fields)}, ${OK}`, [], {}, listsLimit);
+  expect(direct.map(({ body }) => (isPlainObject(body) ? body['max_tokens'] : body))).toEqual(limits);
+});
+
 it('an empty completion is a wrong reply, because a route does not fail over from it', () => {
   expect(run(EVEN, [chatAnswer('')]).result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'] } });
 });
@@ -139,6 +151,7 @@ it.each<[why: string, keys: string, replies?: readonly Outcome[], settings?: Set
   ['token-limit', `${chat('rotation/even', 'max_tokens: 4')}, ${OK}`, [chatAnswer('o', usage(4))]],
   ['route-settings', `${chat('rotation/even')}, expect: { maxTokens: 9 }`, [chatAnswer('ok', usage(50))], {}, withUsage],
   ['route-settings', `${chat('rotation/even')}, expect: { json: { routed: true } }`, [], {}, onlyRouteAdds],
+  ['route-settings', EVEN, [WRONG], {}, ({ step, testsMember }) => (step && testsMember ? WRONG : undefined)],
   ['refused', EVEN, [answered(403, { detail: 'Invalid authentication token' })]],
   ['provider-failed', EVEN, [SKIPPED_FOR_COOLDOWN]],
   ['provider-failed', EVEN, [], {}, alphaIsDown],
@@ -149,6 +162,10 @@ it.each<[why: string, keys: string, replies?: readonly Outcome[], settings?: Set
   ['no-models', `${chat('rotation/open')}, ${OK}`, [WRONG]],
 ])('a member is untested (%s) in %s, which passes', (whyUntested, keys, replies = [], settings = {}, script = () => undefined) => {
   expect(run(keys, replies, settings, script).result).toMatchObject({ status: 'pass', data: { whyUntested } });
+});
+
+it("a reply that the member's own token limit cuts off is wrong, because the route cuts it off too", () => {
+  expect(run(EVEN, [CUT_OFF], {}, listsLimit).result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'] } });
 });
 
 it('without a global token, it is unknown whether members take turns', () => {

@@ -1,7 +1,7 @@
 import { omit, partition, uniq } from 'es-toolkit';
-import type { Member } from '../contracts/contract.js';
 import { maxMemberCost, usualMemberCost } from '../engine/chat/member-cost.js';
 import { testsMembers, untestedTurns, withInnerProviders, withMemberTests } from '../engine/chat/member-tests.js';
+import type { TurnTaker } from '../engine/chat/turns.js';
 import type { CheckContext, CostPart } from '../engine/check.js';
 import type { Judging } from '../engine/judging.js';
 import { nodesReachedThrough } from '../engine/nodes.js';
@@ -50,15 +50,16 @@ function chatOf({ action }: SpecStep): Omit<ChatAction, 'model'> {
 }
 
 /** One failed stream starts a cooldown, so a member gets none. */
-function stepForMember({ step, isStream }: SpecCall, member: Member): SpecStep {
+function stepForMember({ step, isStream }: SpecCall, member: TurnTaker): SpecStep {
   const chat = chatOf(step);
   const dropped = isStream ? [...NOT_OF_MEMBER, ...OF_WHOLE_RESPONSE] : NOT_OF_MEMBER;
   const kept = step.expect.filter(({ kind }) => !dropped.includes(kind));
   // The first unmet expectation decides, and a token count may prove nothing.
   const [tokenLimits, others] = partition(kept, ({ kind }) => kind === 'maxTokens');
+  const limit = omitUndefined({ max_tokens: chat.fields['max_tokens'] ?? member.maxTokens });
   return {
     ...omit(step, ['withinMs']),
-    action: { ...chat, model: memberName(member), fields: omit(chat.fields, ['model', 'stream', 'stream_options']) },
+    action: { ...chat, model: memberName(member), fields: { ...omit(chat.fields, ['model', 'stream', 'stream_options']), ...limit } },
     expect: [...others, ...tokenLimits],
   };
 }
@@ -75,7 +76,7 @@ function whyNotComparable({ step, isStream }: SpecCall, result: SpecResult): Why
   return isStream && result.status === 'pass' && step.expect.some(needsStream) ? 'stream' : undefined;
 }
 
-function* sendToMember(test: SpecTest, call: SpecCall, node: string, member: Member, attempt: number): Judging<SpecResult> {
+function* sendToMember(test: SpecTest, call: SpecCall, node: string, member: TurnTaker, attempt: number): Judging<SpecResult> {
   const spec = { ...test.spec, steps: [stepForMember(call, member)] };
   const { result } = yield* runAttempt({ ...test, spec, origin: toNode(node) }, attempt);
   const whyUntested = whyNotComparable(call, result);
@@ -107,7 +108,6 @@ export function* runTestWithMembers(test: SpecTest): Judging<SpecResult> {
       nodes: uniq(specTargets(ctx, spec).flatMap((to) => nodesReachedThrough(ctx, to))),
       passes: spec.passes,
       send: (node, member, attempt) => sendToMember(test, call, node, member, attempt),
-      mayNeedRoute: (failure) => missed(call.step, failure, OF_WHOLE_RESPONSE),
     },
     result,
   );

@@ -79,7 +79,8 @@ function* tryOnce<R extends TestResult>(chat: MemberChat<R>, node: string, membe
   // The rotation may give this member a higher limit than a direct chat gets.
   const { http } = exchangeOf(request, observation);
   const limit = isPlainObject(request.body) ? request.body['max_tokens'] : undefined;
-  return http !== undefined && endedAtTokenLimit(http, limit) ? untested('token-limit') : { kind: 'wrong', result };
+  const mayBeRaised = limit === undefined || limit !== member.maxTokens;
+  return http !== undefined && mayBeRaised && endedAtTokenLimit(http, limit) ? untested('token-limit') : { kind: 'wrong', result };
 }
 
 /** Earlier chats through any route may have left a count on the node. A completed control chat clears it. */

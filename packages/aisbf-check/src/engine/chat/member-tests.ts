@@ -1,7 +1,7 @@
 import { uniq } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
-import { providersWithoutModels } from '../../contracts/listings.js';
+import { memberTokenLimitIn, providersWithoutModels } from '../../contracts/listings.js';
 import { type MemberData, memberName, type WhyUntested } from '../../model/member-result.js';
 import type { Destination, Factors } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
@@ -26,8 +26,6 @@ export interface CalledRoute {
 export interface MemberTest<R extends TestResult> extends CalledRoute, MemberChat<R> {
   /** The nodes that the same spec or route tests on all its targets. They share one chat for each member. */
   readonly nodes: readonly string[];
-  /** True for a failure that may be due to the missing route alone. It counts only if some member does not have it. */
-  mayNeedRoute?(result: R): boolean;
 }
 
 /** Some checks call `afterEverything` several times in a row before they send a probe. */
@@ -70,8 +68,8 @@ export function* untestedTurns(ctx: CheckContext, route: CalledRoute, why: WhyUn
   return reason === undefined ? {} : untestedData(route, reason);
 }
 
-/** A member without models stands for all models of its provider. The listing of all rotations omits it, so this reads each one. */
-function* unlistedProviders(ctx: CheckContext, { node, rotations }: NodeTurns): Judging<readonly string[]> {
+/** The listing of all rotations omits the settings of a member, and a member without models. So this reads each rotation. */
+function* readRotations(ctx: CheckContext, { node, rotations }: NodeTurns): Judging<readonly unknown[]> {
   if (rotations.length === 0) return [];
   if (ctx.cluster.budget?.requests !== undefined) yield* afterAllOthers(ctx);
   const bearer = yield* readerOf(ctx, node, 'rotations');
@@ -79,7 +77,14 @@ function* unlistedProviders(ctx: CheckContext, { node, rotations }: NodeTurns): 
   const reads = yield* together(
     paths.map((path) => attempt(jsonOf(ctx, asMemberTest(getRequest(ctx, { to: toNode(node), bearer, path }))))),
   );
-  return reads.flatMap((read) => (read.kind === 'value' ? providersWithoutModels(read.value) : []));
+  return reads.flatMap((read) => (read.kind === 'value' ? [read.value] : []));
+}
+
+/** The token limit of the cluster file is part of the chat through the route, so the rotation adds none then. */
+function* withTokenLimit(ctx: CheckContext, turns: NodeTurns, member: TurnTaker): Judging<TurnTaker> {
+  if (ctx.cluster.limits.maxAnswerTokens !== undefined) return member;
+  const limits = (yield* readRotations(ctx, turns)).flatMap((rotation) => memberTokenLimitIn(rotation, member) ?? []);
+  return { ...member, maxTokens: limits[0] };
 }
 
 interface Tested<R> {
@@ -102,9 +107,10 @@ function* testOnSharedNode<R extends TestResult>(
   const { model, identity, nodes } = test;
   const node = nodes[own.members.indexOf(member) % nodes.length] ?? own.node;
   const there = (yield* turnsOnNode(ctx, { node, model, identity })).members.find((one) => memberName(one) === name && !one.hasFailed);
-  const shared = there && { name, node, outcome: yield* testMember(ctx, test, node, there) };
+  const limited = yield* withTokenLimit(ctx, { ...own, node: nodes[0] ?? own.node }, member);
+  const shared = there && { name, node, outcome: yield* testMember(ctx, test, node, { ...there, maxTokens: limited.maxTokens }) };
   if (shared !== undefined && (shared.outcome.kind !== 'wrong' || test.to.kind === 'balancer')) return shared;
-  const outcome = yield* testMember(ctx, test, own.node, member);
+  const outcome = yield* testMember(ctx, test, own.node, limited);
   const isConclusive = outcome.kind === 'right' || outcome.kind === 'wrong';
   return shared === undefined || isConclusive ? { name, node: own.node, outcome } : shared;
 }
@@ -124,7 +130,9 @@ function* testEach<R extends TestResult>(
   if (byName.size === 0) return [];
   yield* afterAllOthers(ctx);
   const tested = yield* together([...byName.values()].map(({ own, member }) => testOnSharedNode(ctx, test, own, member)));
-  const needsRoute = tested.every(({ outcome }) => outcome.kind === 'wrong' && test.mayNeedRoute?.(outcome.result) === true);
+  // One of the members has passed through the route. If all fail without it, they lack its settings, such as a default token limit.
+  const areAllListed = turns.every(({ whyUntested }) => whyUntested === undefined);
+  const needsRoute = areAllListed && tested.every(({ outcome }) => outcome.kind === 'wrong');
   return needsRoute ? tested.map((one) => ({ ...one, outcome: { kind: 'untested', why: 'route-settings' } })) : tested;
 }
 
@@ -149,7 +157,7 @@ function* gapsOf(ctx: CheckContext, test: MemberTest<TestResult>, turns: readonl
   if (why !== undefined) return untestedData(test, why, names);
   // One node answers for all targets.
   const first = turns.find(({ node }) => node === test.nodes[0]);
-  const unlisted = first === undefined ? [] : yield* unlistedProviders(ctx, first);
+  const unlisted = first === undefined ? [] : (yield* readRotations(ctx, first)).flatMap(providersWithoutModels);
   return unlisted.length === 0 ? {} : untestedData(test, 'no-models', unlisted);
 }
 

@@ -36,7 +36,7 @@ function* sendToMember(ctx: CheckContext, { route, chat }: RouteAndChat, node: s
   const routePrompt = chat.routePrompt ?? (chat.stream ? STREAM_PROMPT : undefined);
   const options = { identity, model, providers: [member.provider], nth: `${attempt} of ${memberName(member)} in ${route.id}` };
   const sent = yield* tryChatTargets(toNode(node), ctx.contract.chatWays(model, identity), (to, way) =>
-    chatRequest(ctx, { ...options, to, way, ...omitUndefined({ routePrompt }) }),
+    chatRequest(ctx, { ...options, to, way, ...omitUndefined({ routePrompt, maxTokens: member.maxTokens }) }),
   );
   return sent?.question;
 }

@@ -24,6 +24,8 @@ export interface TurnTaker extends Member {
   readonly hasFailed: boolean;
   /** True if only an inner rotation names the provider, so that it got no control chat before the chats through the route. */
   readonly lacksControl?: boolean;
+  /** The token limit that the rotation would add to a chat without one. */
+  readonly maxTokens?: number | undefined;
 }
 
 export interface Turns {
