@@ -10,13 +10,13 @@ const READ = '- { name: index, as: ops, request: GET / }';
 /** So many chats through the balancer take the place of its spot check. */
 const MANY_CHATS = [...'abcdefgh'].map((name) => `- { name: ${name}, as: ops, chat: { model: alpha/m, prompt: ${name} } }`).join('\n');
 
-async function gate(specFile: string, upstreams: readonly string[], quick: boolean) {
+async function gate(specFile: string, upstreams: readonly string[], quick: boolean, clusterKeys = '') {
   let turn = 0;
   const balancer = (request: Received): Reply => ({
     ...respond(request),
     headers: { 'x-upstream': upstreams[turn++ % upstreams.length] ?? '' },
   });
-  const options = { quick, balancer, entryKeys: ', upstreamHeader: x-upstream', checks: [specs, balancerParity] };
+  const options = { quick, balancer, clusterKeys, entryKeys: ', upstreamHeader: x-upstream', checks: [specs, balancerParity] };
   const { exitCode, findings, view } = await runSpecs(specFile, respond, { ...options, allow: ['spends'] });
   return {
     exitCode,
@@ -39,4 +39,12 @@ test.each([
   ['has its own name for one node', ['n1', 'n2', 'pod-c'], true],
 ])('a quick run reports nothing if the balancer %s', async (_, upstreams, isSampled) => {
   expect(await gate(READ, upstreams, true)).toEqual({ exitCode: 0, findings: [], isSampled });
+});
+
+test.each([
+  [40, false],
+  [1000, true],
+])('with a budget of %i requests, a quick run passes, and samples the balancer: %s', async (requests, isSampled) => {
+  const result = await gate(READ, ['n1', 'n2', 'n3', 'n4'], true, `budget: { requests: ${requests} }`);
+  expect(result).toMatchObject({ exitCode: 0, isSampled });
 });

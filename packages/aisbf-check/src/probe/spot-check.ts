@@ -1,3 +1,4 @@
+import { sumBy } from 'es-toolkit';
 import { httpExchanges } from '../contracts/exchange.js';
 import { httpResponseOf } from '../contracts/http-response.js';
 import { balancerRootRequest, nodeRootRequest } from '../engine/balancer/balancer-roots.js';
@@ -8,6 +9,7 @@ import type { CheckContext } from '../engine/check.js';
 import { afterAll, type Judging } from '../engine/judging.js';
 import { probedNodes } from '../engine/nodes.js';
 import type { HttpRequest } from '../model/probe-request.js';
+import type { TestCase } from '../model/test-case.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { sendAll } from './scheduler/scheduler.js';
 import type { Session } from './session.js';
@@ -53,12 +55,22 @@ function hasNamedUnknownUpstream({ seen }: Session): boolean {
   return upstreams.some(({ node }) => node === undefined) && upstreams.some(({ node }) => node !== undefined);
 }
 
+const isOfBalancer = ({ check, node }: TestCase): boolean => check === 'balancer-parity' && node === undefined;
+
+/** A sample that the budget cuts short would make the run inconclusive, although another name for a node is no fault. */
+function canAffordFullSample({ budget }: Session, leftOut: readonly PlannedCase[], ctx: CheckContext): boolean {
+  // The test cases of `balancer-parity` share their requests, so only the balancer's own is counted.
+  const sample = leftOut.filter(({ cell }) => isOfBalancer(cell) || BALANCER_TESTS.includes(`${cell.check}/${cell.part}`));
+  const maxRequests = sumBy(sample, ({ check, cell }) => check.worstCase(cell, ctx).requests);
+  return budget.spent.requests + maxRequests <= (budget.limit.requests ?? Number.POSITIVE_INFINITY);
+}
+
 /** Without this spot check, a quick run that only reads would pass with a dead balancer. */
 export async function isBalancerFine(session: Session, leftOut: readonly PlannedCase[], ctx: CheckContext): Promise<boolean> {
-  const sampling = leftOut.filter(({ cell }) => cell.check === 'balancer-parity' && cell.node === undefined);
+  const sampling = leftOut.filter(({ cell }) => isOfBalancer(cell));
   let isFine = sampling.length === 0;
   await sendAll(session, sampling, function* () {
-    isFine = (yield* passesSpotCheck(ctx)) && !hasNamedUnknownUpstream(session);
+    isFine = (yield* passesSpotCheck(ctx)) && !(hasNamedUnknownUpstream(session) && canAffordFullSample(session, leftOut, ctx));
   });
   return isFine;
 }
