@@ -1,13 +1,15 @@
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { chatAs } from '../../lab/client.js';
-import { expectGateToAgree, permissionsFor, providerError, QUESTION, runGate, specOn, startTurnsLab, wrongReply } from './oracle.js';
+import { expectGateToAgree, providerError, QUESTION, runGate, specOn, startTurnsLab, wrongReply } from './oracle.js';
 
 const THREE = { 'oak/large': 10, 'elm/large': 10, 'fir/large': 10 };
 const ROTATIONS = {
   third: THREE,
   models: { 'oak/large': 10, 'oak/small': 10 },
   outer: { 'rotation/inner': 10 },
-  inner: { 'oak/large': 10, 'elm/large': 10 },
+  inner: { 'fir/large': 10, 'elm/large': 10 },
+  around: { 'rotation/retired': 10 },
+  retired: { 'oak/large': 10, 'oak/small': 10 },
   entry: THREE,
   spare: { 'oak/large': 10, 'elm/large': 10, 'fir/large': 5 },
   unlisted: { 'oak/large': 10, elm: 10 },
@@ -26,10 +28,9 @@ const threeSpecsOn = (rotation: string) => ['a', 'b', 'c'].map((name) => specOn(
 test.each([
   ['the third of three members', 'third', 'fir/large'],
   ['one of two models of a provider', 'models', 'oak/small'],
-  ['a member of an inner rotation', 'outer', 'oak/large'],
+  ['a member of an inner rotation', 'outer', 'fir/large'],
 ])('the gate is red, and names provider and model, if %s is wrong', async (_, rotation, member) => {
-  const allow = permissionsFor(rotation === 'outer');
-  const { document, share } = await expectGateToAgree(turnsLab, rotation, [wrongReply(member)], { specs: [specOn(rotation)] }, allow);
+  const { document, share } = await expectGateToAgree(turnsLab, rotation, [wrongReply(member)], { specs: [specOn(rotation)] });
   expect(share).toBeGreaterThan(1 / 5);
   expect(document.findings).toMatchObject([
     {
@@ -98,4 +99,11 @@ test('after any other error of a member, its node sends the provider nothing mor
     'the count of failures stays on aisbf-1, so this run sent fir nothing more there',
   ]);
   expect((await chatAs(lab, lab.node('aisbf-2').url, 'ops', 'fir/large')).status).toBe(200);
+});
+
+test('a retired model behind an inner rotation does not take the other model of its provider down', async () => {
+  const retired = { when: { model: 'oak/large' }, status: 404, text: 'This model is retired.' };
+  const { document, share } = await expectGateToAgree(turnsLab, 'around', [retired], { specs: [specOn('around')] });
+  expect(share).toBe(0);
+  expect(document.remarks?.join()).toContain('behind an inner rotation');
 });

@@ -57,7 +57,9 @@ const finding = z.looseObject({
   about: z
     .string()
     .exactOptional()
-    .describe('Identifies the finding across runs where its suspects do not, for example if it has none, or if they are nodes of a DNS name.'),
+    .describe(
+      'Identifies the finding across runs where its suspects do not, for example if it has none, or if they are nodes of a DNS name.',
+    ),
   replaces: z.array(z.string()).exactOptional().describe('Fingerprints of the findings that were merged into it, or that it corrects.'),
   failedChecks: z.array(z.string()).exactOptional().describe('Only for unattributed: the checks whose failures the title counts.'),
   pattern: z.enum(PATTERN_NAMES).exactOptional().describe('Which requests of the suspects fail or are slow.'),

@@ -14,7 +14,8 @@ const REASONS: Readonly<Record<WhyUntested, (names: Names) => string>> = {
   'no-models': ({ members }) => `the rotation lists no models for ${members}`,
   selection: () => 'a selection model decides which of them get a chat',
   spares: () => 'they are spares, and serve because the preferred member fails',
-  'inner-rotation': ({ members }) => `behind an inner rotation, a direct chat to ${members} could start a cooldown`,
+  'inner-rotation': ({ members }) =>
+    `behind an inner rotation, a direct chat to ${members} could start a cooldown of its provider's other models`,
   'several-steps': ({ tests }) => `only a spec of one step is sent to each, unlike ${tests}`,
   budget: () => 'the budget was used up',
   time: () => 'the run ended before their chats',

@@ -63,11 +63,22 @@ describe('a wrong reply of beta/m', () => {
     expect(result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'], rightMembers: [expect.any(String)] } });
   });
 
-  it('behind an inner rotation is asked for only if harm is allowed', () => {
+  it('behind an inner rotation is asked for only if harm is allowed, because a rotation has another model of beta', () => {
     const keys = `${chat('rotation/outer')}, ${OK}`;
     const { result, direct } = run(keys, [WRONG], { cluster: { allow: ['spends'] } });
-    expect([result.status, result.data['whyUntested'], direct]).toEqual(['pass', 'inner-rotation', []]);
+    expect(result).toMatchObject({ status: 'pass', data: { whyUntested: 'inner-rotation', untestedMembers: ['beta/m'] } });
+    expect(direct.map(({ factors }) => factors.provider)).toEqual(['alpha']);
     expect(run(keys, [WRONG], { cluster: { allow: ['spends', 'harm'] } }).result.data['wrongMembers']).toEqual(['beta/m']);
+  });
+
+  it('behind an inner rotation fails the test if no other model of beta is in use', () => {
+    const listing = { outer: rotation({ 'rotation/even': 9 }), even: rotation({ 'alpha/m': 9, 'beta/m': 9 }) };
+    const script: Script = ({ path, step, factors }) => {
+      if (path === '/api/rotations') return answered(200, listing);
+      return step && factors.provider === 'beta' ? WRONG : undefined;
+    };
+    const { result } = simulate(`as: ops, ${chat('rotation/outer')}, ${OK}`, script, { cluster: { allow: ['spends'] } });
+    expect(result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'] } });
   });
 
   it.each<[string, Settings?]>([

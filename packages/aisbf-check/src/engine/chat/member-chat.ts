@@ -96,8 +96,7 @@ export function* testMember<R extends TestResult>(
   node: string,
   member: TurnTaker,
 ): Judging<MemberOutcome<R>> {
-  // The inner rotation may have hidden a rejection, and the node's count would then reach a cooldown with one failed direct chat.
-  if (member.lacksControl && !ctx.cluster.allow.includes('harm')) return untested('inner-rotation');
+  if (member.endangersOtherModels && !ctx.cluster.allow.includes('harm')) return untested('inner-rotation');
   const notReady = member.hasFailed ? untested('provider-failed') : yield* clearCount(ctx, node, member);
   if (notReady !== undefined) return notReady;
   const { needed, attempts } = chat.passes ?? { needed: 1, attempts: 1 };

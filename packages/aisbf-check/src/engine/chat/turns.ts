@@ -9,6 +9,7 @@ import { globalIdentities } from '../nodes.js';
 import { isNestedRoute } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { sharedAcrossCases } from '../shared.js';
+import { specCalls } from '../spec-calls.js';
 import { sendAndClassifyChat } from './chat-targets.js';
 import { sendControlChats } from './controls.js';
 import { reachableProviders } from './disabled-providers.js';
@@ -22,8 +23,11 @@ export interface TurnTaker extends Member {
   readonly controlModel: string;
   /** True if that chat did not complete on this node. */
   readonly hasFailed: boolean;
-  /** True if only an inner rotation names the provider, so that it got no control chat before the chats through the route. */
-  readonly lacksControl?: boolean;
+  /**
+   * True if a direct chat could take working models of the provider away. An inner rotation may have hidden a failure of this member, and a
+   * second one would start the provider's cooldown.
+   */
+  readonly endangersOtherModels?: boolean;
   /** The token limit that the rotation would add to a chat without one. */
   readonly maxTokens?: number | undefined;
 }
@@ -82,6 +86,14 @@ function* usableRotations(ctx: CheckContext, { node, model, identity }: RouteOnN
   return { rotations, failed, controlled: route.members };
 }
 
+function hasOtherModelInUse({ cluster, contract }: CheckContext, rotations: Rotations, member: Member): boolean {
+  const declared = [...cluster.routes.map(({ model }) => contract.parseModel(model)), ...specCalls(cluster).map(({ model }) => model)];
+  const direct = declared.flatMap((model) => (model?.kind === 'provider' ? { provider: model.id, model: model.model } : []));
+  return [...direct, ...[...rotations.values()].flat()].some(
+    ({ provider, model }) => provider === member.provider && model !== member.model,
+  );
+}
+
 function* choicesOf(ctx: CheckContext, { node, model }: RouteOnNode): Judging<readonly string[]> {
   if (model.kind === 'rotation') return [model.id];
   const autoselects = ctx.contract.autoselectsOf((yield* nodeEndpoint(ctx, node, 'autoselects')).value);
@@ -108,7 +120,7 @@ function* findTurns(ctx: CheckContext, route: RouteOnNode): Judging<Turns> {
     ...member,
     controlModel: ([...controlled, ...direct].find(({ provider }) => provider === member.provider) ?? member).model,
     hasFailed: failed.has(member.provider),
-    lacksControl: !controlled.some(({ provider }) => provider === member.provider),
+    endangersOtherModels: !controlled.some(({ provider }) => provider === member.provider) && hasOtherModelInUse(ctx, rotations, member),
   }));
   return { members: turnTakers, rotations: entered, ...(hasAutoselect && { whyUntested: 'selection' }) };
 }
