@@ -70,12 +70,14 @@ test.for([
 const WRONG = completion({ content: 'no' });
 const REJECTED = errorOf(400, 'Not supported');
 const toSpec = (prefix: string, reply = WRONG) => only(prefix, ({ isBuiltIn }) => (isBuiltIn ? undefined : reply));
+const bothWrong: Answer = (chat) => toSpec('west/')(chat) ?? toSpec('east/')(chat);
 /** This is enough for the controls and the route on each node. */
 const TIGHT_BUDGET = 'budget: { completions: 9 }';
 
 test.for([
   ['a wrong member is right again', toSpec('west/'), healthy, '', true],
   ['a wrong member is right again, and another one rejects the chat', toSpec('west/'), toSpec('east/', REJECTED), '', true],
+  ['the other member is wrong too, although the route passes', toSpec('west/'), bothWrong, '', false],
   ['a wrong member returns an error', toSpec('west/'), toSpec('west/', errorOf(429, 'Slow down')), '', false],
   ['the budget does not reach a wrong member', toSpec('west/'), toSpec('west/'), TIGHT_BUDGET, false],
   ['a member accepts the chat again', toSpec('west/', REJECTED), healthy, '', true],

@@ -13,6 +13,7 @@ export const WHY_UNTESTED = [
   'refused',
   'token-limit',
   'route-settings',
+  'all-fail-directly',
   'stream',
   'inconclusive',
 ] as const;

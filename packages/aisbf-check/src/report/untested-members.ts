@@ -23,6 +23,7 @@ const REASONS: Readonly<Record<WhyUntested, (names: Names) => string>> = {
   refused: ({ members }) => `a node refused the direct chat to ${members}`,
   'token-limit': ({ members }) => `the direct reply of ${members} ended at a token limit, which the rotation may raise`,
   'route-settings': ({ tests }) => `what ${tests} expects may depend on the rotation's own settings`,
+  'all-fail-directly': ({ tests }) => `${tests} failed with every member directly, perhaps for lack of the rotation's own settings`,
   stream: ({ tests }) => `a member gets no stream, which ${tests} needs`,
   inconclusive: ({ members }) => `the direct chat to ${members} gave no result`,
 };

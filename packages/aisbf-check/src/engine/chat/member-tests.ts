@@ -133,7 +133,7 @@ function* testEach<R extends TestResult>(
   // One of the members has passed through the route. If all fail without it, they lack its settings, such as a default token limit.
   const areAllListed = turns.every(({ whyUntested }) => whyUntested === undefined);
   const needsRoute = areAllListed && tested.every(({ outcome }) => outcome.kind === 'wrong');
-  return needsRoute ? tested.map((one) => ({ ...one, outcome: { kind: 'untested', why: 'route-settings' } })) : tested;
+  return needsRoute ? tested.map((one) => ({ ...one, outcome: { kind: 'untested', why: 'all-fail-directly' } })) : tested;
 }
 
 function dataOf(tested: readonly Tested<unknown>[]): Partial<MemberData> {
