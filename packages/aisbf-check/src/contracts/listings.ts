@@ -34,14 +34,33 @@ const rotationSchema = z.looseObject({
 export const providersWithoutModels = (json: unknown): readonly string[] =>
   (parseListing(rotationSchema, json)?.providers ?? []).filter(({ models }) => !models?.length).map(({ provider_id }) => provider_id);
 
-const limitedModelSchema = z.looseObject({ name: z.string(), max_tokens: z.int().positive() });
+const CONTENT_FLAGS = ['privacy', 'nsfw'] as const;
 
-/** Returns the `max_tokens` that a rotation gives the chats of one member, from `GET /api/rotations/ID`. */
-export const memberTokenLimitIn = (json: unknown, { provider, model }: Member): number | undefined =>
-  (parseListing(rotationSchema, json)?.providers ?? [])
-    .filter(({ provider_id }) => provider_id === provider)
-    .flatMap(({ models }) => (models ?? []).map((entry) => parseListing(limitedModelSchema, entry)))
-    .find((entry) => entry?.name === model)?.max_tokens;
+const memberSettingsSchema = z.object({
+  name: z.string(),
+  max_tokens: z.int().positive().optional().catch(undefined),
+  privacy: z.boolean().catch(false),
+  nsfw: z.boolean().catch(false),
+});
+
+export interface MemberSettings {
+  /** The token limit that the rotation adds to a chat without one. */
+  readonly maxTokens: number | undefined;
+  /** True if another member has a content flag that this one lacks. A node that classifies prompts keeps flagged ones from this member. */
+  readonly lacksContentFlag: boolean;
+}
+
+/** Returns what a rotation sets for one member, from `GET /api/rotations/ID`. */
+export function memberSettingsIn(json: unknown, member: Member): MemberSettings {
+  const entries = (parseListing(rotationSchema, json)?.providers ?? []).flatMap(({ provider_id: provider, models }) =>
+    (models ?? []).flatMap((entry) => parseListing(memberSettingsSchema, entry) ?? []).map((settings) => ({ ...settings, provider })),
+  );
+  const own = entries.find(({ provider, name }) => provider === member.provider && name === member.model);
+  return {
+    maxTokens: own?.max_tokens,
+    lacksContentFlag: CONTENT_FLAGS.some((flag) => own?.[flag] !== true && entries.some((entry) => entry[flag])),
+  };
+}
 
 /**
  * Returns the rotations that each autoselect chooses among, from `GET /api/autoselect`. `selector` is the model that makes the choice. It is

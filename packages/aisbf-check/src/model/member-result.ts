@@ -6,6 +6,7 @@ export const WHY_UNTESTED = [
   'selection',
   'spares',
   'inner-rotation',
+  'content-flag',
   'several-steps',
   'budget',
   'time',

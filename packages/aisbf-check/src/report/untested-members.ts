@@ -16,6 +16,7 @@ const REASONS: Readonly<Record<WhyUntested, (names: Names) => string>> = {
   spares: () => 'they are spares, and serve because the preferred member fails',
   'inner-rotation': ({ members }) =>
     `behind an inner rotation, a direct chat to ${members} could start a cooldown of its provider's other models`,
+  'content-flag': ({ members }) => `the rotation may keep this prompt from ${members}, because another member has the flag privacy or nsfw`,
   'several-steps': ({ tests }) => `only a spec of one step is sent to each, unlike ${tests}`,
   budget: () => 'the budget was used up',
   time: () => 'the run ended before their chats',

@@ -147,6 +147,19 @@ it.each([
   expect(direct.map(({ body }) => (isPlainObject(body) ? body['max_tokens'] : body))).toEqual(limits);
 });
 
+it.each([
+  [{ privacy: true }, {}, ['alpha']],
+  [{ nsfw: true }, { privacy: false }, ['alpha']],
+  [{ privacy: true }, { privacy: true }, ['alpha', 'beta']],
+  [{ privacy: false }, {}, ['alpha', 'beta']],
+])('if alpha has %j and beta has %j, the prompt goes directly to %j', (ofAlpha, ofBeta, providers) => {
+  const entry = (id: string, flags: object) => ({ provider_id: id, models: [{ name: 'm', ...flags }] });
+  const flagged = { providers: [entry('alpha', ofAlpha), entry('beta', ofBeta)] };
+  const { result, direct } = run(EVEN, [], {}, ({ path }) => (path === '/api/rotations/even' ? answered(200, flagged) : undefined));
+  expect(direct.map(({ factors }) => factors.provider)).toEqual(providers);
+  expect(result.data['whyUntested']).toBe(providers.includes('beta') ? undefined : 'content-flag');
+});
+
 it('an empty completion is a wrong reply, because a route does not fail over from it', () => {
   expect(run(EVEN, [chatAnswer('')]).result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'] } });
 });

@@ -1,7 +1,7 @@
 import { uniq } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
-import { memberTokenLimitIn, providersWithoutModels } from '../../contracts/listings.js';
+import { type MemberSettings, memberSettingsIn, providersWithoutModels } from '../../contracts/listings.js';
 import { type MemberData, memberName, type WhyUntested } from '../../model/member-result.js';
 import type { Destination, Factors } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
@@ -80,11 +80,11 @@ function* readRotations(ctx: CheckContext, { node, rotations }: NodeTurns): Judg
   return reads.flatMap((read) => (read.kind === 'value' ? [read.value] : []));
 }
 
-/** The token limit of the cluster file is part of the chat through the route, so the rotation adds none then. */
-function* withTokenLimit(ctx: CheckContext, turns: NodeTurns, member: TurnTaker): Judging<TurnTaker> {
-  if (ctx.cluster.limits.maxAnswerTokens !== undefined) return member;
-  const limits = (yield* readRotations(ctx, turns)).flatMap((rotation) => memberTokenLimitIn(rotation, member) ?? []);
-  return { ...member, maxTokens: limits[0] };
+function* settingsOf(ctx: CheckContext, turns: NodeTurns, member: TurnTaker): Judging<MemberSettings> {
+  const settings = (yield* readRotations(ctx, turns)).map((rotation) => memberSettingsIn(rotation, member));
+  // The token limit of the cluster file is part of the chat through the route, so the rotation adds none then.
+  const limits = ctx.cluster.limits.maxAnswerTokens === undefined ? settings.flatMap(({ maxTokens }) => maxTokens ?? []) : [];
+  return { maxTokens: limits[0], lacksContentFlag: settings.some(({ lacksContentFlag }) => lacksContentFlag) };
 }
 
 interface Tested<R> {
@@ -107,10 +107,11 @@ function* testOnSharedNode<R extends TestResult>(
   const { model, identity, nodes } = test;
   const node = nodes[own.members.indexOf(member) % nodes.length] ?? own.node;
   const there = (yield* turnsOnNode(ctx, { node, model, identity })).members.find((one) => memberName(one) === name && !one.hasFailed);
-  const limited = yield* withTokenLimit(ctx, { ...own, node: nodes[0] ?? own.node }, member);
-  const shared = there && { name, node, outcome: yield* testMember(ctx, test, node, { ...there, maxTokens: limited.maxTokens }) };
+  const { maxTokens, lacksContentFlag } = yield* settingsOf(ctx, { ...own, node: nodes[0] ?? own.node }, member);
+  if (lacksContentFlag) return { name, node, outcome: { kind: 'untested', why: 'content-flag' } };
+  const shared = there && { name, node, outcome: yield* testMember(ctx, test, node, { ...there, maxTokens }) };
   if (shared !== undefined && (shared.outcome.kind !== 'wrong' || test.to.kind === 'balancer')) return shared;
-  const outcome = yield* testMember(ctx, test, own.node, limited);
+  const outcome = yield* testMember(ctx, test, own.node, { ...member, maxTokens });
   const isConclusive = outcome.kind === 'right' || outcome.kind === 'wrong';
   return shared === undefined || isConclusive ? { name, node: own.node, outcome } : shared;
 }
