@@ -7,7 +7,7 @@ const INDEX = { message: 'AI Proxy Server is running', providers: ['alpha'], rot
 const respond = ({ method }: Received): Reply => (method === 'GET' ? { json: INDEX } : completion({ content: 'ok' }));
 
 const READ = '- { name: index, as: ops, request: GET / }';
-/** So many chats through the balancer take the place of its spot check. */
+/** With 8 chats through the balancer, the run omits its spot check. */
 const MANY_CHATS = [...'abcdefgh'].map((name) => `- { name: ${name}, as: ops, chat: { model: alpha/m, prompt: ${name} } }`).join('\n');
 
 async function gate(specFile: string, upstreams: readonly string[], quick: boolean, clusterKeys = '') {

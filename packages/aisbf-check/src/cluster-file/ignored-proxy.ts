@@ -9,7 +9,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 interface IgnoredProxy {
   /** The names of the variables that hold an address. */
   readonly variables: readonly string[];
-  /** How each target would be reached with `proxy: env`. */
+  /** With `proxy: env`, each target would be reached like this. */
   readonly uses: readonly ProxyUse[];
 }
 

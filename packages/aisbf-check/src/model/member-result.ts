@@ -21,7 +21,7 @@ export const WHY_UNTESTED = [
 
 export type WhyUntested = (typeof WHY_UNTESTED)[number];
 
-/** What the members of a rotation did when each got a test's chat directly. A member is written `PROVIDER/MODEL`. */
+/** The results of sending a test's chat directly to each member of a rotation. A member is written `PROVIDER/MODEL`. */
 export type MemberData = {
   readonly rightMembers: readonly string[];
   readonly wrongMembers: readonly string[];

@@ -17,7 +17,7 @@ const MIN_SHARE_OF_DISTANCE = 0.4;
 /** TCP needs 1 round trip to connect. TLS 1.3 needs 1 more, and TLS 1.2 needs 2. */
 const HANDSHAKE_TRIPS = { plain: { min: 1, max: 1 }, tls: { min: 2, max: 3 } } as const;
 
-/** What the way from this machine to the cluster adds to the duration of a request. */
+/** The network latency between this machine and the cluster, which every request includes. */
 export interface Distance {
   /** The round trip to the nearest node, or 0 if that node is near. */
   readonly roundTripMs: number;

@@ -38,7 +38,7 @@ const shortestMs = (spans: readonly TimeSpan[]): number =>
 /**
  * Detects a component whose every response is slow, while other components respond many times faster.
  * Only responses from about the same time are compared, because the load on the machine that runs this tool may vary.
- * What the distance to the cluster costs (`distanceMs`) does not count, but the result states whole durations.
+ * The network latency (`distanceMs`) does not count, but the result states whole durations.
  *
  * @example The quickest of a node's 6 responses takes 900 ms, while another node responds in 5 ms. If the other was that quick only 30 s
  * later, and took 800 ms at the time, the node is not slow.

@@ -18,7 +18,7 @@ export interface ReportContext {
   readonly openFindings?: readonly OpenFinding[];
 }
 
-/** What another package adds to the reports of a run. */
+/** Another package, such as the nightly one, can add these to the reports of a run. */
 export type ReportAdditions = Pick<ReportContext, 'sections' | 'openFindings'>;
 
 export interface Reporter {

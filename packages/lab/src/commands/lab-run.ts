@@ -32,7 +32,7 @@ export interface LabCommandOptions {
   readonly writeCluster?: string;
   /** Installs MariaDB and Redis if they are missing, and released AISBF. It starts nothing. */
   readonly install?: boolean;
-  /** What to rebuild the lab from: the record of an earlier run, a lab.json, or a folder that `reproduce` wrote. */
+  /** The lab is rebuilt from this path: the record of an earlier run, a lab.json, or a folder that `reproduce` wrote. */
   readonly from?: string;
   readonly cluster?: string;
   readonly config?: readonly string[];

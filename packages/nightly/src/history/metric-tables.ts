@@ -10,7 +10,7 @@ export interface ExportedFinding extends OpenFinding {
   readonly soleSpecs: readonly string[];
   /** The balancer, stores and routes that the cluster file declared when a night last reported it. */
   readonly declared: readonly string[];
-  /** What a waiver is compared with. */
+  /** A waiver is compared with these fields. */
   readonly subject: Pick<Finding, 'id' | 'culprits' | 'severity' | 'unmet'>;
 }
 

@@ -28,7 +28,7 @@ export interface SentChat {
   readonly tokenVariable: string;
 }
 
-/** What happened to one spec or route, during an outage or without one. */
+/** The result of one spec or route, during an outage or without one. */
 export interface Outcome {
   readonly status: 'pass' | 'fail' | 'unknown';
   readonly failure?: 'no-answer' | 'error' | 'expectation';
