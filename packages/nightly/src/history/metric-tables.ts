@@ -8,8 +8,8 @@ export interface ExportedFinding extends OpenFinding {
   readonly episodes: readonly string[];
   /** The specs that it failed. The list is empty if a built-in check showed it too. */
   readonly soleSpecs: readonly string[];
-  /** The balancer, stores and routes that the cluster file declared when a night last reported it. */
-  readonly declared: readonly string[];
+  /** The balancer, stores and routes that the cluster file declared when a night last reported it. Older rows lack them. */
+  readonly declared?: readonly string[];
   /** A waiver is compared with these fields. */
   readonly subject: Pick<Finding, 'id' | 'culprits' | 'severity' | 'unmet'>;
 }

@@ -1,5 +1,6 @@
 import type { Assessment } from 'aisbf-check';
 import { allChecks } from 'aisbf-check/runs';
+import { omit } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import { unanswered } from '../../../aisbf-check/testing/checks/outcomes.js';
 import { instead } from '../../../aisbf-check/testing/stored/edits.js';
@@ -61,6 +62,11 @@ test.for<readonly [string, readonly Night[], readonly string[]]>([
   ['a permission that is withdrawn ends the series', [onSecond, { ...healthy, allow: [] }], []],
   ['a store that leaves the cluster file ends the series', [redisDown, withoutRedis], []],
   [
+    'a finding that another fault hides outlasts the removal of an unrelated store',
+    [onSecond, { without: ['redis'], edits: [down(2)] }],
+    ['node:aisbf-2', 'node:aisbf-2'],
+  ],
+  [
     'an interrupted night ends nothing, whatever it lacks',
     [redisDown, { ...withoutRedis, allow: [], isInterrupted: true }],
     ['store:redis'],
@@ -69,6 +75,13 @@ test.for<readonly [string, readonly Night[], readonly string[]]>([
   ['a run by hand ends no series of a fault that spreads', [onSecond, { ...onSecond, ...byHand }, onBoth], [BOTH, 'node:aisbf-2']],
 ])('%s', ([, nights, suspects]) => {
   expect(suspectsAfter(...nights)).toEqual(suspects);
+});
+
+test('a stored finding without declarations is repeated while it is untested', () => {
+  const [red, green] = [runOf(onSecond), startedAt(runOf({ checks: ['identities'] }), '2099-01-01T00:00:00.000Z')];
+  const first = summariseRun(red, allChecks);
+  const stored = findingsToExport(red, [], [first]).reported.map((finding) => omit(finding, ['declared']));
+  expect(findingsToExport(green, stored, [first, summariseRun(green, allChecks)]).repeated).toHaveLength(1);
 });
 
 test('the history gets nothing of a response that failed a spec', () => {

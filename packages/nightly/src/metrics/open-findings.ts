@@ -95,8 +95,10 @@ export function findingsToExport(
   // The history waits for a run with the same declarations and permissions. None may ever come, and the alert would then fire for ever.
   const isWhole = runs.some((past) => past.isWhole && past.at === run.view.record.started.at);
   const comparableRuns = runs.filter(({ allowed }) => !isWhole || coversPermissions(cluster.allow, allowed));
+  // On a red night another fault may hide the finding, and the declaration that is gone may have nothing to do with it.
+  const isGreen = isWhole && run.document.verdict === 'pass';
   const candidates = previous
-    .filter(({ declared }) => !isWhole || isSubset(declaredIn(cluster), declared))
+    .filter(({ declared = [] }) => !isGreen || isSubset(declaredIn(cluster), declared))
     .filter(({ fingerprint }) => reported.every((finding) => finding.fingerprint !== fingerprint))
     .filter(({ soleSpecs }) => soleSpecs.length === 0 || soleSpecs.some((spec) => activeSpecs.includes(spec)))
     .map((finding) => ({ ...finding, isWaived: finding.isWaived || isWaivedIn(cluster, finding.subject, now) }));
