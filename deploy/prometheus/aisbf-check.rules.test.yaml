@@ -131,6 +131,7 @@ tests:
       - { series: 'aisbf_check_started_timestamp_seconds{instance="b",cluster="news"}', values: _x24 86400+3600x36 }
       - { series: 'aisbf_check_started_timestamp_seconds{instance="b",cluster="stopped"}', values: 0x60 }
       - { series: 'aisbf_check_started_timestamp_seconds{instance="c",cluster="lost"}', values: 0x23 stale }
+      - { series: 'aisbf_check_started_timestamp_seconds{instance="c",cluster="neighbour"}', values: 0+3600x60 }
     promql_expr_test:
       - expr: *missed
         eval_time: 60h
