@@ -74,6 +74,20 @@ describe('nodes and the balancer', () => {
     expect(findings).toMatchObject([{ id: 'balancer-slow', severity: 'error' }]);
   });
 
+  test.for([
+    ['is far and has TLS 1.2', fromAfar(toBalancer, FAR_MS, 3), 'warning'],
+    ['is slow', laterBy(toBalancer, 1200), 'error'],
+    [
+      'is slow to connect',
+      laterBy((request, stored) => request.kind === 'http' && request.fresh === true && toBalancer(request, stored), 1500),
+      'error',
+    ],
+  ] as const)('the severity if only the balancer %s', ([, edit, severity]) => {
+    const checks = checksNamed(...CHECKS, 'private-responses');
+    const { findings } = diagnosedRerun({ checks, edits: [fromAfar(toNodes, 30), edit], cluster: TLS_AT_BALANCER });
+    expect(findings).toMatchObject([{ id: 'balancer-slow', severity }]);
+  });
+
   test('a declared limit counts the whole time', () => {
     const routes = healthy().started.cluster.routes.map((route) => ({ ...route, expect: { ...route.expect, maxLatencyMs: 250 } }));
     const { results } = run(['latency'], [far], { cluster: { routes } });

@@ -15,7 +15,7 @@ import type { Sample } from '../../../patterns/sample.js';
 import { groupRequestsBySite } from '../../../patterns/series.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
 import { MIN_SLOW_RESPONSES } from '../../../patterns/slowness.js';
-import { countSeparateIncidents, netLengthMs } from '../../../patterns/time-spans.js';
+import { countSeparateIncidents, netLengthMs, spanLengthMs } from '../../../patterns/time-spans.js';
 import { maxRepeatedReads, repeatFailedRead, repeatSlowRead, slowReadToRepeat } from '../repeated-reads.js';
 import { slowNodesIn } from '../slow-nodes.js';
 import type { BalancerParityKind } from './kind.js';
@@ -45,10 +45,20 @@ function delayIn(samples: readonly Sample[], controls: readonly Exchange[]): (De
   return delay && { ...delay, node };
 }
 
+const readsOnOpenConnections = (exchanges: readonly Exchange[]) =>
+  exchanges.filter(({ request }) => request.method === 'GET' && !request.fresh);
+
 /** Returns `slow-to-connect` if some read on an already open connection took less than half the delay. Otherwise the balancer is `slow` in general. */
 function classifySlowness(exchanges: readonly Exchange[], delayMs: number): 'slow' | 'slow-to-connect' {
-  const readsOnOpenConnections = exchanges.filter(({ request }) => request.method === 'GET' && !request.fresh);
-  return readsOnOpenConnections.some((read) => 2 * netLengthMs(read) < delayMs - (read.distanceMs ?? 0)) ? 'slow-to-connect' : 'slow';
+  const isQuick = (read: Exchange): boolean => 2 * netLengthMs(read) < delayMs - (read.distanceMs ?? 0);
+  return readsOnOpenConnections(exchanges).some(isQuick) ? 'slow-to-connect' : 'slow';
+}
+
+/** Returns what the distance costs a new connection, if the round trips of the handshake explain the delay. A slow balancer delays open connections too. */
+function explainingDistanceMs(exchanges: readonly Exchange[], delayMs: number): number | undefined {
+  const distanceMs = exchanges.find(({ request }) => request.fresh)?.distanceMs ?? 0;
+  const isMostlyHandshake = readsOnOpenConnections(exchanges).some((read) => 2 * spanLengthMs(read) < delayMs);
+  return isMostlyHandshake && !isSlow(delayMs - distanceMs, 'response') ? distanceMs : undefined;
 }
 
 /**
@@ -65,7 +75,11 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   const distance = distanceIn(ctx, unmarked);
   const reads = distance.mark(unmarked);
   const [viaBalancer, direct] = partition(reads.filter(hasResponse), ({ request }) => request.to.kind === 'balancer');
-  if (result.code === 'too-slow') return withData(result, { delay: classifySlowness(viaBalancer, result.data.ms ?? 0) });
+  if (result.code === 'too-slow') {
+    const { ms: delayMs = 0 } = result.data;
+    const distanceMs = explainingDistanceMs(viaBalancer, delayMs);
+    return withData(result, { delay: classifySlowness(viaBalancer, delayMs), ...omitUndefined({ distanceMs }) });
+  }
   const balancerObservations = observations.filter(({ question }) => question.factors.entry === 'balancer');
   const groups = groupRequestsBySite(balancerObservations, ctx.cluster);
   const samples = groups.find(({ site }) => site.every(({ kind }) => kind === 'balancer'))?.samples ?? [];
