@@ -1,3 +1,4 @@
+import type { Cluster } from 'aisbf-check';
 import type { Finding, OpenFinding } from 'aisbf-check/runs';
 import type { DatabaseFile } from './database-file.js';
 
@@ -10,6 +11,8 @@ export interface ExportedFinding extends OpenFinding {
   readonly soleSpecs: readonly string[];
   /** The balancer, stores and routes that the cluster file declared when a night last reported it. Older rows lack them. */
   readonly declared?: readonly string[];
+  /** The permissions of that night. Older rows lack them too. */
+  readonly allowed?: Cluster['allow'];
   /** A waiver is compared with these fields. */
   readonly subject: Pick<Finding, 'id' | 'culprits' | 'severity' | 'unmet'>;
 }

@@ -59,7 +59,8 @@ test.for<readonly [string, readonly Night[], readonly string[]]>([
     [{ edits: [down(2)] }, { specs: [], isInterrupted: true }],
     ['node:aisbf-2'],
   ],
-  ['a permission that is withdrawn ends the series', [onSecond, { ...healthy, allow: [] }], []],
+  ['a night without the permission for chats ends nothing', [onSecond, { allow: [] }], ['node:aisbf-2']],
+  ['a green night without that permission ends nothing either', [onSecond, { ...healthy, allow: [] }], ['node:aisbf-2']],
   ['a store that leaves the cluster file ends the series', [redisDown, withoutRedis], []],
   [
     'a finding that another fault hides outlasts the removal of an unrelated store',
@@ -80,7 +81,7 @@ test.for<readonly [string, readonly Night[], readonly string[]]>([
 test('a stored finding without declarations is repeated while it is untested', () => {
   const [red, green] = [runOf(onSecond), startedAt(runOf({ checks: ['identities'] }), '2099-01-01T00:00:00.000Z')];
   const first = summariseRun(red, allChecks);
-  const stored = findingsToExport(red, [], [first]).reported.map((finding) => omit(finding, ['declared']));
+  const stored = findingsToExport(red, [], [first]).reported.map((finding) => omit(finding, ['declared', 'allowed']));
   expect(findingsToExport(green, stored, [first, summariseRun(green, allChecks)]).repeated).toHaveLength(1);
 });
 

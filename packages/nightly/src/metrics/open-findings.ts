@@ -1,6 +1,6 @@
 import { type Assessment, type Cluster, type Finding, fingerprintOf } from 'aisbf-check';
 import { activeSpecNames, assessmentFor, findingSeriesOf, identify, isWaivedIn, standsFor } from 'aisbf-check/runs';
-import { difference, isSubset, pick } from 'es-toolkit';
+import { difference, groupBy, isSubset, pick } from 'es-toolkit';
 import { coversPermissions, type FindingEpisode, trackFindingEpisodes } from '../history/episodes.js';
 import type { ExportedFinding } from '../history/metric-tables.js';
 import type { RunFinding } from '../history/run-summary.js';
@@ -53,6 +53,16 @@ const declaredIn = (cluster: Cluster): readonly string[] => [
   ...cluster.routes.map(({ id }) => `route ${id}`),
 ];
 
+/** After a run by hand with more permissions, the history waits for another such run. No night is one, so the alert would never end. */
+function withoutRunsByHand(
+  runs: readonly PastRun[],
+  tonight: Cluster['allow'],
+  whenReported: Cluster['allow'] | undefined,
+): readonly PastRun[] {
+  if (whenReported === undefined) return runs;
+  return runs.filter(({ allowed }) => coversPermissions([...tonight, ...whenReported], allowed));
+}
+
 function reportedFindings(run: Assessment, runs: readonly PastRun[]): readonly ExportedFinding[] {
   const { document, view } = run;
   if (document.findings.length === 0) return [];
@@ -74,6 +84,7 @@ function reportedFindings(run: Assessment, runs: readonly PastRun[]): readonly E
       episodes: episodes.map((episode) => episode.fingerprint),
       soleSpecs: stored.filter((one) => one.fingerprint === fingerprint).flatMap(soleSpecsOf),
       declared: declaredIn(view.ctx.cluster),
+      allowed: view.ctx.cluster.allow,
       subject: subjectOf(finding),
     };
   });
@@ -92,19 +103,20 @@ export function findingsToExport(
   const now = new Date(run.view.record.started.at);
   const activeSpecs = activeSpecNames(cluster);
   const reported = reportedFindings(run, runs);
-  // The history waits for a run with the same declarations and permissions. None may ever come, and the alert would then fire for ever.
   const isWhole = runs.some((past) => past.isWhole && past.at === run.view.record.started.at);
-  const comparableRuns = runs.filter(({ allowed }) => !isWhole || coversPermissions(cluster.allow, allowed));
-  // On a red night another fault may hide the finding, and the declaration that is gone may have nothing to do with it.
+  // No night can test a store or route that has left the cluster file. On a red night, another fault may only hide the finding.
   const isGreen = isWhole && run.document.verdict === 'pass';
   const candidates = previous
     .filter(({ declared = [] }) => !isGreen || isSubset(declaredIn(cluster), declared))
     .filter(({ fingerprint }) => reported.every((finding) => finding.fingerprint !== fingerprint))
     .filter(({ soleSpecs }) => soleSpecs.length === 0 || soleSpecs.some((spec) => activeSpecs.includes(spec)))
     .map((finding) => ({ ...finding, isWaived: finding.isWaived || isWaivedIn(cluster, finding.subject, now) }));
-  const withActiveSpecs = comparableRuns.map((past) => ({
+  const withActiveSpecs = runs.map((past) => ({
     ...past,
     findings: past.findings.map((one) => withoutRetiredSpecs(one, activeSpecs)),
   }));
-  return { reported, repeated: stillOpen(candidates, withActiveSpecs) };
+  const repeated = Object.values(groupBy(candidates, ({ allowed }) => String(allowed))).flatMap((findings) =>
+    stillOpen(findings, withoutRunsByHand(withActiveSpecs, cluster.allow, findings[0]?.allowed)),
+  );
+  return { reported, repeated };
 }
