@@ -139,6 +139,14 @@ tests:
           - { labels: '{cluster="stopped"}', value: 1 }
           - { labels: '{cluster="lost"}', value: 1 }
 
+  - name: a job that has lost its filter again is not missed
+    interval: 1h
+    input_series:
+      - { series: 'aisbf_check_started_timestamp_seconds{instance="a",cluster="shop"}', values: 0x23 stale _x47 259200+3600x48 }
+      - { series: 'aisbf_check_started_timestamp_seconds{instance="a",cluster="shop",scope="--skip tls"}', values: _x24 86400+3600x47 stale }
+    promql_expr_test:
+      - { expr: *missed, eval_time: 110h, exp_samples: [] }
+
   - name: no metrics at all
     interval: 1h
     input_series: []

@@ -28,9 +28,10 @@ groups:
           description: A required check could not be evaluated, or the run could not start. The log of the job says what to declare, permit or correct.
 
       # A Pushgateway loses its series when it restarts, so the rule looks back 7 days. A series is replaced and not lost if its
-      # `instance` has a recent run under another name or filter, and that series began later. All files of a node exporter share one
-      # `instance`. A narrowed run has a `scope`, and may be a single experiment.
-      # It counts as a job only if it ran on several days, or if its series remains and its cluster has no other run.
+      # `instance` has a recent run under another name or filter. All files of a node exporter share one `instance`, so that other
+      # series must have begun later, or be a full run of the same cluster.
+      # A narrowed run has a `scope`, and may be a single experiment. It counts as a job only if it ran on several days, or if its
+      # series remains and its cluster has no other run.
       - alert: AisbfCheckMissing
         expr: |
           time() - max by (cluster, scope) (
@@ -42,6 +43,7 @@ groups:
                   min_over_time(aisbf_check_started_timestamp_seconds{instance!=""}[7d])
                   and time() - aisbf_check_started_timestamp_seconds <= 26 * 3600
                 )
+              unless ignoring (scope) time() - aisbf_check_started_timestamp_seconds{instance!="",scope=""} <= 26 * 3600
             )
           ) > 26 * 3600
           and on (cluster, scope) (
