@@ -3,7 +3,7 @@ import { allChecks } from 'aisbf-check/runs';
 import { omit } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import { unanswered } from '../../../aisbf-check/testing/checks/outcomes.js';
-import { instead } from '../../../aisbf-check/testing/stored/edits.js';
+import { http, instead, taking } from '../../../aisbf-check/testing/stored/edits.js';
 import {
   down,
   nodesAt,
@@ -48,6 +48,7 @@ const STORE_CHECKS = ['identities', 'specs', 'redis-health'];
 const redisDown: Situation = { checks: STORE_CHECKS, edits: [instead(({ kind }) => kind === 'redis', unanswered('refused'))] };
 const healthy: Situation = { nodes: nodesAt('a', 'b', 'c') };
 const withoutRedis: Situation = { ...healthy, checks: STORE_CHECKS, without: ['redis'] };
+const slowNode: Situation = { checks: [...STORE_CHECKS, 'node-health'], edits: [taking(http({ node: 'aisbf-2' }), 400)] };
 const byHand: Night = { allow: ['spends', 'mutates'], exportsNothing: true };
 const BOTH = 'node:aisbf-2,node:aisbf-3';
 
@@ -62,6 +63,7 @@ test.for<readonly [string, readonly Night[], readonly string[]]>([
   ['a night without the permission for chats ends nothing', [onSecond, { allow: [] }], ['node:aisbf-2']],
   ['a green night without that permission ends nothing either', [onSecond, { ...healthy, allow: [] }], ['node:aisbf-2']],
   ['a store that leaves the cluster file ends the series', [redisDown, withoutRedis], []],
+  ['it does so beside a lasting warning too', [redisDown, { ...withoutRedis, ...slowNode }], []],
   [
     'a finding that another fault hides outlasts the removal of an unrelated store',
     [onSecond, { without: ['redis'], edits: [down(2)] }],

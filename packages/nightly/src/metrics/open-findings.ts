@@ -105,7 +105,7 @@ export function findingsToExport(
   const reported = reportedFindings(run, runs);
   const isWhole = runs.some((past) => past.isWhole && past.at === run.view.record.started.at);
   // No night can test a store or route that has left the cluster file. On a red night, another fault may only hide the finding.
-  const isGreen = isWhole && run.document.verdict === 'pass';
+  const isGreen = isWhole && run.document.exitCode === 0;
   const candidates = previous
     .filter(({ declared = [] }) => !isGreen || isSubset(declaredIn(cluster), declared))
     .filter(({ fingerprint }) => reported.every((finding) => finding.fingerprint !== fingerprint))
