@@ -6,6 +6,8 @@ const SUITES = {
   faults: () => import('./faults.suite.js'),
   'member-limits': () => import('./member-limits.suite.js'),
   incident: () => import('./incident.suite.js'),
+  reset: () => import('./reset.suite.js'),
+  upgrade: () => import('./upgrade.suite.js'),
 };
 
 for (const [name, load] of Object.entries(SUITES)) describe(name, async () => void (await load()));

@@ -9,9 +9,7 @@ const SUITES = {
   'in-containers': () => import('./in-containers.suite.js'),
   readme: () => import('./readme.suite.js'),
   'reproduce-guide': () => import('./reproduce-guide.suite.js'),
-  reset: () => import('./reset.suite.js'),
   start: () => import('./start.suite.js'),
-  upgrade: () => import('./upgrade.suite.js'),
 };
 
 for (const [name, load] of Object.entries(SUITES)) describe(name, async () => void (await load()));
