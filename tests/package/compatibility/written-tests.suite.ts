@@ -9,8 +9,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 const root = join(import.meta.dirname, '../../..');
 const released = join(root, 'fixtures/released');
 
-/** Each of these releases changed the format of what `reproduce` writes. */
-const SAMPLED_RELEASES = ['10939ff9', '96f4c70c'];
+/** These releases wrote an earlier and the latest format of `reproduce`. */
+const SAMPLED_RELEASES = ['10939ff9', 'c1c22d8e'];
 
 /** Runs the files one after the other in one worker, which loads Vitest and the lab once. Returns the JUnit report of each file. */
 async function runVitest(cwd: string, files: readonly string[]) {
