@@ -18,6 +18,8 @@ export interface CheckContext {
   readonly salt?: string;
   /** Set if the request budget is too small for every identity to call its routes. Then only one identity, named here, calls a route on a node. */
   readonly soleCallers?: SoleCallers;
+  /** Says which requests the checks of the recorded run sent. Without it, they send those of this version. */
+  readonly probeRevision?: number;
   /**
    * Set only while re-evaluating a run that an older version of this tool recorded. The checks then expect the requests of that version.
    * That version wrote rows for any declared user, and protected an environment only if its name was exactly `production`.

@@ -5,7 +5,7 @@ import type { CheckContext } from './check.js';
 import { soleCallersIn } from './sole-callers.js';
 
 /** A record states this number. Increase it when the checks send other probes, and keep the former ones for older records. */
-export const PROBE_REVISION = 8;
+export const PROBE_REVISION = 9;
 
 interface Start {
   readonly probes?: number | undefined;
@@ -20,6 +20,7 @@ interface PlannedCases {
 
 type Choices = Pick<
   CheckContext,
+  | 'probeRevision'
   | 'soleCallers'
   | 'legacyStreams'
   | 'legacyChats'
@@ -43,6 +44,7 @@ const testedNodesIn = ({ cells }: PlannedCases): ReadonlySet<string> =>
 /** Returns what decides a run's probes, beside its cluster file. A replay must yield the same probes, so both read it from the record. */
 export function recordedChoices({ probes = 1, quick }: Start, planned: PlannedCases | undefined): Choices {
   return {
+    probeRevision: probes,
     ...omitUndefined({ soleCallers: planned && soleCallersIn(planned) }),
     ...(probes < 2 && { legacyStreams: true }),
     ...(probes < 3 && { legacyChats: true }),
