@@ -17,6 +17,7 @@ import { pathOfItem } from '../specs/consistency-items.js';
 import { withVariablePlaceholders } from '../specs/file/variables.js';
 import { MemoryGuard } from './memory-guard.js';
 import { ObservationRedactor } from './observation-redactor.js';
+import { OwedResets } from './owed-resets.js';
 import { BudgetLedger } from './scheduler/budget.js';
 import { ConcurrencyLimit } from './scheduler/concurrency-limit.js';
 import { Locks } from './scheduler/locks.js';
@@ -97,6 +98,7 @@ export class Session {
   readonly signal: AbortSignal;
   /** Keys of requests that an interruption does not abort once they are sent. */
   readonly uninterruptible = new Set<string>();
+  readonly owedResets: OwedResets;
   onTestData: ((event: TestDataEvent) => void) | undefined;
   readonly specWrites = new SpecWrites((event) => this.trackTestData({ ...event, isFromSpec: true }));
   /** Whether the logins for cleanups through another node succeeded, by cookie jar. */
@@ -123,6 +125,7 @@ export class Session {
     // Every sleeping request listens to this signal, so many listeners are no leak.
     setMaxListeners(0, signal);
     this.signal = signal;
+    this.owedResets = new OwedResets(signal);
     const { limits } = cluster;
     const mayHarmProviders = cluster.allow.includes('harm');
     this.providerGuard = new ProviderGuard(mayHarmProviders);
@@ -141,7 +144,7 @@ export class Session {
     const tokens = new Tokens(cluster, this.redactor);
     const wasStarvedFor = (lastMs: number): boolean => this.loadMonitor.wasStarvedFor(lastMs);
     const needsWholeBody = (path: string): boolean => hasOwnChecks || isDeclared(path);
-    this.http = new HttpProbe(cluster, tokens, userAgent, signal, wasStarvedFor, needsWholeBody);
+    this.http = new HttpProbe(cluster, tokens, userAgent, signal, wasStarvedFor, needsWholeBody, this.owedResets.signal);
     this.rateLimits = new RateLimits(() => this.now(), signal);
     this.tls = new TlsProbe(cluster);
     this.mysql = new MysqlProbe(cluster, tokens, signal);

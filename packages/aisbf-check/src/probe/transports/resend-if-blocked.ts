@@ -42,9 +42,10 @@ async function sendOnce(
   const endSideProbe = startSideProbe(ledgers, session.sendSideProbe, request);
   const noteCompletion = request.chat && timeModel(ledgers, request, limitMs);
   const isUninterruptible = !session.signal.aborted && session.uninterruptible.has(request.key);
+  const hasGrace = session.owedResets.hasGrace(request);
   Object.assign(active, { sentMs, headersTimeoutMs: limitMs });
   const { outcome, thrown } = await session.http
-    .send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, isUninterruptible })
+    .send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, isUninterruptible, hasGrace })
     .catch((error: unknown): HttpAttempt => ({ outcome: outcomeOfThrown(error) }));
   active.sentMs = undefined;
   if (outcome.kind === 'answered') noteCompletion?.();

@@ -81,16 +81,19 @@ const failoversAfter = ({ context, seen }: Session, request: HttpRequest) =>
 /** The caller holds the locks of the chat's providers, so no other chat can come between a rejection and its reset. */
 async function resetFailures(session: Session, request: HttpRequest): Promise<void> {
   if (request.chat === undefined) return;
-  for (const reset of session.providerGuard.takeResets(request, possibleTargetsOf(request, session.cluster))) {
-    const { outcome, fromMs, sent } = await sendInTurn(session, reset, {});
-    session.observe(reset, outcome, fromMs, sent);
-  }
+  for (const reset of session.providerGuard.takeResets(request, possibleTargetsOf(request, session.cluster)))
+    await sendReset(session, reset);
 }
 
 async function resetRejectedMember(session: Session, request: HttpRequest): Promise<void> {
   const reset = request.testsMember && session.context && valueFrom(resetAfterRejection(session.context, request), session.seen);
   if (reset === undefined) return;
   session.providerGuard.allowReset(reset, possibleTargetsOf(reset, session.cluster));
+  await sendReset(session, reset);
+}
+
+async function sendReset(session: Session, reset: HttpRequest): Promise<void> {
+  session.owedResets.add(reset);
   const { outcome, fromMs, sent } = await sendInTurn(session, reset, {});
   session.observe(reset, outcome, fromMs, sent);
 }
@@ -124,7 +127,7 @@ async function acquireLocks(session: Session, request: HttpRequest, locks: reado
 async function sendInTurn(session: Session, request: HttpRequest, options: SendOptions): Promise<SentRequest> {
   const sinceMs = session.now();
   const forbidden =
-    skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session) ?? skipIfOutOfTime(session, request, options);
+    skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfStopped(session, request) ?? skipIfOutOfTime(session, request, options);
   if (forbidden) return { outcome: forbidden, fromMs: sinceMs, sent: { attempt: 1 } };
   const isAlone = options.isAlone === true || request.chat?.confirms !== undefined || request.step?.isTimed === true;
   const { turn, end: endTurn } = await takeTurn(session.ledgers, request, isAlone);
@@ -171,6 +174,9 @@ const reasonOf = ({ reason }: AbortSignal): string => (reason instanceof Error ?
 export const skipIfInterrupted = (session: Session): Outcome | undefined =>
   session.signal.aborted ? withheldOutcome('interrupted', `the run ended before it was sent: ${reasonOf(session.signal)}`) : undefined;
 
+const skipIfStopped = (session: Session, request: HttpRequest): Outcome | undefined =>
+  session.owedResets.isOwed(request) ? undefined : skipIfInterrupted(session);
+
 /** Sends a request unless something forbids it, and retries if this machine failed to send it. */
 async function send(session: Session, active: ActiveRequest<HttpRequest>, options: SendOptions): Promise<SentRequest> {
   const { ledgers } = session;
@@ -179,7 +185,7 @@ async function send(session: Session, active: ActiveRequest<HttpRequest>, option
   const markedChat = request.step?.markedChat;
   for (let attempt = 1; ; attempt++) {
     const outcomeWithoutSending =
-      skipIfInterrupted(session) ??
+      skipIfStopped(session, request) ??
       (markedChat === undefined ? undefined : await skipUnlessCacheHit(session, request, markedChat)) ??
       skipIfOutOfTime(session, request, options) ??
       (maySkip ? skipIfUnhealthy(session, request) : undefined) ??

@@ -21,16 +21,16 @@ function writeAfterInterrupt(text: string): void {
 }
 
 /**
- * Runs `work` in a Vitest worker, and lets it remove its test data from the cluster if the worker gets a signal or Vitest exits. The worker then
+ * Runs `work` in a Vitest worker, and lets it remove its test data and send its resets if the worker gets a signal or Vitest exits. The worker then
  * ends, as it would have without this function.
  */
 export async function withCleanupOnInterrupt<T>(
   { allow }: Cluster,
   work: (options: Pick<RunChecksOptions, 'signal' | 'onTestData'>) => Promise<T>,
 ): Promise<T> {
-  // Without the permission `mutates`, a run writes no test data.
-  if (!allow.includes('mutates')) return work({});
-  if (!isMainThread) process.stderr.write(THREAD_WARNING);
+  // A run that only reads writes no test data, and owes no reset.
+  if (!allow.includes('mutates') && !allow.includes('spends')) return work({});
+  if (!isMainThread && allow.includes('mutates')) process.stderr.write(THREAD_WARNING);
   const controller = new AbortController();
   const leftovers = new LeftoverReporter((text) => (controller.signal.aborted ? writeAfterInterrupt(text) : process.stderr.write(text)));
   const endWorker = (): void => {

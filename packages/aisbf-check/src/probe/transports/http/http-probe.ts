@@ -92,6 +92,8 @@ export interface HttpAttempt {
 export interface HttpSendOptions {
   /** True for clean-up requests, which an interruption must not abort. */
   readonly isUninterruptible?: boolean;
+  /** True if an interruption aborts the request only at the end of its grace period. */
+  readonly hasGrace?: boolean;
   /** The default is the limits of the cluster file. */
   readonly timeouts?: Timeouts;
   /** A shorter wait for the headers, for a target that has timed out before. */
@@ -107,6 +109,7 @@ export class HttpProbe {
   readonly #dispatchers: Dispatchers;
   readonly #jars: CookieJars;
   readonly #deadlines: Deadlines;
+  readonly #deadlinesWithGrace: Deadlines;
   readonly #targets = new Map<string, HttpTarget>();
 
   /** @param readWhole false for paths whose long JSON lists keep only {@link LISTED_FIELDS} */
@@ -117,9 +120,11 @@ export class HttpProbe {
     signal: AbortSignal,
     readonly wasStarvedFor: WasStarvedFor = () => false,
     readonly readWhole: (path: string) => boolean = () => false,
+    graceEnd = signal,
   ) {
     this.#dispatchers = new Dispatchers(cluster.limits);
     this.#deadlines = new Deadlines(signal, wasStarvedFor);
+    this.#deadlinesWithGrace = new Deadlines(graceEnd, wasStarvedFor);
     this.#jars = new CookieJars(tokens.redactor);
   }
 
@@ -152,7 +157,8 @@ export class HttpProbe {
       const dispatcher = await (request.fresh
         ? this.#dispatchers.single(target, sourceAddress(target, request.fromAddress))
         : this.#dispatchers.pool(target));
-      const cancelDeadline = this.#deadlines.start(transfer, timeouts.requestTimeoutMs.ms, isUninterruptible, extension);
+      const deadlines = sendOptions.hasGrace ? this.#deadlinesWithGrace : this.#deadlines;
+      const cancelDeadline = deadlines.start(transfer, timeouts.requestTimeoutMs.ms, isUninterruptible, extension);
       try {
         const options = this.#dispatchOptions(request, target, headers, timeouts.bodyTimeoutMs.ms);
         const received = await transfer.send(dispatcher, options, headersWithinMs, extension);
