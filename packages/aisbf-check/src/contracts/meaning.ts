@@ -1,6 +1,7 @@
 import { omitUndefined } from '../model/omit-undefined.js';
 import { memoizePerObject } from '../model/once.js';
 import { shortenInMiddle } from '../model/shortened.js';
+import { isGatewayStatus } from '../model/status-pattern.js';
 import type { ChatMeaning, ResponseView } from './contract.js';
 import { meaningOfDetail } from './error-texts.js';
 import { readStream } from './event-stream.js';
@@ -157,7 +158,7 @@ function meaningOfUnknownFormat(response: ResponseView, sent: ChatRouting | unde
     const mayHaveCalledProvider = sent !== 'direct';
     return meaning('internal-error', mayHaveCalledProvider, 'Internal Server Error');
   }
-  if ([502, 503, 504].includes(status)) {
+  if (isGatewayStatus(status)) {
     // A 503 means that the gateway did not pass the request on.
     const mayHaveCalledProvider = status !== 503;
     return meaning('gateway-error', mayHaveCalledProvider, `status ${status} from a gateway in front of the node`);

@@ -4,6 +4,7 @@ import { httpResponseOf } from '../contracts/http-response.js';
 import type { Responses } from '../engine/judging.js';
 import { notApplicable, notEvaluated } from '../engine/results.js';
 import type { Observation } from '../model/observation.js';
+import { isGatewayStatus } from '../model/status-pattern.js';
 import type { RunRecord } from '../record/events.js';
 import { declaredSpecNameOf } from '../specs/short-forms.js';
 import type { JudgedCase } from './run-view.js';
@@ -14,13 +15,11 @@ export function departedNodes({ started, ended }: RunRecord): readonly ClusterNo
   return started.cluster.nodes.filter(({ dns, url }) => changes.some(({ id, left }) => id === dns && left.includes(hostOf(url))));
 }
 
-const GATEWAY_ERRORS: readonly (number | undefined)[] = [502, 503, 504];
-
 /** True if the request may have failed because this node went away. A balancer that names no upstream may have tried any node. */
 function isLostAt(node: string, observation: Observation): boolean {
   const { question, outcome } = observation;
   const response = httpResponseOf(observation);
-  const isLost = outcome.kind !== 'answered' || GATEWAY_ERRORS.includes(response?.status);
+  const isLost = outcome.kind !== 'answered' || isGatewayStatus(response?.status);
   if (question.factors.entry === 'balancer') return isLost && (response?.servedBy?.node ?? node) === node;
   return isLost && question.factors.node === node;
 }

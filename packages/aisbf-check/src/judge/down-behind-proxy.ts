@@ -6,14 +6,13 @@ import { fail } from '../engine/results.js';
 import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
+import { isGatewayStatus } from '../model/status-pattern.js';
 import { dataString, hasCode } from './result-queries.js';
 import type { JudgedCase } from './run-view.js';
 
 // If the declared proxy cannot reach a node, either of the two may be at fault. The balancer's way to that node is the control.
 
-const GATEWAY_STATUSES: readonly number[] = [502, 503, 504];
-
-const isGatewayError = ({ reading }: Exchange): boolean => reading.isFromGateway && GATEWAY_STATUSES.includes(reading.status ?? 0);
+const isGatewayError = ({ reading }: Exchange): boolean => reading.isFromGateway && isGatewayStatus(reading.status);
 
 const servingNodeOf = ({ http }: Exchange): string | undefined => http?.servedBy?.node;
 

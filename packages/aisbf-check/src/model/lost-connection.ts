@@ -3,6 +3,17 @@ import type { ErrorClass, Outcome } from './observation.js';
 const TIMEOUTS: ReadonlySet<string> = new Set<ErrorClass>(['headers-timeout', 'body-timeout']);
 const CONNECTION_FAILURES: ReadonlySet<string> = new Set<ErrorClass>(['reset', 'closed', 'connect-timeout']);
 
+/** After these errors no connection existed, so no provider was called. `observer` is an error of the machine that runs this tool. */
+export const NEVER_SENT: ReadonlySet<ErrorClass> = new Set([
+  'refused',
+  'connect-timeout',
+  'dns',
+  'tls',
+  'unreachable',
+  'proxy',
+  'observer',
+]);
+
 /** Whether the request was sent, and its response did not arrive in time. */
 export const isTimeout = (errorClass: string): boolean => TIMEOUTS.has(errorClass);
 

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { Budget } from '../cluster-file/cluster.js';
 import { isEventStream } from '../contracts/stream-events.js';
 import { estimateTokens, usedTokensIn } from '../contracts/used-tokens.js';
+import { NEVER_SENT } from '../model/lost-connection.js';
 import type { Outcome } from '../model/observation.js';
 import type { HttpRequest } from '../model/probe-request.js';
 
@@ -9,9 +10,6 @@ import type { HttpRequest } from '../model/probe-request.js';
 export const RESERVED_TOKENS_PER_CHAT = 256;
 
 const requestBodySchema = z.looseObject({ max_tokens: z.int().nonnegative() });
-
-/** With these errors no connection was made, so no tokens were used. */
-const NEVER_SENT: ReadonlySet<string> = new Set(['refused', 'connect-timeout', 'dns', 'tls', 'unreachable', 'proxy', 'observer']);
 
 /** Returns one token for each byte of the request, plus its `max_tokens`. Without that limit, the answer may take more than is reserved. */
 export function tokensReserved({ body, step, chat }: HttpRequest): number {

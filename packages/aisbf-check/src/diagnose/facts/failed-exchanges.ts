@@ -4,6 +4,7 @@ import { isFailedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { memoizePerObject } from '../../model/once.js';
+import { isGatewayStatus } from '../../model/status-pattern.js';
 import { sentExchanges } from './exchanges.js';
 
 // A test can pass, or stay without a result, although some of its requests failed. So a sentence about requests must count requests.
@@ -12,13 +13,11 @@ import { sentExchanges } from './exchanges.js';
 export const sentTo = (view: RunView, target: string): readonly Exchange[] =>
   sentExchanges(view).filter(({ request }) => destinationName(request.to) === target);
 
-const GATEWAY_STATUSES: readonly number[] = [502, 503, 504];
-
 /** True if the request got no response, or a gateway's server error. */
 export function isLostAtGateway({ request, http, lost, reading }: Exchange): boolean {
   if (http === undefined) return lost !== 'observer';
   // A gateway's page looks like a page of the dashboard, so there the status decides.
-  return showsAuthor(request) ? reading.isFromGateway && http.status >= 500 : GATEWAY_STATUSES.includes(http.status);
+  return showsAuthor(request) ? reading.isFromGateway && http.status >= 500 : isGatewayStatus(http.status);
 }
 
 const keysOfFailures = memoizePerObject(

@@ -1,5 +1,6 @@
 import { isSubset, without } from 'es-toolkit';
 import { httpResponseOf, responseView } from '../../contracts/http-response.js';
+import { providerRoutingKind } from '../../engine/probes/chat.js';
 import { dataFieldIs, dataStrings, directChats, failsWith, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
@@ -12,7 +13,7 @@ import { chatsOf } from './chats.js';
 export function routesNamingProvider({ ctx: { cluster, contract } }: RunView, provider: string): readonly string[] {
   const routes = cluster.routes.filter(({ model }) => {
     const target = contract.parseModel(model);
-    const isDirectCall = target?.kind === 'provider' || target?.kind === 'user-provider';
+    const isDirectCall = target !== undefined && providerRoutingKind(target) === 'direct';
     return isDirectCall && target.id === provider;
   });
   return routes.map(({ id }) => id);

@@ -10,14 +10,13 @@ import {
   servingNodeOf,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { isGatewayStatus } from '../../model/status-pattern.js';
 import { balancerChatsExplainedBy, balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import { periodFacts } from '../phrases/balancer-text.js';
 import { balancerLoopCommand } from '../phrases/follow-up.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimAgainstBalancer } from './balancer-claim.js';
-
-const GATEWAY_STATUSES = ['502', '503', '504'];
 
 function isServedBy(testCase: JudgedCase, nodes: readonly string[]): boolean {
   const node = servingNodeOf(testCase);
@@ -29,7 +28,7 @@ const gotNoNodeResponse = (testCase: JudgedCase): boolean => failedWith(testCase
 function hasOnlyGatewayErrors(readsCase: JudgedCase): boolean {
   // Each key is an HTTP status, or the name of a network error.
   const httpStatuses = Object.keys(dataObject(readsCase, 'statuses')).filter((key) => /^\d+$/.test(key));
-  return httpStatuses.every((status) => GATEWAY_STATUSES.includes(status));
+  return httpStatuses.map(Number).every(isGatewayStatus);
 }
 
 /** True if the node responds to direct probes, but every request that the balancer sends to it fails. */

@@ -5,6 +5,7 @@ import type { CheckContext, Cost, CostPart } from '../check.js';
 import { chatsFor, costOfReads } from '../cost-parts.js';
 import { routesOf } from '../declared-routes.js';
 import { globalIdentities, identityOf, isEffectAllowed, probedNodes } from '../nodes.js';
+import { providerRoutingKind } from '../probes/chat.js';
 
 /** The assumed maximum number of providers behind one route. */
 export const MAX_MEMBERS = 16;
@@ -30,10 +31,9 @@ export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
   const route = routesOf(ctx).find(({ id }) => id === testCase.route);
   const model = ctx.contract.parseModel(route?.model ?? '');
   const identity = identityOf(ctx.cluster, testCase.identity ?? '');
-  const kind = model?.kind;
   // A model may be offered at several endpoints. The next one is tried only if the previous one does not know the route.
   const endpoints = model === undefined || identity === undefined ? 1 : Math.max(1, ctx.contract.chatWays(model, identity).length);
-  const isSingleProvider = kind === 'provider' || kind === 'user-provider';
+  const isSingleProvider = model !== undefined && providerRoutingKind(model) === 'direct';
   const nodeCount = probedNodes(ctx.cluster).length;
   // A slow response is confirmed by a second chat.
   const hasTimeLimit = ctx.cluster.routes.some(

@@ -12,6 +12,7 @@ import { callerOf, routesOf } from '../declared-routes.js';
 import { nodeEndpoint } from '../endpoint.js';
 import { type Attempt, attempt, type Judging, observe, together } from '../judging.js';
 import { nodesReachedThrough, probedNodes } from '../nodes.js';
+import { providerRoutingKind } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { isSkippedForMissingSetting, needMissing, withData } from '../results.js';
 import { sharedAcrossCases } from '../shared.js';
@@ -58,7 +59,7 @@ function* respondersOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judgi
 
 export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: RouteAndChat): Judging<Factors> {
   const { model } = chat;
-  if (model.kind === 'provider' || model.kind === 'user-provider') return { provider: model.id };
+  if (providerRoutingKind(model) === 'direct') return { provider: model.id };
   const listings = yield* providerListingsOf(ctx, testCase, chat);
   return listings.length === 0 ? {} : { candidates: uniq(listings.flatMap(({ providers }) => providers)).toSorted() };
 }

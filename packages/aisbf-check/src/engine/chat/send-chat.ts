@@ -6,7 +6,7 @@ import type { ProbeResult } from '../../model/test-result.js';
 import type { CheckContext } from '../check.js';
 import { attempt, end, type Judging, observe, together } from '../judging.js';
 import { identityOf, probedNodes } from '../nodes.js';
-import { chatRequest, declaredRouteOf, modelName } from '../probes/chat.js';
+import { chatRequest, declaredRouteOf, modelName, providerRoutingKind } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { needMissing, skippedForMissingSetting } from '../results.js';
 import { sharedAcrossCases } from '../shared.js';
@@ -60,7 +60,7 @@ const requestBuilder =
 
 export const NO_CHAT_ENDPOINT = needMissing('a way', 'the contract has no endpoint for it');
 
-const isDirect = ({ model }: Chat): boolean => model.kind === 'provider' || model.kind === 'user-provider';
+const isDirect = ({ model }: Chat): boolean => providerRoutingKind(model) === 'direct';
 
 const targetCache = memoizePerObject((_ctx: CheckContext) => new Map<string, readonly ChatTarget[]>());
 

@@ -2,8 +2,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Contract } from '../../contracts/contract.js';
 import { routesOf } from '../declared-routes.js';
 import { globalIdentities } from '../nodes.js';
-
-const DIRECT_MODEL_KINDS: readonly string[] = ['provider', 'user-provider'];
+import { providerRoutingKind } from '../probes/chat.js';
 
 /**
  * Returns the routes whose providers no declared identity can list. To protect the providers, such a route is first tried on a single node,
@@ -16,13 +15,14 @@ export function routesNeedingSentinel(
   cluster: Cluster,
   contract: Contract,
 ): { readonly routes: readonly string[]; readonly failoverShows: boolean } {
-  const hasUnknownProviders = (kind: string): boolean => {
-    if (DIRECT_MODEL_KINDS.includes(kind)) return false;
+  const hasUnknownProviders = (name: string): boolean => {
+    const model = contract.parseModel(name);
+    if (model === undefined || providerRoutingKind(model) === 'direct') return false;
     // No listing has the providers of a user's own route, and only a global identity may list those of the other routes.
-    return kind.startsWith('user-') || globalIdentities(cluster).length === 0;
+    return model.kind.startsWith('user-') || globalIdentities(cluster).length === 0;
   };
   const routes = routesOf({ cluster })
-    .filter(({ model }) => hasUnknownProviders(contract.parseModel(model)?.kind ?? 'provider'))
+    .filter(({ model }) => hasUnknownProviders(model))
     .map(({ id }) => id);
   return { routes, failoverShows: cluster.redis !== undefined };
 }

@@ -2,6 +2,7 @@ import { difference } from 'es-toolkit';
 import type { ChatMeaning } from '../../contracts/contract.js';
 import { interpretResponse } from '../../contracts/reading.js';
 import { asksForStream } from '../../contracts/stream-only.js';
+import { NEVER_SENT } from '../../model/lost-connection.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
@@ -29,17 +30,6 @@ export interface ChatResponse {
 }
 
 export type ChatResult = ChatResponse | { readonly kind: 'unanswered'; readonly class: ErrorClass };
-
-/** After these errors no connection existed, so no provider was called. `observer` is an error of the machine that runs this tool. */
-export const NEVER_SENT: ReadonlySet<ErrorClass> = new Set([
-  'refused',
-  'connect-timeout',
-  'dns',
-  'tls',
-  'unreachable',
-  'proxy',
-  'observer',
-]);
 
 /**
  * Returns the result of a chat, or undefined if the run did not send it (`withheld`).

@@ -1,5 +1,6 @@
 import { failureText } from '../../model/failure-text.js';
-import { type ChatResult, NEVER_SENT } from './chat-result.js';
+import { NEVER_SENT } from '../../model/lost-connection.js';
+import type { ChatResult } from './chat-result.js';
 
 /** A provider certainly caused these failures. */
 const PROVIDER_FAILURES: ReadonlySet<string> = new Set([

@@ -167,7 +167,7 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
     lookTwice && lateAfterMs !== undefined
       ? chatRequest(ctx, { to, identity, model, nth: 'again', ...(stream ? { stream } : {}), ...otherOptions })
       : undefined;
-  const providerFactor = model.kind === 'provider' || model.kind === 'user-provider' ? { provider: model.id } : {};
+  const providerFactor = providerRoutingKind(model) === 'direct' ? { provider: model.id } : {};
   const sentinel = options.providers === undefined ? options.sentinel : undefined;
   const route = variant === '' && to.kind !== 'neighbour' ? declaredRouteOf(ctx, options) : undefined;
   const declared = route && { route: modelName(model), call: `route ${route.id} as ${identity.id}` };

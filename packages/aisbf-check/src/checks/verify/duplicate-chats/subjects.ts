@@ -1,5 +1,6 @@
 import type { CheckContext } from '../../../engine/check.js';
 import { callerOf, cheapestOf, routesOf } from '../../../engine/declared-routes.js';
+import { providerRoutingKind } from '../../../engine/probes/chat.js';
 import type { TestCase } from '../../../model/test-case.js';
 
 /** Each test case adds a wait of about one chat's duration to the run, so their number is limited. */
@@ -14,7 +15,7 @@ export function casesWithOneUsageRow(ctx: CheckContext, check: string): readonly
   const candidates = routesOf(ctx).flatMap((route) => {
     const { id, model: modelName, identities, expect } = route;
     const model = contract.parseModel(modelName);
-    if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
+    if (model === undefined || providerRoutingKind(model) !== 'direct') return [];
     if (expect.streaming === true || expect.status !== 200) return [];
     return identities.flatMap((identityId) => {
       const identity = callerOf(cluster, route, identityId);

@@ -3,6 +3,7 @@ import { type Check, type CheckContext, defineCheck } from '../../../engine/chec
 import { missingSettingReason } from '../../../engine/declare.js';
 import { attempt, type Judging } from '../../../engine/judging.js';
 import { isEffectAllowed } from '../../../engine/nodes.js';
+import { providerRoutingKind } from '../../../engine/probes/chat.js';
 import { needMissing, spendsNotAllowed } from '../../../engine/results.js';
 import type { Effect } from '../../../model/effect.js';
 import type { TestCase } from '../../../model/test-case.js';
@@ -78,7 +79,7 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
     const neighbour = neighbourOf(ctx, testCase);
     if (neighbour === undefined || !isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     const model = ctx.contract.parseModel(neighbour.probe?.model ?? '');
-    const isSingleProvider = model?.kind === 'provider' || model?.kind === 'user-provider';
+    const isSingleProvider = model !== undefined && providerRoutingKind(model) === 'direct';
     const memberChats = isSingleProvider ? 0 : MAX_MEMBERS;
     return { requests: MAX_NEIGHBOUR_REQUESTS + MAX_STATE_REQUESTS + memberChats, completions: 1 + memberChats };
   },

@@ -3,6 +3,7 @@ import type { ModelRef } from '../../../contracts/contract.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { callableRoutes, callerOf, cheapestOf } from '../../../engine/declared-routes.js';
 import { isEffectAllowed } from '../../../engine/nodes.js';
+import { providerRoutingKind } from '../../../engine/probes/chat.js';
 import { sqlRequest } from '../../../engine/probes/sql.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
@@ -47,7 +48,7 @@ export function chatThatWritesUsage(ctx: CheckContext): CountedChat | undefined 
 /** Returns a chat for each user who can call this route, if the route names a single provider. */
 function directUserChatsOn(ctx: CheckContext, route: Route): readonly { readonly route: Route; readonly chat: CountedChat }[] {
   const model = ctx.contract.parseModel(route.model);
-  if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
+  if (model === undefined || providerRoutingKind(model) !== 'direct') return [];
   return route.identities.flatMap((id) => {
     const identity = callerOf(ctx.cluster, route, id);
     if (identity?.kind !== 'user' || identity.username === undefined) return [];

@@ -1,5 +1,6 @@
 import type { ProxyServer } from '../../../cluster-file/cluster.js';
 import type { ErrorClass, ProxyTrouble } from '../../../model/observation.js';
+import { isGatewayStatus } from '../../../model/status-pattern.js';
 import { codesOf, describeThrown } from '../error-codes.js';
 
 interface Refusal {
@@ -24,8 +25,6 @@ export class ProxyError extends Error {
     this.trouble = trouble;
   }
 }
-
-const GATEWAY_STATUSES: ReadonlySet<number> = new Set([502, 503, 504]);
 
 export const unreachableProxy = ({ url }: ProxyServer, target: string, cause: unknown): ProxyError =>
   new ProxyError(
@@ -75,7 +74,7 @@ function refusalOf(status: number, detail: string, hasLogin: boolean): Refusal {
         ? 'correct user and password of the proxy'
         : `give them in its address, http://USER:\${NAME}@HOST:PORT, NAME being a variable`,
     };
-  if (GATEWAY_STATUSES.has(status))
+  if (isGatewayStatus(status))
     return {
       trouble: 'target-unreachable',
       why: `it could not reach it (${detail})`,

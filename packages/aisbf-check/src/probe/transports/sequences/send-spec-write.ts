@@ -1,6 +1,6 @@
 import type { Outcome } from '../../../model/observation.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
-import { matchesStatus } from '../../../model/status-pattern.js';
+import { isGatewayStatus, matchesStatus } from '../../../model/status-pattern.js';
 import type { StepOptions } from '../../../model/step-options.js';
 import { skipIfEffectForbidden } from '../../scheduler/permissions.js';
 import type { Session } from '../../session.js';
@@ -14,9 +14,6 @@ type Cleanup = NonNullable<StepOptions['cleanup']>;
 export const isSpecWrite = ({ step, effect, chat }: HttpRequest): boolean =>
   step !== undefined && chat === undefined && (effect === 'mutates' || step.cleanup !== undefined);
 
-/** A proxy in front of a node returns these statuses when the node is gone. */
-const GATEWAY_STATUSES = [502, 503, 504];
-
 const statusOf = (outcome: Outcome): number | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.status : undefined;
 
@@ -26,7 +23,7 @@ const isGone = (status: number | undefined, { acceptedStatuses }: Cleanup): bool
 async function isRemoved(session: Session, request: HttpRequest, outcome: Outcome, cleanup: Cleanup): Promise<boolean> {
   const status = statusOf(outcome);
   if (isGone(status, cleanup)) return true;
-  const isTargetGone = status === undefined || GATEWAY_STATUSES.includes(status);
+  const isTargetGone = status === undefined || isGatewayStatus(status);
   if (!isTargetGone) return false;
   // A 404 of another node proves nothing, because that node may not see the data.
   return cleanUpThroughOtherNodes(session, request, (other) => isGone(statusOf(other), cleanup) && statusOf(other) !== 404);
