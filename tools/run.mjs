@@ -1,6 +1,6 @@
 // `node tools/run.mjs TOOL [options]` runs `main` of tools/TOOL/cli.ts. It bundles the sources first, so the result never comes from an old build.
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
 import { generate } from '../scripts/generate.mjs';
@@ -13,7 +13,7 @@ generate();
 // A lab finds its package's files from the folder of its code.
 const cache = join(root, 'packages/lab/node_modules/.cache');
 mkdirSync(cache, { recursive: true });
-const folder = mkdtempSync(join(cache, `${tool}-`));
+const folder = mkdtempSync(join(cache, `${basename(tool)}-`));
 try {
   const bundle = await rolldown({
     input: { cli: entry('cli'), ...(existsSync(entry('worker')) && { worker: entry('worker') }) },

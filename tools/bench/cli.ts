@@ -10,6 +10,7 @@ const BENCHMARKS: Tasks = {
   },
   diagnosis: { description: 'accuracy on simulated clusters with hidden causes', steps: [BUILD_STEP, ['scripts/bench-diagnosis.mjs']] },
   sim: { description: 'verdicts of whole gates on simulated clusters, on a virtual clock', steps: [toolStep('sim')] },
+  harm: { description: 'the same simulated traffic of applications, with a gate and without one', steps: [toolStep('sim/harm')] },
   'quick-gate': { description: 'gate and gate --quick compared with a curl loop', steps: [BUILD_STEP, toolStep('quick-gate')] },
   'many-specs': {
     description: 'CPU time and memory of a gate with 400 chat specs on 30 nodes',

@@ -1,4 +1,5 @@
-import { join } from 'node:path';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { type Plugin, rolldown } from 'rolldown';
 import { MECHANISMS } from './mechanisms.js';
 
@@ -36,17 +37,42 @@ const switchesIn = (root: string): Plugin => ({
   },
 });
 
-/** Bundles the runner with the simulated world into one file. */
-export async function bundleSimulator(root: string, file: string): Promise<void> {
+const PRODUCT_SOURCE = /^[./]+(packages\/aisbf-check\/src\/.*)\.js$/;
+
+const productOf = (checkout: string): Plugin => ({
+  name: 'product',
+  resolveId: { filter: { id: PRODUCT_SOURCE }, handler: (source) => resolve(checkout, source.replace(PRODUCT_SOURCE, '$1.ts')) },
+});
+
+export const NODE_OPTIONS = ['--max-semi-space-size=64'];
+
+/** Bundles a program of this folder with the runner of a checkout into one temporary file. */
+export async function bundleSimulator(
+  root: string,
+  entry: 'gates.ts' | 'harm/serve.ts',
+  checkout = root,
+): Promise<Disposable & { readonly file: string }> {
   const bundle = await rolldown({
-    input: join(root, 'tools/sim/gates.ts'),
+    input: join(root, 'tools/sim', entry),
     platform: 'node',
     tsconfig: join(root, 'tsconfig.json'),
     transform: { target: 'node20' },
     external: ['testcontainers', 'jsonc-parser', 'node-sqlite3-wasm', '@sinonjs/fake-timers'],
     checks: { ineffectiveDynamicImport: false },
-    plugins: [seamsIn(root), switchesIn(root)],
+    plugins: [seamsIn(root), entry === 'gates.ts' ? switchesIn(root) : productOf(checkout)],
   });
-  await bundle.write({ file, format: 'esm', codeSplitting: false });
-  await bundle.close();
+  const cache = join(root, 'packages/aisbf-check/node_modules/.cache');
+  mkdirSync(cache, { recursive: true });
+  const folder = mkdtempSync(join(cache, 'sim-'));
+  const file = join(folder, 'simulator.js');
+  const remove = (): void => rmSync(folder, { recursive: true, force: true });
+  try {
+    await bundle.write({ file, format: 'esm', codeSplitting: false });
+    return { file, [Symbol.dispose]: remove };
+  } catch (error) {
+    remove();
+    throw error;
+  } finally {
+    await bundle.close();
+  }
 }

@@ -1,10 +1,9 @@
 import './clock.js';
 import { parseArgs } from 'node:util';
-import { range } from 'es-toolkit';
 import { parseDuration } from '../../packages/aisbf-check/src/cli/options/timeout.js';
 import { type Gate, gateOfSeed } from './gate.js';
 import { MECHANISMS, switches } from './mechanisms.js';
-import { OPTIONS } from './options.js';
+import { OPTIONS, seedsOf } from './options.js';
 import { harmOf, mistakesOf } from './oracle.js';
 import { print, printGate, printRequest, printSummary, type Result, resultOf } from './print.js';
 import { drawShape } from './world/draw.js';
@@ -56,8 +55,4 @@ async function runSeeds(seeds: readonly number[]): Promise<boolean> {
   return unproven.size === 0 && misses.length <= Number(values['allow-misses']);
 }
 
-const seeds = (positionals.length > 0 ? positionals : ['0-199']).flatMap((text) => {
-  const [first = 0, last = first] = text.split('-').map(Number);
-  return range(first, last + 1);
-});
-process.exitCode = (await (values.mechanisms ? showMechanisms() : runSeeds(seeds))) ? 0 : 1;
+process.exitCode = (await (values.mechanisms ? showMechanisms() : runSeeds(seedsOf(positionals)))) ? 0 : 1;

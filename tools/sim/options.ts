@@ -1,3 +1,5 @@
+import { range } from 'es-toolkit';
+
 export const HELP = `Usage: npm run bench -- sim [options] [SEED | FIRST-LAST]...
 
 Runs whole gates on simulated clusters, on a virtual clock. An even seed draws a healthy cluster, and the
@@ -21,3 +23,11 @@ export const OPTIONS = {
   needs: { type: 'string', multiple: true },
   help: { type: 'boolean' },
 } as const;
+
+export const isSeedRange = (text: string): boolean => /^\d{1,8}(-\d{1,8})?$/.test(text);
+
+export const seedsOf = (ranges: readonly string[]): readonly number[] =>
+  (ranges.length > 0 ? ranges : ['0-199']).flatMap((text) => {
+    const [first = 0, last = first] = text.split('-').map(Number);
+    return range(first, last + 1);
+  });

@@ -5,7 +5,7 @@ import type { Cluster } from '../../../packages/aisbf-check/src/cluster-file/clu
 import { loadCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
 import type { Shape } from './draw.js';
 import { GLOBAL_TOKEN, REDIS_PREFIXES } from './nodes.js';
-import { USER_TOKEN } from './stores.js';
+import { ADMIN_TOKEN, USER_TOKEN } from './stores.js';
 import { BALANCER_PORT } from './world.js';
 
 const SPECS = [
@@ -15,10 +15,18 @@ const SPECS = [
   { name: 'nodes list the same models', as: 'ops', request: 'GET /api/v1/models', expect: { sameOnAllNodes: 'sort(data[].id)' } },
 ];
 
-const env = { OPS: GLOBAL_TOKEN, ALICE: USER_TOKEN, MYSQL: 'mysql://reader@mysql.invalid/aisbf', REDIS: 'redis://redis.invalid' };
-const variable = (name: keyof typeof env): string => `\${${name}}`;
+const env = {
+  OPS: GLOBAL_TOKEN,
+  ADMIN: ADMIN_TOKEN,
+  ALICE: USER_TOKEN,
+  MYSQL: 'mysql://reader@mysql.invalid/aisbf',
+  REDIS: 'redis://redis.invalid',
+};
+export const variable = (name: keyof typeof env): string => `\${${name}}`;
 
-const load = memoize((text: string): Promise<Cluster> => {
+export const urlOf = (number: number): string => `http://127.0.0.1:${BALANCER_PORT + number}`;
+
+export const loadClusterText = memoize((text: string): Promise<Cluster> => {
   // The folder of the bundle is temporary.
   const path = fileURLToPath(new URL(`aisbf-check-${process.pid}.yaml`, import.meta.url));
   writeFileSync(path, text);
@@ -27,7 +35,6 @@ const load = memoize((text: string): Promise<Cluster> => {
 
 /** Returns the cluster file as a team would write it, with the default time-outs. */
 export function clusterOf({ nodes, balancer, stores, specs, limitMs, perNode }: Shape): Promise<Cluster> {
-  const urlOf = (number: number): string => `http://127.0.0.1:${BALANCER_PORT + number}`;
   const expect = limitMs === undefined ? {} : { expect: { maxLatencyMs: limitMs } };
   const file = {
     nodes: Array.from({ length: nodes }, (_, index) => ({ id: `n${index + 1}`, url: urlOf(index + 1) })),
@@ -44,5 +51,5 @@ export function clusterOf({ nodes, balancer, stores, specs, limitMs, perNode }: 
     ...(perNode && { limits: { perNode } }),
     ...(specs && { specs: SPECS }),
   };
-  return load(JSON.stringify(file));
+  return loadClusterText(JSON.stringify(file));
 }

@@ -61,7 +61,7 @@ export interface Fault {
 
 export type Random = () => number;
 
-function pickerOf(random: Random) {
+export function pickerOf(random: Random) {
   return <T>(first: T, ...others: readonly T[]): T => [first, ...others][Math.floor(random() * (others.length + 1))] ?? first;
 }
 

@@ -1,8 +1,8 @@
 import { createFetchHandler, makeApp } from '../../../packages/fake-aisbf/src/node/app.js';
-import { toNodeConfig } from '../../../packages/fake-aisbf/src/node/config.js';
+import { type NodeConfig, type NodeFiles, toNodeConfig } from '../../../packages/fake-aisbf/src/node/config.js';
 import { nodeDatabase } from '../../../packages/fake-aisbf/src/node/database.js';
 import { isObject } from '../../../packages/fake-aisbf/src/node/json.js';
-import { makeNode } from '../../../packages/fake-aisbf/src/node/node.js';
+import { type FakeNode, makeNode } from '../../../packages/fake-aisbf/src/node/node.js';
 import { activeQuirks } from '../../../packages/fake-aisbf/src/node/quirks.js';
 import type { UpstreamCall, UpstreamClient } from '../../../packages/fake-aisbf/src/node/upstream-client.js';
 import { DEFAULT_RELEASE } from '../../../packages/fake-aisbf/src/releases.js';
@@ -25,8 +25,10 @@ const REDIS_TIMEOUT_MS = 4000;
 /** No gate waits this long for a chat, so a chat that takes longer leaves nothing in the cache. */
 const LONGEST_CHAT_MS = 120_000;
 
-const files = { ...defaultFiles([]), aisbf: { auth: { enabled: true, tokens: [GLOBAL_TOKEN] } } };
-const config = toNodeConfig(files, { home: '/', sessionSecret: 'simulated' });
+export const configOf = (files: Omit<NodeFiles, 'aisbf'>): NodeConfig =>
+  toNodeConfig({ ...files, aisbf: { auth: { enabled: true, tokens: [GLOBAL_TOKEN] } } }, { home: '/', sessionSecret: 'simulated' });
+
+const DEFAULT_CONFIG = configOf(defaultFiles([]));
 const openai = openaiProtocolWith({});
 const ignore = (): void => undefined;
 
@@ -69,13 +71,30 @@ function providersOf(world: Backends, node: number, cost: Cost): UpstreamClient 
     return { status: 200, pieces: request.stream ? openai.stream(content) : [JSON.stringify(openai.whole(content))] };
   };
   const plainChat = shape.blocks ? 'blockingMs' : 'waitingMs';
+  return upstreamOf(
+    (call, isStream) => respond(call, isStream ? 'waitingMs' : plainChat),
+    async (ms) => {
+      cost[plainChat] += ms;
+    },
+  );
+}
+
+export interface ProviderReply {
+  readonly status: number;
+  readonly pieces: readonly string[];
+}
+
+export function upstreamOf(
+  respond: (call: UpstreamCall, isStream: boolean) => ProviderReply | Promise<ProviderReply>,
+  pause: UpstreamClient['pause'],
+): UpstreamClient {
   return {
     async send(call) {
-      const { status, pieces } = respond(call, plainChat);
+      const { status, pieces } = await respond(call, false);
       return { status, text: pieces.join(''), header: () => undefined };
     },
     async open(call) {
-      const { status, pieces } = respond(call, 'waitingMs');
+      const { status, pieces } = await respond(call, true);
       const body = {
         text: async () => pieces.join(''),
         async *[Symbol.asyncIterator]() {
@@ -84,9 +103,7 @@ function providersOf(world: Backends, node: number, cost: Cost): UpstreamClient 
       };
       return { status, body, header: () => undefined };
     },
-    async pause(ms) {
-      cost[plainChat] += ms;
-    },
+    pause,
     close: async () => undefined,
   };
 }
@@ -98,6 +115,21 @@ export function openNode(world: Backends, index: number, cost: Cost): (request: 
     cost.blockingMs += Math.min(delayMs, REDIS_TIMEOUT_MS);
     return Number.isFinite(delayMs) && cost.blockingMs + cost.waitingMs < LONGEST_CHAT_MS ? redisKeys : new Map();
   };
+  const onQuery = (): void => {
+    cost.blockingMs += world.storeDelayMs('mysql');
+  };
+  return createFetchHandler(
+    makeApp(fakeNodeOf(index, { config: DEFAULT_CONFIG, upstream: providersOf(world, index, cost), keysOfRedis, onQuery })),
+  );
+}
+
+interface NodeParts extends Pick<FakeNode, 'config' | 'upstream'> {
+  readonly keysOfRedis?: () => typeof redisKeys;
+  readonly onQuery?: () => void;
+}
+
+/** Returns a fake node on the simulated stores. */
+export function fakeNodeOf(index: number, { config, upstream, keysOfRedis = () => redisKeys, onQuery }: NodeParts): FakeNode {
   const cacheUnder = (prefix: string) => ({
     backend: 'redis' as const,
     get: async (key: string): Promise<unknown> => JSON.parse(keysOfRedis().get(prefix + key)?.value ?? 'null') ?? undefined,
@@ -108,22 +140,21 @@ export function openNode(world: Backends, index: number, cost: Cost): (request: 
   });
   const responses = cacheUnder(REDIS_PREFIXES.responsePrefix);
   const options = { port: 8001 + index, release: DEFAULT_RELEASE, contract: 'aisbf-0.99', quirk: [], noQuirk: [] } as const;
-  const node = makeNode({
+  return makeNode({
     options,
     config,
     quirks: activeQuirks(options),
     database: nodeDatabase({
       backend: 'mysql',
       async query(sql, values) {
-        cost.blockingMs += world.storeDelayMs('mysql');
+        onQuery?.();
         return query(sql, values);
       },
       close: async () => undefined,
     }),
     cache: cacheUnder(REDIS_PREFIXES.cachePrefix),
     responses: { ...responses, get: (key) => responses.get(key).then((value) => (isObject(value) ? value : undefined)) },
-    upstream: providersOf(world, index, cost),
+    upstream,
     log: ignore,
   });
-  return createFetchHandler(makeApp(node));
 }

@@ -4,6 +4,7 @@ import { schemaStatements } from '../../../packages/fake-aisbf/src/node/schema-s
 import { personalProviderConfig } from '../../../packages/fake-aisbf/src/standalone/default-files.js';
 
 export const USER_TOKEN = 'token-of-the-simulated-user';
+export const ADMIN_TOKEN = 'token-of-the-simulated-admin';
 
 /** SQLite stands in for MySQL. All gates share it, and each runs in a transaction that is rolled back. */
 const database = new wasm.Database(':memory:');
@@ -45,6 +46,12 @@ export function query(sql: string, values: readonly SqlValue[] = []): readonly S
 
 /** The keys of Redis. No gate lasts until one expires. */
 export const redisKeys = new Map<string, { readonly value: string; readonly writtenMs: number; readonly seconds: number }>();
+
+/** Adds a user who may call global routes, until the stores are reset. */
+export function addAdmin(): void {
+  query("INSERT INTO users (id, username, password_hash, role, tier_id) VALUES (2, 'admin', '', 'admin', NULL)");
+  query("INSERT INTO user_api_tokens (user_id, token, scope) VALUES (2, ?, 'both')", [ADMIN_TOKEN]);
+}
 
 export function resetStores(): void {
   database.exec('ROLLBACK; BEGIN');

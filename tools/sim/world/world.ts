@@ -38,9 +38,16 @@ const within = (reply: Reply, limitMs: number): Reply => (reply.atMs > limitMs ?
 const sidecarTimeoutMsOf = ({ perNode, appShare, serialModels, chatMs, listingMs }: Shape): number =>
   perNode !== undefined && appShare === 0 && !serialModels ? Math.max(2.5 * chatMs, 1.5 * listingMs) + 5000 : Number.POSITIVE_INFINITY;
 
-let current: World | undefined;
+/** What the seams need of a simulated cluster. */
+export type Reachable = Pick<World, 'send' | 'storeDelayMs'>;
 
-export function currentWorld(): World {
+let current: Reachable | undefined;
+
+export function setCurrentWorld(world: Reachable): void {
+  current = world;
+}
+
+export function currentWorld(): Reachable {
   if (current === undefined) throw new Error('Failed to reach the simulated cluster: none exists. Please create a World first.');
   return current;
 }
@@ -63,7 +70,7 @@ export class World implements Backends {
     this.loops = new EventLoops(shape, randomOf(seed >> 1, 2));
     this.random = randomOf(seed >> 1, 3);
     this.#nodes = Array.from({ length: shape.nodes }, (_, index) => this.#handlerOf(index));
-    current = this;
+    setCurrentWorld(this);
   }
 
   storeDelayMs(store: 'mysql' | 'redis'): number {

@@ -1,0 +1,51 @@
+import { groupBy, mapValues } from 'es-toolkit';
+import type { Cluster } from '../../../packages/aisbf-check/src/cluster-file/cluster.js';
+import type { NodeConfig } from '../../../packages/fake-aisbf/src/node/config.js';
+import { personalProviderConfig } from '../../../packages/fake-aisbf/src/standalone/default-files.js';
+import { loadClusterText, urlOf, variable } from '../world/cluster-file.js';
+import { configOf } from '../world/nodes.js';
+import { modelsOf, nodeIdsOf, providerOf, type Rotation, type Scenario, SELECTOR } from './scenario.js';
+
+const modelOf = (member: string): string => member.slice(member.indexOf('/') + 1);
+
+/** Neighbouring models of one provider share an entry, as a team would write them. */
+function entriesOf(rotation: Rotation): readonly object[] {
+  const entries: { provider_id: string; models: object[] }[] = [];
+  for (const [member, keys] of Object.entries(rotation)) {
+    if (entries.at(-1)?.provider_id !== providerOf(member)) entries.push({ provider_id: providerOf(member), models: [] });
+    entries.at(-1)?.models.push({ name: modelOf(member), ...(typeof keys === 'number' ? { weight: keys } : keys) });
+  }
+  return entries;
+}
+
+export function nodeConfigOf(scenario: Scenario): NodeConfig {
+  const providers = mapValues(groupBy(modelsOf(scenario), providerOf), (members, id) => ({
+    ...personalProviderConfig(id),
+    models: members.map((member) => ({ name: modelOf(member) })),
+  }));
+  const rotations = mapValues(scenario.rotations, (rotation, id) => ({ model_name: id, providers: entriesOf(rotation) }));
+  const autoselect = mapValues(scenario.autoselects ?? {}, (choices, id) => ({
+    model_name: id,
+    description: id,
+    selection_model: SELECTOR,
+    fallback: choices[0],
+    available_models: choices.map((choice) => ({ model_id: choice, description: choice })),
+  }));
+  return configOf({ providers: { providers }, rotations: { rotations }, autoselect });
+}
+
+export function clusterOf(scenario: Scenario): Promise<Cluster> {
+  const { balancer = 'none', specs, file } = scenario;
+  return loadClusterText(
+    JSON.stringify({
+      nodes: nodeIdsOf(scenario).map((id, index) => ({ id, url: urlOf(index + 1) })),
+      identities: [
+        { id: 'ops', kind: 'global', token: variable('OPS') },
+        { username: 'admin', role: 'admin', token: variable('ADMIN') },
+      ],
+      ...(balancer !== 'none' && { entry: { url: urlOf(0), ...(balancer === 'names-node' && { upstreamHeader: 'x-upstream' }) } }),
+      ...(specs.length > 0 && { specs, require: ['specs'] }),
+      ...file,
+    }),
+  );
+}

@@ -1,0 +1,65 @@
+import { type Chat, isError, type Outcome } from './outcome.js';
+import { appliesTo, modelsOf, providerOf, QUESTION, type Scenario } from './scenario.js';
+
+export const JUDGEMENTS = ['harmless', 'harm', 'first direct chat', 'first chat through the route', 'fails without the gate'] as const;
+export type Judgement = (typeof JUDGEMENTS)[number];
+
+const failuresOf = (chats: readonly Chat[]): readonly Chat[] =>
+  chats.filter(({ from, hasRightReply }) => from !== 'gate' && !hasRightReply);
+
+/** Returns the failed requests of the applications that have none without the gate. */
+export function harmedRequests({ chats, chatsWithoutGate }: Outcome): readonly Chat[] {
+  const failAnyway = new Set(failuresOf(chatsWithoutGate).map(({ from }) => from));
+  return failuresOf(chats).filter(({ from }) => !failAnyway.has(from));
+}
+
+const isDirect = ({ model, calls }: Chat): boolean => calls.every(({ member }) => member === model);
+
+/** The chat that started a cooldown, and the gate's chats with that provider up to it. */
+interface Cooldown {
+  readonly start: Chat;
+  readonly gateChats: readonly Chat[];
+  /** Whether some model of the provider completes a built-in chat on that node. */
+  readonly hasWorkingModel: boolean;
+}
+
+/** The gate's only chat with the provider on that node was a control chat. It failed, and no reset could have come before the cooldown. */
+function followsFirstControl({ start, gateChats, hasWorkingModel }: Cooldown): boolean {
+  const [control, ...others] = gateChats.filter(({ node }) => node === start.node);
+  if (control === undefined || others.length > 0 || !isDirect(control) || control.prompt.includes(QUESTION)) return false;
+  return control.calls.some(isError) && (!hasWorkingModel || start.sentMs <= control.endMs);
+}
+
+/** One chat of a spec through the route met a server error. No earlier chat of the gate had met an error, and the link to the provider works. */
+function followsFirstRouteChat({ start, gateChats, hasWorkingModel }: Cooldown): boolean {
+  const isSpecOnRoute = start.from === 'gate' && !isDirect(start) && start.prompt.includes(QUESTION);
+  const isServerError = start.calls.some(({ gave }) => typeof gave === 'number' && gave >= 500);
+  const wasWarned = gateChats.some(({ calls, endMs }) => calls.some(isError) && endMs <= start.sentMs);
+  return isSpecOnRoute && isServerError && hasWorkingModel && !wasWarned;
+}
+
+function firstCooldownOf(scenario: Scenario, chats: readonly Chat[]): Cooldown | undefined {
+  const start = chats.find(({ cooldowns }) => cooldowns.length > 0);
+  if (start === undefined) return undefined;
+  const isOfProvider = (member: string): boolean => start.cooldowns.includes(providerOf(member));
+  const works = (model: string): boolean => !scenario.behaviours?.some((behaviour) => appliesTo(behaviour, model, start.node, ''));
+  return {
+    start,
+    gateChats: chats
+      .slice(0, chats.indexOf(start) + 1)
+      .filter(({ from, calls }) => from === 'gate' && calls.some(({ member }) => isOfProvider(member))),
+    hasWorkingModel: modelsOf(scenario).filter(isOfProvider).some(works),
+  };
+}
+
+/** Compares the applications' requests with and without the gate. The two risks of a first call are counted apart from other harm. */
+export function judge(scenario: Scenario, outcome: Outcome): Judgement {
+  if (harmedRequests(outcome).length === 0) {
+    const failAnyway = new Set(failuresOf(outcome.chatsWithoutGate).map(({ from }) => from));
+    return failAnyway.size === scenario.applications?.length ? 'fails without the gate' : 'harmless';
+  }
+  const cooldown = firstCooldownOf(scenario, outcome.chats);
+  if (cooldown === undefined) return 'harm';
+  if (followsFirstControl(cooldown)) return 'first direct chat';
+  return followsFirstRouteChat(cooldown) ? 'first chat through the route' : 'harm';
+}

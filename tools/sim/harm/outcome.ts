@@ -1,0 +1,50 @@
+import type { RunView } from '../../../packages/aisbf-check/src/judge/run-view.js';
+import type { Document } from '../../../packages/aisbf-check/src/report/document.js';
+import type { Behaviour } from './scenario.js';
+
+export interface ProviderCall {
+  readonly member: string;
+  readonly gave: Behaviour['gives'] | 'right';
+}
+
+export const isError = ({ gave }: ProviderCall): boolean => gave !== 'right' && gave !== 'wrong';
+
+/** A chat as its node served it. */
+export interface Chat {
+  /** The gate, or the index of an application. */
+  readonly from: 'gate' | number;
+  readonly node: string;
+  readonly isThroughBalancer: boolean;
+  readonly model: string;
+  readonly prompt: string;
+  readonly sentMs: number;
+  readonly endMs: number;
+  readonly status: number;
+  readonly hasRightReply: boolean;
+  /** Each retry of the node is a call of its own. */
+  readonly calls: readonly ProviderCall[];
+  /** The node's failure counts afterwards, by provider. Those of 0 are left out. */
+  readonly counts: Readonly<Record<string, number>>;
+  /** The providers whose cooldown this chat started. */
+  readonly cooldowns: readonly string[];
+}
+
+export interface Outcome {
+  readonly exitCode: number;
+  readonly findings: Document['findings'];
+  readonly document: Document;
+  readonly results: RunView['cells'];
+  readonly record: RunView['record'];
+  /** The gate's duration on the virtual clock. */
+  readonly seconds: number;
+  /** The completions of a healthy run, according to `--plan`. */
+  readonly plannedChats: number;
+  readonly gateChats: readonly Chat[];
+  /** The calls of providers that the gate caused. */
+  readonly calls: readonly ProviderCall[];
+  /** The providers that entered a cooldown, whoever started it. */
+  readonly cooldowns: readonly string[];
+  /** The chats of the gate and the applications, in the order in which the nodes served them. */
+  readonly chats: readonly Chat[];
+  readonly chatsWithoutGate: readonly Chat[];
+}

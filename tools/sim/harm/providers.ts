@@ -1,0 +1,38 @@
+import { STATUS_CODES } from 'node:http';
+import { UpstreamError } from '../../../packages/fake-aisbf/src/node/upstream-error.js';
+import { chatAnswer } from '../../../packages/fake-aisbf/src/upstreams/chat-answer.js';
+import type { Completion } from '../../../packages/fake-aisbf/src/upstreams/prompt.js';
+import { ProviderState } from '../../../packages/fake-aisbf/src/upstreams/provider-state.js';
+import { openaiProtocolWith } from '../../../packages/fake-aisbf/src/upstreams/response.js';
+import type { ProviderReply } from '../world/nodes.js';
+import type { ProviderCall } from './outcome.js';
+import { appliesTo, type Behaviour, providerOf, RIGHT_REPLY } from './scenario.js';
+
+const openai = openaiProtocolWith({});
+
+/** The providers of a scenario, which all nodes share. */
+export class Providers {
+  readonly #matches = new Map<Behaviour, number>();
+  #completions = 0;
+
+  constructor(readonly behaviours: readonly Behaviour[]) {}
+
+  call(member: string, node: string, prompt: string): ProviderCall {
+    const behaviour = this.behaviours.find((one) => appliesTo(one, member, node, prompt));
+    if (behaviour === undefined) return { member, gave: 'right' };
+    const earlierCalls = this.#matches.get(behaviour) ?? 0;
+    this.#matches.set(behaviour, earlierCalls + 1);
+    return { member, gave: earlierCalls < (behaviour.afterCalls ?? 0) ? 'right' : behaviour.gives };
+  }
+
+  replyTo({ member, gave }: ProviderCall, request: Completion): ProviderReply {
+    if (gave === 'cut') throw new UpstreamError('All connection attempts failed');
+    if (typeof gave === 'number') return { status: gave, pieces: [JSON.stringify({ error: { message: STATUS_CODES[gave] } })] };
+    const state = new ProviderState(providerOf(member));
+    state.script = [{ text: gave === 'right' ? RIGHT_REPLY : 'No idea.' }];
+    const number = ++this.#completions;
+    const { text } = chatAnswer(state, number, request);
+    const content = { provider: state.name, number, model: request.model, text, usage: { prompt: 3, completion: 5 } };
+    return { status: 200, pieces: request.stream ? openai.stream(content) : [JSON.stringify(openai.whole(content))] };
+  }
+}

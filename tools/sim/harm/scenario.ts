@@ -1,0 +1,85 @@
+import type { RunChecksOptions } from '../../../packages/aisbf-check/src/run/run-checks-options.js';
+
+export const QUESTION = 'When does the depot open?';
+export const RIGHT_REPLY = 'The depot opens at seven.';
+
+/** The members in their order, as `PROVIDER/MODEL` or `rotation/ID`. Each has its weight, or all its keys of `rotations.json`. */
+export type Rotation = Readonly<Record<string, number | { readonly weight: number; readonly [key: string]: unknown }>>;
+
+/** How a member differs from a healthy one. The first behaviour that matches a call applies. */
+export interface Behaviour {
+  /** `PROVIDER/MODEL`, or a provider with all its models. */
+  readonly member: string;
+  /** An error status, a wrong reply, or a refused connection. */
+  readonly gives: number | 'wrong' | 'cut';
+  /** By default it applies on all nodes. */
+  readonly nodes?: readonly string[];
+  /** By default it applies to every chat. `QUESTION` is in the prompts of all specs. */
+  readonly ifPromptHas?: string;
+  /** So many matching calls succeed first, as under a rate limit. */
+  readonly afterCalls?: number;
+}
+
+/** Every application sends requests after the gate. */
+export interface Application {
+  readonly model: string;
+  /** The mean time between its requests before and during the gate. Without it, the application is idle until the gate has ended. */
+  readonly everyMs?: number;
+  /** Whether its prompts contain `QUESTION`. */
+  readonly asksLikeSpecs?: boolean;
+  /** By default it calls all nodes in turn. */
+  readonly nodes?: readonly string[];
+}
+
+/** A cluster, its applications and its gate, as plain data. */
+export interface Scenario {
+  /** The number of nodes, 3 by default. Their ids are `n1`, `n2` and so on. */
+  readonly nodes?: number;
+  readonly rotations: Readonly<Record<string, Rotation>>;
+  /** The rotations of each autoselect. The model `selector/chat` always chooses the first. */
+  readonly autoselects?: Readonly<Record<string, readonly string[]>>;
+  readonly behaviours?: readonly Behaviour[];
+  /** How long a model takes, 1 s by default. */
+  readonly chatMs?: number;
+  /** Whether the cluster file declares a balancer, and whether that names the node in a header. */
+  readonly balancer?: 'none' | 'plain' | 'names-node';
+  /** Their identities are `ops`, which has the global token, and the user `admin`. */
+  readonly specs: readonly object[];
+  /** Further keys of the cluster file, such as `budget`. */
+  readonly file?: object;
+  /** The default is a quick gate with `spends` and its planned time-out. */
+  readonly options?: Pick<RunChecksOptions, 'quick' | 'allow' | 'timeoutMs' | 'disambiguate' | 'first'>;
+  readonly applications?: readonly Application[];
+  /** It decides the times of the applications' requests, and how the latency varies. */
+  readonly seed?: number;
+}
+
+export const nodeIdsOf = ({ nodes = 3 }: Pick<Scenario, 'nodes'>): readonly string[] =>
+  Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
+
+export const providerOf = (member: string): string => member.replace(/\/.*/, '');
+
+/** Returns specs that healthy members pass. `keys` go into each spec, and `chat` into its chat. */
+export const specsOn = (model: string, count: number, keys: object = {}, chat: object = {}): readonly object[] =>
+  Array.from({ length: count }, (_, index) => ({
+    name: `question ${index + 1}`,
+    as: 'ops',
+    chat: { model, prompt: `${QUESTION} Case ${index + 1}.`, ...chat },
+    expect: { content: { contains: 'at seven' } },
+    ...keys,
+  }));
+
+export const SELECTOR = 'selector/chat';
+
+/** Returns the models that the providers offer, as `PROVIDER/MODEL`. */
+export function modelsOf({ rotations, autoselects, applications = [] }: Scenario): readonly string[] {
+  const names = [
+    ...Object.values(rotations).flatMap(Object.keys),
+    ...applications.map(({ model }) => model),
+    ...(autoselects ? [SELECTOR] : []),
+  ];
+  return [...new Set(names)].filter((name) => !['rotation', 'autoselect'].includes(providerOf(name)));
+}
+
+export const appliesTo = ({ member, nodes, ifPromptHas = '' }: Behaviour, model: string, node: string, prompt: string): boolean =>
+  [model, providerOf(model)].includes(member) && (nodes?.includes(node) ?? true) && prompt.includes(ifPromptHas);

@@ -1,0 +1,128 @@
+import { createFetchHandler, makeApp } from '../../../packages/fake-aisbf/src/node/app.js';
+import type { NodeConfig } from '../../../packages/fake-aisbf/src/node/config.js';
+import type { FakeNode } from '../../../packages/fake-aisbf/src/node/node.js';
+import type { UpstreamCall } from '../../../packages/fake-aisbf/src/node/upstream-client.js';
+import { readCompletion } from '../../../packages/fake-aisbf/src/upstreams/prompt.js';
+import { now, until } from '../clock.js';
+import { fakeNodeOf, type ProviderReply, upstreamOf } from '../world/nodes.js';
+import { BALANCER_PORT, type Call, type Reachable, type Reply } from '../world/world.js';
+import { nodeConfigOf } from './files.js';
+import { type Chat, isError, type ProviderCall } from './outcome.js';
+import { Providers } from './providers.js';
+import { nodeIdsOf, providerOf, RIGHT_REPLY, type Scenario } from './scenario.js';
+
+const NETWORK_MS = 3;
+const ERROR_MS = 100;
+const COOLDOWN_FAILURES = 3;
+
+const sleep = (ms: number): Promise<void> => until(now() + ms);
+
+/** Reads the text of a completion, or of all chunks of a stream. */
+const contentOf = (body: string): string => [...body.matchAll(/"content": ?"([^"]*)"/g)].map(([, text]) => text).join('');
+
+function parseChat(body: string | null) {
+  try {
+    return readCompletion(JSON.parse(body ?? ''));
+  } catch {
+    // Some checks send malformed bodies.
+    return readCompletion({});
+  }
+}
+
+/** A node serves one request at a time, because a release blocks while it calls a provider. Only the wait for a stream leaves it free. */
+class BlockingNode {
+  readonly #node: FakeNode;
+  readonly #respond: (request: Request) => Promise<Response>;
+  #queue: Promise<unknown> = Promise.resolve();
+  #calls: ProviderCall[] = [];
+  #streamMs = 0;
+
+  constructor(
+    readonly cluster: SharedCluster,
+    readonly id: string,
+    index: number,
+    config: NodeConfig,
+  ) {
+    this.#node = fakeNodeOf(index, { config, upstream: upstreamOf((call, isStream) => this.#callProvider(call, isStream), sleep) });
+    this.#respond = createFetchHandler(makeApp(this.#node));
+  }
+
+  enqueue(call: Call, from: Chat['from']): Promise<Reply> {
+    const sentMs = now();
+    const reply = this.#queue.then(() => this.#serve(call, from, sentMs));
+    this.#queue = reply;
+    return reply;
+  }
+
+  async #serve({ port, path, method, headers, body }: Call, from: Chat['from'], sentMs: number): Promise<Reply> {
+    this.#calls = [];
+    this.#streamMs = 0;
+    const response = await this.#respond(new Request(`http://127.0.0.1:${port}${path}`, { method, headers, body }));
+    const [{ status }, text] = [response, await response.text()];
+    const endMs = Math.round(now() + this.#streamMs + NETWORK_MS);
+    const isThroughBalancer = port === BALANCER_PORT;
+    if (path.endsWith('/chat/completions')) {
+      const { model, text: prompt } = parseChat(body);
+      const hasRightReply = contentOf(text).includes(RIGHT_REPLY);
+      this.cluster.chats.push({
+        from,
+        node: this.id,
+        isThroughBalancer,
+        model,
+        prompt: prompt.trim(),
+        sentMs,
+        endMs,
+        status,
+        hasRightReply,
+        ...this.#effects(),
+      });
+    }
+    const added = { date: new Date().toUTCString(), ...(isThroughBalancer && { 'x-upstream': this.id }) };
+    return { atMs: endMs, status, text, headers: { ...Object.fromEntries(response.headers), ...added } };
+  }
+
+  #effects(): Pick<Chat, 'calls' | 'counts' | 'cooldowns'> {
+    const counted = [...this.#node.tracking].filter(([, { failures }]) => failures > 0);
+    const failed = this.#calls.filter(isError).map(({ member }) => providerOf(member));
+    return {
+      calls: this.#calls,
+      counts: Object.fromEntries(counted.map(([id, { failures }]) => [id, failures])),
+      cooldowns: counted.filter(([id, { failures }]) => failures >= COOLDOWN_FAILURES && failed.includes(id)).map(([id]) => id),
+    };
+  }
+
+  async #callProvider({ provider, body }: UpstreamCall, isStream: boolean): Promise<ProviderReply> {
+    if (body === undefined) return { status: 200, pieces: ['{"object":"list","data":[]}'] };
+    const { providers, scenario } = this.cluster;
+    const request = readCompletion(body);
+    const call = providers.call(`${provider}/${request.model}`, this.id, request.text);
+    this.#calls.push(call);
+    const ms = isError(call) ? ERROR_MS : (scenario.chatMs ?? 1000) * (0.9 + 0.2 * Math.random());
+    if (isStream) this.#streamMs += ms;
+    else await sleep(ms);
+    return providers.replyTo(call, request);
+  }
+}
+
+/** The nodes that the gate shares with applications. A provider's error takes effect at its virtual time, so their chats can race. */
+export class SharedCluster implements Reachable {
+  readonly chats: Chat[] = [];
+  readonly providers: Providers;
+  readonly #nodes: readonly BlockingNode[];
+  #turn = 0;
+
+  constructor(readonly scenario: Scenario) {
+    this.providers = new Providers(scenario.behaviours ?? []);
+    const config = nodeConfigOf(scenario);
+    this.#nodes = nodeIdsOf(scenario).map((id, index) => new BlockingNode(this, id, index, config));
+  }
+
+  readonly storeDelayMs = (): number => 1;
+
+  async send(call: Call, from: Chat['from'] = 'gate'): Promise<Reply | undefined> {
+    // An application's request has the same node with and without the gate, but it moves the balancer on.
+    if (from !== 'gate') this.#turn++;
+    const index = call.port === BALANCER_PORT ? this.#turn++ % this.#nodes.length : call.port - BALANCER_PORT - 1;
+    return this.#nodes[index]?.enqueue(call, from);
+  }
+}
