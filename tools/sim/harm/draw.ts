@@ -13,6 +13,7 @@ function drawMembers(pick: Picker): readonly string[] {
     ['oak', 'elm'],
     ['oak', 'elm', 'fir'],
     ['oak', 'oak'],
+    ['oak', 'oak'],
     pick(['oak', 'oak', 'elm'], ['oak', 'elm', 'oak'], ['elm', 'oak', 'oak']),
   );
   const haveEqualNames = pick(true, false);
@@ -20,7 +21,7 @@ function drawMembers(pick: Picker): readonly string[] {
 }
 
 function drawRotations(pick: Picker, members: readonly string[]): Scenario['rotations'] {
-  const preferred = pick(1, 2, members.length);
+  const preferred = pick(1, 2, members.length, members.length);
   const weighted = members.map((member, index) => [member, index < preferred ? 10 : 5] as const);
   const part = (from: number, to?: number) => Object.fromEntries(weighted.slice(from, to));
   return pick<Scenario['rotations']>(
@@ -53,15 +54,19 @@ export function drawScenario(seed: number): Scenario {
   const chatMs = pick(300, 1000, 1000, 3000);
   const isAutoselect = pick(false, false, false, false, true);
   const route = isAutoselect ? 'autoselect/desk' : 'rotation/shop';
-  const busy = { everyMs: chatMs * pick(1.5, 4) };
+  // An autoselect calls two models for each request.
+  const everyMs = chatMs * (isAutoselect ? 2 : 1) * pick(1, 1, 3);
   const onRoute = { model: route, asksLikeSpecs: pick(true, true, false) };
   const direct = members
     .filter((member) => providerOf(member) === providerOf(broken.member))
-    .map((model) => ({ model, nodes: nodeIds.filter((node) => !appliesTo(broken, model, node, '')), ...pick({}, {}, busy) }))
+    .map((model) => ({ model, nodes: nodeIds.filter((node) => !appliesTo(broken, model, node, '')), ...pick({}, {}, { everyMs: 6 * chatMs }) }))
     .filter((application) => application.nodes.length > 0)
     .toSorted((a, b) => b.nodes.length - a.nodes.length)
     .slice(0, 1);
   const ifIdle = direct.length > 0 ? [] : [onRoute];
+  const ifBusy = [{ ...onRoute, everyMs }];
+  // On a route in use, the application's own request starts the cooldown after such an error. An idle route shows more.
+  const isRetried = broken.gives === 500 || broken.gives === 'cut';
   return {
     seed,
     nodes,
@@ -71,6 +76,6 @@ export function drawScenario(seed: number): Scenario {
     chatMs,
     balancer: pick('none', 'none', 'plain', 'names-node'),
     specs: specsOn(route, pick(1, 1, 2, 3, 5, 10, 20), { as: pick('ops', 'admin') }),
-    applications: [...pick<readonly Application[]>(ifIdle, [onRoute], [{ ...onRoute, ...busy }], [{ ...onRoute, ...busy }]), ...direct],
+    applications: [...pick<readonly Application[]>(ifIdle, [onRoute], ifBusy, isRetried ? ifIdle : ifBusy), ...direct],
   };
 }
