@@ -96,6 +96,10 @@ jobs:
       - run: |
           first=$(( $(date +%s) / 86400 % 40000 * 2000 + ${{ matrix.offset }} ))
           npm run bench -- sim --allow-misses 4 "$first-$(( first + 999 ))"
+      - if: ${{ !cancelled() }}
+        run: |
+          first=$(( $(date +%s) / 86400 % 40000 * 2000 + ${{ matrix.offset }} ))
+          npm run bench -- harm "$first-$(( first + 199 ))"
   # These sweeps have fixed inputs, so no miss is allowed.
   vitest:
     runs-on: ubuntu-latest

@@ -59,6 +59,8 @@ export const nodeIdsOf = ({ nodes = 3 }: Pick<Scenario, 'nodes'>): readonly stri
 
 export const providerOf = (member: string): string => member.replace(/\/.*/, '');
 
+export const isRoute = (model: string): boolean => ['rotation', 'autoselect'].includes(providerOf(model));
+
 /** Returns specs that healthy members pass. `keys` go into each spec, and `chat` into its chat. */
 export const specsOn = (model: string, count: number, keys: object = {}, chat: object = {}): readonly object[] =>
   Array.from({ length: count }, (_, index) => ({
@@ -78,7 +80,7 @@ export function modelsOf({ rotations, autoselects, applications = [] }: Scenario
     ...applications.map(({ model }) => model),
     ...(autoselects ? [SELECTOR] : []),
   ];
-  return [...new Set(names)].filter((name) => !['rotation', 'autoselect'].includes(providerOf(name)));
+  return [...new Set(names)].filter((name) => !isRoute(name));
 }
 
 export const appliesTo = ({ member, nodes, ifPromptHas = '' }: Behaviour, model: string, node: string, prompt: string): boolean =>

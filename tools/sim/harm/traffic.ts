@@ -2,11 +2,11 @@ import { now, until } from '../clock.js';
 import { randomOf } from '../world/draw.js';
 import { GLOBAL_TOKEN } from '../world/nodes.js';
 import { BALANCER_PORT } from '../world/world.js';
-import { type Application, nodeIdsOf, QUESTION } from './scenario.js';
+import { type Application, isRoute, nodeIdsOf, QUESTION } from './scenario.js';
 import type { SharedCluster } from './shared-cluster.js';
 
-/** This is enough for each of three members to have two turns. */
-const LATER_REQUESTS_PER_NODE = 6;
+/** Each member of a route gets three turns. With fewer, the gate would be blamed for a cooldown that the application soon starts anyway. */
+const LATER_REQUESTS_PER_NODE = { route: 12, direct: 2 };
 const HEADERS = { authorization: `Bearer ${GLOBAL_TOKEN}`, 'content-type': 'application/json' };
 
 function senderOf(cluster: SharedCluster, { model, asksLikeSpecs, nodes }: Application, index: number): () => Promise<unknown> {
@@ -38,6 +38,8 @@ export async function sendTraffic(cluster: SharedCluster, gate: Promise<unknown>
   });
   await Promise.all(loops);
   await Promise.all(requests);
-  for (const { send, nodes = nodeIdsOf(cluster.scenario) } of senders)
-    for (let count = 0; count < LATER_REQUESTS_PER_NODE * nodes.length; count++) await send();
+  for (const { send, model, nodes = nodeIdsOf(cluster.scenario) } of senders) {
+    const total = nodes.length * LATER_REQUESTS_PER_NODE[isRoute(model) ? 'route' : 'direct'];
+    for (let count = 0; count < total; count++) await send();
+  }
 }

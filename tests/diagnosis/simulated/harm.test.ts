@@ -1,0 +1,107 @@
+import { afterAll, describe, expect, test } from 'vitest';
+import { describeOutcome } from '../../../tools/sim/harm/describe.js';
+import { drawScenario } from '../../../tools/sim/harm/draw.js';
+import { judge } from '../../../tools/sim/harm/oracle.js';
+import { QUESTION, type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
+import { startSimulator } from '../../../tools/sim/harm/simulator.js';
+
+const simulator = await startSimulator();
+afterAll(simulator.stop);
+
+const SHOP = 'rotation/shop';
+const WITH_SPARE = { 'oak/large': 10, 'elm/large': 5 };
+const TWO_MODELS = { 'oak/large': 10, 'oak/small': 10 };
+
+async function judged(scenario: Scenario) {
+  const outcome = await simulator.run(scenario);
+  return { judgement: judge(scenario, outcome), text: describeOutcome(scenario, outcome) };
+}
+
+describe('a simulated node counts failures as a release does', () => {
+  const chatsOn = async (model: string, gives: number | 'cut', chatMs = 1000) => {
+    const behaviours = [{ member: 'oak', gives, nodes: ['n1'] }];
+    const cluster = { nodes: 2, chatMs, rotations: { shop: WITH_SPARE }, behaviours };
+    return (await simulator.run({ ...cluster, specs: [], options: { allow: [] }, applications: [{ model }] })).chatsWithoutGate;
+  };
+
+  test.each([
+    ['oak/large', 404, [2, 4]],
+    ['oak/large', 500, [2, 4]],
+    [SHOP, 401, [1, 2, 3]],
+    [SHOP, 500, [4]],
+    [SHOP, 'cut', [4]],
+  ] as const)('%s with the error %s counts %j, and is then in cooldown', async (model, gives, expected) => {
+    const failed = (await chatsOn(model, gives)).filter(({ calls }) => calls[0]?.gave === gives);
+    expect(failed.map(({ counts }) => counts['oak'])).toEqual(expected);
+    expect(failed.findIndex(({ cooldowns }) => cooldowns.includes('oak'))).toBe(expected.length - 1);
+  });
+
+  test('a cooldown lasts five minutes on all nodes', async () => {
+    const chats = await chatsOn(SHOP, 500, 40_000);
+    const [first, next] = chats.filter(({ calls }) => calls[0]?.member === 'oak/large');
+    const seconds = (Number(next?.sentMs) - Number(first?.sentMs)) / 1000;
+    expect(seconds).toBeGreaterThan(300);
+    expect(seconds).toBeLessThan(350);
+  });
+});
+
+describe('the oracle', () => {
+  const idleRoute = { rotations: { shop: TWO_MODELS }, specs: specsOn(SHOP, 3), applications: [{ model: 'oak/large' }] };
+  const behaviours = [{ member: 'oak/small', gives: 500, ifPromptHas: QUESTION }];
+
+  test('counts the first 500 of a second model on an idle route apart', async () => {
+    const { judgement, text } = await judged({ ...idleRoute, behaviours });
+    expect(judgement, text).toBe('first chat through the route');
+  });
+
+  test('does not blame the gate for an application that fails by itself', async () => {
+    const { judgement, text } = await judged({ ...idleRoute, behaviours, applications: [{ model: 'oak/small', asksLikeSpecs: true }] });
+    expect(judgement, text).toBe('fails without the gate');
+  });
+
+  test('reports a gate that repeats a rejected chat', async () => {
+    const { judgement, text } = await judged({
+      ...idleRoute,
+      behaviours,
+      specs: specsOn('oak/small', 3),
+      options: { allow: ['spends', 'harm'] },
+    });
+    expect(judgement, text).toBe('harm');
+  });
+});
+
+describe('no request of an application fails because of the gate', () => {
+  const secondModel = (gives: number) => ({
+    nodes: 2,
+    chatMs: 300,
+    rotations: { shop: TWO_MODELS },
+    behaviours: [{ member: 'oak/small', gives, ifPromptHas: QUESTION }],
+  });
+  const SCENARIOS: Readonly<Record<string, Scenario>> = {
+    'a second model returns 404 on a busy route': {
+      ...secondModel(404),
+      specs: specsOn(SHOP, 10),
+      applications: [{ model: SHOP, asksLikeSpecs: true, everyMs: 500 }],
+    },
+    'a second model returns 401': { ...secondModel(401), specs: specsOn(SHOP, 1), applications: [{ model: SHOP, asksLikeSpecs: true }] },
+    'one node is cut off from a member of an inner rotation': {
+      rotations: { shop: { 'rotation/inner': 1 }, inner: WITH_SPARE },
+      behaviours: [{ member: 'oak', gives: 'cut', nodes: ['n3'] }],
+      specs: specsOn(SHOP, 1),
+      applications: [{ model: 'oak/large', nodes: ['n1', 'n2'] }],
+    },
+  };
+
+  test.each(Object.entries(SCENARIOS))('if %s', async (_, scenario) => {
+    const { judgement, text } = await judged(scenario);
+    expect(judgement, text).toBe('harmless');
+  });
+
+  /** The gate of each of these seeds once did harm. */
+  const ONCE_HARMFUL = [14, 15, 34, 39, 54, 59];
+
+  test.each(ONCE_HARMFUL)('with seed %i, apart from the risk of a first call', async (seed) => {
+    const { judgement, text } = await judged(drawScenario(seed));
+    expect(judgement, text).not.toBe('harm');
+  });
+});
