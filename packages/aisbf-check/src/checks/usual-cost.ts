@@ -105,7 +105,8 @@ const sharedDatabase: Estimate = ({ node, part }, ctx) => {
   if (part === 'dashboard') return [costOfReads(balancerRequestCount(ctx))];
   if (node === undefined) return [];
   const needsChat = !mayInsertCanary(ctx) && usageProbe(ctx, node) !== undefined;
-  if (needsChat) return [chatsFor('a usage row shows that each node uses the shared database', 1)];
+  if (needsChat)
+    return [chatsFor('a usage row shows that each node uses the shared database', 1), costOfReads(mayRequestDashboard(ctx) ? 1 : 0)];
   return mayWrite(ctx) || mayRequestDashboard(ctx) ? [costOfReads(1)] : [];
 };
 

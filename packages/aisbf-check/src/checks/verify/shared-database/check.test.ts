@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { alice, context } from '../../../../testing/checks/context.js';
 import { answered, unanswered } from '../../../../testing/checks/outcomes.js';
-import { type Edit, instead, sql, type Where } from '../../../../testing/stored/edits.js';
+import { type Edit, http, instead, sql, type Where } from '../../../../testing/stored/edits.js';
 import { healthy } from '../../../../testing/stored/records.js';
 import { goesRed, type Red } from '../../../../testing/stored/reds.js';
 import { type Rerun, type RerunOptions, rerun } from '../../../../testing/stored/rerun.js';
@@ -188,4 +188,22 @@ test.each([
 
 test('nothing more is sent where every node knows the canary row', () => {
   expect(run().sent.some(({ kind }) => kind === 'convergence')).toBe(false);
+});
+
+test.each([
+  ['is there', true, 200, { status: 'pass' }],
+  ['is missing', false, 200, { status: 'fail', code: 'usage-not-written', data: { rung: 'visit' } }],
+  ['cannot be caused', false, 404, { status: 'pass', data: { rung: 'spends' } }],
+])("after one usage row, which may be an application's, the marked row %s", (_, satisfied, status, result) => {
+  const after = [{ outcome: returning(satisfied ? [{ id: 1 }] : []), satisfied, waitedMs: 1 }];
+  const lookup: Outcome = { kind: 'answered', answer: { kind: 'bracket', before: [], stimuli: [], after, problems: [] } };
+  const edits = [
+    usageRising(() => 1),
+    instead(
+      http({ path: '/dashboard/api/auth-check' }),
+      status === 404 ? answered(404, 'Not found') : answered(200, { authenticated: false }),
+    ),
+    instead(({ kind, effect }) => kind === 'bracket' && effect === 'read', lookup),
+  ];
+  expect(run({ cluster: spendsOnly, edits }).results.get(`shared-database/${THIRD}`)).toMatchObject(result);
 });

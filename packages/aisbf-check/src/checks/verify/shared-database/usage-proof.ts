@@ -66,7 +66,7 @@ function* judgeAddedRows(ctx: CheckContext, node: string, usage: UsageProbe, out
   });
 }
 
-/** A late row may be that of an earlier chat through another node, so the caller looks for a second proof. */
+/** A late row may be that of an earlier chat through another node, so the caller reports the second proof. */
 function isRowLate(ctx: CheckContext, outcome: Outcome): boolean {
   // `legacyReads` is set while replaying a run of an older version of this tool, which never tried that second proof.
   if (ctx.legacyReads) return false;
