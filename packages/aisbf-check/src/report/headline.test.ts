@@ -110,7 +110,7 @@ describe('coverage in the headline', () => {
   });
 
   it.each([
-    ['completed', 'none of its built-in chats completed; remove the cause at their provider.'],
+    ['completed', 'the chats of that test failed or were not sent; remove the cause at their provider.'],
     ['provider-error', 'none of the test chats completed; add a spec whose route works.'],
   ])('advises on an untested store if the chat of a spec gave "%s"', (meaning, advice) => {
     const spec = withResult(judged({ check: 'specs', node: 'n1', part: 'greets' }, 'pass', 'fine'), { data: { meaning } });

@@ -112,7 +112,7 @@ function obstacleOf(view: RunView, check: string, store: Store): Obstacle {
   if (setting !== undefined) return { why: 'the cluster file gives too little access', advice: `add ${settingText(setting)}` };
   if (cases.some(({ verdict: { data } }) => data['chat'] !== undefined || data['because'] === 'would-trip-cooldown'))
     return casesOfCheck(view, SPECS_CHECK).some(({ verdict }) => verdict.data['meaning'] === 'completed')
-      ? { why: 'none of its built-in chats completed', advice: 'remove the cause at their provider' }
+      ? { why: 'the chats of that test failed or were not sent', advice: 'remove the cause at their provider' }
       : { why: 'none of the test chats completed', advice: 'add a spec whose route works' };
   return { why: `the check ${check} has no result`, advice: 'see its reason with diagnose --all' };
 }

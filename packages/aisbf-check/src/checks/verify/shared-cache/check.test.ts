@@ -1,8 +1,9 @@
 import { sumBy } from 'es-toolkit';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { answered, unanswered } from '../../../../testing/checks/outcomes.js';
 import { borrowed } from '../../../../testing/stored/borrowed.js';
 import { type Edit, http, instead, patched, taking, type Where } from '../../../../testing/stored/edits.js';
+import { directChatWith, guarded, inCooldown, onlyRoutes, providerError } from '../../../../testing/stored/guarded.js';
 import { healthy } from '../../../../testing/stored/records.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
 import { contextOf, rerun } from '../../../../testing/stored/rerun.js';
@@ -209,4 +210,28 @@ test('the worst case of a read has the chats of all its parts', () => {
   const read = { check: sharedCache.id, node: 'aisbf-1', part: 'read' };
   const parts = sharedCache.worstCaseParts?.(read, contextOf()) ?? [];
   expect(sharedCache.worstCase(read, contextOf()).completions).toBe(sumBy(parts, ({ completions }) => completions));
+});
+
+describe('if a member of the only rotation does not work', () => {
+  const failing = instead(directChatWith('beta'), providerError(402));
+  const emptyScan = instead(command('scan'), redis({ keys: [] }));
+  const run = (...edits: readonly Edit[]) =>
+    rerun({ checks: [sharedCache], cluster: onlyRoutes('support-private'), edits: [...edits, noRotationChat, guarded()] }).results;
+  const noRotationChat = instead(
+    (request) =>
+      (request.kind === 'bracket' ? request.stimuli : [request]).some((sent) => sent.kind === 'http' && sent.chat?.kind === 'rotation'),
+    { kind: 'withheld', because: 'would-trip-cooldown', detail: 'beta has failed' },
+  );
+
+  test.each([
+    ['fails', failing],
+    ['is in cooldown', inCooldown('beta')],
+  ])('because it %s, another member proves the cache', (_, edit) => {
+    expect([...run(edit).values()].map(({ status }) => status)).toEqual(Array(6).fill('pass'));
+    expect(run(edit, lives('aisbf-3', ABSENT), emptyScan).get(`shared-cache/${WRITE}`)?.code).toBe('key-nowhere');
+  });
+
+  test('and neither does the other, no node passes or fails', () => {
+    expect([...run(failing, inCooldown('alpha')).values()].map(({ status }) => status)).toEqual(Array(6).fill('not-evaluated'));
+  });
 });

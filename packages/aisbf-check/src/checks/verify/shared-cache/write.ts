@@ -1,12 +1,14 @@
+import { isEqual } from 'es-toolkit';
 import type { CheckContext } from '../../../engine/check.js';
 import { attempt, end, type Judging, together } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { skippedForMissingSetting } from '../../../engine/results.js';
 import { nameAsKey, oncePerRun, sharedAcrossCases } from '../../../engine/shared.js';
 import type { CacheableCall } from './cache-endpoint.js';
-import { cacheWritingChats } from './cache-writing-chats.js';
+import { cacheWritingChats, MAX_ROUTES_TO_TRY } from './cache-writing-chats.js';
 import { judgeEntry } from './judge-entry.js';
 import type { CacheResult } from './kind.js';
+import { chatsOfWorkingMembers, lacksChat } from './working-members.js';
 import { type CacheWriteAttempt, sendUntilOneCompletes } from './write-attempt.js';
 
 /** The write test sends a chat through a node, and looks for the cached response in Redis. */
@@ -27,6 +29,7 @@ export interface WriteTest {
  */
 export const judgeCacheWrite = sharedAcrossCases(nameAsKey, function* (ctx, node: string): Judging<WriteTest> {
   const first = yield* firstWriteTest(ctx, node);
+  if (lacksChat(first.result)) return (yield* testWithWorkingMember(ctx, node)) ?? first;
   const isEntryMissing = first.result.code === 'key-nowhere';
   if (!isEntryMissing) return first;
   // An entry of another node shows that the route is cached, so this node is at fault.
@@ -56,6 +59,29 @@ const hasAnyNodeCachedFirstRoute = oncePerRun(function* (ctx): Judging<boolean> 
   return tests.some(isInRedis);
 });
 
+/** Tests a node on which no route completed a chat. Returns undefined if no member that works can show where the node caches. */
+function* testWithWorkingMember(ctx: CheckContext, node: string): Judging<WriteTest | undefined> {
+  let withoutEntry: WriteTest | undefined;
+  for (const call of (yield* chatsOfWorkingMembers(ctx, node)).slice(0, MAX_ROUTES_TO_TRY)) {
+    const test = yield* runWriteTest(ctx, node, [call]);
+    if (lacksChat(test.result)) continue;
+    if (test.result.code !== 'key-nowhere') return test;
+    // A provider can disable caching too, so the same chat on the other nodes is the control.
+    const controls = yield* together(probedNodes(ctx.cluster).map(({ id }) => judgeWriteOfMember(ctx, id, call)));
+    if (controls.some((control) => control !== undefined && isInRedis(control))) return test;
+    withoutEntry ??= test;
+  }
+  if (withoutEntry === undefined) return undefined;
+  // If a node caches the route but none caches these members, their missing entries say nothing about this node.
+  return (yield* hasAnyNodeCachedFirstRoute(ctx)) ? undefined : withoutEntry;
+}
+
+/** Looks for the entry of a member's control chat. Returns undefined unless that chat has completed through this node. */
+export function* judgeWriteOfMember(ctx: CheckContext, node: string, call: CacheableCall): Judging<WriteTest | undefined> {
+  const hasCompleted = (yield* chatsOfWorkingMembers(ctx, node)).some((completed) => isEqual(completed, call));
+  return hasCompleted ? yield* runWriteTest(ctx, node, [call]) : undefined;
+}
+
 /** `end(result)` would stop the test case that called this, which may be that of another node. So it is caught, and becomes the result. */
 function* runWriteTest(ctx: CheckContext, node: string, calls: readonly CacheableCall[]): Judging<WriteTest> {
   const test = yield* attempt(sendAndJudgeEntry(ctx, node, calls));
@@ -68,5 +94,7 @@ function* sendAndJudgeEntry(ctx: CheckContext, node: string, calls: readonly Cac
   const entry = yield* sendUntilOneCompletes(ctx, redis, node, calls);
   const result = yield* judgeEntry(ctx, redis, node, entry);
   const untried = calls.slice(calls.indexOf(entry.call) + 1);
-  return result.status === 'pass' ? { result, entry, untried } : { result, untried };
+  return result.status === 'pass'
+    ? { result, entry: { ...entry, defaultMaxTokens: result.data.defaultMaxTokens }, untried }
+    : { result, untried };
 }
