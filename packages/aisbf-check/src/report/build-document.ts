@@ -57,6 +57,12 @@ function withPermissionHint(summary: CheckSummary, view: RunView, checks: readon
   return { ...summary, reason: `${sideEffects}: add ${allowOptions(alternatives)}`, hasRemedy: true };
 }
 
+function countTests({ tests }: Settlement): NonNullable<Document['tests']> {
+  const declared = tests.filter(({ isDeclared }) => isDeclared);
+  const notSent = declared.filter(({ standing, testCase }) => standing === 'warning' && testCase.verdict.code === 'withheld').length;
+  return { all: countStandings(tests), declared: countStandings(declared), ...(notSent > 0 && { notSent }) };
+}
+
 export function buildDocument(
   view: RunView,
   diagnosis: Diagnosis & { readonly causes?: readonly Cause[] },
@@ -87,7 +93,7 @@ export function buildDocument(
     exitCode,
     findings,
     ...(differences.length === 0 ? {} : { differences }),
-    tests: { all: countStandings(tests), declared: countStandings(tests.filter(({ isDeclared }) => isDeclared)) },
+    tests: countTests(settlement),
     checks: summaries.map((summary) => withPermissionHint(summary, view, checks)),
     ...(specs.length === 0 ? {} : { specs }),
     ...omitUndefined({ comparison }),

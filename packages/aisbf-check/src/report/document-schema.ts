@@ -261,7 +261,11 @@ export const documentSchema = z
       .exactOptional()
       .describe('Shards that the merged record lacks, and how many test cases they have.'),
     tests: z
-      .looseObject({ all: standingCounts, declared: standingCounts })
+      .looseObject({
+        all: standingCounts,
+        declared: standingCounts,
+        notSent: count.exactOptional().describe('How many of the declared tests with a warning were not sent. Absent if none.'),
+      })
       .exactOptional()
       .describe('All tests, and those of specs, routes and consistency. Only failed and noResult keep a run from passing.'),
     labConfig: z.array(z.string()).exactOptional().describe('The values of --config of the lab that the run was in. Absent otherwise.'),

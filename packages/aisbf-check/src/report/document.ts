@@ -59,7 +59,7 @@ export interface Document {
   /** The shards that are missing from a merged record. */
   readonly missingShards?: readonly Gap[];
   /** The tests by their standing. Documents of earlier versions lack it. */
-  readonly tests?: { readonly all: StandingCounts; readonly declared: StandingCounts };
+  readonly tests?: { readonly all: StandingCounts; readonly declared: StandingCounts; readonly notSent?: number };
   /** Present if the record is incomplete because the run was killed. */
   readonly truncated?: true;
   /** Present if the run was in a lab that made up the routes. */

@@ -17,6 +17,7 @@ const NOT_PASSED_LABELS = [
   ['failed', 'failed'],
   ['noResult', 'without a result'],
   ['waived', 'waived'],
+  ['notSent', 'not sent'],
   ['warning', 'with a warning'],
   ['skipped', 'skipped'],
   ['deselected', 'not selected'],
@@ -26,7 +27,8 @@ const NOT_PASSED_LABELS = [
 export function declaredTestsText({ tests }: Document): readonly string[] {
   const total = sum(Object.values(tests?.declared ?? {}));
   if (tests === undefined || total === 0) return [];
-  const { declared } = tests;
+  const { notSent = 0 } = tests;
+  const declared = { ...tests.declared, notSent, warning: tests.declared.warning - notSent };
   const others = NOT_PASSED_LABELS.flatMap(([standing, label]) => (declared[standing] === 0 ? [] : `${declared[standing]} ${label}`));
   return [`Declared tests: ${[`${declared.passed} of ${total} passed`, ...others].join(', ')}.`];
 }
