@@ -1,5 +1,6 @@
 import type { Exchange, ExchangeWithResponse } from '../../contracts/exchange.js';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
+import { REPEATED_CONTROL } from '../../engine/chat/controls.js';
 import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError } from '../../model/error-classes.js';
@@ -9,6 +10,8 @@ import { brokenNodes } from './node-states.js';
 import { errorFieldsOf } from './stated-error.js';
 
 export const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
+
+export const isRepeatedControl = ({ request }: Exchange): boolean => request.chat?.variant === REPEATED_CONTROL;
 
 /**
  * Returns the provider's own HTTP status, which the node quotes in its error. Returns 0 if the response quotes none.

@@ -23,7 +23,7 @@ export function routesNamingProvider({ ctx: { cluster, contract } }: RunView, pr
  * Returns the providers that may write the response to a chat. `providersOf` also has the provider that only makes the choice for an
  * autoselect, so it is used only if the result records no `responders`.
  */
-function respondersOf(chat: JudgedCase): readonly string[] {
+export function respondersOf(chat: JudgedCase): readonly string[] {
   const responders = dataStrings(chat, 'responders');
   return responders.length > 0 ? responders : providersOf(chat);
 }

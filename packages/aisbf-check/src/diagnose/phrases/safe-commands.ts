@@ -5,6 +5,7 @@ import type { Finding } from '../../model/finding.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { countedFailuresOf, isSafeToSendByHand } from '../facts/cooldown-risk.js';
 import { commentOnFirstFailure } from '../facts/expected-status.js';
+import { strayErrorsOf } from '../facts/stray-errors.js';
 import { type CurlOptions, curlCommandFor } from './curl.js';
 import { rerunDiagnoseCommand, type Selection } from './follow-up.js';
 import { joinAllNames } from './suspect-names.js';
@@ -39,7 +40,9 @@ export function cooldownWarningOf(view: RunView, findings: Suspecting): string |
   const provider = providersAtRisk(view).length > 1 ? 'each provider' : 'the provider';
   const restart = others.length > 1 ? 'those nodes have restarted' : 'that node has restarted';
   const lasts = suspected.length === 0 ? 'lasts' : 'also lasts';
-  return `${risk} That risk ${lasts} until ${provider} has completed a chat on ${joinAllNames(others)}, or ${restart}.`;
+  const areAllStray = countedFailuresOf(view).every(({ chat }) => strayErrorsOf(view).some((error) => error.chat === chat));
+  const orRestart = areAllStray ? '' : `, or ${restart}`;
+  return `${risk} That risk ${lasts} until ${provider} has completed a chat on ${joinAllNames(others)}${orRestart}.`;
 }
 
 /** The warning stands at the end of a first check. */

@@ -1,3 +1,5 @@
+import { minBy } from 'es-toolkit';
+import { saysDisabled, whyDisabled } from '../../engine/chat/disabled-providers.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 import { makeClaim } from '../claims/make-claim.js';
@@ -5,8 +7,11 @@ import { providerControlsOf } from '../facts/controls.js';
 import { disabledInMysql } from '../facts/disabled-in-mysql.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { nodesFailingEveryChat } from '../facts/nodes-failing-chats.js';
+import { directCallsToProvider, isCompleted } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { type ProviderStatus, providerStatuses } from '../facts/provider-status.js';
+import { routesNamingProvider } from '../facts/rotations.js';
+import { testsSurviveOn } from '../facts/stray-errors.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -34,12 +39,27 @@ const failedOnBrokenNode = (view: RunView, provider: string): boolean =>
     return control.provider === provider && hasFailed && nodesFailingEveryChat(view).has(control.node);
   });
 
+/** False if the provider is switched off, or if a node called it during a cooldown that Redis holds. Such nodes do not share their state. */
+function isOrdinaryCooldown(view: RunView, provider: string): boolean {
+  const calls = directCallsToProvider(view, provider);
+  const refusal = minBy(
+    calls.filter(({ reading }) => saysDisabled(reading.meaning)),
+    ({ toMs }) => toMs,
+  );
+  if (refusal === undefined) return false;
+  const { by = 'cooldown', secondsLeft = 0 } = whyDisabled(view.ctx, refusal.request, refusal.reading.meaning, view.seen);
+  const endMs = refusal.fromMs + 1000 * secondsLeft;
+  return by === 'cooldown' && !calls.some((call) => isCompleted(call) && call.fromMs > refusal.toMs && call.toMs < endMs);
+}
+
 function claimFor(view: RunView, status: ProviderStatus, node: string): Claim {
   const isConfirmed = othersCompletedAround(view, status, node);
-  return makeClaim('provider-disabled', {
+  const routesSurvive = routesNamingProvider(view, status.provider).length === 0 && testsSurviveOn(view, node, status.provider);
+  const isHarmless = routesSurvive && isOrdinaryCooldown(view, status.provider);
+  const claim = makeClaim('provider-disabled', {
     finding: {
       id: 'node-disabled-provider',
-      variant: isConfirmed ? undefined : 'unconfirmed',
+      variants: [isConfirmed ? undefined : 'unconfirmed', isHarmless ? 'routes-survive' : undefined],
       values: { node, provider: status.provider },
     },
     suspects: [nodeSuspect(node), { factor: 'provider', level: status.provider }],
@@ -51,6 +71,8 @@ function claimFor(view: RunView, status: ProviderStatus, node: string): Claim {
     explains: casesExplainedByProvider(view, status.provider, node),
     ...(isConfirmed ? {} : { attribution: 'ambiguous' as const }),
   });
+  // Routes skip a disabled member, so every test may have passed.
+  return routesSurvive ? { ...claim, standsAlone: true } : claim;
 }
 
 /** A failed call on a third node may have started a cooldown on all nodes. In that case, other nodes must have completed chats throughout. */

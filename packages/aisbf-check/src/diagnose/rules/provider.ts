@@ -7,7 +7,7 @@ import { decisiveChat } from '../facts/chats.js';
 import { providerControlsOf, streamControlsOf } from '../facts/controls.js';
 import { isCausedByNodeItself } from '../facts/node-own-error.js';
 import { brokenNodes } from '../facts/node-states.js';
-import { failedCallsTo } from '../facts/provider-calls.js';
+import { failedCallsTo, isRepeatedControl } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { failuresOfBrokenModels } from '../facts/provider-failures.js';
 import { mayHaveSameModel } from '../facts/provider-models.js';
@@ -55,7 +55,7 @@ function downClaims(view: RunView, group: readonly ProviderStatus[], broken: Rea
 }
 
 function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
-  return makeClaim('provider', {
+  const claim = makeClaim('provider', {
     finding: {
       id: 'node-cannot-reach-provider',
       variant: status.codes.every((code) => code === 'too-slow') ? 'slow' : undefined,
@@ -67,6 +67,9 @@ function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
       (testCase) => !failedOnBrokenModel(view, status.provider, testCase),
     ),
   });
+  // A run that may do harm skips no test, and failover lets them all pass.
+  const hasFailedAgain = failedCallsTo(view, status.provider).some((call) => call.request.factors.node === node && isRepeatedControl(call));
+  return hasFailedAgain ? { ...claim, standsAlone: true } : claim;
 }
 
 /** A cooldown alone blames no component. */

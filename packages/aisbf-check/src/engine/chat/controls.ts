@@ -1,6 +1,8 @@
 import { groupBy, partition, sum, uniqBy } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
+import { predatesRevision } from '../../compat/probe-revision.js';
 import type { Member, ModelRef } from '../../contracts/contract.js';
+import { mayBeStrayError } from '../../contracts/quoted-status.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
@@ -13,6 +15,9 @@ import { sendAndClassifyChat } from './chat-targets.js';
 import { isIdentityRejected } from './identity-rejected.js';
 
 // A control chat calls the provider of one member directly, to show whether that provider works.
+
+/** The variant of a control chat that repeats a failed one on the same node. */
+export const REPEATED_CONTROL = 'after its failure';
 
 type Caller = { readonly identity: Identity; readonly model: ModelRef };
 
@@ -89,6 +94,10 @@ function* sendControl(ctx: CheckContext, to: Destination, member: Member): Judgi
   // The node may have counted a failure before this run. One more chat through a healthy node shows whether a cooldown has begun.
   const working = onAllNodes.flat().find((_, index) => meanings[index]?.code === 'completed');
   if (working !== undefined) yield* observeAll(yield* controlChatOf(ctx, working.to, member, 'after a failure'));
+  // Only a repeat tells a stray error from a lasting one, and a second failure starts a cooldown.
+  const mayRepeat = working !== undefined && ctx.cluster.allow.includes('harm') && !predatesRevision(ctx, 9);
+  if (mayRepeat && meaning !== undefined && mayBeStrayError(meaning))
+    yield* observeAll(yield* controlChatOf(ctx, to, member, REPEATED_CONTROL));
   return [own];
 }
 

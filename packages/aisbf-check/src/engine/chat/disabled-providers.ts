@@ -17,6 +17,8 @@ export interface DisabledProvider {
   /** The cause: a manual switch (`hand`), a usage limit, or a cooldown after failed calls. Undefined if it is unknown. */
   readonly by: 'hand' | 'usage-limit' | 'cooldown' | undefined;
   readonly facts: readonly string[];
+  /** How long the cooldown still lasts, if Redis holds it. */
+  readonly secondsLeft?: number;
   /** Set if the stores were read, and do not hold what the nodes give as the reason. */
   readonly isAbsentFromStores?: boolean;
 }
@@ -83,7 +85,8 @@ export function whyDisabled(
   if (detail.includes('usage limit')) return { by: 'usage-limit', facts: [] };
   const cooldownResponse = responseToRead(cooldown);
   const ttl = cooldownResponse?.kind === 'redis' ? (cooldownResponse.ttl ?? 0) : 0;
-  if (ttl > 0) return { by: 'cooldown', facts: [`Redis: the cooldown ends in ${Math.max(0, ttl - KEY_OUTLIVES_SECONDS)} s`] };
+  const secondsLeft = Math.max(0, ttl - KEY_OUTLIVES_SECONDS);
+  if (ttl > 0) return { by: 'cooldown', facts: [`Redis: the cooldown ends in ${secondsLeft} s`], secondsLeft };
   const isAbsentFromStores = isGlobal && lacksProvider(switches) && lacksProvider(limits) && cooldownResponse !== undefined;
   return { by: detail.includes('cooldown') ? 'cooldown' : undefined, facts: [], isAbsentFromStores };
 }

@@ -128,6 +128,14 @@ export const providerIntermittent = {
   variants: {
     stopped: { title: 'Calls to provider {suspect} began to fail during the run', likely: CAUSES_OF_FAILED_CALLS },
     once: { title: 'One call to provider {suspect} failed; the others succeeded', severity: 'warning' },
+    'one-sample': {
+      title: 'One call from {node} to provider {provider} failed',
+      severity: 'warning',
+      layer: null,
+      fix: null,
+      firstCheck:
+        "Count the errors from {provider} in the logs of {node} and of another node. One error needs no repair. If only {node} has many, compare its entry in providers.json and its outbound proxy with that node's.",
+    },
     slow: {
       title: 'Some calls to provider {suspect} are too slow',
       firstCheck: "Time twenty direct requests to the endpoint of {suspect}, and compare the slowest with the routes' limit.",

@@ -33,6 +33,13 @@ export const nodeDisabledProvider = {
   firstCheck:
     "Compare GET /api/v1/providers/health of {node} with another node's; restart {node} if nothing in MySQL or Redis disables {provider}.",
   variants: {
+    'routes-survive': {
+      severity: 'warning',
+      symptom: null,
+      fix: null,
+      firstCheck:
+        "A cooldown ends by itself, and each declared route has another member on {node}. Search that node's log for the failed calls to {provider}. If the warning stays, compare the cache section of its aisbf.json with another node's.",
+    },
     unconfirmed: {
       title: '{node} reported {provider} as disabled, but other nodes used it',
       likely: [

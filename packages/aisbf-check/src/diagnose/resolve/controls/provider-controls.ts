@@ -7,14 +7,16 @@ import { suspectsName } from '../../../model/fingerprint.js';
 import { showsStandstill } from '../../../patterns/standstills.js';
 import { binomialCoefficient } from '../../../patterns/statistics.js';
 import { decisiveChat, isProviderError, nodeOfChat } from '../../facts/chats.js';
-import { commonPermanentCause } from '../../facts/provider-calls.js';
+import { commonPermanentCause, isRepeatedControl } from '../../facts/provider-calls.js';
 import { possibleRespondersOf } from '../../facts/responding-providers.js';
+import { strayErrorsOf } from '../../facts/stray-errors.js';
 import { nodeSuspect } from '../../facts/suspects.js';
 import type { Claim } from '../../rule.js';
 import { failuresOf, groupUnderCause, type ReviseClaims, replacing, suspectsOf, withFacts, withRivals } from '../claim-helpers.js';
 import { type ComparedCalls, compareCalls } from './compared-calls.js';
 import { claimAgainstProvider } from './provider-claim.js';
 import { isBeyondChance } from './significance.js';
+import { warnOfStrayError } from './stray-claim.js';
 
 /**
  * Tests each claim that a provider fails only on one path: through some nodes, with some tokens, or through the balancer.
@@ -24,11 +26,12 @@ import { isBeyondChance } from './significance.js';
  * so `beta` is blamed, and the two nodes are reported as an alternative.
  */
 export const requireControlsForProviders: ReviseClaims = (view, proposed) => {
-  // This pass does not apply to a run that was made from several vantage points.
-  if (view.vantages !== undefined) return proposed;
   let claims = proposed;
+  for (const error of strayErrorsOf(view)) claims = warnOfStrayError(view, claims, error);
+  // The comparison does not apply to a run that was made from several vantage points.
+  if (view.vantages !== undefined) return claims;
   // A claim without such a provider is in no group, and stays as it is.
-  const pathClaimsByProvider = groupedBy(proposed, (claim) => providerFailingOnPath(view, claim));
+  const pathClaimsByProvider = groupedBy(claims, (claim) => providerFailingOnPath(view, claim));
   for (const [provider, pathClaims] of pathClaimsByProvider) claims = blamePathOrProvider(view, claims, provider, pathClaims);
   return claims;
 };
@@ -88,6 +91,8 @@ function failsOnlyOnPath(view: RunView, pathClaims: readonly Claim[], { atSuspec
   // No provider rejects a key, a URL or a model by chance. For such a permanent error, one pass elsewhere is enough.
   const passesOnlyElsewhere = atSuspects.passed.length === 0 && elsewhere.passed.length > 0;
   if (passesOnlyElsewhere && commonPermanentCause(atSuspects.failed) !== undefined) return true;
+  // A failed repeat has started a cooldown, so the run can get no further controls.
+  if (passesOnlyElsewhere && atSuspects.failed.some(isRepeatedControl)) return true;
   const failureRate = { failed: atSuspects.failed.length, of: atSuspects.failed.length + atSuspects.passed.length };
   // The more ways there are to pick that many nodes, the likelier it is that some pick has all failures by chance.
   const suspectedNodes = unique(pathClaims.flatMap((claim) => suspectsOf(claim, 'node')));

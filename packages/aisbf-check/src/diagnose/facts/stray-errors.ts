@@ -1,0 +1,43 @@
+import { mayBeStrayError } from '../../contracts/quoted-status.js';
+import { isFailedCase, isPassedCase, providersOf } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { memoizePerObject } from '../../model/once.js';
+import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { decisiveChat } from './chats.js';
+import { providerControlsOf } from './controls.js';
+import { commonPermanentCause, isCompleted } from './provider-calls.js';
+import { type ProviderFailure, providerFailuresOf } from './provider-failures.js';
+import { respondersOf } from './rotations.js';
+
+const mayBeChance = ({ chat }: ProviderFailure): boolean =>
+  mayBeStrayError(chat.reading.meaning) && commonPermanentCause([chat]) === undefined;
+
+/** True if each declared test that may reach the provider through this node got a reply there, or has another member that works there. */
+export function testsSurviveOn(view: RunView, node: string, provider: string): boolean {
+  const worksThere = (other: string): boolean =>
+    other !== provider &&
+    providerControlsOf(view).some((control) => control.node === node && control.provider === other && control.outcome === 'ok');
+  function survives(test: JudgedCase): boolean {
+    if (isPassedCase(test)) return true;
+    const chat = decisiveChat(view, test);
+    return isFailedCase(test) ? chat !== undefined && isCompleted(chat) : respondersOf(test).some(worksThere);
+  }
+  return view.cells
+    .filter((test) => (test.cell.node ?? node) === node && providersOf(test).includes(provider))
+    .filter(({ cell }) => declaredSpecNameOf(view.ctx.cluster, cell) !== undefined)
+    .every(survives);
+}
+
+export interface StrayError extends ProviderFailure {
+  readonly node: string;
+}
+
+/** Returns the errors that are a single sample: the only failure of their provider and of their node, which the declared tests survive. */
+export const strayErrorsOf = memoizePerObject((view: RunView): readonly StrayError[] => {
+  const failures = providerFailuresOf(view);
+  return failures.filter(mayBeChance).flatMap((failure) => {
+    const { node, provider } = failure;
+    const isAlone = failures.every((other) => other === failure || (other.provider !== provider && other.node !== node));
+    return node !== undefined && isAlone && testsSurviveOn(view, node, provider) ? { ...failure, node } : [];
+  });
+});
