@@ -1,4 +1,4 @@
-import { intersection, isNotNil } from 'es-toolkit';
+import { difference, intersection, isNotNil, isSubset } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import { casesWithIds, failedWith, groupedBy, isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -12,7 +12,17 @@ import { isOutvoted } from '../facts/votes.js';
 import { uncachedChatCommand } from '../phrases/safe-commands.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
-import { absorbing, failuresOf, type ReviseClaims, replacing, suspectsOf } from './claim-helpers.js';
+import { isSpecClaim } from '../specs/spec-claims.js';
+import {
+  absorbing,
+  failuresOf,
+  groupUnderCause,
+  type ReviseClaims,
+  replacing,
+  suspectsOf,
+  suspectsOnly,
+  withFacts,
+} from './claim-helpers.js';
 import {
   affectsChat,
   type DifferingSetting,
@@ -26,6 +36,7 @@ import {
   mayCauseFailure,
   settingNameOf,
 } from './differing-settings.js';
+import { nodesWithFailingMember } from './outdated-members.js';
 
 /**
  * Decides which nodes are wrong when nodes differ in a setting (configuration drift). The rules blame the minority. But if requests fail
@@ -38,7 +49,10 @@ export const preferWhatWorks: ReviseClaims = (view, proposed) => {
   if (view.vantages !== undefined) return proposed;
   const differences = proposed.flatMap((claim) => differencesOf(view, claim));
   let claims = proposed;
-  for (const setting of differingSettings(view, differences)) claims = blameNodesWhereRequestsFail(view, claims, setting);
+  for (const setting of differingSettings(view, differences)) {
+    claims = blameNodesWhereRequestsFail(view, claims, setting);
+    if (setting.name === 'rotations') for (const claim of claims) claims = blameNodesWithFailingMember(view, claims, setting, claim);
+  }
   return claims;
 };
 
@@ -63,6 +77,26 @@ function blameNodesWhereRequestsFail(view: RunView, claims: readonly Claim[], se
   const explains = [...driftClaims.flatMap((claim) => differencesOf(view, claim)), ...symptoms.flatMap((claim) => failuresOf(view, claim))];
   const formerClaims = [...driftClaims, ...symptoms];
   return replacing(claims, formerClaims, absorbing(claimAgainstFailingNodes(view, setting, sides, explains), formerClaims));
+}
+
+/** A model that fails is not the provider's fault if only some nodes still have it in their rotations. */
+function blameNodesWithFailingMember(view: RunView, claims: readonly Claim[], setting: DifferingSetting, claim: Claim): readonly Claim[] {
+  const drift = claims.find((other) => differencesOf(view, other).map(settingNameOf).includes(setting.name));
+  if (drift === undefined || !suspectsOnly(claim, 'provider') || isSpecClaim(claim)) return claims;
+  const [provider = '', ...otherProviders] = suspectsOf(claim, 'provider');
+  const failingNodes = nodesWithFailingMember(view, provider);
+  const workingNodes = difference(setting.nodeGroups.flat(), failingNodes);
+  if (otherProviders.length > 0 || failingNodes.length === 0 || workingNodes.length === 0) return claims;
+  const fact = `the model that fails at ${provider} is only in the rotations of ${joinNamesShort(failingNodes)}`;
+  if (isSubset(suspectsOf(drift, 'node'), failingNodes)) return groupUnderCause(claims, drift, [claim], fact);
+  if (!isDecidedByMajority(view, drift)) return claims;
+  const corrected = claimAgainstFailingNodes(
+    view,
+    setting,
+    { failingNodes, workingNodes, failedCall: undefined },
+    differencesOf(view, drift),
+  );
+  return replacing(claims, [drift, claim], withFacts(absorbing(corrected, [drift, claim]), fact));
 }
 
 function claimAgainstFailingNodes(view: RunView, setting: DifferingSetting, sides: Sides, explains: readonly JudgedCase[]): Claim {
