@@ -96,7 +96,7 @@ const MIN_FAILURES_TO_DESCRIBE = 3;
 function patternReadFromSeries(view: RunView, claim: Claim, series: RequestSeries): ClaimPattern {
   const detected = patternOfSeries(series);
   if (detected === undefined) return {};
-  if (isStoreFailingOnlyForThisTool(series)) return { pattern: 'always' };
+  if (isStoreFailingForOneSide(series)) return { pattern: 'always' };
   const { pattern } = detected;
   // A merged record combines several runs with separate clocks. Patterns over time are not reliable then, so they become the plain `some`.
   const isMerged = view.record.merged !== undefined;
@@ -109,14 +109,13 @@ function patternReadFromSeries(view: RunView, claim: Claim, series: RequestSerie
 
 /**
  * The series of a store (MySQL or Redis) mixes this tool's own queries with the HTTP requests for which a node must query the store.
- * True if every own query failed and no HTTP request did. That mix looks like outages, but from here the store `always` fails.
+ * True if all of one kind failed and none of the other. That mix looks like outages, but for that side the store `always` fails.
  */
-function isStoreFailingOnlyForThisTool({ site: [component], samples }: RequestSeries): boolean {
+function isStoreFailingForOneSide({ site: [component], samples }: RequestSeries): boolean {
   if (component.kind !== 'store') return false;
-  return samples.every(({ failed, exchange: httpExchange }) => {
-    const isOwnQuery = httpExchange === undefined;
-    return isOwnQuery ? failed : !failed;
-  });
+  const failsOnlyOwnQueries = samples.every(({ failed, exchange }) => failed === (exchange === undefined));
+  const failsOnlyNodes = samples.every(({ failed, exchange }) => failed === (exchange !== undefined));
+  return failsOnlyOwnQueries || failsOnlyNodes;
 }
 
 /** A node's own errors look like failures on its link to a store. A description of that link would name a store that the claim is not about. */

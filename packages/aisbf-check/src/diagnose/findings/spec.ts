@@ -148,6 +148,11 @@ export const specFailsOnComponent = {
       firstCheck:
         'Send the request directly to the endpoint of {suspects}. If it fails there too, change the model or the route. If not, `aisbf-check reproduce --config` shows what the nodes forward.',
     },
+    late: {
+      title: { one: '{specsFail}: provider {suspects} is late', several: '{specsFail}: providers {suspects} are late' },
+      firstCheck:
+        "A reply took {ms} ms, and the spec allows {maxMs} ms. Time a request directly at the endpoint of {suspects}. If it is slow there too, check that server's load or lower its weight in the rotation.",
+    },
     'provider-error': {
       title: '{specsFail} with an error from {anySuspect}',
       layer: 'provider',

@@ -1,4 +1,5 @@
-import { groupedBy, unique } from '../../judge/result-queries.js';
+import { maxBy } from 'es-toolkit';
+import { dataNumber, failsWith, groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { mayPrecedeCall } from '../claims/unproven-call.js';
@@ -36,7 +37,7 @@ const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => uniq
 
 const MAX_NAME_LENGTH_IN_TITLE = 80;
 
-function shortened(name: string): string {
+export function nameInTitle(name: string): string {
   const characters = [...name];
   return characters.length <= MAX_NAME_LENGTH_IN_TITLE ? name : `${characters.slice(0, MAX_NAME_LENGTH_IN_TITLE - 1).join('')}…`;
 }
@@ -83,7 +84,7 @@ function claimAgainstSpec(view: RunView, failures: readonly JudgedCase[], wordin
     finding: {
       id: 'spec-fails',
       variants: [wording?.variant ?? defaultVariant, ...tokenVariantsOf(view, failures), ...variantsOfClues(clues), ...timeVariants],
-      values: { name: shortened(name), answerers: servingProvidersText(view, failures), ...wording?.values, ...valuesOfClues(clues) },
+      values: { name: nameInTitle(name), answerers: servingProvidersText(view, failures), ...wording?.values, ...valuesOfClues(clues) },
     },
     suspects: [{ factor: 'spec', level: name }],
   });
@@ -107,6 +108,7 @@ function specificVariantOf(view: RunView, failures: readonly JudgedCase[], { kin
   if (kind === 'provider-error' && mayPrecedeCall(errors)) return 'no-response-quoted';
   // If a node gets wrong replies and no errors, the advice points to its route and providers, and not to its database.
   if (kind === 'node' && failures.every((failure) => hasWrongReply(view, failure))) return 'wrong-replies';
+  if (kind === 'provider' && failures.every(failsWith('too-slow'))) return 'late';
   if (kind === 'identity') return tokenVariantsOf(view, failures)[0];
   if (kind !== 'cache') return undefined;
   const responses = failures.map((failure) => cachedResponseOf(view, failure));
@@ -118,10 +120,16 @@ function specificVariantOf(view: RunView, failures: readonly JudgedCase[], { kin
 /** Returns the phrases from which each variant builds its title, such as "2 specs fail" and "2 specs fail on aisbf-2". */
 function titlePhrases(failures: readonly JudgedCase[], { suspects }: FailureScope) {
   const [name = '', ...otherNames] = specNamesOf(failures);
-  const specsFail = otherNames.length === 0 ? `Spec "${shortened(name)}" fails` : `${otherNames.length + 1} specs fail`;
+  const specsFail = otherNames.length === 0 ? `Spec "${nameInTitle(name)}" fails` : `${otherNames.length + 1} specs fail`;
   // `specsFailWhere` adds a place only for nodes and the balancer (`entry`), and not for a provider or an identity.
   const arePlaces = suspects.every(({ factor }) => factor === 'node' || factor === 'entry');
   return { specsFail, specsFailWhere: arePlaces ? `${specsFail} ${suspectsLocationPhrase(suspects)}` : specsFail };
+}
+
+/** Returns the time and the limit of the slowest test, if one was late. */
+function lateness(failures: readonly JudgedCase[]): Readonly<Record<string, number>> {
+  const slowest = maxBy(failures.filter(failsWith('too-slow')), (test) => dataNumber(test, 'ms'));
+  return slowest === undefined ? {} : { ms: Math.round(dataNumber(slowest, 'ms')), maxMs: dataNumber(slowest, 'max') };
 }
 
 /** Returns the clues for a scope, and the facts about where the responses came from. */
@@ -150,6 +158,7 @@ export function claimWithScope(view: RunView, failures: readonly JudgedCase[], s
         ...valuesOfClues(clues),
         ...titlePhrases(failures, scope),
         answerers: servingProvidersText(view, failures),
+        ...lateness(failures),
         prefix: responsePrefixText(view),
         anySuspect: suspects.map(({ level: name }) => `"${name}"`).join(' or '),
       },

@@ -4,6 +4,7 @@ import { completionDetails, endedAtTokenLimit, reportedUsage } from '../../contr
 import { contentSchema } from '../../contracts/schemas.js';
 import { textOf } from '../../contracts/useful-completion.js';
 import { plural } from '../../judge/result-queries.js';
+import { specOfCase } from '../facts/spec-cases.js';
 import { type Clue, type FailedChat, missedOneOf, TEXT_EXPECTATIONS, TOOL_EXPECTATIONS } from './clue.js';
 
 // A reply can be wrong because it, or its prompt, was cut short. Each function here returns a clue: a hint for the finding about a
@@ -16,6 +17,18 @@ const requestSchema = z.looseObject({
 
 /** Truncation can explain wrong text or wrong tool calls, but not, for example, a wrong header or a high latency. */
 const hasWrongContent = (failed: FailedChat): boolean => missedOneOf(failed, [...TEXT_EXPECTATIONS, ...TOOL_EXPECTATIONS]);
+
+/** A chat that goes directly to a member gets that member's limit from the rotation, unless the spec or the cluster file sets one. */
+function isLimitOfRotation({ view, test, chat }: FailedChat, limit: number): boolean {
+  if (chat.request.testsMember !== true || limit === view.ctx.cluster.limits.maxAnswerTokens) return false;
+  const steps = specOfCase(view, test)?.steps ?? [];
+  return !steps.some(({ action }) => {
+    if (action.kind === 'chat') return action.fields['max_tokens'] === limit;
+    return (
+      action.kind === 'request' && action.body?.kind === 'json' && requestSchema.safeParse(action.body.value).data?.max_tokens === limit
+    );
+  });
+}
 
 /**
  * Recognizes a reply that a content filter or a token limit ended early.
@@ -36,6 +49,8 @@ export function earlyEndClue(failed: FailedChat): Clue | undefined {
   const afterTokens = tokens === undefined ? '' : ` after ${plural(tokens, 'token')}`;
   const end = `the reply ended with finish_reason "${reason}"${afterTokens}`;
   if (limit === undefined) return { variant: 'cut-off', facts: [`${end}, and the request had no max_tokens`] };
+  if (isLimitOfRotation(failed, limit))
+    return { variant: 'cut-off', facts: [`${end}, and the rotation gives this member max_tokens ${limit}`] };
   return { variant: 'cut-off-with-limit', facts: [`${end}, and the request had max_tokens ${limit}`] };
 }
 

@@ -29,7 +29,8 @@ export const nodeLacksGlobalToken = {
   layer: 'auth',
   symptom: 'token-works-here-not-there',
   fix: 'infrastructure',
-  firstCheck: "Compare auth.tokens in {suspect}'s aisbf.json with another node's.",
+  firstCheck:
+    "Compare auth.tokens in {suspect}'s aisbf.json with another node's. A node reads that list when its process starts, so restart it even if the files are equal.",
   detect: {
     component: 'node',
     where: (testCase, view) =>

@@ -90,8 +90,7 @@ export const nodeUsesAnotherCache = {
   layer: 'cache',
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
-  firstCheck:
-    "Compare the response_cache and cache sections of {suspect}'s aisbf.json with another node's, and check its startup log for a fallback to memory.",
+  firstCheck: "Compare redis_key_prefix in the response_cache and cache sections of {suspect}'s aisbf.json with another node's.",
   detect: {
     component: 'node',
     codes: ['key-elsewhere', 'key-nowhere'],
@@ -106,6 +105,8 @@ export const nodeUsesAnotherCache = {
     'no-entry': {
       when: ({ failures }) => failures.every(failsWith('key-nowhere')),
       title: 'Chats through {suspect} do not leave the expected cache entry',
+      firstCheck:
+        "Compare the response_cache and cache sections of {suspect}'s aisbf.json with another node's, and check its startup log for a fallback to memory.",
       likely: [
         { cause: '{suspect} caches in memory, or not at all', check: 'look for the backend, or a fallback to memory, in its startup log' },
         {

@@ -35,6 +35,9 @@ const OUTAGE_CAUSES: Wording['likely'] = [
   },
 ];
 
+const DEPLOYMENT_ADVICE =
+  'Check whether {suspects} restarted during the run, and why. A deployment looks the same; if one was running, run again after it.';
+
 const outagesIn = memoizePerObject((view: RunView) => view.cells.filter((testCase) => dataFieldIs(testCase, 'pattern', 'outages')));
 
 function goDownInTurn(view: RunView): boolean {
@@ -149,11 +152,13 @@ export const nodeComesAndGoes = {
       when: wentDownOnce,
       title: { one: '{suspect} was unreachable for part of the run', several: '{suspects} were unreachable for part of the run' },
       likely: OUTAGE_CAUSES,
+      firstCheck: DEPLOYMENT_ADVICE,
     },
     'for-good': {
       when: (match) => wentDownOnce(match) && match.failures.some((testCase) => dataFieldIs(testCase, 'isBack', false)),
       title: { one: '{suspect} became unreachable during the run', several: '{suspects} became unreachable during the run' },
       likely: OUTAGE_CAUSES,
+      firstCheck: DEPLOYMENT_ADVICE,
     },
     rolling: {
       when: isRollingUpdate,
