@@ -20,12 +20,16 @@ export interface Diagnoses {
 
 /** Matches the fixed phrases that a title uses in place of a list of names, such as `nodes` or `2 specs fail`. */
 const IN_PLACE_OF_NAMES = /^(?:nodes|tokens|identities|routes|providers|\d+ specs fail)$/;
-/** These words surround the names in `Spec "refund" fails` and in `n1, n2 and 3 others`. */
-const AROUND_NAMES = /^Spec "|" fails$| and \d+ others$|, | and | or |"/;
+/** Captures the name and the place in `Spec "returns and refunds" fails on n1`. The name may contain any word or sign. */
+const FAILED_SPEC = /^Spec "(.*)" fails(?: (?:on|through the) (.+))?$/s;
+/** These words surround the names in `n1, n2 and 3 others`. */
+const AROUND_NAMES = / and \d+ others$|, | and | or |"/;
 
 /** True if a value has only public names, such as those of the cluster file, and our own words around them. */
 function isMadeOfNames(value: string, facts: PublicFacts): boolean {
   if (facts.isPublicName(value) || IN_PLACE_OF_NAMES.test(value)) return true;
+  const [, spec, place = ''] = FAILED_SPEC.exec(value) ?? [];
+  if (spec !== undefined) return facts.isPublicName(spec) && isMadeOfNames(place, facts);
   const names = value.split(AROUND_NAMES).filter((part) => part !== '');
   return names.every(facts.isPublicName);
 }

@@ -4,6 +4,7 @@ import { errorTextIn } from '../contracts/error-message.js';
 import { hasResponse, httpExchanges } from '../contracts/exchange.js';
 import { httpResponseOf } from '../contracts/http-response.js';
 import { interpretResponse } from '../contracts/reading.js';
+import { nameInTitle } from '../diagnose/specs/spec-claims.js';
 import type { Observation } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { Spec } from '../model/spec.js';
@@ -58,7 +59,7 @@ function namesInSpec(spec: Spec): readonly string[] {
   const models = steps.flatMap(({ action }) => (action.kind === 'chat' ? action.model : []));
   const expectations = steps.flatMap(({ expect }) => expect);
   const providers = expectations.flatMap((expected) => ('providers' in expected ? expected.providers : []));
-  return [spec.name, spec.file, ...providers, ...models.flatMap(spellingsOf)];
+  return [spec.name, nameInTitle(spec.name), spec.file, ...providers, ...models.flatMap(spellingsOf)];
 }
 
 function namesInCluster(cluster: Cluster): readonly string[] {
