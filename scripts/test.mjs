@@ -1,4 +1,4 @@
-// `npm test [-- OPTIONS OF VITEST]`: sets up, starts Vitest, and ends with the counts from its JSON.
+// `npm test [-- OPTIONS OF VITEST]`: sets up, starts Vitest, and ends with its counts.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,17 +7,8 @@ import { installStores, installTestTools, main, setup } from './setup.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const results = join(root, 'reports', 'tests.json');
+const counts = join(root, 'node_modules', `.aisbf-check-counts-${process.pid}.json`);
 const DEFAULT_PROJECTS = ['--project=unit', '--project=quick'];
-
-/** A file counts as one failure if it failed outside its tests, or if Vitest collected no test from it. */
-function counts() {
-  if (!existsSync(results)) return { passed: 0, failed: 1, skipped: 0 };
-  const { testResults, numPassedTests, numFailedTests, numPendingTests, numTodoTests } = JSON.parse(readFileSync(results, 'utf8'));
-  const broken = testResults.filter(
-    ({ status, assertionResults: tests }) => tests.length === 0 || (status === 'failed' && tests.every((test) => test.status !== 'failed')),
-  );
-  return { passed: numPassedTests, failed: numFailedTests + broken.length, skipped: numPendingTests + numTodoTests };
-}
 
 await main(async () => {
   const args = process.argv.length > 2 ? process.argv.slice(2) : DEFAULT_PROJECTS;
@@ -28,8 +19,10 @@ await main(async () => {
   // Allure would count the results of an earlier run as retries.
   for (const path of [results, join(root, 'reports/allure-results/suites')]) rmSync(path, { recursive: true, force: true });
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
-  const { status } = spawnSync(process.execPath, [vitest, 'run', ...args], { cwd: root, stdio: 'inherit' });
-  const { passed, failed, skipped } = counts();
+  const env = { ...process.env, AISBF_CHECK_COUNTS: counts };
+  const { status } = spawnSync(process.execPath, [vitest, 'run', ...args], { cwd: root, env, stdio: 'inherit' });
+  const { passed, failed, skipped } = existsSync(counts) ? JSON.parse(readFileSync(counts, 'utf8')) : { passed: 0, failed: 1, skipped: 0 };
+  rmSync(counts, { force: true });
   process.stdout.write(`${passed} passed, ${failed} failed, ${skipped} skipped\n`);
   return failed > 0 ? 1 : (status ?? 1);
 });

@@ -17,7 +17,7 @@ export async function setup(): Promise<() => Promise<void>> {
 /** Returns a folder that `fill` has filled in this run. A worker that asks while another one fills it waits. */
 export async function builtOnce(name: string, fill: (folder: string) => Promise<unknown>): Promise<string> {
   const runFolder = process.env['AISBF_CHECK_RUN_FOLDER'];
-  assert(runFolder !== undefined, 'vitest.config.ts must list this file under globalSetup');
+  assert(runFolder !== undefined, 'vitest-settings.ts must list this file under globalSetup');
   const folder = join(runFolder, name);
   const release = await lock(folder, {
     realpath: false,

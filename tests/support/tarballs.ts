@@ -31,7 +31,7 @@ export async function packInto(folder: string): Promise<Readonly<Record<PackageN
   };
 }
 
-/** Returns the environment for an npm command that may reach a registry. It restores the CA certificates that vitest.config.ts removes. */
+/** Returns the environment for an npm command that may reach a registry. It restores the CA certificates that vitest-settings.ts removes. */
 export const npmEnv = (): Readonly<Record<string, string>> => ({ NODE_EXTRA_CA_CERTS: process.env['AISBF_CHECK_NPM_CA_CERTS'] ?? '' });
 
 /** Installs packages into a project as a user does: tarballs by path, and others by a version range. */

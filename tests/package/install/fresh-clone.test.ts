@@ -56,9 +56,9 @@ describe('in a fresh clone, a user without root, Docker, MariaDB and Redis', { t
 
   // The other files of `npm test` need nothing more than this one does, and CI runs them anyway.
   test('runs the tests', async () => {
-    expect(await user.succeed('npm test -- --project=quick tests/smoke/lab.test.ts -t "another package"', clone)).toMatch(
-      /^1 passed, 0 failed, \d+ skipped$/m,
-    );
+    expect(
+      await user.succeed('npm test -- --project=quick tests/smoke/lab.test.ts -t "another package" --reporter=verbose', clone),
+    ).toMatch(/^1 passed, 0 failed, \d+ skipped$/m);
     expect(existsSync(join(clone, 'tools/test-deps/node_modules'))).toBe(false);
   });
 });

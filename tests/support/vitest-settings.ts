@@ -1,0 +1,62 @@
+import type { ViteUserConfig } from 'vitest/config';
+import { CostReporter } from './cost-reporter.js';
+import { countTests } from './count-tests.js';
+import { SlowFirst } from './slow-first.js';
+
+/** A worker runs much code a few times. With V8's defaults, Node 20 spends a fifth of its CPU time on optimizing that code. */
+const V8_FLAGS = process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000', '--min-semi-space-size=32'] : [];
+
+const ALLURE: [string, Record<string, unknown>] = [
+  'allure-vitest/reporter',
+  { resultsDir: 'reports/allure-results/suites', reportMatchers: false },
+];
+
+/** `.ci/run` lists its phases before the tests here. */
+const PHASES = process.env['AISBF_CHECK_PHASES'];
+
+/** `npm test` reads its counts from this file. */
+const COUNTS_FILE = process.env['AISBF_CHECK_COUNTS'];
+
+/** The reporters, limits and tuning that all projects share. */
+export const sharedSettings: ViteUserConfig = {
+  plugins: COUNTS_FILE ? [countTests(COUNTS_FILE)] : [],
+  resolve: { tsconfigPaths: true },
+  test: {
+    reporters: [
+      'default',
+      'json',
+      ...(process.env['AISBF_CHECK_ALLURE'] === '1' ? [ALLURE] : []),
+      ...(PHASES === undefined ? [] : [new CostReporter(PHASES)]),
+    ],
+    outputFile: { json: 'reports/tests.json' },
+    env: {
+      // A run that a test starts must not write to the files of this run.
+      GITHUB_STEP_SUMMARY: '',
+      AISBF_CHECK_COUNTS: '',
+      // Extra certificates cost each Node.js process 0.15 s at its start, and only npm needs them.
+      NODE_EXTRA_CA_CERTS: '',
+      AISBF_CHECK_NPM_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '',
+    },
+    globalSetup: ['scripts/generate.mjs', 'tests/support/run-folder.ts'],
+    setupFiles: ['tests/support/measure-cpu.ts'],
+    // Loading all modules again for each file would take a quarter of the time.
+    isolate: false,
+    execArgv: V8_FLAGS,
+    experimental: { fsModuleCache: true },
+    // Lab tests often wait, so 2 cores can serve 3 workers.
+    maxWorkers: 3,
+    sequence: { sequencer: SlowFirst },
+    // These limits only end a test that hangs. A busy machine must not reach them.
+    testTimeout: 600_000,
+    hookTimeout: 600_000,
+    expect: { poll: { timeout: 30_000 } },
+    coverage: {
+      provider: 'v8',
+      include: ['packages/*/src/**/*.ts'],
+      reporter: ['text-summary', 'html'],
+      reportsDirectory: 'reports/coverage',
+      // The thresholds apply to the unit tests alone. Labs cover the rest, in other processes.
+      thresholds: { statements: 50, branches: 48, functions: 52, lines: 49 },
+    },
+  },
+};
