@@ -19,7 +19,9 @@ export { providerJson } from '../generated-files/build-setup.js';
 export { type ClusterIdentity, MAX_BODY_BYTES } from '../generated-files/cluster-document.js';
 export type { NodeSetup, RotationJson } from '../generated-files/node-files.js';
 export { productionSeed, schemaSeed, sqlStringLiteral } from '../generated-files/seed-sql.js';
+export { LabNotStarted } from '../support/errors.js';
 export { type Reply, send } from '../support/send.js';
+export { type WaitOptions, waitUntil } from '../support/wait-until.js';
 export {
   identityOf,
   type LabSpec,

@@ -6,7 +6,6 @@ import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import process from 'node:process';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { schemaSql } from 'fake-aisbf/schema';
 import { UPSTREAM_HEADER } from '../../components/net/balancer-upstreams.js';
 import { queryAsRoot } from '../../components/stores/mysql-root.js';
@@ -15,6 +14,7 @@ import { clusterDocument, clusterEnv, clusterText } from '../../generated-files/
 import { globalTokensOf, makeSecrets } from '../../generated-files/secrets.js';
 import { serverSeed } from '../../generated-files/seed-sql.js';
 import { writeHome } from '../../generated-files/write-home.js';
+import { waitUntil } from '../../support/wait-until.js';
 import { balancerPrograms } from '../docker/balancer-config.js';
 import { NODE_PORT } from '../docker/docker-node.js';
 import { byHandAddresses, byHandSpec, composeStoreAddresses } from './addresses.js';
@@ -39,13 +39,17 @@ async function prepare(outputFolder: string, rootPassword: string): Promise<void
   const spec = byHandSpec();
   const secrets = makeSecrets(spec);
   const database = queryAsRoot('mysql', () => ({ ...composeStoreAddresses.mysql, password: rootPassword }));
-  const isDatabaseUp = (): Promise<boolean> => database.ping().catch(() => false);
-  const waitingSince = Date.now();
-  while (!(await isDatabaseUp())) {
-    // After the timeout, one more query is sent so that its connection error is thrown.
-    if (Date.now() - waitingSince > DATABASE_TIMEOUT_MS) await database.root('SELECT 1');
-    await sleep(POLL_INTERVAL_MS);
-  }
+  let lastError: unknown;
+  const isDatabaseUp = (): Promise<boolean> =>
+    database.ping().catch((error: unknown) => {
+      lastError = error;
+      return false;
+    });
+  await waitUntil(isDatabaseUp, {
+    timeoutMs: DATABASE_TIMEOUT_MS,
+    intervalMs: POLL_INTERVAL_MS,
+    timeoutError: () => new Error('Failed to prepare the cluster: MySQL does not respond. Please look at its log.', { cause: lastError }),
+  });
   await database.script(serverSeed(spec, secrets, schemaSql(spec.contract)));
   for (const node of [...spec.nodes, spec.staging]) {
     const home = join(outputFolder, 'nodes', node.id);

@@ -1,12 +1,12 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { LOOPBACK } from 'fake-aisbf/net';
 import type { LabBalancer } from '../../api/lab-parts.js';
 import type { BalancerUpstream } from '../../components/net/balancer.js';
 import { startTcpFaultProxy } from '../../components/net/wire.js';
 import { createEditableValue } from '../../support/edits.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
+import { waitUntil } from '../../support/wait-until.js';
 import { type BalancerState, balancerPrograms } from './balancer-config.js';
 import { type LabContainer, startContainer } from './container.js';
 import type { ContainerContext } from './container-context.js';
@@ -77,18 +77,20 @@ export async function startBalancerContainer(context: ContainerContext, options:
     const startMs = Date.now();
     // The signal is repeated, because a balancer that is still busy with the previous reload may miss it.
     let signalsSent = 0;
-    while (!(await isLoaded(container.addressIn(sharedNetwork), targetGeneration))) {
+    const signalUnlessLoaded = async (): Promise<boolean> => {
+      if (await isLoaded(container.addressIn(sharedNetwork), targetGeneration)) return true;
       if (Date.now() - startMs >= signalsSent * SIGNAL_INTERVAL_MS) {
         await container.signal(program.reload);
         signalsSent += 1;
       }
-      if (Date.now() - startMs > READY_TIMEOUT_MS) {
-        throw new Error(
-          `Failed to reload the balancer: it still uses its old configuration. Please look at its log:\n${container.logTail()}`,
-        );
-      }
-      await sleep(10);
-    }
+      return false;
+    };
+    await waitUntil(signalUnlessLoaded, {
+      timeoutMs: READY_TIMEOUT_MS,
+      intervalMs: 10,
+      timeoutError: () =>
+        new Error(`Failed to reload the balancer: it still uses its old configuration. Please look at its log:\n${container.logTail()}`),
+    });
   }
   function change(changes: Partial<BalancerState>): void {
     generation += 1;

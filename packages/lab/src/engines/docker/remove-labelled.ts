@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { waitUntil } from '../../support/wait-until.js';
 import type { Docker } from './connect.js';
 import { LAB_LABEL } from './labels.js';
 
@@ -35,16 +35,21 @@ async function removeOnce(docker: Docker, folder: string): Promise<FoundCounts> 
   return { containers: containers.length, networks: networks.length };
 }
 
+/** Repeats the removal, because Docker may still have been creating a container during the previous attempt. */
+async function removeUntil(docker: Docker, folder: string, isDone: (found: FoundCounts) => boolean): Promise<void> {
+  let found: FoundCounts | undefined;
+  await waitUntil(
+    async () => {
+      found = await removeOnce(docker, folder);
+      return isDone(found);
+    },
+    { timeoutMs: TIMEOUT_MS, timeoutError: () => new Error(removalFailureMessage(folder, found?.containers)) },
+  );
+}
+
 /** @throws if a container or network still exists after 2 minutes */
 export async function removeDockerResourcesOfLab(docker: Docker, folder: string): Promise<void> {
-  const deadline = Date.now() + TIMEOUT_MS;
-  // Repeat until nothing is found, because Docker may still have been creating a container during the previous attempt.
-  for (;;) {
-    const { containers, networks } = await removeOnce(docker, folder);
-    if (containers === 0 && networks === 0) return;
-    if (Date.now() > deadline) throw new Error(removalFailureMessage(folder, containers));
-    await sleep(50);
-  }
+  await removeUntil(docker, folder, ({ containers, networks }) => containers === 0 && networks === 0);
 }
 
 /**
@@ -53,16 +58,10 @@ export async function removeDockerResourcesOfLab(docker: Docker, folder: string)
  * Such a network harms no other lab.
  */
 export async function removeLeftovers(docker: Docker, folder: string): Promise<void> {
-  const deadline = Date.now() + TIMEOUT_MS;
-  for (;;) {
-    const { containers } = await removeOnce(docker, folder);
-    if (containers === 0) return;
-    if (Date.now() > deadline) throw new Error(removalFailureMessage(folder, containers));
-    await sleep(50);
-  }
+  await removeUntil(docker, folder, ({ containers }) => containers === 0);
 }
 
-function removalFailureMessage(folder: string, containerCount: number): string {
+function removalFailureMessage(folder: string, containerCount: number | undefined): string {
   const prefix = `Failed to remove the ${containerCount === 0 ? 'networks' : 'containers'} of ${folder}: `;
   return containerCount === 0
     ? `${prefix}the engine keeps a network although no container is left in it. Please restart the Docker engine.`

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { waitUntilReady } from '../process/wait-until-ready.js';
 import type { ReadyCheck } from './ready-when.js';
 
 const POLL_INTERVAL_MS = 25;
@@ -9,20 +9,5 @@ export async function untilReady(
   container: Parameters<ReadyCheck>[0],
   exitCode: Promise<number>,
 ): Promise<void> {
-  let exitReason: string | undefined;
-  void exitCode.then((code) => {
-    exitReason = `it ended with code ${code}`;
-  });
-  const deadline = Date.now() + readyTimeoutMs;
-  let lastError: unknown;
-  for (;;) {
-    const isReady = await ready(container).catch((error: unknown) => {
-      lastError = error;
-      return false;
-    });
-    if (isReady) return;
-    if (exitReason !== undefined) throw new Error(exitReason);
-    if (Date.now() > deadline) throw new Error(`it was not ready within ${readyTimeoutMs} ms`, { cause: lastError });
-    await sleep(POLL_INTERVAL_MS);
-  }
+  await waitUntilReady(() => ready(container), exitCode, { timeoutMs: readyTimeoutMs, intervalMs: POLL_INTERVAL_MS });
 }

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { safeName } from '../../support/safe-name.js';
 import { FOLDER_VARIABLE } from './lab-folder.js';
+import { waitUntilReady } from './wait-until-ready.js';
 import type { LabWatchdog } from './warden.js';
 
 export interface ChildOptions {
@@ -49,7 +50,7 @@ export async function startChild(options: ChildOptions): Promise<LabChildProcess
   const spawned = await spawnLogged(options, logFile);
   const child = createHandle(name, spawned.process, spawned.pid, spawned.exited, logFile);
   try {
-    await waitUntilReady(options, child);
+    await waitUntilReady(options.ready, child.exited, { timeoutMs: options.readyTimeoutMs, intervalMs: POLL_INTERVAL_MS });
   } catch (cause) {
     await child.kill();
     const why = cause instanceof Error ? cause.message : String(cause);
@@ -136,33 +137,5 @@ function signalGroup(pid: number, signalName: NodeJS.Signals): void {
   } catch (error) {
     // ESRCH means that the whole group has already exited.
     if (!(error instanceof Error && 'code' in error && error.code === 'ESRCH')) throw error;
-  }
-}
-
-async function waitUntilReady({ ready, readyTimeoutMs }: ChildOptions, child: LabChildProcess): Promise<void> {
-  const finished = new AbortController();
-  let lastError: unknown;
-  const polling = (async () => {
-    while (!finished.signal.aborted) {
-      const isReady = await ready().catch((error: unknown) => {
-        lastError = error;
-        return false;
-      });
-      if (isReady) return;
-      await sleep(POLL_INTERVAL_MS);
-    }
-  })();
-  const exit = child.exited.then((code) => {
-    throw new Error(code === null ? 'it was ended by a signal' : `it ended with code ${code}`);
-  });
-  const timeout = sleep(readyTimeoutMs, undefined, { signal: finished.signal }).then(() => {
-    throw new Error(`it was not ready within ${readyTimeoutMs} ms`, { cause: lastError });
-  });
-  // `exit` and `timeout` may reject after the race is over, and must not become unhandled rejections.
-  for (const loser of [exit, timeout]) loser.catch(() => undefined);
-  try {
-    await Promise.race([polling, exit, timeout]);
-  } finally {
-    finished.abort();
   }
 }

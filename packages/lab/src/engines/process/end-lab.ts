@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { waitUntil } from '../../support/wait-until.js';
 import { removeContainersOfDeadLab } from '../docker/leftovers.js';
 import { FOLDER_VARIABLE, registeredLabProcesses } from './lab-folder.js';
 import { isAlive, type ProcessIdentity, processesWithEnvVariable } from './process-identity.js';
@@ -12,16 +12,22 @@ const POLL_INTERVAL_MS = 20;
  * @throws if a process survives SIGKILL, or if the folder cannot be removed
  */
 export async function destroyLab(folder: string): Promise<void> {
-  const deadline = Date.now() + KILL_TIMEOUT_MS;
-  for (let survivors = runningProcessesOf(folder); survivors.length > 0; survivors = runningProcessesOf(folder)) {
-    for (const identity of survivors) killGroup(identity);
-    if (Date.now() > deadline) {
-      throw new Error(
-        `Failed to end the lab in ${folder}: processes ${survivors.map(({ pid }) => pid).join(', ')} survived SIGKILL. Please end them by hand.`,
-      );
-    }
-    await sleep(POLL_INTERVAL_MS);
-  }
+  let survivors: readonly ProcessIdentity[] = [];
+  await waitUntil(
+    () => {
+      survivors = runningProcessesOf(folder);
+      for (const identity of survivors) killGroup(identity);
+      return survivors.length === 0;
+    },
+    {
+      timeoutMs: KILL_TIMEOUT_MS,
+      intervalMs: POLL_INTERVAL_MS,
+      timeoutError: () =>
+        new Error(
+          `Failed to end the lab in ${folder}: processes ${survivors.map(({ pid }) => pid).join(', ')} survived SIGKILL. Please end them by hand.`,
+        ),
+    },
+  );
   await removeContainersOfDeadLab(folder);
   await rm(folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 50 });
 }

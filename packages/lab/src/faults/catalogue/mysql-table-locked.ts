@@ -1,8 +1,16 @@
-import { setTimeout } from 'node:timers/promises';
-import { createHeldSessions, defineFault, expectedFinding, type HeldSessions, type Lab, needs, suspect } from '../toolkit.js';
+import {
+  createHeldSessions,
+  defineFault,
+  expectedFinding,
+  type HeldSessions,
+  type Lab,
+  LabNotStarted,
+  needs,
+  suspect,
+  waitUntil,
+} from '../toolkit.js';
 
-const MAX_POLLS = 100;
-const POLL_INTERVAL_MS = 50;
+const BLOCK_TIMEOUT_MS = 15_000;
 
 /** A node reads both to look up a token. */
 const TABLES = ['user_api_tokens', 'users'];
@@ -31,11 +39,10 @@ export const mysqlTableLocked = defineFault<HeldSessions>({
     const migration = await sessions?.open('production');
     // The statement never gets the lock. It ends when its session is killed.
     migration?.query(`ALTER TABLE ${target} COMMENT = 'migrated'`).catch(() => undefined);
-    for (let poll = 0; poll < MAX_POLLS; poll++) {
-      const isBlocked = (await countBlockedMigrations(lab, target)) > 0;
-      if (isBlocked) return;
-      await setTimeout(POLL_INTERVAL_MS);
-    }
+    await waitUntil(async () => (await countBlockedMigrations(lab, target)) > 0, {
+      timeoutMs: BLOCK_TIMEOUT_MS,
+      timeoutError: () => new LabNotStarted(`Failed to lock ${target}: no migration waits for it. Please revert any other fault of MySQL.`),
+    });
   },
   revert: async (_context, sessions) => sessions?.end(),
   async proveActive({ lab, target }) {

@@ -1,18 +1,16 @@
 import { mkdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { defineFault, expectedFinding, type Lab, needs, proveRedisRefusesWrites, suspect } from '../toolkit.js';
+import { defineFault, expectedFinding, type Lab, LabNotStarted, needs, proveRedisRefusesWrites, suspect, waitUntil } from '../toolkit.js';
 
-const MAX_POLLS = 100;
-const POLL_INTERVAL_MS = 100;
+const SAVE_TIMEOUT_MS = 30_000;
 
 async function save(lab: Lab): Promise<void> {
   await lab.redis.command('BGSAVE');
-  for (let tries = 0; tries < MAX_POLLS; tries++) {
-    await sleep(POLL_INTERVAL_MS);
-    const info = String(await lab.redis.command('INFO', 'persistence'));
-    if (/^rdb_bgsave_in_progress:0/m.test(info)) return;
-  }
+  const hasEnded = async () => /^rdb_bgsave_in_progress:0/m.test(String(await lab.redis.command('INFO', 'persistence')));
+  await waitUntil(hasEnded, {
+    timeoutMs: SAVE_TIMEOUT_MS,
+    timeoutError: () => new LabNotStarted('Failed to make a save of Redis fail: BGSAVE has not ended. Please check the log of Redis.'),
+  });
 }
 
 async function dumpFile(lab: Lab): Promise<string> {

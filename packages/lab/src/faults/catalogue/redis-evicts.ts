@@ -1,5 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BackgroundTask, defineFault, expectedFinding, type Lab, needs, repeatInBackground, suspect } from '../toolkit.js';
+import {
+  type BackgroundTask,
+  defineFault,
+  expectedFinding,
+  type Lab,
+  LabNotStarted,
+  needs,
+  repeatInBackground,
+  suspect,
+  waitUntil,
+} from '../toolkit.js';
 
 const HEADROOM_BYTES = 4 * 1024 * 1024;
 const WRITE_INTERVAL_MS = 100;
@@ -35,8 +45,16 @@ export const redisEvicts = defineFault<BackgroundTask>({
     const filling = repeatInBackground(lab, WRITE_INTERVAL_MS, () =>
       lab.redis.command('EVAL', FILL_SCRIPT, '0', valuesPerBatch, `${batch++}:`),
     );
-    const deadline = Date.now() + FILL_TIMEOUT_MS;
-    while ((await countEvictedKeys(lab)) === evictedBefore && Date.now() < deadline) await sleep(WRITE_INTERVAL_MS);
+    try {
+      await waitUntil(async () => (await countEvictedKeys(lab)) !== evictedBefore, {
+        timeoutMs: FILL_TIMEOUT_MS,
+        timeoutError: () => new LabNotStarted('Failed to fill Redis: it has evicted no key. Please revert any other fault of Redis.'),
+      });
+    } catch (error) {
+      // After an error here, `revert` does not get the task.
+      await filling.stop();
+      throw error;
+    }
     return filling;
   },
   async revert({ lab }, filling) {

@@ -11,6 +11,7 @@ import {
   sampleBalancerStatuses,
   suspect,
   symptoms,
+  waitUntil,
 } from '../../toolkit.js';
 
 const MAX_WAIT_MS = 60_000;
@@ -19,9 +20,12 @@ const CONNECT_TIMEOUT_MS = 5_000;
 
 /** Waits until connections to a removed address fail. They hang for as long as the kernel still has the address cached. */
 async function waitUntilUnreachable(endpoint: Endpoint): Promise<void> {
-  const deadline = Date.now() + MAX_WAIT_MS;
-  let portState = await probeTcpPort(endpoint, CONNECT_TIMEOUT_MS);
-  while (portState !== 'closed' && Date.now() < deadline) portState = await probeTcpPort(endpoint, CONNECT_TIMEOUT_MS);
+  const unreachable = waitUntil(async () => (await probeTcpPort(endpoint, CONNECT_TIMEOUT_MS)) === 'closed', {
+    timeoutMs: MAX_WAIT_MS,
+    timeoutError: () => new Error(`Connections to ${endpoint.host} still hang, so the balancer may time out instead of failing at once.`),
+  });
+  // The link is cut either way, so the fault's proof decides whether the lab can go on.
+  await unreachable.catch((error: Error) => process.emitWarning(error));
 }
 
 export const nodeCutFromBalancer = defineFault({

@@ -1,17 +1,17 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   defineFault,
   expectedFinding,
   inspectNodeContainer,
+  LabNotStarted,
   nodeContainerControls,
   onlyTargetNode,
   suspect,
   symptoms,
+  waitUntil,
 } from '../../toolkit.js';
 
 const MEMORY_LIMIT_MB = 256;
 const TIMEOUT_MS = 30_000;
-const POLL_INTERVAL_MS = 20;
 
 /** This script is preloaded into the node's process, and leaks 8 MiB every 5 ms once it gets SIGUSR2. */
 const LEAK_SCRIPT = `process.on('SIGUSR2',()=>{const kept=[];setInterval(()=>kept.push(Buffer.alloc(2**23,1)),5)})`;
@@ -30,8 +30,11 @@ export const nodeOutOfMemory = defineFault({
   },
   async injectAfterNodesStart({ lab, target }) {
     await nodeContainerControls(lab, target).container().signal('SIGUSR2');
-    const deadline = Date.now() + TIMEOUT_MS;
-    while (lab.node(target).running() && Date.now() < deadline) await sleep(POLL_INTERVAL_MS);
+    await waitUntil(() => !lab.node(target).running(), {
+      timeoutMs: TIMEOUT_MS,
+      timeoutError: () =>
+        new LabNotStarted(`Failed to exhaust the memory of ${target}: it still runs. Please check that Docker enforces memory limits.`),
+    });
   },
   async revert({ lab, target }) {
     const { extras } = nodeContainerControls(lab, target);
