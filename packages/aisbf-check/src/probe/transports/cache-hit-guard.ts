@@ -69,7 +69,7 @@ export async function skipUnlessCacheHit(session: Session, request: HttpRequest,
   const ofMarked = await entriesOf(session, markedBody, request.step?.cacheEndpoint);
   const [template] = ofMarked.keys;
   if (template === undefined)
-    return ofMarked.gap ?? uncertain('the node keeps no entry of that chat in the declared Redis; add a spec with cache: allow');
+    return ofMarked.gap ?? uncertain('the node caches no response to that chat in the declared Redis; add a spec with cache: allow');
   const key = keyForChat(template, body);
   const ttl = (await read(session, { name: 'ttl', key }))?.ttl;
   if (ttl === undefined) return UNREADABLE;
@@ -80,7 +80,8 @@ export async function skipUnlessCacheHit(session: Session, request: HttpRequest,
       ? uncertain("that text is cached with other parameters; give the spec the application's temperature, max_tokens and tools")
       : (gap ?? withheldOutcome('not-cached', 'the cache holds no response to this text'));
   }
-  if (ttl !== TTL_NO_EXPIRY && ttl < MIN_TTL_SECONDS) return uncertain('the entry was about to expire; run again, or add "cache: allow"');
+  if (ttl !== TTL_NO_EXPIRY && ttl < MIN_TTL_SECONDS)
+    return uncertain('the cached response was about to expire; run again, or add "cache: allow"');
   const { to, chat } = request;
   if (to.kind !== 'node' || declaresSeveralWorkers(session.cluster, to.id)) return UNKNOWN_READER;
   // An autoselect whose own caching is off adds its token limit before its rotation reads the cache.

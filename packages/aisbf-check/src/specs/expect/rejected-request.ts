@@ -22,7 +22,9 @@ export function evaluateRejectedRequest(expected: Assertion, { request, http: { 
   if (status === 401 || status === 403) {
     const field = invalidFieldOf(request);
     if (field === undefined) return MET;
-    return metWithWarning(`the request has no valid ${field}, so everybody gets a 4xx; correct it, or write status: ${status}`);
+    return metWithWarning(
+      `the request has no valid ${field}, so even a permitted caller gets a 4xx; correct the request, or write status: ${status}`,
+    );
   }
   const { code } = reading.meaning;
   // A node hides another user's route behind "not found". Whether that route exists is tested separately.
@@ -30,6 +32,6 @@ export function evaluateRejectedRequest(expected: Assertion, { request, http: { 
   if (isAboutRoute) return MET;
   const words = reading.words === '' ? '' : ` (${reading.words})`;
   return metWithWarning(
-    `the node returned ${status}${words}, which any caller may get for this request; correct it, or write status: ${status} if that is meant`,
+    `the node returned ${status}${words}, which even a permitted caller may get; correct the request, or write status: ${status} if that is meant`,
   );
 }

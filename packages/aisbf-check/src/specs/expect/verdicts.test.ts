@@ -460,7 +460,7 @@ it.each([
     401,
     { model: 'a/b' },
     'no',
-    'warn: the request has no valid messages, so everybody gets a 4xx; correct it, or write status: 401',
+    'warn: the request has no valid messages, so even a permitted caller gets a 4xx; correct the request, or write status: 401',
   ],
   ['4xx', 403, { model: 'a/b', messages: [] }, 'no', 'pass'],
   [
@@ -468,7 +468,7 @@ it.each([
     422,
     {},
     'invalid',
-    'warn: the node returned 422 (invalid), which any caller may get for this request; correct it, or write status: 422 if that is meant',
+    'warn: the node returned 422 (invalid), which even a permitted caller may get; correct the request, or write status: 422 if that is meant',
   ],
   ['4xx', 400, {}, "Rotation 'x' not found. Available: []", 'pass'],
   ['[4xx, 422]', 422, {}, 'invalid', 'pass'],

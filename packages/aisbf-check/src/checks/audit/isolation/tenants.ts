@@ -112,10 +112,14 @@ function* judgeTenant(ctx: CheckContext, globalRoute: GlobalRoute, tenant: Tenan
   }
   if (tenantResponse.code === 'completed') return pass(`${identity.id} gets its own response`, evidence, data);
   if (tenantResponse.code === 'internal-error' || tenantResponse.code === 'route-unknown')
-    return pass(`${identity.id} does not get the response that others got (${failureText(tenantResponse.code)})`, evidence, {
-      ...data,
-      meaning: tenantResponse.code,
-    });
+    return pass(
+      `${identity.id} gets an error (${failureText(tenantResponse.code)}), not the cached response of another identity`,
+      evidence,
+      {
+        ...data,
+        meaning: tenantResponse.code,
+      },
+    );
   return yield* sendAndJudgeChat(ctx, request, data);
 }
 
