@@ -12,7 +12,7 @@ export class OwedResets {
   readonly #keys = new Set<string>();
   readonly #graceEnd = new AbortController();
   /** Aborts when the grace period is over. A run that has reached its time-out gets none. */
-  readonly signal = this.#graceEnd.signal;
+  readonly signal: AbortSignal = this.#graceEnd.signal;
 
   constructor(readonly stop: AbortSignal) {
     const end = (): void => this.#graceEnd.abort(stop.reason);
