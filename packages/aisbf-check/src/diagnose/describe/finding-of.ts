@@ -7,6 +7,7 @@ import { sparedTargetFacts } from '../claims/declared-routes.js';
 import { evidenceOf } from '../claims/evidence.js';
 import { patternOfClaim } from '../facts/claim-pattern.js';
 import { failedRequestCommand } from '../phrases/failed-request.js';
+import { ownLoadFacts } from '../phrases/own-load.js';
 import { suspectNames } from '../phrases/suspect-names.js';
 import { withCacheComment } from '../phrases/uncached-body.js';
 import type { Claim } from '../rule.js';
@@ -53,7 +54,14 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
   const ownFacts = [...factsOf(claim), ...valueFacts(view, claim), ...storeFacts(view, claim)];
   const { quote = claim.quote, advice } = quotedErrorOf(ownView, claim, ownFacts) ?? {};
   const { pattern, fact: patternFact } = isSpecClaim(claim) ? {} : patternOfClaim(ruleView, claim);
-  const facts = [quote, ...ownFacts, patternFact, ...timeoutFacts(view, claim), ...sparedTargetFacts(view, claim)];
+  const facts = [
+    quote,
+    ...ownLoadFacts(view, claim.finding.culprits, casesWithIds(view, claim.explains)),
+    ...ownFacts,
+    patternFact,
+    ...timeoutFacts(view, claim),
+    ...sparedTargetFacts(view, claim),
+  ];
   const denied = adviceThatKeepsLogin(view, claim) ?? requestAdvice(ownView, claim) ?? denialAdvice(ownView, claim);
   const usualAdvice = () => advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck };
   const chosenAdvice = denied === undefined ? usualAdvice() : { firstCheck: denied };

@@ -5,10 +5,13 @@ import { suspectsName } from '../../model/fingerprint.js';
 import { providerOfMember } from '../../model/member-result.js';
 import { specOf } from '../../specs/spec-of.js';
 import { describeFinding } from '../claims/describe-finding.js';
+import { chatsOf, modelOfChat } from '../facts/chats.js';
 import { countedFailuresOf } from '../facts/cooldown-risk.js';
+import { isCompleted } from '../facts/provider-calls.js';
 import { failuresAt, isOnlyOfMemberTests } from '../facts/provider-failures.js';
 import { providerSuspect } from '../facts/suspects.js';
 import { type MemberError, memberErrorsOf } from '../facts/tested-members.js';
+import { ownLoadFacts } from '../phrases/own-load.js';
 import { safeRerunCommand } from '../phrases/safe-commands.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 
@@ -17,9 +20,18 @@ import { joinAllNames } from '../phrases/suspect-names.js';
 const ID = 'provider-rejects-calls';
 const MAX_QUOTED_ERRORS = 3;
 
-function errorFacts(errors: readonly MemberError[]): readonly string[] {
+/** A result also holds the error of the built-in chat before a member's test. The test's own chat is then never sent. */
+function isOfTestChat(view: RunView, { member, error }: MemberError): boolean {
+  const failed = chatsOf(view).filter((chat) => !isCompleted(chat) && modelOfChat(chat) === member);
+  const withError = failed.filter(({ http, reading }) => http === undefined || reading.meaning.detail === error);
+  return withError.some(({ request }) => request.step !== undefined || request.chat?.controlModel !== undefined);
+}
+
+function errorFacts(view: RunView, errors: readonly MemberError[]): readonly string[] {
   const testName = ({ cell }: JudgedCase): string => (cell.route === undefined ? `spec "${cell.part}"` : `route ${cell.route}`);
-  const lines = unique(errors.map(({ test, member, error }) => `${member}, for ${testName(test)}: ${error}`));
+  const chatName = (one: MemberError): string =>
+    isOfTestChat(view, one) ? `${one.member}, for ${testName(one.test)}` : `a built-in chat with ${providerOfMember(one.member)}`;
+  const lines = unique(errors.map((one) => `${chatName(one)}: ${one.error}`));
   const more = lines.length - MAX_QUOTED_ERRORS;
   return [...lines.slice(0, MAX_QUOTED_ERRORS), ...(more > 0 ? [`and ${more} more`] : [])];
 }
@@ -34,14 +46,19 @@ function findingOf(view: RunView, provider: string, errors: readonly MemberError
   const suspects = [providerSuspect(provider)];
   const specs = unique(errors.flatMap(({ test }) => specOf(view.ctx.cluster, test.cell)?.name ?? []));
   const [spec] = specs;
+  const variant = errors.some((error) => isOfTestChat(view, error)) ? 'member' : 'before-member';
   const none = { failed: 0, of: 0 };
   return {
-    ...describeFinding({ id: ID, variant: 'member' }, suspects),
+    ...describeFinding({ id: ID, variant }, suspects),
     culprits: suspects,
     // A rejected key has the same id and suspect, and its repair must not wait for this warning to end.
     about: `${suspectsName(suspects)},chats of members`,
     ...(spec !== undefined && { specs }),
-    evidence: { inside: none, outside: none, facts: [...errorFacts(errors), ...countFacts(view, provider)] },
+    evidence: {
+      inside: none,
+      outside: none,
+      facts: [...errorFacts(view, errors), ...ownLoadFacts(view, suspects), ...countFacts(view, provider)],
+    },
     next: safeRerunCommand(view, spec === undefined ? {} : { spec }) ?? '',
     checks: unique(errors.map(({ test }) => test.cell.check)),
     attribution: 'attributed',

@@ -41,6 +41,11 @@ export const providerRejectsCalls = {
       firstCheck:
         'Remove the cause of the quoted error at {suspect}, or lower its weight. The rotation fails over, but repeated errors start a cooldown.',
     },
+    'before-member': {
+      title: 'Provider {suspect} failed a built-in chat',
+      severity: 'warning',
+      firstCheck: 'Find the cause of the quoted error at {suspect}. The rotation fails over, but repeated errors start a cooldown.',
+    },
     model: {
       title: {
         one: 'Provider {suspect} returns an error about the requested model',
