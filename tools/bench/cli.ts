@@ -12,6 +12,10 @@ const BENCHMARKS: Tasks = {
   sim: { description: 'verdicts of whole gates on simulated clusters, on a virtual clock', steps: [toolStep('sim')] },
   harm: { description: 'the same simulated traffic of applications, with a gate and without one', steps: [toolStep('sim/harm')] },
   'quick-gate': { description: 'gate and gate --quick compared with a curl loop', steps: [BUILD_STEP, toolStep('quick-gate')] },
+  'suite-cost': {
+    description: 'calls of providers and time of 20 chat specs, compared with a plain client',
+    steps: [BUILD_STEP, toolStep('suite-cost')],
+  },
   'many-specs': {
     description: 'CPU time and memory of a gate with 400 chat specs on 30 nodes',
     steps: [BUILD_STEP, toolStep('many-specs')],

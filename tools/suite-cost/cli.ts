@@ -1,0 +1,81 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { Argument, Command, Option } from 'commander';
+import { range, sum } from 'es-toolkit';
+import { execaNode } from 'execa';
+import type { Lab } from '../../packages/lab/src/api/lab.js';
+import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import { QUESTION, RIGHT_REPLY, specsOn } from '../sim/harm/scenario.js';
+import { aisbfFilesOf, PROVIDERS, SETUPS, type Setup } from './setups.js';
+
+const TOOL = 'packages/aisbf-check/bin/aisbf-check.js';
+const ROUTE = 'rotation/shop';
+
+type Options = { readonly specs: number; readonly ms: number; readonly nodeKind: 'fake' | 'real'; readonly checkout: string };
+
+async function costOf(lab: Lab, work: () => Promise<unknown>) {
+  const countCalls = async (): Promise<number> => sum(await Promise.all(PROVIDERS.map((id) => lab.upstreams.count(id))));
+  const earlierCalls = await countCalls();
+  const startMs = performance.now();
+  await work();
+  const seconds = (performance.now() - startMs) / 1000;
+  return { seconds, text: `${(await countCalls()) - earlierCalls} calls in ${seconds.toFixed(1)} s` };
+}
+
+/** Sends one chat for each spec, one at a time. Each prompt is new, as those of a gate are, so that no cache responds. */
+async function sendPlainly(lab: Lab, url: string, { chat }: Setup, specs: number): Promise<void> {
+  const headers = { authorization: `Bearer ${lab.token('admin')}`, 'content-type': 'application/json' };
+  for (const number of range(specs)) {
+    const body = JSON.stringify({ model: ROUTE, messages: [{ role: 'user', content: `${QUESTION} ${number} at ${url}` }], ...chat });
+    const response = await fetch(`${url}/api/u/admin/chat/completions`, { method: 'POST', headers, body });
+    const text = await response.text();
+    if (!response.ok)
+      throw new Error(`Failed to time the plain client: ${url} returned ${response.status}. Please read the response: ${text}`);
+  }
+}
+
+function clusterFileOf(lab: Lab, { hasBalancer, hasGlobalToken, chat }: Setup, specs: number): object {
+  const admin = { username: 'admin', role: 'admin', token: `\${ADMIN}` };
+  return {
+    nodes: lab.nodes.map(({ url }) => url),
+    ...(hasBalancer !== false && { entry: { url: lab.balancer.url } }),
+    identities: hasGlobalToken === false ? [admin] : [{ id: 'ops', kind: 'global', token: `\${OPS}` }, admin],
+    specs: specsOn(ROUTE, specs, { as: 'admin' }, chat),
+    require: ['specs'],
+  };
+}
+
+async function compare(setup: Setup, { specs, ms, nodeKind, checkout }: Options, cwd: string): Promise<string> {
+  for (const [name, content] of Object.entries(aisbfFilesOf(setup))) writeFileSync(join(cwd, name), JSON.stringify(content));
+  await using lab = await startLab({ engine: 'native', nodes: 3, nodeKind, config: cwd });
+  await lab.upstreams.script([{ when: { contains: QUESTION }, text: RIGHT_REPLY }]);
+  for (const id of PROVIDERS) await lab.upstreams.behave(id, { kind: 'slow', ms });
+  writeFileSync(join(cwd, 'aisbf-check.yaml'), JSON.stringify(clusterFileOf(lab, setup, specs)));
+  const env = { OPS: lab.token('ops'), ADMIN: lab.token('admin') };
+  const gate = await costOf(lab, () => execaNode(resolve(checkout, TOOL), ['gate', '--quick', '--allow', 'spends'], { cwd, env }));
+  const targets = setup.hasBalancer === false ? lab.nodes : [...lab.nodes, lab.balancer];
+  const plain = await costOf(lab, () => Promise.all(targets.map(({ url }) => sendPlainly(lab, url, setup, specs))));
+  return `gate ${gate.text}, plain client ${plain.text}, ${(gate.seconds / plain.seconds).toFixed(1)} times as long`;
+}
+
+/** Compares a green quick gate with a client that sends each spec's chat once to each node and to the balancer. */
+export async function main(args: readonly string[], root: string): Promise<number> {
+  const command = new Command('npm run bench -- suite-cost')
+    .addArgument(new Argument('[setups...]', 'all by default').choices(Object.keys(SETUPS)))
+    .option('--specs <n>', 'chat specs', Number, 20)
+    .option('--ms <n>', 'how long a provider takes', Number, 1000)
+    .addOption(new Option('--node-kind <kind>', 'the kind of the three nodes').choices(['fake', 'real']).default('fake'))
+    .option('--checkout <folder>', 'the built checkout whose gate is measured', root)
+    .parse(args, { from: 'user' });
+  const chosen = Object.entries(SETUPS).filter(([name]) => command.args.length === 0 || command.args.includes(name));
+  for (const [name, setup] of chosen) {
+    const cwd = mkdtempSync(join(tmpdir(), 'aisbf-check-bench-'));
+    try {
+      process.stdout.write(`${name}: ${await compare(setup, command.opts<Options>(), cwd)}\n`);
+    } finally {
+      rmSync(cwd, { recursive: true, force: true });
+    }
+  }
+  return 0;
+}
