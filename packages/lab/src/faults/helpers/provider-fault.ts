@@ -1,5 +1,7 @@
+import { uniq } from 'es-toolkit';
 import type { Behaviour } from 'fake-aisbf/upstreams';
 import type { Lab } from '../../api/lab.js';
+import type { NodeSetup, RotationJson } from '../../generated-files/node-files.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import type { Reply } from '../../support/send.js';
 import { send } from '../../support/send.js';
@@ -28,6 +30,22 @@ function describeReply(reply: Reply | undefined): string {
   return reply === undefined ? 'nothing in time' : `${reply.status} ${reply.text.slice(0, 80)}`;
 }
 
+function takesTurns({ providers }: RotationJson, provider: string): boolean {
+  const members = providers.flatMap(({ provider_id: id, weight = 1, models }) =>
+    (models.length === 0 ? [{ weight }] : models).map((model) => ({ id, weight: model.weight })),
+  );
+  const highest = Math.max(...members.map(({ weight }) => weight));
+  const ids = uniq(members.filter(({ weight }) => weight === highest).map(({ id }) => id));
+  return ids.length > 1 && ids.includes(provider);
+}
+
+/** A node does not fail over after a late or costly reply. So a rotation in which the provider takes turns can keep its members. */
+export function withTurnsFor(setup: NodeSetup, provider: string): NodeSetup {
+  const alone = withoutFallbackFor(setup, provider);
+  const kept = Object.entries(setup.rotations).filter(([, rotation]) => takesTurns(rotation, provider));
+  return { ...alone, rotations: { ...alone.rotations, ...Object.fromEntries(kept) } };
+}
+
 interface ProviderFault {
   readonly id: string;
   readonly title: string;
@@ -43,6 +61,8 @@ interface ProviderFault {
  * failures reach clients. The proof calls the provider directly.
  */
 export function defineProviderFault({ id, title, behaviour, replyShowsFault, proofTimeoutMs, slowToDiagnose }: ProviderFault): Fault {
+  const behaviourIn = ({ spec }: Lab): Behaviour => (typeof behaviour === 'function' ? behaviour(spec) : behaviour);
+  const stillReplies = (lab: Lab): boolean => ['slow', 'usage'].includes(behaviourIn(lab).kind);
   return defineFault({
     id,
     title,
@@ -51,9 +71,9 @@ export function defineProviderFault({ id, title, behaviour, replyShowsFault, pro
     requires: [needs.workingTargetProvider],
     ...omitUndefined({ slowToDiagnose }),
     nodesToRestart: allNodes,
-    editNodeConfig: (config, { target }) => withoutFallbackFor(config, target),
+    editNodeConfig: (config, { lab, target }) => (stillReplies(lab) ? withTurnsFor(config, target) : withoutFallbackFor(config, target)),
     async injectAfterNodesStart({ lab, target }) {
-      await setProviderBehaviour(lab, target, typeof behaviour === 'function' ? behaviour(lab.spec) : behaviour);
+      await setProviderBehaviour(lab, target, behaviourIn(lab));
     },
     async revert({ lab, target }) {
       await restoreProvider(lab, target);
@@ -63,7 +83,7 @@ export function defineProviderFault({ id, title, behaviour, replyShowsFault, pro
       const reply = await callProviderDirectly(lab, target, proofTimeoutMs);
       const nodesWithFallback = await countNodesWithFallback(lab, target);
       return {
-        isActive: replyShowsFault(reply) && nodesWithFallback === 0,
+        isActive: replyShowsFault(reply) && (nodesWithFallback === 0 || stillReplies(lab)),
         observed: `${target} itself returns ${describeReply(reply)}; on ${nodesWithFallback} nodes a rotation has a second member beside it`,
       };
     },
