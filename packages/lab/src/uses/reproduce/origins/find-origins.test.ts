@@ -301,6 +301,18 @@ describe('a provider that fails intermittently', () => {
     expect(await failuresPerNode(observations, finding)).toEqual(counts);
   });
 
+  test.each([
+    ['without a status', lost],
+    ['with a status', fromProvider(403)],
+  ])('is cut off from a node whose only chats to two providers failed %s', async (_name, error) => {
+    const chats = [...controls('beta/chat', ok(), ok(), error), ...controls('spare/chat', ok(), ok(), error)];
+    expect(await failuresPerNode(chats, ofProvider, TICKET, 'rotation/shop')).toEqual([0, 0, 12]);
+  });
+
+  test('fails on every node if it returned its own error to the only chat of one', async () => {
+    expect(await failuresPerNode(controls('beta/chat', ok(), ok(), busy), ofProvider)).toEqual([4, 4, 4]);
+  });
+
   test('fails any prompt, and no other provider', async () => {
     expect(await failuresPerNode(onTwoNodes, ofProvider, OTHER)).toEqual([4, 4, 4]);
     expect(await failuresPerNode(onTwoNodes, ofProvider, OTHER, 'spare/chat')).toEqual([0, 0, 0]);

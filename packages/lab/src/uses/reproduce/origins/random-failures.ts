@@ -1,5 +1,5 @@
 import type { Finding, Observation } from 'aisbf-check';
-import { isEqual, uniq } from 'es-toolkit';
+import { isEqual, partition, uniq } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import type { ReplayedResponse } from '../../../components/replay/replay.js';
 import { providerStatusOf, responseOfProvider } from '../recorded-response.js';
@@ -43,6 +43,12 @@ export function randomFailures(
     // A call that ends without a status of the provider may have been lost on the way.
     const mayBeLink = finding.culprits.some(({ factor }) => factor === 'node') || providerStatusOf(example.observation) === undefined;
     const isLink = mayBeLink && failingNodes.length === 1;
+    const ofNode = sent.filter((chat) => chat.kind.model !== undefined && nodeOf(chat) === failingNodes[0]);
+    const [ofProvider, ofOthers] = partition(ofNode, ({ kind }) => models.includes(kind.model ?? ''));
+    const failsOthers = ofOthers.some(({ observation }) => isFailedChat(observation) && !providersOf(observation).includes(provider));
+    // Nothing shows that such a link ever works, so its failure is replayed as a lasting one.
+    const isCut = failingNodes.length === 1 && (isLink || failsOthers) && ofProvider.every(({ observation }) => isFailedChat(observation));
+    if (isCut) return [];
     const exposed = isLink ? chats.filter((chat) => failed.includes(chat) || nodeOf(chat) === failingNodes[0]) : chats;
     return [{ nodes: isLink ? failingNodes : allNodes, models, rate: failed.length / exposed.length, example }];
   });
