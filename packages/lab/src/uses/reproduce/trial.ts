@@ -211,15 +211,19 @@ export function emptyTrial({ findings }: RecordedResults): ReproductionTrial {
 export const replayOfSetup = ({ replay, hiddenNodes = [] }: TrialSetup): Replay | undefined =>
   hiddenNodes.length === 0 ? replay : { ...replay, hiddenNodes: [...hiddenNodes] };
 
-/** Injects the faults and the replay, diagnoses the lab, and reverts them. */
-export async function runTrial(lab: Lab, setup: TrialSetup, recorded: RecordedResults): Promise<Attempt> {
+/** Injects the faults and the replay, diagnoses the lab, and reverts them. An aborted trial has failed, because half a run proves nothing. */
+export async function runTrial(lab: Lab, setup: TrialSetup, recorded: RecordedResults, signal?: AbortSignal): Promise<Attempt> {
   const { faults, replay } = setup;
   const named = { faults: faults.map(faultName), replays: (replay?.responses ?? replay?.providers) !== undefined };
   const imitated = replayOfSetup(setup);
   const injected = [...faults.map(({ fault, target }) => fault.on(lab, target)), ...(imitated ? [replayFault(imitated).on(lab, '')] : [])];
   // A failed `node-health` test hints at a node that fails intermittently, which needs the default time of observation.
   const observeMs = recorded.findings.some(({ finding }) => finding.checks.includes('node-health')) ? undefined : 0;
-  const runOnly = (ids: readonly string[]) => runChecksOnLab(lab, { observeMs, checks: allChecks.filter(({ id }) => ids.includes(id)) });
+  async function runOnly(ids: readonly string[]): Promise<Assessment> {
+    const run = await runChecksOnLab(lab, { observeMs, signal, checks: allChecks.filter(({ id }) => ids.includes(id)) });
+    if (signal?.aborted) throw new Error('The time ran out before the end of its run.');
+    return run;
+  }
   try {
     for (const fault of injected) await fault.inject();
     const { run, checks } = await runNeededChecks(runOnly, recorded, setup);
