@@ -43,6 +43,9 @@ export interface ReproduceCommandOptions {
   readonly json?: true;
 }
 
+/** The application's requests get this much time even if the search has used up its own. */
+const MIN_APPLICATION_MS = 60_000;
+
 const defaultFolder = (recordPath: string, cwd: string): string =>
   join(cwd, 'reports', `reproduce-${basename(recordPath).replace(/\.ndjson$/, '')}`);
 
@@ -71,6 +74,7 @@ async function searchAndWrite(
   const { nodeKind, within, byComparison, minimise } = options;
   const searchOptions = { engine, nodeKind, withinMs: within * 60_000, byFinding: byComparison !== true };
   const createLab = (shape: ReproductionPlan['shape']) => createSearchLab(shape, engine, nodeKind);
+  const endsAt = performance.now() + searchOptions.withinMs;
   const search = await searchFaults(plan, searchOptions, createLab, (trial) => log(trialLine(trial)));
   if (search.best === undefined || search.best.labFindings.length === 0) return { ...search, test: undefined, application: [] };
   const { trial, setup, labFindings: findings, observeMs } = search.best;
@@ -82,7 +86,8 @@ async function searchAndWrite(
     ? { shape: { ...shape, spec: minimal.spec }, trial: { ...trial, checks: minimal.checks } }
     : { shape, trial, observeMs };
   const lab = { ...tested, replay };
-  const application = await runApplication({ ...optionsOf(labFileOf(lab)), engine, nodeKind }, plan.requests);
+  const leftMs = Math.max(MIN_APPLICATION_MS, endsAt - performance.now());
+  const application = await runApplication({ ...optionsOf(labFileOf(lab)), engine, nodeKind }, plan.requests, leftMs);
   await writeReproduction(folder, { ...lab, findings, application, engine: options.engine, nodeKind });
   return { ...search, test: join(folder, 'repro.test.ts'), application };
 }

@@ -43,7 +43,10 @@ export function providerJson(provider: SpecProvider): ProviderJson {
 function rotationJson(rotation: SpecRotation): RotationJson {
   return {
     model_name: rotation.id,
-    providers: rotation.members.map(({ provider, model, weight }) => ({ provider_id: provider, models: [{ name: model, weight }] })),
+    providers: rotation.members.map(({ provider, model, weight, maxTokens }) => ({
+      provider_id: provider,
+      models: [{ name: model, weight, ...(maxTokens !== undefined && { max_tokens: maxTokens }) }],
+    })),
   };
 }
 

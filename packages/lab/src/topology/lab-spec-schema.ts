@@ -3,7 +3,13 @@ import { MAX_NODES } from './lab-spec.js';
 import type { LabSpec } from './spec.js';
 
 const environmentName = z.enum(['production', 'staging']);
-const node = z.strictObject({ id: z.string(), name: z.string(), environment: environmentName, host: z.string() });
+const node = z.strictObject({
+  id: z.string(),
+  name: z.string(),
+  environment: environmentName,
+  host: z.string(),
+  prefixGroup: z.int().exactOptional(),
+});
 /** The name goes into SQL statements and an option file without quotes. */
 const sqlName = z.string().regex(/^\w+$/);
 const environment = z.strictObject({
@@ -19,9 +25,10 @@ const provider = z.strictObject({
   host: z.string(),
   endpoint: z.string(),
   model: z.string(),
+  otherModels: z.array(z.string()).exactOptional(),
   timeoutSeconds: z.number().exactOptional(),
 });
-const member = z.strictObject({ provider: z.string(), model: z.string(), weight: z.number() });
+const member = z.strictObject({ provider: z.string(), model: z.string(), weight: z.number(), maxTokens: z.int().exactOptional() });
 const rotations = z.array(z.strictObject({ id: z.string(), members: z.array(member) }));
 const autoselects = z.array(
   z.strictObject({ id: z.string(), selectionModel: z.string(), choices: z.array(z.string()), fallback: z.string().exactOptional() }),

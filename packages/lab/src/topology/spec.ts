@@ -13,6 +13,8 @@ export interface SpecNode {
   readonly environment: EnvironmentName;
   /** The source address of the node's connections, by which MySQL and Redis identify it. */
   readonly host: string;
+  /** The fault `node-other-prefix` gives one prefix to the nodes with the same number, and another to those without a number. */
+  readonly prefixGroup?: number;
 }
 
 export interface SpecEnvironment {
@@ -61,6 +63,8 @@ export interface SpecMember {
   readonly model: string;
   /** AISBF treats the weight as a priority. It calls the member with the highest weight, and the next member only after a failure. */
   readonly weight: number;
+  /** The token limit that the rotation adds to a chat without one. */
+  readonly maxTokens?: number;
 }
 
 /** A model name that AISBF serves from a weighted list of providers. */

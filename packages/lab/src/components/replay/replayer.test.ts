@@ -132,3 +132,18 @@ test.each([
     }
   }
 });
+
+describe('the recorded reply of a bad member', () => {
+  const response = { status: 200, headers: { 'content-type': 'application/json' }, body: '{"recorded":true}', text: 'Blue' };
+  const replay: Replay = { isAtOrigin: true, providers: [{ provider: 'beta', model: 'chat', contains: 'colour?', response }] };
+
+  test('is returned as it was, or as a stream if the call asks for one', async () => {
+    expect((await call(replay, {})).response).toEqual(response);
+    expect((await call(replay, { stream: true })).response?.body).toMatch(/^data: .*Blue/s);
+  });
+
+  test('is not given to another model or prompt', async () => {
+    expect((await call(replay, { model: 'other' })).response).toBeUndefined();
+    expect((await call(replay, { messages: [system] })).response).toBeUndefined();
+  });
+});

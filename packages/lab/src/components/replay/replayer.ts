@@ -37,9 +37,11 @@ export interface AnsweredCall extends ProviderCall {
   readonly withoutLimit?: readonly string[];
 }
 
-/** A record has completions in OpenAI's format. For any other protocol, a fake provider formats the recorded text. */
+/** A record has completions in OpenAI's format. For another protocol, or if only one is a stream, a fake provider formats the recorded text. */
 async function inProtocolOf({ url, json }: ProxiedRequest, response: ReplayedResponse): Promise<ReplayedResponse> {
-  if (response.text === undefined || (response.body !== undefined && url.endsWith('/chat/completions'))) return response;
+  const hasSameForm = readCompletion(json).stream === (response.headers?.['content-type']?.includes('event-stream') === true);
+  const fits = response.body !== undefined && url.endsWith('/chat/completions') && (hasSameForm || response.text === '');
+  if (response.text === undefined || fits) return response;
   const state = new ProviderState('replayed');
   state.behave({ kind: 'same-text', text: response.text });
   // For the prompt of an autoselect, the text is the rotation to take.
@@ -125,7 +127,7 @@ export class Replayer {
         !(rule.isHidden && open.some(({ entry }) => entry === 'balancer')),
     );
     // A provider that is down fails every call in its own way, even if a rotation has quoted another error.
-    const outage = this.#replay.isAtOrigin && rules[0];
+    const outage = this.#replay.isAtOrigin && rules.find(({ contains }) => contains === undefined);
     if (outage) return inProtocolOf(request, outage.response);
     // An autoselect quotes the client's prompt when it has a model choose the route.
     if (firstModelOfferedInPrompt(text) !== undefined) {

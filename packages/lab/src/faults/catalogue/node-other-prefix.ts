@@ -17,8 +17,11 @@ import {
 const BLUE_PREFIX = 'aisbf:blue:response:';
 const GREEN_PREFIX = 'aisbf:green:response:';
 
-const otherPrefix = (lab: Lab, node: string): string =>
-  redisPrefixes(lab.spec, node).responsePrefix === BLUE_PREFIX ? GREEN_PREFIX : BLUE_PREFIX;
+function otherPrefix(lab: Lab, node: string): string {
+  const { prefixGroup } = lab.node(node).spec;
+  if (prefixGroup !== undefined) return `aisbf:other-${prefixGroup}:response:`;
+  return redisPrefixes(lab.spec, node).responsePrefix === BLUE_PREFIX ? GREEN_PREFIX : BLUE_PREFIX;
+}
 
 export const nodeOtherPrefix = defineFault({
   id: 'node-other-prefix',

@@ -1,10 +1,14 @@
 import type { Contract, RunView } from 'aisbf-check';
 import { z } from 'zod';
+import { omitUndefined } from '../../support/omit-undefined.js';
+import type { SpecMember, SpecRotation } from '../../topology/spec.js';
+
+type ListedMember = Omit<SpecMember, 'weight'> & { readonly weight?: number };
 
 /** What the nodes listed in a recorded run. A list is empty if the run did not request it, or if the nodes rejected the request. */
 export interface RecordedListings {
   readonly providers: ReturnType<Contract['providersOf']>;
-  readonly rotations: ReturnType<Contract['rotationsOf']>;
+  readonly rotations: ReadonlyMap<string, readonly ListedMember[]>;
   readonly autoselects: ReturnType<Contract['autoselectsOf']>;
   readonly fallbacks?: ReadonlyMap<string, string | null | undefined>;
   /** The members of rotations on any node, also on one that differs from the others. */
@@ -42,6 +46,35 @@ function mostCommonBody({ record }: RunView, path: string, node?: string): unkno
   }
 }
 
+const limitSchema = z.object({ name: z.string(), max_tokens: z.int().positive().optional().catch(undefined) });
+const rotationSchema = z.object({ providers: z.array(z.object({ provider_id: z.string(), models: z.array(limitSchema).catch([]) })) });
+
+/** Only the page of a single rotation has the token limits of its members. A run may read it on one node for all. */
+function withLimits(view: RunView, id: string, members: readonly ListedMember[], node?: string): readonly ListedMember[] {
+  const path = `${view.ctx.contract.endpoints.rotations.path}/${encodeURIComponent(id)}`;
+  const { providers = [] } = rotationSchema.safeParse(mostCommonBody(view, path, node) ?? mostCommonBody(view, path)).data ?? {};
+  return members.map((member) => {
+    const models = providers.filter(({ provider_id }) => provider_id === member.provider).flatMap((entry) => entry.models);
+    return { ...member, ...omitUndefined({ maxTokens: models.find(({ name }) => name === member.model)?.max_tokens }) };
+  });
+}
+
+/** A member that names no model is not listed, so a rotation without members says nothing and is left out. */
+export function listedRotations({ rotations }: RecordedListings): readonly SpecRotation[] {
+  const inLab = ({ provider, model, weight = 1, maxTokens }: ListedMember) => ({
+    provider,
+    model,
+    weight,
+    ...omitUndefined({ maxTokens }),
+  });
+  return [...rotations].filter(([, members]) => members.length > 0).map(([id, members]) => ({ id, members: members.map(inLab) }));
+}
+
+export function listedModels(view: RunView, node: string): readonly string[] {
+  const { contract } = view.ctx;
+  return contract.modelIdsOf(mostCommonBody(view, contract.endpoints.models.path, node));
+}
+
 /** Without a node, it returns what most nodes listed. */
 export function listingsOfNode(view: RunView, node?: string): NodeListings {
   const { contract } = view.ctx;
@@ -57,7 +90,7 @@ export function listingsOfNode(view: RunView, node?: string): NodeListings {
   const root = rootSchema.safeParse(mostCommonBody(view, '/', node)).data;
   return {
     providers: providers.items,
-    rotations: rotations.items,
+    rotations: new Map([...rotations.items].map(([id, members]) => [id, withLimits(view, id, members, node)])),
     autoselects: autoselects.items,
     fallbacks: new Map(Object.entries(fallbacksSchema.safeParse(autoselects.body).data ?? {}).map(([id, { fallback }]) => [id, fallback])),
     ids: {

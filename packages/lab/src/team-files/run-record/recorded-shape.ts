@@ -5,7 +5,7 @@ import type { Undeclared } from '../../api/lab-options.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { labSpec } from '../../topology/lab-spec.js';
 import type { LabSpec, SpecAutoselect, SpecIdentity, SpecProvider, SpecRotation, SpecRoute } from '../../topology/spec.js';
-import { type RecordedListings, recordedListings } from './recorded-listings.js';
+import { listedRotations, type RecordedListings, recordedListings } from './recorded-listings.js';
 
 /** A lab that imitates a user's cluster, derived from a run record or a cluster file. */
 export interface RecordedShape {
@@ -59,12 +59,8 @@ function providersOf(
   return [...models].map(([id, model]) => createLabProvider(id, providers.get(id)?.type, model));
 }
 
-function rotationsOf({ routes }: Cluster, targetOf: TargetOf, { rotations }: RecordedListings, providers: readonly SpecProvider[]) {
-  const listed = [...rotations]
-    .filter(([, members]) => members.length > 0)
-    .map(
-      ([id, members]): SpecRotation => ({ id, members: members.map(({ provider, model, weight = 1 }) => ({ provider, model, weight })) }),
-    );
+function rotationsOf({ routes }: Cluster, targetOf: TargetOf, listings: RecordedListings, providers: readonly SpecProvider[]) {
+  const listed = listedRotations(listings);
   const targets = routes.map(targetOf);
   const idsInRoutes = new Set(targets.filter(({ kind }) => kind === 'rotation').map(({ id }) => id));
   const inventedIds = [...idsInRoutes].filter((id) => !listed.some((rotation) => rotation.id === id));

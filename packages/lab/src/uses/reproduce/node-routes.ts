@@ -1,17 +1,11 @@
 import type { RunView } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
-import { isEqual, keyBy, maxBy } from 'es-toolkit';
-import { listingsOfNode, type NodeListings } from '../../team-files/run-record/recorded-listings.js';
-import { type LabSpec, type NodeRoutes, routesOfNode, type SpecAutoselect, type SpecRotation } from '../../topology/spec.js';
+import { difference, isEqual, keyBy, maxBy } from 'es-toolkit';
+import { listedModels, listedRotations, listingsOfNode, type NodeListings } from '../../team-files/run-record/recorded-listings.js';
+import { type LabSpec, type NodeRoutes, routesOfNode, type SpecAutoselect, type SpecProvider } from '../../topology/spec.js';
+import { memberNamed, unsharedMembers } from './listed-members.js';
 
 type Kind = 'providers' | 'rotations' | 'autoselects';
-
-function listedRotations({ rotations }: NodeListings): readonly SpecRotation[] {
-  // A member that names no model is not listed, so an empty list says nothing.
-  return [...rotations]
-    .filter(([, members]) => members.length > 0)
-    .map(([id, members]) => ({ id, members: members.map(({ provider, model, weight = 1 }) => ({ provider, model, weight })) }));
-}
 
 function listedAutoselects({ autoselects, rotations, fallbacks }: NodeListings, { providers }: LabSpec): readonly SpecAutoselect[] {
   if (rotations.size === 0) return [];
@@ -19,6 +13,17 @@ function listedAutoselects({ autoselects, rotations, fallbacks }: NodeListings, 
   return [...autoselects].map(([id, listed]) => {
     const fallback = fallbacks?.get(id);
     return { id, selectionModel, choices: listed.rotations, ...(fallback && fallback !== listed.rotations[0] && { fallback }) };
+  });
+}
+
+/** Adds the members that a node has in its list of models, unlike some other node. */
+function withOwnModels(view: RunView, node: string, members: readonly string[], providers: readonly SpecProvider[]) {
+  const lists = view.ctx.cluster.nodes.map(({ id }) => listedModels(view, id)).filter(({ length }) => length > 0);
+  const own = members.filter((name) => listedModels(view, node).includes(name) && !lists.every((list) => list.includes(name)));
+  return providers.map((provider) => {
+    const models = own.map(memberNamed).flatMap((member) => (member.provider === provider.id ? member.model : []));
+    const otherModels = difference(models, [provider.model]);
+    return otherModels.length === 0 ? provider : { ...provider, otherModels };
   });
 }
 
@@ -30,6 +35,7 @@ const byId = <T extends { readonly id: string }>(items: readonly T[]): Record<st
  */
 export function recordedNodeRoutes(view: RunView, healthy: LabSpec, calledModels: readonly string[]): readonly NodeRoutes[] {
   const nodes = healthy.nodes.map(({ id }) => ({ node: id, listings: listingsOfNode(view, id) }));
+  const unshared = unsharedMembers(view);
   const called = calledModels.flatMap((model) => parseModel(model) ?? []);
   // Anything else was invented to complete a route, and must stay.
   const isOfCluster = (kind: Kind, id: string): boolean =>
@@ -38,11 +44,11 @@ export function recordedNodeRoutes(view: RunView, healthy: LabSpec, calledModels
   return nodes.flatMap(({ node, listings }) => {
     const onNode = <T extends { readonly id: string }>(kind: Kind, items: readonly T[]): readonly T[] =>
       Object.values(byId(items)).filter(({ id }) => (listings.ids[kind]?.includes(id) ?? true) || !isOfCluster(kind, id));
-    const providers = onNode('providers', healthy.providers);
+    const providers = withOwnModels(view, node, unshared.get(node) ?? [], onNode('providers', healthy.providers));
     const rotations = onNode('rotations', [...healthy.rotations, ...listedRotations(listings)]);
     const autoselects = onNode('autoselects', [...healthy.autoselects, ...listedAutoselects(listings, healthy)]);
     const differences = {
-      ...(providers.length < healthy.providers.length && { providers }),
+      ...(!isEqual(byId(providers), byId(healthy.providers)) && { providers }),
       ...(!isEqual(byId(rotations), byId(healthy.rotations)) && { rotations }),
       ...(!isEqual(byId(autoselects), byId(healthy.autoselects)) && { autoselects }),
     };

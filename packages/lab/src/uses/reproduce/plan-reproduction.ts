@@ -16,10 +16,14 @@ import {
 import type { LabSpec } from '../../topology/spec.js';
 import { type ApplicationRequest, applicationRequests } from './application/application-requests.js';
 import { controlSpecs, sparingControls, specsForChecks } from './control-specs.js';
+import { withPrefixGroups } from './node-prefixes.js';
 import { preferredMember, recordedNodeRoutes } from './node-routes.js';
+import { chatsPerRound } from './on-files/member-turns.js';
+import { badMembers, blamesOnlyProviders } from './origins/bad-members.js';
 import { type RecordedFinding, type RecordedResults, recordedResults } from './recorded-findings.js';
 import { type HarmlessNodes, harmlessNodes, type ReplayDepth, recordedReplay } from './recorded-replay.js';
 import { createAddressRemover, readingOf } from './recorded-response.js';
+import { retiredMembers } from './retired-members.js';
 import {
   decisiveObservation,
   failsOnWords,
@@ -39,6 +43,8 @@ export interface ReproductionPlan extends HarmlessNodes {
   readonly requests: readonly ApplicationRequest[];
   /** One sentence for each failed spec that no lab can reproduce. */
   readonly leftOut: readonly string[];
+  /** Whether the bad members of rotations explain every finding that decides the result. */
+  readonly isDueToMembers: boolean;
   replayOf(findings: readonly RecordedFinding[], depth: ReplayDepth): Replay;
 }
 
@@ -140,17 +146,21 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
   const healthy = shapeForSpecs(view, served, recordedListings(view));
   const calledModels = [...view.ctx.cluster.routes, ...modelCallsInSpecs(served)].map(({ model }) => model);
   const nodeRoutes = recordedNodeRoutes(view, healthy.spec, calledModels);
-  const lab: LabSpec = { ...healthy.spec, ...(nodeRoutes.length > 0 && { nodeRoutes }) };
+  const lab: LabSpec = { ...healthy.spec, nodes: withPrefixGroups(view, healthy.spec.nodes), ...(nodeRoutes.length > 0 && { nodeRoutes }) };
   const failedAssertions = failures.flatMap(({ assertion }) => assertion ?? []);
   const wrongReplies = failures.filter(failsOnWords).flatMap((failure) => replyOfOtherModel(view, lab, failure) ?? []);
+  const rejections = retiredMembers(view).map(({ rule }) => rule);
+  const main = recorded.findings.filter(({ isMain }) => isMain);
+  const specsNamed = (name: string) => allSpecs.filter((spec) => spec.name === name);
   return {
     recorded,
     failedSpecs,
-    requests,
+    requests: requests.map((request) => ({ ...request, chatsPerRound: chatsPerRound(lab, specsNamed(request.spec)) })),
+    isDueToMembers: main.every((one) => blamesOnlyProviders(one.finding) && badMembers(view, [one]).length > 0),
     shape: {
       ...healthy,
       spec: { ...lab, ...(specs.length > 0 && { specs: specs.map((spec) => writtenSpec(spec, failedAssertions)) }) },
-      script: uniqWith([...wrongReplies, ...expectedResponses({ ...view.ctx.cluster, routes: [], specs: served })], isEqual),
+      script: uniqWith([...rejections, ...wrongReplies, ...expectedResponses({ ...view.ctx.cluster, routes: [], specs: served })], isEqual),
     },
     leftOut: dropped.map((spec) => `Spec "${spec.name}" cannot run in the lab: ${whyNotRunnable(spec)}.`),
     ...harmlessNodes(view, recorded.findings),

@@ -3,6 +3,7 @@ import { checksThatShow } from 'aisbf-check/runs';
 import { difference, intersection, uniq } from 'es-toolkit';
 import { failsOnOwnCooldown } from './cooldowns.js';
 import { failureOf, type RecordedFailure } from './likeness.js';
+import { isHeldBackByRetired, metOthersCooldown, retiredMembers } from './retired-members.js';
 import { type DiagnosisKind, diagnosisKindOf } from './same-diagnosis.js';
 import { isFailedChat, isSpecCase, isUnsent, type JudgedCase } from './spec-failures.js';
 
@@ -66,7 +67,8 @@ export function recordedResults(
     [failedOnNodes, passedOnNodes].every((cases) =>
       cases.some(({ cell: other }) => other.check === cell.check && other.route === cell.route && other.part === cell.part),
     );
-  const compared = view.cells.filter((testCase) => !dependsOnPick(testCase));
+  const retired = retiredMembers(view);
+  const compared = view.cells.filter((testCase) => !dependsOnPick(testCase) && !metOthersCooldown(view, retired, testCase));
   const passed = withStatus(compared, 'pass');
   const unsent = compared.filter(isUnsent);
 
@@ -81,7 +83,8 @@ export function recordedResults(
     const inCooldown = decisive.filter((testCase) => failsOnOwnCooldown(view, testCase));
     // A cooldown that the run started is not the failure. Its tests count only for a finding that has no others.
     const sideEffects = inCooldown.length < decisive.length ? inCooldown : [];
-    const cases = sendsAllSpecs ? uniq([...decisive, ...heldBackBy(view, explained)]) : difference(decisive, sideEffects);
+    const heldBack = [...heldBackBy(view, explained), ...explained.filter((testCase) => isHeldBackByRetired(retired, testCase))];
+    const cases = sendsAllSpecs ? uniq([...decisive, ...heldBack]) : difference(decisive, sideEffects);
     const varies = ({ cell, verdict }: JudgedCase): boolean =>
       !isSteadyPattern(finding.pattern) ||
       verdict.flaky === true ||

@@ -1,5 +1,5 @@
 import type { Observation, RunView } from 'aisbf-check';
-import { partition, sortBy, uniq } from 'es-toolkit';
+import { difference, partition, sortBy, uniq } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import type { Replay, ReplayedResponse, RequestKind } from '../../components/replay/replay.js';
 import type { AnsweredCall } from '../../components/replay/replayer.js';
@@ -7,6 +7,7 @@ import { requestKindOf } from '../../components/replay/request-kind.js';
 import { promptOf } from '../../team-files/cluster-file/expected-responses.js';
 import { modelCallsInSpecs, type Spec } from '../../team-files/cluster-file/spec-calls.js';
 import { metOwnCooldown } from './cooldowns.js';
+import { badMembers, blamesOnlyProviders } from './origins/bad-members.js';
 import { avoidedNodes, findOrigins } from './origins/find-origins.js';
 import { errorOf, type SentRequest } from './origins/sent-request.js';
 import { writeReplay } from './origins/write-replay.js';
@@ -66,7 +67,8 @@ function sentRequests(
   depth: ReplayDepth,
   unreplayable?: ReplayedResponse,
 ): readonly SentRequest[] {
-  const failed = findings.flatMap(({ cases }) => cases);
+  const ofMembers = depth === 'provider' ? badMembers(view, findings).flatMap(({ cases }) => cases) : [];
+  const failed = findings.flatMap(({ cases }) => difference(cases, ofMembers));
   const [late, others] = partition(failed, (testCase) => failsOnTime(view, testCase));
   const delayOf = delays(view, late);
   const wrong = wrongResponses(view, others);
@@ -98,7 +100,8 @@ export function recordedReplay(view: RunView, findings: readonly RecordedFinding
   const nodes = view.ctx.cluster.nodes.map(({ id }) => id);
   const diagnosed = depth === 'provider' ? findings.map(({ finding }) => finding) : [];
   const origins = findOrigins(sentRequests(view, findings, depth), view.record.observations, nodes, diagnosed);
-  return writeReplay(origins, specPrompts(specs), createAddressRemover(view));
+  const members = depth === 'provider' ? badMembers(view, findings).map(({ rule }) => rule) : [];
+  return writeReplay(origins, specPrompts(specs), createAddressRemover(view), members);
 }
 
 /** The failing nodes that failed no client of the recorded balancer. The lab's balancer would pass a fault of theirs on. */
@@ -109,7 +112,9 @@ export interface HarmlessNodes {
   readonly servingNodes: readonly string[];
 }
 
-export function harmlessNodes(view: RunView, findings: readonly RecordedFinding[]): HarmlessNodes {
+export function harmlessNodes(view: RunView, all: readonly RecordedFinding[]): HarmlessNodes {
+  // A node that only passed a provider's failure on is healthy.
+  const findings = all.filter(({ finding }) => !blamesOnlyProviders(finding));
   const nodes = view.ctx.cluster.nodes.filter(({ drain }) => drain === undefined).map(({ id }) => id);
   const sent = sentRequests(view, findings, 'provider', { ending: 'reset' });
   const diagnosed = findings.map(({ finding }) => finding);

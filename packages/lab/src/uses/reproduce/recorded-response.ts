@@ -34,6 +34,15 @@ export function providerStatusOf(observation: Observation): number | undefined {
   return Number(QUOTED_STATUS.exec(meaning.lastError ?? meaning.detail)?.[1]) || undefined;
 }
 
+export function providerErrorOf(observation: Observation): { readonly status: number; readonly message: string } | undefined {
+  const status = providerStatusOf(observation);
+  if (status === undefined) return undefined;
+  const { meaning } = readingOf(observation);
+  const error = meaning.lastError ?? meaning.detail;
+  const message = QUOTED_MESSAGE.exec(error)?.[2] ?? new RegExp(String.raw`${status}(?: - |\): )(.+)`, 's').exec(error)?.[1];
+  return { status, message: message ?? `status ${status}` };
+}
+
 /** Returns what the client received, or undefined if no HTTP server can return it, as for a failed name lookup. */
 export function responseToClient(observation: Observation): ReplayedResponse | undefined {
   const { outcome } = observation;
@@ -54,13 +63,8 @@ export function responseOfProvider(observation: Observation): ReplayedResponse |
   const { author, meaning } = readingOf(observation);
   if (http === undefined || author !== 'provider') return undefined;
   const json = { 'content-type': 'application/json' };
-  const status = providerStatusOf(observation);
-  if (status !== undefined) {
-    const error = meaning.lastError ?? meaning.detail;
-    const message =
-      QUOTED_MESSAGE.exec(error)?.[2] ?? new RegExp(String.raw`${status}(?: - |\): )(.+)`, 's').exec(error)?.[1] ?? `status ${status}`;
-    return { status, headers: json, body: JSON.stringify({ error: { message } }) };
-  }
+  const error = providerErrorOf(observation);
+  if (error !== undefined) return { status: error.status, headers: json, body: JSON.stringify({ error: { message: error.message } }) };
   const passedOn = { status: 200, headers: pick(http.headers, ['content-type']), body: http.body };
   // The node adds the event with the error.
   if (meaning.streamError !== undefined) return { ...passedOn, body: http.body.split(/^data: \{\s*"error"/m)[0], ending: 'close' };

@@ -10,7 +10,7 @@ import { type Attempt, runTrial, type TrialSetup } from './trial.js';
 
 /** All that a search needs of a lab. */
 export interface SearchLab extends AsyncDisposable {
-  runTrial(setup: TrialSetup, recorded: RecordedResults): Promise<Attempt>;
+  runTrial(setup: TrialSetup, recorded: RecordedResults, signal: AbortSignal): Promise<Attempt>;
   /** Returns the fault that turns the files of a healthy lab into exactly those that the nodes have. */
   faultBehindRoutes(): Promise<string | undefined>;
 }
@@ -33,7 +33,7 @@ export function createSearchLab(shape: RecordedShape, engine: EngineName, nodeKi
   const { spec, undeclared, upstreamHeader, script = [] } = shape;
   const lab = new ReusableLab({ shape: { spec, undeclared }, upstreamHeader, script, engine, nodeKind });
   return {
-    runTrial: async (setup, recorded) => runTrial(await lab.get(), setup, recorded),
+    runTrial: async (setup, recorded, signal) => runTrial(await lab.get(), setup, recorded, signal),
     faultBehindRoutes: async () => faultBehindRoutes(await lab.get()),
     [Symbol.asyncDispose]: () => lab.drop(),
   };

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { allChecks, assessOnItsDay } from 'aisbf-check';
 import { memoize, noop, uniq } from 'es-toolkit';
 import { afterEach, describe, expect, test, vi } from 'vitest';
@@ -88,6 +89,11 @@ describe('the order of trials', () => {
     expect(await search(planOf('node-errors-with-readme'), only(''))).toMatchObject({ tried: [''], best: { trial: { faults: [] } } });
   });
 
+  test('has the replay before the faults, and only once, if a bad member explains the findings', async () => {
+    const { tried } = await search({ ...sqlite, isDueToMembers: true });
+    expect([tried[0], tried.lastIndexOf(REPLAY), tried.length > 1]).toEqual([REPLAY, 0, true]);
+  });
+
   test('ends with a replay that shows the finding', async () => {
     const { tried, best } = await search(sqlite, only(REPLAY));
     expect([tried.at(-1), best?.trial.outcome]).toEqual([REPLAY, 'replayed']);
@@ -120,6 +126,24 @@ describe('the time limit', () => {
     const all = await search(planOf(name));
     const { tried, untried } = await search(planOf(name), undefined, 0);
     expect([tried.length, untried]).toEqual([1, all.tried.length - 1]);
+  });
+
+  test('ends the trial that is running, and begins no other', async () => {
+    const createLab = (): SearchLab => ({
+      async runTrial(setup, recorded, signal) {
+        if (!signal.aborted) await once(signal, 'abort');
+        return attemptOf(setup, recorded, 'rejected');
+      },
+      faultBehindRoutes: async () => undefined,
+      [Symbol.asyncDispose]: () => Promise.resolve(),
+    });
+    const result = await searchFaults(
+      planOf('node-errors-with-readme'),
+      { engine: 'native', nodeKind: 'fake', withinMs: 1 },
+      createLab,
+      noop,
+    );
+    expect(result).toMatchObject({ best: undefined, trials: [{ faults: [] }], untried: 1 });
   });
 
   const withChecks = planReproduction(runOf({ edits: [rejected({ node: 'aisbf-2' })] }));

@@ -1,5 +1,5 @@
 import type { Suspect } from 'aisbf-check';
-import { difference, isEqual, omit, orderBy, union, uniq, uniqBy, uniqWith } from 'es-toolkit';
+import { difference, isEqual, omit, orderBy, union, uniq, uniqBy } from 'es-toolkit';
 import type { EngineName, NodeKindName } from '../../api/lab-options.js';
 import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';
 import type { LabSpec } from '../../topology/spec.js';
@@ -7,14 +7,16 @@ import { type Candidate, faultName, listCandidateFaults, type RecordedSymptoms }
 import { causesAmong, isProgress, narrowAddedFaults, type TriedFault } from './kept-faults.js';
 import type { ReproductionPlan } from './plan-reproduction.js';
 import type { RecordedFinding, RecordedResults } from './recorded-findings.js';
+import type { ReplayDepth } from './recorded-replay.js';
 import type { SearchLab } from './search-lab.js';
 import { isSpecCase } from './spec-failures.js';
+import { abortAfter } from './time-limit.js';
 import { type Attempt, nothingShown, type ReproductionTrial, type TrialSetup } from './trial.js';
 
 export interface SearchOptions {
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
-  /** The time limit. No further fault is tried after it. */
+  /** The time limit. It also ends the trial that is running. */
   readonly withinMs: number;
   /** If false, faults are matched only by what fails and where, not by the ids of the findings. The default is true. */
   readonly byFinding?: boolean;
@@ -68,11 +70,17 @@ function bestMatch(attempts: readonly Attempt[], kept: Attempt | undefined): Att
 }
 
 /** The fault that gives the nodes their recorded routes was tried for every finding, so one of them is enough to name it. */
-async function withFaultBehindRoutes(lab: SearchLab, plain: Attempt, fault: string, recorded: RecordedResults): Promise<Attempt> {
+async function withFaultBehindRoutes(
+  lab: SearchLab,
+  plain: Attempt,
+  fault: string,
+  recorded: RecordedResults,
+  signal: AbortSignal,
+): Promise<Attempt> {
   const hasSameFinding = ({ states }: Attempt): boolean => states.some(({ isMain, match }) => isMain && match === 'same');
   // The variant may need the checks that pass, or a listing that the recorded run read only to detect the release.
   const withListings = { ...recorded, failingChecks: union(recorded.checks, [LISTINGS_CHECK]) };
-  const isCause = hasSameFinding(plain) || hasSameFinding(await lab.runTrial(plain.setup, withListings));
+  const isCause = hasSameFinding(plain) || hasSameFinding(await lab.runTrial(plain.setup, withListings, signal));
   return { ...plain, trial: { ...plain.trial, faults: [fault], causes: isCause ? [fault] : [] } };
 }
 
@@ -80,10 +88,15 @@ async function withFaultBehindRoutes(lab: SearchLab, plain: Attempt, fault: stri
  * A fault may also break the balancer's way to a node that failed only directly. The balancer then has to avoid that node,
  * unless the lab is further from the record without it.
  */
-async function withoutServingNodes(lab: SearchLab, best: Attempt, { recorded, servingNodes }: ReproductionPlan): Promise<Attempt> {
+async function withoutServingNodes(
+  lab: SearchLab,
+  best: Attempt,
+  { recorded, servingNodes }: ReproductionPlan,
+  signal: AbortSignal,
+): Promise<Attempt> {
   const { setup, states, trial } = best;
-  if (servingNodes.length === 0 || setup.faults.length === 0 || !isShown(trial)) return best;
-  const other = await lab.runTrial({ ...setup, hiddenNodes: union(setup.hiddenNodes ?? [], servingNodes) }, recorded);
+  if (servingNodes.length === 0 || setup.faults.length === 0 || !isShown(trial) || signal.aborted) return best;
+  const other = await lab.runTrial({ ...setup, hiddenNodes: union(setup.hiddenNodes ?? [], servingNodes) }, recorded, signal);
   const isAsClose = isEqual(other.states, states) && other.trial.likeness.more <= trial.likeness.more;
   return isAsClose ? { ...other, trial: { ...other.trial, causes: trial.causes ?? [] } } : best;
 }
@@ -105,15 +118,16 @@ export async function searchFaults(
 ): Promise<Search> {
   const { recorded, shape } = plan;
   const endsAt = performance.now() + options.withinMs;
+  const signal = abortAfter(options.withinMs);
   async function searchShape(tried: RecordedShape): Promise<Search> {
     await using lab = createLab(tried);
-    return await searchInLab(lab, { ...plan, shape: tried }, { ...options, endsAt }, onTrial);
+    return await searchInLab(lab, { ...plan, shape: tried }, { ...options, endsAt, signal }, onTrial);
   }
   const search = await searchShape(shape);
   const isRejected = search.trials.some(({ faults, replays, failed }) => faults.length === 0 && !replays && failed !== undefined);
   const hasFailedCheck = recorded.findings.some(({ cases }) => !cases.every(isSpecCase));
   // The lab rejects a spec, such as one that names a drained node. The checks can still lead to the fault.
-  return isRejected && shape.spec.specs !== undefined && hasFailedCheck
+  return isRejected && !signal.aborted && shape.spec.specs !== undefined && hasFailedCheck
     ? searchShape({ ...shape, spec: omit(shape.spec, ['specs']) })
     : search;
 }
@@ -121,12 +135,12 @@ export async function searchFaults(
 async function searchInLab(
   lab: SearchLab,
   plan: ReproductionPlan,
-  options: SearchOptions & { readonly endsAt: number },
+  options: SearchOptions & { readonly endsAt: number; readonly signal: AbortSignal },
   onTrial: (trial: ReproductionTrial) => void,
 ): Promise<Search> {
   const { recorded } = plan;
   const { spec } = plan.shape;
-  const { withinMs, endsAt, byFinding = true } = options;
+  const { withinMs, endsAt, signal, byFinding = true } = options;
   const attempts: Attempt[] = [];
   // A likely fault comes up again among all faults, and for each finding that it fits.
   const untried = new Set<string>();
@@ -140,13 +154,15 @@ async function searchInLab(
   async function attempt(setup: SearchSetup, triedFor?: number): Promise<void> {
     const earlier = attempts.find(({ trial }) => triedFor !== undefined && isEqual(trial.faults, setup.faults.map(faultName)));
     if (earlier !== undefined && earlier.setup.replay !== setup.replay) return;
-    if (earlier === undefined && attempts.length > 0 && performance.now() > endsAt) {
-      untried.add(JSON.stringify([setup.faults.map(faultName), setup.replay]));
+    const key = JSON.stringify([setup.faults.map(faultName), setup.replay]);
+    if (earlier === undefined && attempts.length > 0 && (signal.aborted || performance.now() > endsAt)) {
+      untried.add(key);
       return;
     }
     // A replay hides its own failures. Faults and routes break the node itself, so the balancer has to avoid it.
     const hiddenNodes = setup.faults.length > 0 || spec.nodeRoutes !== undefined ? plan.hiddenNodes : [];
-    const ran = earlier ?? (await lab.runTrial({ ...setup, hiddenNodes }, recorded));
+    const ran = earlier ?? (await lab.runTrial({ ...setup, hiddenNodes }, recorded, signal));
+    if (earlier === undefined && signal.aborted && ran.trial.failed !== undefined) untried.add(key);
     const isKept = isProgress(states(), ran.states, triedFor);
     if (earlier !== undefined && !isKept) return;
     const control = attempts.find((one) => one.setup.faults.length === 0 && one.setup.replay === undefined)?.states;
@@ -189,28 +205,31 @@ async function searchInLab(
     }
   }
 
-  async function tryReplay(): Promise<void> {
-    const replayed = openFindings();
-    const replays = uniqWith([plan.replayOf(replayed, 'provider'), plan.replayOf(replayed, 'node')], isEqual);
+  async function tryReplay(depths: readonly ReplayDepth[]): Promise<void> {
+    const replayed = union(kept.replayed ?? [], openFindings());
+    const replays = depths.map((depth) => plan.replayOf(replayed, depth));
     for (const replay of replays.filter(({ responses = [], providers = [] }) => responses.length + providers.length > 0)) {
-      if (hasOpenMain()) await attempt({ faults: kept.faults, replay, replayed });
+      const wasTried = attempts.some(({ setup }) => isEqual(setup.replay, replay) && isEqual(setup.faults, kept.faults));
+      if (hasOpenMain() && !wasTried) await attempt({ faults: kept.faults, replay, replayed });
     }
   }
 
   if (spec.specs !== undefined || spec.nodeRoutes !== undefined) await attempt(kept);
   const [plain] = attempts;
-  if (plain?.trial.failed !== undefined) return { best: undefined, spec, trials: [plain.trial], untried: 0 };
+  if (plain?.trial.failed !== undefined) return { best: undefined, spec, trials: [plain.trial], untried: untried.size };
   const fault = openFindings().length === 0 ? await lab.faultBehindRoutes() : undefined;
   if (plain !== undefined && fault !== undefined) {
-    const best = await withFaultBehindRoutes(lab, plain, fault, recorded);
+    const best = await withFaultBehindRoutes(lab, plain, fault, recorded, signal);
     return { best, spec: omit(spec, ['nodeRoutes']), trials: [best.trial], untried: 0 };
   }
 
+  // A fault would break all models and prompts of the provider, and with another delay than the recorded one.
+  if (plan.isDueToMembers) await tryReplay(['provider']);
   await tryFaults(openFindings(), 'likely');
-  await tryReplay();
+  await tryReplay(['provider', 'node']);
   const openMain = openFindings().filter(({ isMain }) => isMain);
   await tryFaults(openMain, 'all');
   const closest = bestMatch(attempts, keptAttempt);
-  const best = closest && (await withoutServingNodes(lab, closest, plan));
+  const best = closest && (await withoutServingNodes(lab, closest, plan, signal));
   return { best, spec, trials: attempts.map(({ trial }) => trial), untried: untried.size };
 }

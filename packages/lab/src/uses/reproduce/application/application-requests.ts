@@ -1,10 +1,11 @@
 import type { Observation, RunView } from 'aisbf-check';
-import { type ExpectedResponse, MARKER_IN_JSON } from 'aisbf-check/runs';
+import { type ExpectedResponse, MARKER_IN_JSON, parseModel } from 'aisbf-check/runs';
 import { mapValues, sortBy } from 'es-toolkit';
+import { readCompletion } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
 import { hasTrait } from '../../../team-files/cluster-file/assertion-traits.js';
-import { expectedResponses } from '../../../team-files/cluster-file/expected-responses.js';
-import type { Assertion, Spec } from '../../../team-files/cluster-file/spec-calls.js';
+import { expectedResponses, promptOf } from '../../../team-files/cluster-file/expected-responses.js';
+import { type Assertion, modelCallsInSpecs, type Spec } from '../../../team-files/cluster-file/spec-calls.js';
 import { unscriptedExpectations } from '../../../team-files/cluster-file/unscripted.js';
 import { httpResponseOf } from '../recorded-response.js';
 import { isSpecCase, type JudgedCase, specFailureOf } from '../spec-failures.js';
@@ -24,6 +25,8 @@ export interface ApplicationRequest {
   readonly text?: string | undefined;
   readonly expected: ExpectedResponse;
   readonly timeoutMs: number;
+  /** After this many requests through one node, each member of the route has had its turn. */
+  readonly chatsPerRound?: number;
   /** The status with which the spec failed, if it got a response. */
   readonly recordedStatus?: number | undefined;
 }
@@ -88,6 +91,24 @@ function chatKindOf({ chat, body }: HttpRequest): ExpectedResponse['chat'] {
   return z.object({ stream: z.literal(true) }).safeParse(body).success ? 'stream' : 'plain';
 }
 
+/** A test may have failed on a chat that went directly to a member, with another token. An application calls the spec's route. */
+function chatThroughRoute({ record }: RunView, spec: Spec, { cell }: JudgedCase): HttpRequest | undefined {
+  const [call] = modelCallsInSpecs([spec]);
+  if (call === undefined) return undefined;
+  const chats = record.observations.flatMap((observation) => {
+    const { question: request } = observation;
+    if (request.kind !== 'http' || request.step === undefined || request.step.markedChat !== undefined) return [];
+    const { model, text } = readCompletion(request.body);
+    const isOfRoute = (parseModel(request.chat?.declared?.route ?? model)?.id ?? model) === parseModel(call.model)?.id;
+    const isOfSpec = isOfRoute && request.testsMember !== true && text.includes(promptOf(call.messages));
+    return isOfSpec ? { request, status: httpResponseOf(observation)?.status } : [];
+  });
+  // Two specs may share a prompt and a route, and the runner tries several names for a model.
+  const callId = `spec ${spec.name} as ${spec.steps[0]?.as ?? cell.identity}`;
+  return sortBy(chats, [({ request }) => Number(request.chat?.declared?.call !== callId), ({ status }) => Number(status !== 200)])[0]
+    ?.request;
+}
+
 function requestOf(view: RunView, spec: Spec, tests: readonly JudgedCase[], usesCache: boolean): ApplicationRequest | undefined {
   const observationOf = ({ verdict }: JudgedCase) => view.seen.get(verdict.evidence[0] ?? '');
   const test = tests.find(hasFailed) ?? tests.find((one) => wasWithheld(one) && observationOf(one) !== undefined);
@@ -95,7 +116,8 @@ function requestOf(view: RunView, spec: Spec, tests: readonly JudgedCase[], uses
   // The runner tries several names for a model, so a withheld request may not be the one that nodes accept.
   const passed = tests.find(({ cell, verdict }) => verdict.status === 'pass' && cell.identity === test.cell.identity);
   const observation = observationOf(hasFailed(test) ? test : (passed ?? test));
-  const sent = observation?.question;
+  const decisive = observation?.question;
+  const sent = decisive?.kind === 'http' && decisive.testsMember ? chatThroughRoute(view, spec, test) : decisive;
   const failed = tests.flatMap((one) => specFailureOf(view, one)?.assertion ?? []);
   // A dashboard's session needs a login first.
   if (observation === undefined || sent?.kind !== 'http' || sent.jar !== undefined) return undefined;

@@ -51,7 +51,7 @@ function testSource(run: ApplicationRun, isIntermittent: boolean, file: BodyFile
   const failure = failures.find(({ status }) => status === request.recordedStatus) ?? failures[0];
   if (failure === undefined) return undefined;
   const count = results.length * (isIntermittent && failures.length < results.length ? ROUNDS_IF_INTERMITTENT : 1);
-  const waitMs = failures.some(({ status }) => status === null) ? count * request.timeoutMs : 0;
+  const waitMs = failures.some((one) => one.status === null || one.failure === 'too-slow') ? count * request.timeoutMs : 0;
   const limit = waitMs > DEFAULT_LIMIT_MS / 2 ? `, ${DEFAULT_LIMIT_MS + waitMs}` : '';
   const { identity, spec, expected } = request;
   const client =

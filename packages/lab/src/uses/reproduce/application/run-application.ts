@@ -2,11 +2,12 @@ import { MARKER_IN_JSON } from 'aisbf-check/runs';
 import type { Lab } from '../../../api/lab.js';
 import type { LabOptions } from '../../../api/lab-options.js';
 import { startLab } from '../../../api/start-lab.js';
+import { abortAfter } from '../time-limit.js';
 import type { ApplicationRequest } from './application-requests.js';
 import { type ApplicationResult, cacheBypass, resultOf } from './plain-client.js';
 
 /** With two rounds, a balancer that takes its nodes in turn reaches each of them. */
-const REQUESTS_PER_NODE = 2;
+const MIN_REQUESTS_PER_NODE = 2;
 
 export interface ApplicationRun {
   readonly request: ApplicationRequest;
@@ -18,8 +19,8 @@ export interface ApplicationRun {
 export const failuresIn = ({ results }: Pick<ApplicationRun, 'results'>): readonly ApplicationResult[] =>
   results.filter(({ failure }) => failure !== null);
 
-async function sendToBalancer(lab: Lab, request: ApplicationRequest): Promise<readonly ApplicationResult[]> {
-  const { identity, method, path, headers, json, text, expected, timeoutMs } = request;
+async function sendToBalancer(lab: Lab, request: ApplicationRequest, signal: AbortSignal): Promise<readonly ApplicationResult[]> {
+  const { identity, method, path, headers, json, text, expected, timeoutMs, chatsPerRound = 1 } = request;
   const { baseURL, apiKey } = lab.clientOptions(identity);
   const send = (): Promise<Response> =>
     fetch(`${new URL(baseURL).origin}${path}`, {
@@ -31,20 +32,30 @@ async function sendToBalancer(lab: Lab, request: ApplicationRequest): Promise<re
       signal: AbortSignal.timeout(timeoutMs),
     });
   const results: ApplicationResult[] = [];
-  for (let count = 0; count < REQUESTS_PER_NODE * lab.nodes.length; count += 1) results.push(await resultOf(send, expected));
+  const count = Math.max(MIN_REQUESTS_PER_NODE, chatsPerRound) * lab.nodes.length;
+  while (results.length < count && !signal.aborted) results.push(await resultOf(send, expected));
   return results;
 }
 
-/** Sends each request to a new lab, as the written test will. An error is returned, because the search's result holds without this step. */
-export async function runApplication(options: LabOptions, requests: readonly ApplicationRequest[]): Promise<readonly ApplicationRun[]> {
+/**
+ * Sends each request to a new lab, as the written test will. An error is returned, because the search's result holds without this step.
+ * @param withinMs no request begins later than this after the lab has started
+ */
+export async function runApplication(
+  options: LabOptions,
+  requests: readonly ApplicationRequest[],
+  withinMs: number,
+): Promise<readonly ApplicationRun[]> {
   if (requests.length === 0) return [];
   const runs: ApplicationRun[] = [];
   try {
     await using lab = await startLab(options);
+    const signal = abortAfter(withinMs);
     for (const request of requests) {
       // The failures of one request may have started a cooldown, which the next one would meet.
       if (runs.length > 0) await lab.reset();
-      runs.push({ request, results: await sendToBalancer(lab, request) });
+      if (signal.aborted) throw new Error('The time ran out. Please raise --within.');
+      runs.push({ request, results: await sendToBalancer(lab, request, signal) });
     }
     return runs;
   } catch (cause) {

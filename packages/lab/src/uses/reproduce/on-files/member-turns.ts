@@ -61,6 +61,12 @@ function turnsOf(routes: Routes, { kind, id }: Route, hasReceived: (member: Memb
   return { members: tiers[0]?.members ?? [], chats: longest(tiers) };
 }
 
+/** Returns after how many chats through one node each member of the specs' routes has had its turn. */
+export function chatsPerRound(lab: LabSpec, specs: readonly Spec[]): number {
+  const turns = lab.nodes.flatMap(({ id }) => routedChats(specs).map(({ route }) => turnsOf(routesOfNode(lab, id), route, () => false)));
+  return Math.max(1, ...turns.map(({ chats }) => chats));
+}
+
 /** A direct chat with a member lacks the rotation's settings, so it does not count as that member's turn. */
 function promptOfCall({ sent }: Call, chats: readonly RoutedChat[]): string | undefined {
   if (!isChat(sent) || parseModel(readCompletion(sent).model)?.kind === 'provider') return undefined;

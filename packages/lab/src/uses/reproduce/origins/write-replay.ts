@@ -29,7 +29,12 @@ function isRedundant({ scope, ...rule }: ScopeRule, later: readonly ScopeRule[])
 }
 
 /** @param labPrompts those of the specs that run in the lab. The prompts of other specs stay out of the replay. */
-export function writeReplay(origins: Origins, labPrompts: readonly string[], removeAddresses: RemoveAddresses): Replay {
+export function writeReplay(
+  origins: Origins,
+  labPrompts: readonly string[],
+  removeAddresses: RemoveAddresses,
+  badMembers: readonly ProviderRule[] = [],
+): Replay {
   const { direct, balancer } = origins;
   const responses: ReplayedResponse[] = [];
   const indexes = new Map<string, number>();
@@ -82,7 +87,10 @@ export function writeReplay(origins: Origins, labPrompts: readonly string[], rem
     random.nodes.flatMap((node) => random.models.map((model) => ({ scope: { node, method: 'POST', model }, ...randomRule(random, node) }))),
   );
   const scopes = [...steadyScopes, ...randomScopes];
-  const providers = providerRules(origins, removeAddresses);
+  const ofMembers = badMembers
+    .filter(({ contains = '' }) => labPrompts.includes(contains))
+    .map((rule) => ({ ...rule, response: removeAddresses(rule.response) }));
+  const providers = [...providerRules(origins, removeAddresses), ...ofMembers];
   return {
     isAtOrigin: true,
     responses,
