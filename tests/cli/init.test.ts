@@ -105,6 +105,17 @@ test('--suite writes a Vitest configuration for that cluster file, and does not 
   expect(readFileSync(join(place.folder, 'shop.yaml'), 'utf8')).toMatch(/\nspecs: \[specs\/]\n.*\nrequire: \[specs]\n/s);
 });
 
+test.for([
+  ['echo "Error: no test specified" && exit 1', 'vitest run'],
+  ['jest', 'jest'],
+] as const)('--suite ends with Vitest, and leaves the test script %s as %s', async ([before, after]) => {
+  await using place = await aWorkspace();
+  const manifest = (script: string): string => JSON.stringify({ scripts: { test: script } }, null, '\t');
+  writeFileSync(join(place.folder, 'package.json'), manifest(before));
+  expect((await place.runWith(ONE_NODE, 'init', '--from-env', '--suite')).stderr).toMatch(/Next: .*npx vitest run$/);
+  expect(readFileSync(join(place.folder, 'package.json'), 'utf8')).toBe(manifest(after));
+});
+
 test('--suite offers the ready-made specs for each route, and they run once they are renamed', async () => {
   await using place = await aWorkspace();
   const env = { ...ONE_NODE, AISBF_CHECK_TOKEN: 'a-global-token', AISBF_CHECK_ROUTES: 'rotation:quick,alpha/m' };

@@ -24,7 +24,7 @@ import {
   savePartialAnswers,
   writeClusterFile,
 } from './write-file.js';
-import { suitePath, writeSuite } from './write-suite.js';
+import { RUN_SUITE, suitePath, writeSuite } from './write-suite.js';
 
 export interface InitOptions extends FromOptions {
   readonly fromEnv?: true;
@@ -130,11 +130,12 @@ function announceFile(path: string, file: string, answers: InitAnswers, io: Io, 
   return unset.length === 0;
 }
 
-async function announceAndRunDoctor(path: string, file: string, answers: InitAnswers, io: Io): Promise<void> {
+async function announceAndRunDoctor(path: string, file: string, answers: InitAnswers, { suite }: InitOptions, io: Io): Promise<void> {
   const areVariablesSet = announceFile(path, file, answers, io, `Running ${nextCommand('doctor', file)}:`);
   if (!areVariablesSet) return io.end(0);
   await runDoctor({ cluster: path, lab: false }, io);
-  io.stderr.write(`Next: ${nextCommand('diagnose', file)} (reads only; --allow spends sends completions as well)\n`);
+  if (suite) io.stderr.write(`Next: ${RUN_SUITE} (sends chats, which your providers may bill)\n`);
+  else io.stderr.write(`Next: ${nextCommand('diagnose', file)} (reads only; --allow spends sends completions as well)\n`);
 }
 
 /** Returns the value of `--proxy` as a setting. It is validated here, so that an invalid value fails before the dialog starts. */
@@ -166,15 +167,15 @@ export async function runInit(file: string, options: InitOptions, io: Io): Promi
   if (!options.fromEnv && options.from === undefined) {
     assertNoFromOptions(options);
     const answers = await askInTerminal(discoveryOptions, io, writeFiles);
-    return answers === undefined ? undefined : announceAndRunDoctor(path, file, answers, io);
+    return answers === undefined ? undefined : announceAndRunDoctor(path, file, answers, options, io);
   }
   const answers = await answersWithoutDialog(options, discoveryOptions, io);
   await writeFiles(answers);
   if (options.fromEnv) {
-    announceFile(path, file, answers, io, `Next: ${nextCommand('doctor', file)}`);
+    announceFile(path, file, answers, io, `Next: ${nextCommand('doctor', file)}${options.suite ? `, and then ${RUN_SUITE}` : ''}`);
     return io.end(0);
   }
-  await announceAndRunDoctor(path, file, answers, io);
+  await announceAndRunDoctor(path, file, answers, options, io);
   // `doctor` cannot notice a token that the file lacks.
   const givenToken = globalTokenVariable(options, io.env);
   if (givenToken === undefined || variablesOf(answers).includes(givenToken)) return;

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { messageOf } from '../../record/record-error.js';
 import { UsageError } from '../../run/exit-codes.js';
@@ -7,6 +7,9 @@ import { shortPath } from '../output/short-path.js';
 import type { Io } from '../process/io.js';
 import { inspectVitest, type VitestSetup } from './inspect-vitest.js';
 
+export const RUN_SUITE = 'npx vitest run';
+/** Matches the script that `npm init` writes. */
+const PLACEHOLDER_SCRIPT = /("test"\s*:\s*)"echo \\"Error: no test specified\\" && exit 1"/;
 const VITEST_CONFIG_NAME = 'vitest.config.ts';
 const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>
   ['ts', 'mts', 'cts', 'js', 'mjs', 'cjs'].map((ending) => `${tool}.config.${ending}`),
@@ -66,6 +69,19 @@ function notIncludedWarning(name: string, setup: VitestSetup | undefined): strin
   return `Warning: your Vitest configuration ${problem}. Please add the file to ${include}, or move it to your other tests.`;
 }
 
+/** The text is edited in place, so that the file keeps its formatting. */
+async function replacePlaceholderScript({ cwd, stderr }: Io): Promise<void> {
+  const path = join(cwd, 'package.json');
+  const text = await readFile(path, 'utf8').catch(() => '');
+  if (!PLACEHOLDER_SCRIPT.test(text)) return;
+  try {
+    await writeFile(path, text.replace(PLACEHOLDER_SCRIPT, '$1"vitest run"'));
+    stderr.write('Set the script test in package.json to "vitest run".\n');
+  } catch (error) {
+    stderr.write(`Failed to write package.json: ${messageOf(error)}. Please set its script test to "vitest run".\n`);
+  }
+}
+
 /** @throws {UsageError} if the file cannot be written */
 export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   const file = relative(io.cwd, clusterFile).replaceAll(sep, '/');
@@ -82,8 +98,9 @@ export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   }
   const note = isConfig ? '' : ', and left your Vitest configuration as it is';
   const setup = isConfig ? undefined : await inspectVitest(path, io);
-  const nextStep = isConfig || setup?.includesFile ? ' Run it with: npx vitest run' : `\n${notIncludedWarning(name, setup)}`;
+  const nextStep = isConfig || setup?.includesFile ? ` Run it with: ${RUN_SUITE}` : `\n${notIncludedWarning(name, setup)}`;
   io.stderr.write(`Wrote ${name}${note}. It sends chats, which your providers may bill.${nextStep}\n`);
+  await replacePlaceholderScript(io);
   if (isConfig) return;
   io.stderr.write(`To run each spec file as a test file instead, delete ${name} and ${pluginSteps(ownConfig, setup, clusterOption)}\n`);
 }
