@@ -30,6 +30,10 @@ export interface SpecKind {
     /** The same values as JSON texts, for a diff. They are set only if the spec expects an equal list or object. */
     readonly expectedJson: string;
     readonly receivedJson: string;
+    /** The further expectations that a chat missed. */
+    readonly otherMismatches: readonly { readonly expected: string; readonly received: string }[];
+    /** The shortened reply of a chat that missed an expectation, unless a received value already quotes it. */
+    readonly reply: string;
     /** True if `sameOnAllNodes` failed only on timestamps, in which healthy nodes differ too. */
     readonly differsOnlyInTime: boolean;
     /** A flaky test has those of its failed attempts. */

@@ -23,6 +23,7 @@ import { evaluateStatus } from './expect/status.js';
 import { unassembledStream } from './expect/stream.js';
 import { evaluateCallIds, evaluateUnexpectedCalls } from './expect/tool-calls.js';
 import { evaluateErrorInBody } from './expect/unexpected-errors.js';
+import { withChatDetails } from './failed-chat.js';
 import { judgeRejection } from './judge-rejection.js';
 import { describeTimeout, missingResponse } from './missing-response.js';
 import { dashboardAccountOf, logInAndReturnFailure } from './send/login.js';
@@ -176,7 +177,7 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   // A wrong response is reported before a late response. Both come before an expectation that could not be evaluated.
   const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');
   const broken = brokenStream(call, exchange, base);
-  const result = failure ?? broken ?? problems[0] ?? base;
+  const result = failure === undefined ? (broken ?? problems[0] ?? base) : withChatDetails(failure, problems, exchange);
   return withWarnings(withUnmetExpectations(result, spec, step, problems.concat(broken ?? []), evaluations), warnings);
 }
 

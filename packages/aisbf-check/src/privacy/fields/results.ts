@@ -47,6 +47,8 @@ export const RESULT_DATA_FIELDS = {
   sourceLine: DROP,
   expectedJson: DROP,
   receivedJson: DROP,
+  otherMismatches: DROP,
+  reply: DROP,
   message: { service: 'rewrite', export: 'drop' },
   need: { service: 'rewrite', export: 'drop' },
   file: REWRITE,

@@ -1,8 +1,10 @@
-import { differenceBy, groupBy } from 'es-toolkit';
+import { difference, differenceBy, groupBy } from 'es-toolkit';
 import { html } from 'hono/html';
 import type { Difference } from '../../differences/difference.js';
 import { periodOf } from '../../model/change-lines.js';
 import type { ClusterChange, Finding } from '../../model/finding.js';
+import { fingerprintOf } from '../../model/fingerprint.js';
+import type { Assessment } from '../assessment.js';
 import { differenceTables } from '../differences/difference-html.js';
 import {
   ACCEPT_ADVICE,
@@ -14,6 +16,7 @@ import {
   reproduceCommand,
   waivedText,
 } from '../finding-text.js';
+import { casesBySpec } from '../specs/spec-cases.js';
 import { FIX_WORDS, formatOtherSuspects, SYMPTOM_WORDS } from '../words.js';
 import type { Markup } from './markup.js';
 
@@ -36,13 +39,23 @@ export function withoutEarlierChanges(finding: Finding, earlier: readonly Findin
   return { ...finding, ...(finding.changes && { changes: differenceBy(finding.changes, listed, ({ text }) => text) }) };
 }
 
+/** A finding also explains the tests that it kept from being sent, but their specs may well work. */
+export function withoutUnsentSpecs(finding: Finding, { view, causes }: Assessment): Finding {
+  const fingerprint = fingerprintOf(finding);
+  const unsent = casesBySpec(view).flatMap(({ spec, cases }) => {
+    const explained = cases.filter(({ id }) => causes.get(id)?.some((cause) => fingerprintOf(cause) === fingerprint));
+    return explained.length > 0 && explained.every(({ verdict }) => verdict.status === 'not-evaluated') ? [spec.name] : [];
+  });
+  return { ...finding, specs: difference(finding.specs ?? [], unsent) };
+}
+
 function fieldsOf(finding: Finding, run: RecordedRun): readonly Field[] {
   const { symptom, layer, fix, waived, firstCheck, next, id } = finding;
   const command = (text: string): Markup => html`<pre>${text}</pre>`;
   const reproduce = reproduceCommand(finding, run);
   const fields: readonly (Field | undefined)[] = [
     ['evidence', paragraphs(evidenceLines(finding))],
-    finding.specs && ['specs', paragraphs(explainedSpecLines(finding))],
+    finding.specs?.length ? ['specs', paragraphs(explainedSpecLines(finding))] : undefined,
     finding.changes && ['changed', changeList(finding.changes)],
     symptom === null ? undefined : ['symptom', SYMPTOM_WORDS[symptom]],
     layer === null ? undefined : ['layer', layer],

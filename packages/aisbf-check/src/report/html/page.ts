@@ -21,7 +21,7 @@ import { worstFirst } from '../worst-first.js';
 import { comparisonSection } from './comparison.js';
 import { nodeDifferencesSection } from './differences.js';
 import { escapeControls } from './escape-controls.js';
-import { findingSection, withoutEarlierChanges } from './findings.js';
+import { findingSection, withoutEarlierChanges, withoutUnsentSpecs } from './findings.js';
 import type { Markup } from './markup.js';
 import { EMPTY_MARKUP } from './markup.js';
 import { specsSection } from './specs.js';
@@ -88,7 +88,11 @@ function renderHeader({ view, document }: Assessment): Markup {
 async function renderPage(assessment: Assessment, all: boolean, sections: readonly string[]): Promise<string> {
   const { view, document } = assessment;
   const findings = causesFirst(document.findings).map((finding, index, inOrder) =>
-    findingSection(withoutEarlierChanges(finding, inOrder.slice(0, index)), document, differencesFor(document, finding)),
+    findingSection(
+      withoutEarlierChanges(withoutUnsentSpecs(finding, assessment), inOrder.slice(0, index)),
+      document,
+      differencesFor(document, finding),
+    ),
   );
   const page = await html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>${document.cluster}: ${VERDICT_DISPLAY[document.verdict].label}</title><style>${raw(STYLE)}</style></head>

@@ -1,3 +1,4 @@
+import { uniqBy } from 'es-toolkit';
 import { safeRerunCommand } from '../../diagnose/phrases/safe-commands.js';
 import { MAX_COMMAND_LENGTH } from '../../diagnose/specs/next-command.js';
 import { toJson } from '../../engine/json.js';
@@ -79,6 +80,31 @@ function receivedFields(cases: readonly JudgedCase[], view: RunView): FailureDet
   });
 }
 
+/** Returns the further expectations that these chats missed, and their replies. A field that is not true of all names its targets. */
+export function chatFields(cases: readonly JudgedCase[]): FailureDetails['fields'] {
+  const entries = cases.filter(hasSpecResult).flatMap((testCase) => {
+    const { otherMismatches = [], reply } = testCase.verdict.data;
+    return [
+      ...otherMismatches.map(({ expected, received }) => ({
+        testCase,
+        label: 'also',
+        key: expected,
+        text: `expected ${expected}, got ${received}`,
+      })),
+      ...(reply === undefined ? [] : [{ testCase, label: 'reply', key: reply, text: reply }]),
+    ];
+  });
+  const fieldsWith = (wanted: string): FailureDetails['fields'] =>
+    uniqBy(
+      entries.filter(({ label }) => label === wanted),
+      ({ key }) => key,
+    ).map(({ label, text }) => {
+      const group = entries.filter((entry) => entry.text === text).map(({ testCase }) => testCase);
+      return [label, `${oneLine(text, MAX_TEXT_LENGTH)}${group.length === cases.length ? '' : ` (${targetsOf(group)})`}`];
+    });
+  return [...fieldsWith('also'), ...fieldsWith('reply').slice(0, MAX_RECEIVED_VALUES)];
+}
+
 /** A small model may react to the cache marker, so a wrong completion is shown with the prompt that it answers. */
 function sentField({ verdict }: JudgedCase, { seen }: RunView): FailureDetails['fields'] {
   const request = seen.get(verdict.evidence[0] ?? '')?.question;
@@ -111,6 +137,7 @@ export function failureDetails(
         : [['reason', oneLine(reason.replace(comparison, 'the expectation below was not met'), MAX_TEXT_LENGTH)] as const]),
       ...(expected === undefined ? [] : [['expected', oneLine(expected, MAX_TEXT_LENGTH)] as const]),
       ...receivedFields(cases, view),
+      ...chatFields(cases),
       ...sentField(first, view),
     ],
     command: commandOf(failure, view, maxCommandLength),

@@ -16,7 +16,7 @@ import { colourForStatus } from '../style.js';
 import { MARKS, plural } from '../words.js';
 import { columnsOf, wrap } from '../wrap.js';
 import { type AlikeFailures, alikeFailures } from './alike-failures.js';
-import { failureDetails, specFailures, valuesOf } from './spec-failures.js';
+import { chatFields, failureDetails, specFailures, valuesOf } from './spec-failures.js';
 import { lackingPermissionText, type SpecRow, specRows, statusCounts } from './spec-rows.js';
 import type { SpecSummary } from './spec-summary.js';
 
@@ -142,7 +142,7 @@ export function renderFailureBlock(block: AlikeFailures, { view, style, width }:
     `${colourForStatus(style, status)(MARKS[status])} ${wrap(heading, width, 2)}`,
     `  ${style.cyan(position)}`,
     ...(frame?.split('\n') ?? []).map((line) => `  ${line}`),
-    ...(isResponseShown ? [] : fields).map(([label, text]) => field(label, shortenInMiddle(text, maxValueLength))),
+    ...(isResponseShown ? chatFields(example.cases) : fields).map(([label, text]) => field(label, shortenInMiddle(text, maxValueLength))),
     // A command is never wrapped, so that it can be copied.
     ...(command === undefined || !isCommandNeeded ? [] : [labelled('repeat', style.cyan(command))]),
     ...(otherNames.length === 0 ? [] : [field('likewise', alikeText(otherNames))]),
