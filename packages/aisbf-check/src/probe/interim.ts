@@ -1,5 +1,7 @@
+import type { Cluster } from '../cluster-file/cluster.js';
 import type { CaseId } from '../model/case-id.js';
-import type { TestResult } from '../model/test-result.js';
+import type { TestCase } from '../model/test-case.js';
+import type { ResultStatus, TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 
 /** The state of the requests in flight. `long` means that all have been waiting for a while. `flowing` means that some were only just sent. */
@@ -20,4 +22,11 @@ export interface RunSnapshotReader {
   isDue(results: RunSnapshot['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean;
   /** Returns a reason to end the run now, or undefined to continue. */
   read(snapshot: RunSnapshot): string | undefined;
+}
+
+/** Follows the test cases of a run. It gets no text of a response, so it is told at once even if a spec may still capture a secret. */
+export interface TestListener {
+  /** A quick run plans again each time it goes on. */
+  planned(cluster: Cluster, testCases: readonly TestCase[]): void;
+  ended(testCase: TestCase, status: ResultStatus): void;
 }

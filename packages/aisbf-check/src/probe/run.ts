@@ -22,7 +22,7 @@ import { redactResult } from '../record/redact-stored.js';
 import { budgetReserve } from './budget-reserve.js';
 import { type ContractChoice, contractRequests, decidedEvent, declaredContract, detectContract, testsTokens } from './detect-contract.js';
 import { HeldOutput } from './held-output.js';
-import type { RunSnapshot, RunSnapshotReader } from './interim.js';
+import type { RunSnapshot, RunSnapshotReader, TestListener } from './interim.js';
 import { isInQuickRun, planRun, type Selection } from './plan.js';
 import { doubtAboutStandstill, type FindDoubt, narrowedIfChatsHang, recordedPartsOf, runQuickly } from './quick-run.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
@@ -64,6 +64,9 @@ export interface RunOptions {
   readonly onJudged?: ((testCase: TestCase, result: TestResult) => void) | undefined;
   /** Inspects snapshots of the run in progress, and may end the run early. */
   readonly interim?: RunSnapshotReader | undefined;
+  /** Works like `interim`, but no further test starts while it is due. It gets its snapshot when those under way have ended. */
+  readonly bail?: RunSnapshotReader | undefined;
+  readonly listener?: TestListener | undefined;
   /** Called once for each component that has left a read request unanswered for seconds. */
   readonly onWaiting?: OnWaiting | undefined;
   /** Called repeatedly with everything that the run has been waiting for. */
@@ -193,8 +196,10 @@ async function executeRun(
       const redactor = cell.check === SPECS_CHECK ? session.observationRedactor : session.redactor;
       output.add((wasHeld) => options.onJudged?.(cell, wasHeld ? redactResult(result, redactor) : result));
       output.ended(cell);
+      // An interruption ends all test cases at once, which is no progress.
+      if (!session.signal.aborted) options.listener?.ended(cell, result.status);
     };
-    const { chooseRepeats, interim } = options;
+    const { chooseRepeats, interim, bail } = options;
     let events = { started: runStarted, decided: contractDecided, planned };
     const contextOfPlan = (): CheckContext => ({ ...planningContext, ...recordedChoices(runStarted, events.planned) });
     const sendPlan = async (next: Planned, cases: readonly PlannedCase[]): Promise<boolean> => {
@@ -203,6 +208,7 @@ async function executeRun(
       for (const { cell } of open) results.delete(caseId(cell));
       events = { ...events, planned: next };
       emit(next);
+      options.listener?.planned(cluster, next.cells);
       // Shared generators are cached by context, and must see the responses of the later stages too.
       const context = contextOfPlan();
       stopReason = await sendAll(
@@ -210,6 +216,7 @@ async function executeRun(
         open,
         (one) => runTestCase(one, context),
         interim && inspectorOf(session, interim, events, results),
+        bail && inspectorOf(session, bail, events, results),
       );
       return stopReason === undefined && !session.signal.aborted;
     };

@@ -78,3 +78,11 @@ test('the status line says what the run is waiting for, until that ends', () => 
   progress.pending([]);
   expect(written.at(-1)).not.toContain('waiting');
 });
+
+test('the status line counts the tests that have ended', () => {
+  const written: string[] = [];
+  const { tally } = createProgress({ isTTY: true, write: (text) => written.push(text) });
+  tally.planned(view.ctx.cluster, view.record.planned?.cells ?? []);
+  for (const { cell } of view.cells.slice(1)) tally.ended(cell, 'pass');
+  expect(written.at(-1)).toContain('1 of 2 tests ended · 0 sent');
+});

@@ -4,6 +4,7 @@ import type { Observation } from '../model/observation.js';
 import type { RunEvent } from '../record/events.js';
 import { oneLine } from './one-line.js';
 import { terminalText } from './terminal-text.js';
+import { TestTally } from './test-tally.js';
 import { plural } from './words.js';
 
 export interface ProgressStream {
@@ -13,6 +14,8 @@ export interface ProgressStream {
 }
 
 export interface Progress {
+  /** The run must report its test cases to this tally. */
+  readonly tally: TestTally;
   event(event: RunEvent): void;
   /** Announces a finding that is already certain, before the run ends. */
   finding(finding: Finding): void;
@@ -33,6 +36,8 @@ const MAX_TEMPORARY_LINES = 10;
 const MAX_WAITING_NOTICES = 2;
 const MAX_NAMES = 4;
 const DEFAULT_COLUMNS = 80;
+/** Without a status line, each count takes a line of its own. */
+export const LOG_INTERVAL_MS = 10_000;
 
 function listNames(names: readonly string[]): string {
   const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
@@ -94,7 +99,14 @@ export function createProgress(out: ProgressStream): Progress {
   let waitingFor: readonly string[] = [];
   const showStatus = (): void => {
     const activity = waitingFor.length === 0 ? lastTarget : `waiting for ${listNames(waitingFor)}`;
-    show(`${sent} sent, ${plural(completions, 'completion')} · ${activity}`);
+    show([tally.text, `${sent} sent, ${plural(completions, 'completion')}`, activity].filter(Boolean).join(' · '));
+  };
+  const tally = new TestTally({ onChange: out.isTTY === true ? showStatus : undefined });
+  let logTimer: NodeJS.Timeout | undefined;
+  let loggedCount: string | undefined;
+  const logCount = (): void => {
+    if (tally.text !== undefined && tally.text !== loggedCount) note(tally.text);
+    loggedCount = tally.text;
   };
   const announcedStores = new Set<string>();
   const onObservation = (observation: Observation): void => {
@@ -112,6 +124,7 @@ export function createProgress(out: ProgressStream): Progress {
     showStatus();
   };
   return {
+    tally,
     note,
     finding(finding) {
       // One cause can give a finding for each spec, route or node.
@@ -138,10 +151,12 @@ export function createProgress(out: ProgressStream): Progress {
       else if (event.type === 'planned') {
         isPlanned = true;
         note(`running ${plural(event.cells.length, 'test')}`);
+        if (out.isTTY !== true) logTimer = setInterval(logCount, LOG_INTERVAL_MS).unref();
       } else if (event.type === 'contract-decided') note(event.why);
       else if (event.type === 'observed') onObservation(event.observation);
     },
     done() {
+      clearInterval(logTimer);
       clear();
       if (temporaryLines > 0) out.write(CLEAR_LINE_ABOVE.repeat(temporaryLines));
       temporaryLines = 0;

@@ -1,5 +1,6 @@
 import { groupedBy } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
+import type { Spent } from '../record/events.js';
 import { spentBy } from '../record/spent.js';
 import { lacksSettingOrPermission } from './additions.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
@@ -84,11 +85,14 @@ export function renderLeftOut(view: RunView, { verdict }: Document, style: Style
   return verdict === 'fail' && gap !== undefined ? renderNote('not tested', `${gap.area} (${gap.declare})`, style, width) : '';
 }
 
+export function costText({ requests, completions }: Spent, durationMs: number | undefined): string {
+  const time = durationMs === undefined ? 'the run did not end' : `${(durationMs / 1000).toFixed(1)} s`;
+  return `${plural(requests, 'request')}, ${plural(completions, 'completion')}, ${time}`;
+}
+
 export function renderFooter(view: RunView, document: Document, width: number): string {
   const { ended, started } = view.record;
-  const time = ended === undefined ? 'the run did not end' : `${(ended.durationMs / 1000).toFixed(1)} s`;
-  const { requests, completions } = spentBy(view.record);
-  const spent = `${plural(requests, 'request')}, ${plural(completions, 'completion')}, ${time}`;
+  const spent = costText(spentBy(view.record), ended?.durationMs);
   const stoppedAtCertainFinding = ended?.certain !== undefined;
   const stopWord = stoppedAtCertainFinding ? 'ended' : 'interrupted:';
   const interruption = ended?.interrupted === undefined ? '' : `${stopWord} ${ended.interrupted}`;

@@ -95,7 +95,7 @@ export interface RunChecksOptions {
   readonly onPending?: ((descriptions: readonly string[]) => void) | undefined;
   /** Called before test data is written to the cluster, and when it is removed or left behind. Each event has the statement that removes the data. */
   readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
-  /** Stops the run at the first certain finding that fails it. A shard ignores this option, because it reports no findings of its own. */
+  /** Stops the run at the first certain finding that fails it, or at a spec that has failed on all its targets. A shard ignores this option, because it reports no findings of its own. */
   readonly first?: boolean | undefined;
   /**
    * Ends the run after the stage `verify`, unless a failure needs tests of `audit` or `watch` to find its cause. If it goes on, `onJudged` is

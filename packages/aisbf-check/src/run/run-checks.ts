@@ -24,6 +24,7 @@ import { timeLimit } from '../probe/time-limit.js';
 import { BestEffortRecord } from '../record/best-effort-record.js';
 import type { RunEnded, RunEvent, RunRecord } from '../record/events.js';
 import type { Assessment } from '../report/assessment.js';
+import { TestTally } from '../report/test-tally.js';
 import { checksOfSpecs, selectedSpecs } from '../specs/select-specs.js';
 import { reusableResults } from './reusable-results.js';
 import type { RunChecksOptions } from './run-checks-options.js';
@@ -33,6 +34,13 @@ export type { RunChecksOptions };
 
 export interface RunChecksResult extends Assessment {
   readonly recordPath?: string | undefined;
+}
+
+/** What the commands and the Vitest plugin pass beside the public options. */
+export interface FollowOptions extends RunChecksOptions {
+  readonly tally?: TestTally | undefined;
+  /** Stops the run once this many declared tests have failed. */
+  readonly maxFailedTests?: number | undefined;
 }
 
 /** The cluster to test, and the checks to run against it. */
@@ -140,8 +148,8 @@ async function withDnsChanges(event: RunEnded, cluster: Cluster): Promise<RunEve
 
 async function recordRun(
   { cluster, checks }: Subject,
-  options: RunChecksOptions,
-  { run, createRepeatChooser, EarlyFindings, createDoubtFinder }: RunModule,
+  options: FollowOptions,
+  { run, createRepeatChooser, EarlyFindings, SpecBail, createDoubtFinder }: RunModule,
 ): Promise<RunRecord> {
   const events: RunEvent[] = [];
   using limit = timeLimit(options.timeoutMs);
@@ -149,6 +157,8 @@ async function recordRun(
   const selection = selectionOf({ ...options, cluster });
   const wantsEarlyFindings = options.shard === undefined && (options.first === true || options.onFinding !== undefined);
   const earlyFindings = wantsEarlyFindings ? new EarlyFindings(checks, options) : undefined;
+  const bails = options.shard === undefined && (options.first === true || options.maxFailedTests !== undefined);
+  const bail = bails ? new SpecBail(options.tally ?? new TestTally(), checks, options, earlyFindings?.reported) : undefined;
   const permissionsForRepeats = options.disambiguate ? cluster.allow : [];
   const isQuick = options.quick === true && options.shard === undefined && options.vantage === undefined;
   const runOptions = {
@@ -169,13 +179,15 @@ async function recordRun(
     timeoutMs: options.timeoutMs,
     namedChecks: options.skipped === undefined ? selection?.['check'] : options.namedChecks,
     interim: earlyFindings,
+    bail,
+    listener: options.tally ?? bail?.tally,
     ...(shouldRepeat(options) ? { chooseRepeats: createRepeatChooser(checks, permissionsForRepeats) } : {}),
     signal: options.signal === undefined ? limit.signal : AbortSignal.any([options.signal, limit.signal]),
   };
   for await (const rawEvent of run(cluster, checks, runOptions)) {
     const completed = rawEvent.type === 'run-ended' ? await withDnsChanges(rawEvent, cluster) : rawEvent;
     const annotated = withUnknownChecks(withEarlierReads(withIgnoredProxy(completed, options), options), options);
-    const event = withCertainFindings(annotated, earlyFindings?.endedWith);
+    const event = withCertainFindings(annotated, earlyFindings?.endedWith ?? bail?.endedWith);
     recordFile.write(event);
     events.push(event);
     options.onEvent?.(event);
@@ -197,7 +209,11 @@ async function recordRun(
  * @throws {ProxyOptionError} if `proxy` is invalid
  * @throws {OwnCheckError} if a custom check cannot be loaded or is invalid
  */
-export async function runChecks(options: RunChecksOptions = {}): Promise<RunChecksResult> {
+export function runChecks(options: RunChecksOptions = {}): Promise<RunChecksResult> {
+  return runAndFollow(options);
+}
+
+export async function runAndFollow(options: FollowOptions): Promise<RunChecksResult> {
   const clusterAndChecks = await subjectOf(options);
   // The probing code is large, and a dry run does not need it, so it is loaded lazily. Loading takes 0.1 s, and must end before any request is timed.
   const runModule = await import('./probe-and-judge.js');

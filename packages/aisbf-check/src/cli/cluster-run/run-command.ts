@@ -8,7 +8,7 @@ import { createProgress } from '../../report/progress.js';
 import type { ReportFormat } from '../../report/registry.js';
 import type { ReportAdditions } from '../../report/reporter.js';
 import { plural } from '../../report/words.js';
-import { type RunChecksResult, runChecks, type Subject, subjectOf } from '../../run/run-checks.js';
+import { type RunChecksResult, runAndFollow, type Subject, subjectOf } from '../../run/run-checks.js';
 import { narrowedBy, type Selected } from '../../run/selected.js';
 import type { Waited } from '../../run/wait-for-nodes.js';
 import { type RunCommandOptions, recordPath } from '../options/run-options.js';
@@ -112,7 +112,7 @@ async function probeCluster(
   using interrupt = onInterrupt(io.stderr);
   try {
     const comparisonOptions = against && (await readBothClusters(against, { signal: interrupt.signal, timeoutMs, now: io.now() }));
-    const result = await runChecks({
+    const result = await runAndFollow({
       cluster,
       rollout,
       ...comparisonOptions,
@@ -137,6 +137,7 @@ async function probeCluster(
         if (event.type === 'planned') channel('aisbf-check:planned').publish({ cases: event.cells.length });
         progress.event(event);
       },
+      tally: progress.tally,
       onFinding: progress.finding,
       onWaiting: progress.waiting,
       onPending: progress.pending,

@@ -27,12 +27,16 @@ function mayInspect({ round, signal, ledgers, specWrites }: Session): boolean {
   return isUnderWay && isSafeToPause(ledgers) && !specWrites.needsCleanup;
 }
 
-/** Sends the probes that the test cases want until all have ended. Returns why the run ended early, if it did. */
+/**
+ * Sends the probes that the test cases want until all have ended. Returns why the run ended early, if it did.
+ * @param bail while it is due, only the specs under way go on. With slow providers, the run would otherwise never be idle for an inspection
+ */
 export async function sendAll(
   session: Session,
   planned: readonly PlannedCase[],
   createGenerator: (planned: PlannedCase) => Judging<unknown>,
   inspector?: Inspector,
+  bail?: Inspector,
 ): Promise<string | undefined> {
   const stages = new StageOrder(session.cluster, session.ledgers.specProbes);
   const specs = new SpecOrder(session.cluster);
@@ -60,8 +64,11 @@ export async function sendAll(
     if (wanted.length === 0 && pending.isEmpty) return undefined;
     session.queueTimes.want(wanted);
     const isWorkLeft = (): boolean => wanted.length > 0 || !pending.isIdle;
-    if (isInspectionDue() && isWorkLeft()) {
-      const reason = inspector?.inspect(pending.isIdle);
+    const isDraining = !session.signal.aborted && !session.specWrites.needsCleanup && bail?.isDue(pending.isIdle) === true;
+    const allowed = isDraining ? wanted.filter(({ step }) => step?.isFollowUp === true) : wanted;
+    const isDrained = isDraining && allowed.length === 0 && pending.isEmpty;
+    if (isDrained || (isInspectionDue() && isWorkLeft())) {
+      const reason = (isDrained ? bail : inspector)?.inspect(pending.isIdle);
       if (reason !== undefined) {
         await pending.waitForAll();
         return reason;
@@ -72,7 +79,7 @@ export async function sendAll(
       mustCollectAll = true;
       continue;
     }
-    const probesToStart = startable(wanted);
+    const probesToStart = startable(allowed);
     mustCollectAll = probesToStart.length < wanted.length;
     if (probesToStart.length > 0) {
       if (pending.hasRoundEnded) {

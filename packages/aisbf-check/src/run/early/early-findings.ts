@@ -21,7 +21,7 @@ type EarlyOptions = Pick<RunChecksOptions, 'onFinding' | 'first' | 'failOn' | 'b
 export class EarlyFindings implements RunSnapshotReader {
   /** The fingerprints of the findings that were certain when this class ended the run. Undefined if it did not. */
   endedWith: readonly string[] | undefined;
-  readonly #reported = new Set<string>();
+  readonly reported = new Set<string>();
   readonly #failureTracker: CertaintyTracker;
   /** Inspections for slowness have their own tracker, so that they do not use up the time allowance of inspections for failures. */
   readonly #slownessTracker: CertaintyTracker;
@@ -50,7 +50,7 @@ export class EarlyFindings implements RunSnapshotReader {
   #areFailuresDue(results: RunSnapshot['verdicts'], atMs: number, isIdle: boolean, waiting: Waiting | undefined): boolean {
     const tracker = this.#failureTracker;
     if (waiting === 'flowing' || !tracker.isAffordable(atMs)) return false;
-    const hasReportedNothing = this.#reported.size === 0;
+    const hasReportedNothing = this.reported.size === 0;
     if (hasReportedNothing && atMs >= tracker.nextCertainAtMs) return true;
     const hasNewResults = results.size > this.#endedCaseCount;
     // An unfinished test case may be failing even if all results are passes. This is rare, so we look only when the number of results has doubled.
@@ -66,7 +66,7 @@ export class EarlyFindings implements RunSnapshotReader {
     const tracker = this.#slownessTracker;
     const nextMs = Math.max(MIN_SLOW_PERIOD_MS, tracker.lastMs + INSPECTION_INTERVAL_MS, SLOWNESS_BACKOFF_FACTOR * tracker.lastMs);
     const dueAtMs = Math.min(nextMs, tracker.nextCertainAtMs);
-    return this.#reported.size === 0 && tracker.isAffordable(atMs) && atMs >= dueAtMs;
+    return this.reported.size === 0 && tracker.isAffordable(atMs) && atMs >= dueAtMs;
   }
 
   /** Inspects a snapshot and reports its new certain findings. Returns the reason for ending the run, or undefined to let it continue. */
@@ -74,8 +74,8 @@ export class EarlyFindings implements RunSnapshotReader {
     const { onFinding, failOn } = this.options;
     const findings = this.#findCertainFindings(snapshot);
     for (const finding of findings) {
-      if (finding.waived !== null || this.#reported.has(fingerprintOf(finding))) continue;
-      this.#reported.add(fingerprintOf(finding));
+      if (finding.waived !== null || this.reported.has(fingerprintOf(finding))) continue;
+      this.reported.add(fingerprintOf(finding));
       onFinding?.(finding);
     }
     if (this.options.first !== true || !findings.some((finding) => failsRun(finding, failOn))) return undefined;

@@ -1,0 +1,77 @@
+import type { Cluster } from '../cluster-file/cluster.js';
+import { type CaseId, caseId } from '../model/case-id.js';
+import type { TestCase } from '../model/test-case.js';
+import type { ResultStatus } from '../model/test-result.js';
+import { declaredSpecNameOf } from '../specs/short-forms.js';
+import { plural } from './words.js';
+
+/** The test cases of one spec, or of one test. */
+export interface CaseGroup {
+  planned: number;
+  ended: number;
+  passed: number;
+  readonly failed: TestCase[];
+}
+
+interface TallyOptions {
+  /** True counts all test cases of a built-in check as one test, as Vitest lists them. */
+  readonly groupsChecks?: boolean;
+  readonly onChange?: (() => void) | undefined;
+}
+
+function addPlanned(groups: Map<string, CaseGroup>, name: string): CaseGroup {
+  const group = groups.get(name) ?? { planned: 0, ended: 0, passed: 0, failed: [] };
+  groups.set(name, group);
+  group.planned += 1;
+  return group;
+}
+
+/** Counts the results of a run in progress. Waivers and the baseline are not applied yet. */
+export class TestTally {
+  /** Specs and short forms by name. */
+  readonly specs = new Map<string, CaseGroup>();
+  readonly #tests = new Map<string, CaseGroup>();
+  readonly #groupsOfOpenCase = new Map<CaseId, { readonly test: CaseGroup; readonly spec: CaseGroup | undefined }>();
+  readonly #known = new Set<CaseId>();
+  readonly #endedTests = new Set<CaseGroup>();
+  readonly #failedTests = new Set<CaseGroup>();
+
+  constructor(readonly options: TallyOptions = {}) {}
+
+  planned(cluster: Cluster, testCases: readonly TestCase[]): void {
+    for (const testCase of testCases) {
+      const id = caseId(testCase);
+      if (this.#known.has(id)) continue;
+      this.#known.add(id);
+      const name = declaredSpecNameOf(cluster, testCase);
+      const test = addPlanned(this.#tests, this.options.groupsChecks && name === undefined ? testCase.check : id);
+      this.#endedTests.delete(test);
+      this.#groupsOfOpenCase.set(id, { test, spec: name === undefined ? undefined : addPlanned(this.specs, name) });
+    }
+    this.options.onChange?.();
+  }
+
+  /** A quick run may judge a test case twice. Its first result counts. */
+  ended(testCase: TestCase, status: ResultStatus): void {
+    const id = caseId(testCase);
+    const { test, spec } = this.#groupsOfOpenCase.get(id) ?? {};
+    if (test === undefined) return;
+    this.#groupsOfOpenCase.delete(id);
+    for (const group of spec === undefined ? [test] : [test, spec]) {
+      group.ended += 1;
+      if (status === 'pass') group.passed += 1;
+      if (status === 'fail') group.failed.push(testCase);
+    }
+    if (test.ended === test.planned) this.#endedTests.add(test);
+    // The diagnosis withdraws some failures of built-in checks, so those show only as findings.
+    if (status === 'fail' && spec !== undefined) this.#failedTests.add(test);
+    this.options.onChange?.();
+  }
+
+  /** Such as `12 of 80 tests ended, 3 failed`. It is undefined until the run has its plan. */
+  get text(): string | undefined {
+    if (this.#tests.size === 0) return undefined;
+    const failed = this.#failedTests.size === 0 ? '' : `, ${this.#failedTests.size} failed`;
+    return `${this.#endedTests.size} of ${plural(this.#tests.size, 'test')} ended${failed}`;
+  }
+}
