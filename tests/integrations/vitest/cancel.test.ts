@@ -32,7 +32,7 @@ describe.for(['the plugin', 'clusterTests'])('%s', (entry) => {
     const reporters = [{ onTestModuleQueued: () => void reach('queue') }];
     const vitest = await createVitest(
       'test',
-      { root: folder, config: false, watch: false, env, reporters, maxWorkers: 1, server: { deps: { external: [/dist/] } } },
+      { root: folder, config: false, watch: false, silent: true, env, reporters, maxWorkers: 1, server: { deps: { external: [/dist/] } } },
       { plugins: isPlugin ? aisbfCheck({ cluster, allow: ['spends'] }) : [] },
       { stdout: new PassThrough().resume(), stderr },
     );

@@ -54,12 +54,12 @@ test('a filtered run sends only the selected specs, and reports their finding an
   });
   const { testModules } = await vitest.start(['a.yaml']);
   const tests = testModules.flatMap(({ children }) => [...children.allTests()]);
-  expect(tests.map((listed) => listed.result().state)).toEqual(['failed', 'passed', 'failed', 'skipped', 'skipped']);
-  expect(tests.slice(1).map(({ location }) => location?.line)).toEqual([1, 2, 6, 7]);
+  expect(tests.map((listed) => listed.result().state)).toEqual(['passed', 'failed', 'skipped', 'skipped', 'failed']);
+  expect(tests.slice(0, -1).map(({ location }) => location?.line)).toEqual([1, 2, 6, 7]);
   expect(node.requests.filter((request) => /\/(untagged|other|b)$/.test(request))).toEqual([]);
   expect(printed()).toMatch(/^ERROR .*bad/m);
   const junit = await read('junit.xml');
-  expect(junit.match(/<testcase .*/g)?.map((element) => / line="(\d+)"/.exec(element)?.[1])).toEqual([undefined, '1', '5', '6', '7']);
+  expect(junit.match(/<testcase .*/g)?.map((element) => / line="(\d+)"/.exec(element)?.[1])).toEqual(['1', '5', '6', '7', undefined]);
   expect(junit.match(/<skipped/g)).toHaveLength(2);
 });
 

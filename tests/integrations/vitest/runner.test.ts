@@ -62,7 +62,7 @@ test.for<[Setup, string[], string[] | undefined, boolean]>([
 
 test.for<[number, string]>([
   [1, 'The filter excludes "route r0" in the cluster file. To run it: '],
-  [14, 'The filter excludes 14 specs in the cluster file. To run them: '],
+  [14, 'The filter excludes 14 routes in the cluster file. To run them: '],
 ])('the notice on %d excluded routes says: %s', async ([length, notice]) => {
   const routes = Array.from({ length }, (_, index) => ({ id: `r${index}`, model: `p/m${index}` }));
   const { job, scope } = await aJob({ clusterKeys: `routes: ${JSON.stringify(routes)}`, namePattern: /^a / });
@@ -212,7 +212,7 @@ test('the runner replies to each request after its run, and not to a cancellatio
   const tests: RunnerRequest = { type: 'tests', file, deselectedTags: [] };
   for (const message of [tests, { type: 'run', job }, tests, { type: 'retry', cases: [], retryNumber: 1 }, CANCEL])
     await listeners.get('message')?.(message);
-  expect(send.mock.calls.map(([reply]) => reply)).toMatchObject([
+  expect(send.mock.calls.map(([reply]) => reply).filter(({ type }) => type !== 'update')).toMatchObject([
     { error: { message: expect.stringContaining('the run has not started') } },
     { type: 'run' },
     { tests: { specs: [{ name: 'a' }, { name: 'b' }] } },

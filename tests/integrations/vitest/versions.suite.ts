@@ -1,4 +1,5 @@
-import { symlink } from 'node:fs/promises';
+import { readFile, symlink } from 'node:fs/promises';
+import { completion, startCluster } from '../../probe/specs/scripted-cluster.js';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
@@ -131,6 +132,48 @@ export function testPluginIn(version: VitestVersion): void {
     const { exitCode, all } = await project.vitest('run');
     expect(all).not.toMatch(/Error|failed/);
     expect([exitCode, count(node, '/a')], all).toEqual([1, 0]);
+  });
+
+  test('a run shows its count and its failures while a provider has not replied, and Ctrl-C keeps them', async () => {
+    const specs = ['good', 'wrong', 'held', 'last'].map(
+      (name) => `- { name: ${name}, as: ops, chat: { model: p/m, prompt: say-${name} }, expect: { content: good } }`,
+    );
+    const { cluster, env, received } = await startCluster(
+      specs.join('\n'),
+      ({ body }) =>
+        body.includes('say-held') ? new Promise(() => undefined) : completion({ content: body.includes('say-good') ? 'good' : 'no' }),
+      { nodeIds: ['n1'] },
+    );
+    const files = { 'aisbf-check.yaml': await readFile(cluster, 'utf8'), 'app.yaml': specs.join('\n') };
+    const project = await aProject({ ...files, 'vitest.config.mjs': pluginConfig("{ allow: ['spends'] }") }, env, version);
+    const run = project.vitest('run', '--reporter=json');
+    let progress = '';
+    run.stderr.on('data', (data) => {
+      progress += String(data);
+    });
+    await expect.poll(() => progress, { timeout: 100_000 }).toMatch(/^aisbf-check: .*\nso far: "wrong" failed on n1/ms);
+    process.kill(-Number(run.pid), 'SIGINT');
+    const { stdout, stderr } = await run;
+    expect(stderr).toMatch(/Interrupted: 2 of 4 tests ended, 1 failed.\n.* good: 1 of 1 test passed\n.* wrong: 1 of 1 test failed/);
+    expect([stdout, received.some(({ body }) => body.includes('say-last'))]).toEqual(['', false]);
+  });
+
+  test('--bail prints the cause and the cost, a save skips what has passed, and no spec is listed as slow', async () => {
+    await using good = await startTinyNode(PAGES);
+    await using bad = await startTinyNode({ pages: { '/a': {} } });
+    const first = '- { name: a, request: GET /a }\n';
+    const project = await projectWith([good, bad], { 'specs/a.yaml': first });
+    let output = '';
+    project.vitest('--watch', '--bail=1', '--slowTestThreshold=0').all.on('data', (data) => {
+      output += String(data);
+    });
+    const waitFor = (pattern: RegExp) => expect.poll(() => output, { timeout: 100_000 }).toMatch(pattern);
+    await waitFor(/aisbf-check: \d+ requests, 0 completions, [\d.]+ s\n/);
+    await waitFor(/for file changes/);
+    expect(output).not.toContain('a > on n1');
+    await project.write('specs/a.yaml', `${first}- { name: b, request: GET /b }`);
+    await waitFor(/1 spec skipped as unchanged.*FAIL .*b > on n2.*ERROR .*n2.*first check.*Full report/s);
+    expect(count(good, '/a')).toBe(1);
   });
 
   test('testWithLab passes its options to the lab, or names the Vitest that it needs', async () => {

@@ -2,8 +2,10 @@ import { resolve } from 'node:path';
 import { once, upperFirst } from 'es-toolkit';
 import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
 import { cooldownWarningOf, isOfEndedLab } from '../../diagnose/phrases/safe-commands.js';
+import { failsRun } from '../../diagnose/policy/exit-code.js';
 import type { Settlement, SettleOptions } from '../../diagnose/policy/settle.js';
 import { failureFact } from '../../diagnose/specs/failure-facts.js';
+import { isConclusive } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
@@ -21,12 +23,12 @@ import { reasonOf } from '../../report/specs/short-form-mismatch.js';
 import { hasSpecResult, specOrShortFormOf } from '../../report/specs/spec-cases.js';
 import { caseFailure, type FailureDetails, failureDetails } from '../../report/specs/spec-failures.js';
 import { terminalText } from '../../report/terminal-text.js';
-import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { declaredSpecNameOf, specNameOf } from '../../specs/short-forms.js';
 import { settleAssessment } from '../assess.js';
 import { caseDetails } from './allure-details.js';
 import { errorBlocks } from './error-blocks.js';
 import { type OwnCause, ownCauseIn } from './own-cause.js';
-import { sharedReasons } from './shared-reasons.js';
+import { sharedChatLines, sharedReasons } from './shared-reasons.js';
 import type { TestOutcome } from './test-outcome.js';
 
 export interface OutcomeOptions extends SettleOptions {
@@ -34,6 +36,8 @@ export interface OutcomeOptions extends SettleOptions {
   readonly withAllure: boolean;
   /** Adds the failed source lines to each failure. This is needed without our Vitest plugin, because Vitest prints only files that it has loaded. */
   readonly withCodeFrame?: boolean;
+  /** True if no filter can hide the test of a finding. Otherwise a spec without any result must fail by itself. */
+  readonly showsEveryFinding?: boolean;
   /** Returns the command by which Vitest itself runs a spec again. Only the plugin has one. */
   readonly commandForSpec?: (file: string, line: number) => string;
 }
@@ -75,6 +79,17 @@ export class CaseOutcomes {
     const judged = this.#cases.get(id);
     if (judged === undefined || !hasSpecResult(judged)) return [];
     return judged.verdict.data.failedProviders ?? [];
+  }
+
+  /** Returns the finding that fails the run in place of a test that it kept from being sent. */
+  withholdingFinding({ id, cell, verdict }: JudgedCase): Finding | undefined {
+    if (verdict.status !== 'not-evaluated' || this.#standings.get(id) !== 'noResult') return undefined;
+    if (!this.options.showsEveryFinding && !this.#specsWithResult().has(specNameOf(cell))) return undefined;
+    return this.#findingsOf(id).find((finding) => failsRun(finding, this.options.failOn));
+  }
+
+  #findingsOf(id: CaseId): readonly Finding[] {
+    return (this.assessment.causes.get(id) ?? []).flatMap((finding) => this.#findings.get(fingerprintOf(finding)) ?? []);
   }
 
   outcomeOf(id: CaseId): TestOutcome {
@@ -143,6 +158,8 @@ export class CaseOutcomes {
 
   readonly #blocks = once(() => errorBlocks(this.assessment, this.causeOf));
   readonly #sharedReasons = once(() => sharedReasons(this.assessment.view, this.causeOf));
+  readonly #chatLines = once(() => sharedChatLines(this.assessment.view, this.causeOf));
+  readonly #specsWithResult = once(() => new Set(this.assessment.view.cells.filter(isConclusive).map(({ cell }) => specNameOf(cell))));
   readonly #failureFacts = once(() => new Set(this.assessment.view.cells.filter(hasSpecResult).map(failureFact)));
 
   #specOutcome(judged: JudgedCase, result: TestResult<SpecKind>, spec: Spec | ShortForm): TestOutcome {
@@ -160,6 +177,7 @@ export class CaseOutcomes {
       message: this.#message(
         judged,
         status === 'fail' ? reason : withoutResult(result.code, reason),
+        ...(this.#chatLines().get(judged.id) ?? []),
         ...hintsFor(judged),
         ...this.#notesOn(judged),
       ),
@@ -176,12 +194,21 @@ export class CaseOutcomes {
     };
   }
 
-  /** Returns the outcome of a test that did not pass, if its standing does not block the run. */
-  #toleratedOutcome({ id, verdict: { reason } }: JudgedCase): TestOutcome | undefined {
+  /** Returns the outcome of a test that did not pass, if it does not block the run or a finding fails in its place. */
+  #toleratedOutcome(judged: JudgedCase): TestOutcome | undefined {
+    const {
+      id,
+      verdict: { status, reason },
+    } = judged;
+    const { ended } = this.assessment.view.record;
+    const finding = this.withholdingFinding(judged);
+    if (finding !== undefined) return { state: 'skipped', message: terminalText(`${reason} (finding: ${finding.title})`) };
     const standing = this.#standings.get(id);
+    if (standing === 'noResult' && status === 'not-evaluated' && ended?.certain !== undefined)
+      return { state: 'skipped', message: `the run ended ${ended.interrupted}` };
     if (standing === 'skipped') return { state: 'skipped', message: terminalText(reason) };
     if (standing !== 'waived' && standing !== 'warning') return undefined;
-    const [waiver] = (this.assessment.causes.get(id) ?? []).flatMap((finding) => this.#findings.get(fingerprintOf(finding))?.waived ?? []);
+    const [waiver] = this.#findingsOf(id).flatMap(({ waived }) => waived ?? []);
     const excuse = waiver === undefined ? standing : `waived ${waivedText(waiver)}`;
     return { state: 'skipped', message: terminalText(`${excuse}: ${reason}`) };
   }

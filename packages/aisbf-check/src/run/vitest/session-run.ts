@@ -3,11 +3,11 @@ import type { Budget, Cluster } from '../../cluster-file/cluster.js';
 import type { RunView } from '../../judge/run-view.js';
 import { failedCalls } from '../../probe/failed-calls.js';
 import type { Spent } from '../../record/events.js';
-import { type RunChecksOptions, type RunChecksResult, runChecks } from '../run-checks.js';
+import { type FollowOptions, type RunChecksResult, runAndFollow } from '../run-checks.js';
 import { FailedProviders } from './failed-providers.js';
 import { withCleanupOnInterrupt } from './worker-interrupt.js';
 
-export type SessionRunOptions = Omit<RunChecksOptions, 'cluster'> & {
+export type SessionRunOptions = Omit<FollowOptions, 'cluster'> & {
   readonly cluster: Cluster;
   /** Vitest ends the run with this signal, and the user with `signal`. */
   readonly cancellation?: AbortSignal | undefined;
@@ -20,7 +20,7 @@ export type SessionRunOptions = Omit<RunChecksOptions, 'cluster'> & {
 export function runInSession(folder: string, options: SessionRunOptions): Promise<RunChecksResult> {
   const failedProviders = new FailedProviders(folder, options.cluster);
   return withCleanupOnInterrupt(options.cluster, async ({ signal, onTestData }) => {
-    const result = await runChecks({
+    const result = await runAndFollow({
       ...options,
       failedProviders: [...failedProviders.recent(), ...(options.failedProviders ?? [])],
       signal: AbortSignal.any([signal, options.signal, options.cancellation].filter((given) => given !== undefined)),

@@ -3,6 +3,7 @@ import { lacksPermission } from '../../diagnose/policy/settle.js';
 import { dataString, groupedBy, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decodePermissionSets } from '../../model/permission-sets.js';
+import { terminalText } from '../../report/terminal-text.js';
 import { plural } from '../../report/words.js';
 import { declaredSpecNameOf, specNameOf } from '../../specs/short-forms.js';
 import type { CaseOutcomes } from './case-outcomes.js';
@@ -29,6 +30,14 @@ export function skippedSpecNotices(selected: readonly JudgedCase[], view: RunVie
     const count = new Set(testCases.map(({ cell }) => specNameOf(cell))).size;
     return `${plural(count, 'spec')} skipped. To run ${count === 1 ? 'it' : 'them'}, ${remedy}.`;
   });
+}
+
+/** Counts the tests that each finding kept from being sent. */
+export function withheldTestNotices(selected: readonly JudgedCase[], outcomes: CaseOutcomes): readonly string[] {
+  const findings = selected.flatMap((testCase) => outcomes.withholdingFinding(testCase) ?? []);
+  return [...groupedBy(findings, ({ title }) => title)].map(([title, { length }]) =>
+    terminalText(`${plural(length, 'test')} skipped and not sent, because of this finding: ${title}`),
+  );
 }
 
 /** Returns a failing test if no selected test ran for lack of a permission. Vitest itself passes a run of only skipped tests. */

@@ -2,9 +2,7 @@ import { sortBy } from 'es-toolkit';
 import { test } from 'vitest';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { isCaseSelected } from '../../probe/plan.js';
-import { remarkOnUnknownMembers } from '../../report/cooldown-remarks.js';
 import { terminalText } from '../../report/terminal-text.js';
-import { remarkOnUntestedMembers } from '../../report/untested-members.js';
 import { specOf } from '../../specs/spec-of.js';
 import { onlyCases } from '../only-cases.js';
 import { CaseOutcomes } from './case-outcomes.js';
@@ -12,8 +10,9 @@ import { defineCaseTest, defineFindingTest } from './define-tests.js';
 import { expectNoFindings } from './expect-no-findings.js';
 import { findingTests } from './finding-tests.js';
 import type { SuiteOptions } from './options.js';
+import { remarkNotices } from './remark-notices.js';
 import { createRetry } from './retries.js';
-import { nothingSentTests, skippedSpecNotices } from './skipped-specs.js';
+import { nothingSentTests, skippedSpecNotices, withheldTestNotices } from './skipped-specs.js';
 import type { SuitePlan } from './suite-plan.js';
 import { runFollowUp, type SuiteRun } from './suite-run.js';
 import { readableCaseName } from './test-names.js';
@@ -41,8 +40,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.
   if (document.verdict === 'unknown') test('every required check was evaluated', () => expectNoFindings(document));
   for (const notice of skippedSpecNotices(selected, view, 'clusterTests')) process.stderr.write(`${notice}\n`);
-  for (const remark of [...remarkOnUnknownMembers(view), ...remarkOnUntestedMembers(view)])
-    process.stderr.write(terminalText(`Note: ${remark}.\n`));
+  for (const notice of [...withheldTestNotices(selected, outcomes), ...remarkNotices(document)]) process.stderr.write(`${notice}\n`);
   for (const failing of nothingSentTests(outcomes, 'clusterTests')) defineFindingTest(failing, retry);
   const ordered = sortBy(selected, [({ cell }) => filters['check']?.indexOf(cell.check) ?? 0]);
   for (const { id, cell } of ordered) {

@@ -1,4 +1,6 @@
 // Vitest's default reporter lists no passed or skipped test, so the plugin prints these lines before the results.
+
+import { countBy } from 'es-toolkit';
 import { failsRun } from '../../../diagnose/policy/exit-code.js';
 import type { Severity } from '../../../model/test-case.js';
 import type { Assessment } from '../../../report/assessment.js';
@@ -66,21 +68,27 @@ function unmatchedFilterNotices({ allSpecs, selectedChecks }: RunScope, selectio
 function leftOutNotices(scope: RunScope, job: RunJob): readonly string[] {
   const { filesOfOtherShards = [] } = job;
   const { clusterFile, allSpecs, selectedSpecs, listedChecks, selectedChecks } = scope;
-  const selectedNames = new Set(selectedSpecs.map(({ name }) => name));
-  const names = allSpecs.filter(({ file, name }) => file === clusterFile && !selectedNames.has(name)).map(({ name }) => `"${name}"`);
+  const selectedNames = new Set([...selectedSpecs, ...scope.unchangedSpecs].map(({ name }) => name));
+  const specs = allSpecs.filter(({ file, name }) => file === clusterFile && !selectedNames.has(name));
+  const counts = Object.entries(countBy(specs, ({ kind }) => kind)).map(([kind, count]) => plural(count, kind));
   const checkCount = listedChecks.length - selectedChecks.length;
   const leftOut = [
-    ...(names.length > 1 ? [plural(names.length, 'spec')] : names),
+    ...(specs.length > 1 ? counts : specs.map(({ name }) => `"${name}"`)),
     ...(checkCount > 0 ? [plural(checkCount, 'check')] : []),
   ];
   if (leftOut.length === 0) return [];
   const list = leftOut.join(' and ');
   if (filesOfOtherShards.some(({ file }) => file === clusterFile)) return [`Another shard runs ${list}.`];
-  const pronoun = names.length + checkCount === 1 ? 'it' : 'them';
+  const pronoun = specs.length + checkCount === 1 ? 'it' : 'them';
   const command = commandForFile(job, displayPath(clusterFile, process.cwd()));
   return [`The filter excludes ${list} in the cluster file. To run ${pronoun}: ${command}`];
 }
 
+function unchangedNotices({ unchangedSpecs }: RunScope): readonly string[] {
+  const { length } = unchangedSpecs.filter(({ spec }) => spec?.skip === undefined);
+  return length === 0 ? [] : [`${plural(length, 'spec')} skipped as unchanged. To send all specs, press a.`];
+}
+
 /** `vitest list` selects no file, and gets no notice. */
 export const filterNotices = (scope: RunScope, job: RunJob): readonly string[] =>
-  job.files.length === 0 ? [] : [...unmatchedFilterNotices(scope, job), ...leftOutNotices(scope, job)];
+  job.files.length === 0 ? [] : [...unmatchedFilterNotices(scope, job), ...leftOutNotices(scope, job), ...unchangedNotices(scope)];

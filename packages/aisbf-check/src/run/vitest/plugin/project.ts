@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { Reporter, Vitest, VitestPluginContext } from 'vitest/node';
+import { difference } from 'es-toolkit';
+import type { Reporter, TestModule, TestProject, Vitest, VitestPluginContext } from 'vitest/node';
 import { findClusterFile } from '../../../cluster-file/find-cluster-file.js';
 import { RECORDS_FOLDER } from '../../../record/file-name.js';
 import { sessionFolder } from '../session-folder.js';
@@ -8,12 +9,14 @@ import { validateOptions } from '../validate-options.js';
 import { mergeAnnotations } from './github-annotations.js';
 import { addJUnitPositions } from './junit-positions.js';
 import { type AisbfCheckOptions, PLUGIN_OPTION_RULES } from './options.js';
-import type { PluginRequest, Reply, TagSet } from './protocol.js';
+import type { PassedTests, PluginRequest, Reply, RunSummary, TagSet } from './protocol.js';
 import { excludeReproductions } from './reproductions.js';
+import { RunDisplay } from './run-display.js';
 import { RunnerProcess } from './runner-process.js';
 import { acceptNamesWithoutSeparator, SelectedFiles } from './selected-files.js';
 import { setupWarnings } from './setup-mistakes.js';
 import { shareErrors } from './shared-errors.js';
+import { listNoSpecAsSlow } from './slow-tests.js';
 import { SpecFiles } from './spec-files.js';
 import { defineTags, tagSetsToFilter } from './spec-tags.js';
 import { vitestCommand } from './vitest-command.js';
@@ -23,6 +26,21 @@ import { listenForWorkers } from './worker-socket.js';
 function listByLoading(vitest: Vitest): void {
   const collect = vitest.collect.bind(vitest);
   vitest.collect = (filters, options) => collect(filters, { ...options, staticParse: false });
+}
+
+/** Retries follow the run, so with them no failure is final while it goes. */
+function bailOf({ serializedConfig: { bail, retry } }: TestProject): number | undefined {
+  const retries = typeof retry === 'object' ? retry.count : retry;
+  return bail && !Number(retries) ? Number(bail) : undefined;
+}
+
+function failureLines({ causes = [], closing }: RunSummary, modules: readonly TestModule[], wasInterrupted: boolean): readonly string[] {
+  // A retry may have passed every test.
+  if (modules.every((module) => module.ok())) return [];
+  if (!wasInterrupted) return closing;
+  const errors = modules.flatMap(({ children }) => [...children.allTests('failed')]).flatMap((test) => test.result().errors ?? []);
+  const shown = errors.map(({ message }) => message);
+  return [...difference(causes, shown).map((cause) => `${cause}\n`), ...closing];
 }
 
 /**
@@ -52,8 +70,14 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   const folder = sessionFolder({ pid: process.pid, env: currentEnv(), say: printMessage, onEnd: (remove) => vitest.onClose(remove) });
 
   const selectedFiles = new SelectedFiles(context, specFiles.all, () => specFiles.readFilesWithChats());
+  const label = project.name ? `aisbf-check (${project.name})` : 'aisbf-check';
+  const display = new RunDisplay(label, printMessage, Boolean(vitest.config.silent));
+  const printLines = (lines: readonly string[]): void => {
+    if (lines.length > 0) printMessage(lines.join('\n'));
+  };
   let runner: RunnerProcess | undefined;
-  let closing: readonly string[] = [];
+  let summary: RunSummary | undefined;
+  let passed: PassedTests = new Map();
   let tagSets: Promise<readonly TagSet[]> | undefined;
 
   // The runner starts at the first request of a worker, so the user's `globalSetup` has already run.
@@ -68,22 +92,26 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       sessionFolder: folder,
       withAllure,
       isWatching: vitest.config.watch,
+      passed,
+      bail: bailOf(project),
       knownFiles: specFiles.all,
       ...selectedFiles.current(),
       deselectedTags,
     };
-    const newRunner = new RunnerProcess(job, { cwd: root, env: currentEnv() });
+    const newRunner = new RunnerProcess(job, { cwd: root, env: currentEnv() }, (update) => display.update(update));
     vitest.onCancel(() => newRunner.cancel());
     // Vitest calls no listener for an earlier cancellation, and lets a worker load the file that it has begun.
     if (Reflect.get(vitest, 'isCancelling') === true) newRunner.cancel();
     void newRunner.started.then((reply) => {
+      display.endCount();
       specFiles.noteRun(
         job.files.map(({ file }) => file),
         { wasBlocked: reply.type === 'error' },
       );
       if (reply.type !== 'run') return;
-      closing = reply.closing;
-      if (reply.notices.length > 0) printMessage(reply.notices.join('\n'));
+      summary = reply;
+      passed = reply.passed ?? passed;
+      printLines(reply.notices);
     });
     return newRunner;
   }
@@ -100,16 +128,20 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   function endRun(): void {
     runner?.close();
     runner = undefined;
-    closing = [];
+    summary = undefined;
     tagSets = undefined;
-    selectedFiles.announced = [];
   }
 
   const socket = await listenForWorkers(handleRequest);
   // A filter with a line sets this option only in the root configuration.
   const includeTaskLocation = [project, vitest].some(({ config }) => config.includeTaskLocation);
   project.provide('aisbfCheck', { socket: socket.path, includeTaskLocation });
+  // On a signal, Vitest exits without calling a reporter.
+  const printLastLines = (): void => printLines(display.takeLastLines());
+  process.on('exit', printLastLines);
   vitest.onClose(() => {
+    process.off('exit', printLastLines);
+    printLastLines();
     endRun();
     socket.close();
   });
@@ -120,6 +152,8 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       if (!Array.isArray(reporters)) return;
       addJUnitPositions(reporters);
       shareErrors(reporters);
+      listNoSpecAsSlow(reporters, vitest, specFiles.all);
+      display.joinLiveSummaries(reporters);
     },
     onTestRunStart(specifications) {
       endRun();
@@ -134,13 +168,16 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
     async onTestRunEnd(modules, _errors, reason) {
       // The tests of a cancelled run are skipped, which Vitest 3 takes for a success.
       if (reason === 'interrupted') process.exitCode ||= 1;
-      const lines = closing;
+      const ownModules = modules.filter(({ moduleId }) => specFiles.all.has(moduleId));
+      const lines = [
+        ...display.takeLastLines(),
+        ...(summary === undefined ? [] : failureLines(summary, ownModules, reason === 'interrupted')),
+      ];
       endRun();
-      // A retry may have passed every test.
-      if (lines.length === 0 || modules.every((module) => !specFiles.all.has(module.moduleId) || module.ok())) return;
+      selectedFiles.clear();
       // Vitest calls all reporters at once, and the others print their summary first.
       await setImmediate();
-      printMessage(lines.join('\n'));
+      printLines(lines);
     },
   };
   vitest.config.reporters.push(reporter);

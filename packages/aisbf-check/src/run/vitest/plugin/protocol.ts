@@ -22,7 +22,14 @@ export interface SelectedFile {
   readonly namePattern?: RegExp | undefined;
   /** The line numbers of filters such as `specs/a.yaml:12`. */
   readonly lines?: readonly number[] | undefined;
+  /** The positions in the file of the tests that were selected by id. The specs come first, then the checks, and then the findings. */
+  readonly positions?: readonly number[] | undefined;
+  /** Set if watch mode runs the file because something was saved. */
+  readonly isSaved?: true | undefined;
 }
+
+/** The tests that passed when they were last sent, each with the digest that its spec had then. */
+export type PassedTests = ReadonlyMap<CaseId, string>;
 
 /** The tags of a spec. */
 export type TagSet = readonly string[];
@@ -50,6 +57,9 @@ export interface RunJob extends FileSelection {
   readonly sessionFolder: string;
   readonly withAllure: boolean;
   readonly isWatching: boolean;
+  readonly passed?: PassedTests;
+  /** The run stops once this many tests have failed. */
+  readonly bail?: number | undefined;
 }
 
 export interface SpecSuite {
@@ -75,11 +85,29 @@ export type PluginRequest = WorkerRequest | { readonly type: 'tags' };
 
 export type RunnerRequest = WorkerRequest | { readonly type: 'run'; readonly job: RunJob };
 
+export interface RunSummary {
+  readonly notices: readonly string[];
+  /** The lines that follow Vitest's summary if a test still fails then. */
+  readonly closing: readonly string[];
+  /** The errors of the findings that name a cause. `--bail` keeps their tests from running. */
+  readonly causes?: readonly string[];
+  /** It is absent if nothing was sent. */
+  readonly passed?: PassedTests | undefined;
+}
+
+/** What the runner tells of its run without being asked. */
+export type RunUpdate =
+  | { readonly kind: 'count' | 'announcement' | 'cost'; readonly text: string }
+  /** The lines to print if the run is interrupted now. */
+  | { readonly kind: 'results'; readonly lines: readonly string[] };
+
+export type RunnerMessage = Reply | { readonly type: 'update'; readonly update: RunUpdate };
+
 export type Reply =
   | { readonly type: 'tags'; readonly tagSets: readonly TagSet[] }
   | { readonly type: 'tests'; readonly tests: FileTests }
   | { readonly type: 'retry'; readonly outcomes: readonly TestOutcome[] }
-  | { readonly type: 'run'; readonly notices: readonly string[]; readonly closing: readonly string[] }
+  | ({ readonly type: 'run' } & RunSummary)
   | { readonly type: 'error'; readonly error: TestOutcome };
 
 /** The message that ends a run early. It gets no reply. */

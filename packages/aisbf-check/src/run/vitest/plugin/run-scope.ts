@@ -1,3 +1,4 @@
+import { difference } from 'es-toolkit';
 import type { Check } from '../../../engine/check.js';
 import { SPECS_CHECK } from '../../../model/spec.js';
 import { onlyCases } from '../../only-cases.js';
@@ -7,12 +8,16 @@ import { findByIdOrThrow } from '../suite-plan.js';
 import { checkTestName } from '../test-names.js';
 import type { FileSelection, RunJob, SelectedFile } from './protocol.js';
 import { countTests, type ListedSpec, listChecks, listSpecs, matchesName, selectTests } from './selected-tests.js';
+import { UnchangedSpecs } from './unchanged-specs.js';
 
 /** The tests that a project has, and those that Vitest has selected. */
 export interface RunScope {
   readonly clusterFile: string;
   readonly allSpecs: readonly ListedSpec[];
   readonly selectedSpecs: readonly ListedSpec[];
+  /** The specs that watch mode does not send again. They are not among the selected ones. */
+  readonly unchangedSpecs: readonly ListedSpec[];
+  readonly memory: UnchangedSpecs;
   /** The checks that are tests of the cluster file. */
   readonly listedChecks: readonly Check[];
   readonly selectedChecks: readonly Check[];
@@ -31,18 +36,30 @@ function selectionOfChecks(clusterFile: string, { files, deselectedTags = [] }: 
 
 export function runScopeOf(subject: Subject, clusterFile: string, job: RunJob): RunScope {
   const { cluster, checks } = subject;
-  const { options, files, deselectedTags } = job;
+  const { options, deselectedTags = [] } = job;
   const allSpecs = listSpecs(subject, clusterFile);
-  const selectedSpecs = selectTests(allSpecs, files, deselectedTags);
-  const hasAllTests = countTests(selectedSpecs) === countTests(allSpecs);
-
   const wanted = options.checks ?? (options.quick === true ? 'all' : (cluster.require ?? []));
   const namedChecks = wanted === 'all' ? undefined : wanted.filter((id) => id !== SPECS_CHECK);
   const wantedChecks = namedChecks?.map((id) => findByIdOrThrow('check', id, checks)) ?? checks.filter(({ id }) => id !== SPECS_CHECK);
   const listedChecks = namedChecks === undefined ? listChecks({ cluster, checks: wantedChecks }) : wantedChecks;
-  const selection = selectionOfChecks(clusterFile, job);
-  const isWholeFile = selection !== undefined && selection.namePattern === undefined;
-  const selectedChecks = listedChecks.filter((check) => selection !== undefined && matchesName(selection, checkTestName(check)));
+
+  const specTestsIn = (path: string): number => countTests(allSpecs.filter(({ file }) => file === path));
+  const files = job.files.map((selected) => {
+    const firstFinding = specTestsIn(selected.file) + (selected.file === clusterFile ? listedChecks.length : 0);
+    // Only the tests of its whole file give a finding again.
+    return selected.positions?.some((position) => position >= firstFinding) ? { ...selected, positions: undefined } : selected;
+  });
+  const matchingSpecs = selectTests(allSpecs, files, deselectedTags);
+  const memory = new UnchangedSpecs(cluster, clusterFile, job);
+  const unchangedSpecs = memory.among(matchingSpecs);
+  const selectedSpecs = difference(matchingSpecs, unchangedSpecs);
+  const hasAllTests = countTests(selectedSpecs) === countTests(allSpecs);
+
+  const selection = selectionOfChecks(clusterFile, { files, deselectedTags });
+  const isWholeFile = selection !== undefined && (selection.namePattern ?? selection.positions) === undefined;
+  const selectedChecks = listedChecks
+    .filter((_, index) => selection?.positions?.includes(specTestsIn(clusterFile) + index) ?? true)
+    .filter((check) => selection !== undefined && matchesName(selection, checkTestName(check)));
   // A check that does not apply has no test. It still runs, because `require` may name it.
   const checksToRun = isWholeFile ? wantedChecks : selectedChecks;
 
@@ -61,6 +78,8 @@ export function runScopeOf(subject: Subject, clusterFile: string, job: RunJob): 
     clusterFile,
     allSpecs,
     selectedSpecs,
+    unchangedSpecs,
+    memory,
     listedChecks,
     selectedChecks,
     wantsAllChecks: wanted === 'all',

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { packageFolder } from '../../../model/package-info.js';
-import { CANCEL, type Reply, type RunJob, type RunnerRequest, type WorkerRequest } from './protocol.js';
+import { CANCEL, type Reply, type RunJob, type RunnerMessage, type RunnerRequest, type RunUpdate, type WorkerRequest } from './protocol.js';
 
 const STDERR_FD = 2;
 
@@ -20,7 +20,7 @@ export class RunnerProcess {
   /** The error with which all requests end after the process has exited. */
   #exitReply: Reply | undefined;
 
-  constructor(job: RunJob, options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv }) {
+  constructor(job: RunJob, options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv }, onUpdate?: (update: RunUpdate) => void) {
     this.#child = fork(join(packageFolder(), 'dist', 'vitest', 'runner-entry.js'), {
       ...options,
       execArgv: [],
@@ -28,7 +28,9 @@ export class RunnerProcess {
       // Vitest's stdout may hold a JSON report, so whatever a custom check prints goes to stderr.
       stdio: ['ignore', STDERR_FD, STDERR_FD, 'ipc'],
     });
-    this.#child.on('message', (reply: Reply) => this.#onReply(reply));
+    this.#child.on('message', (message: RunnerMessage) =>
+      message.type === 'update' ? onUpdate?.(message.update) : this.#onReply(message),
+    );
     this.#child.on('error', (error) => this.#failRequests(`failed (${error.message})`));
     this.#child.on('exit', (code, signal) => this.#failRequests(`ended with ${signal ?? `exit code ${code}`}`));
     this.started = this.#send({ type: 'run', job });

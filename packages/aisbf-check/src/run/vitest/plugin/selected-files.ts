@@ -11,9 +11,13 @@ export function acceptNamesWithoutSeparator(vitest: Vitest): void {
   vitest.setGlobalTestNamePattern(vitest.config.testNamePattern);
 }
 
+/** The id of a test is that of its file, `_` and its position. */
+const positionOf = (testId: string): number => Number(testId.split('_').at(-1));
+
 /** Tracks which spec files Vitest is about to run. A `TestSpecification` is Vitest's description of a test file, and no spec. */
 export class SelectedFiles {
   announced: readonly TestSpecification[] = [];
+  readonly #saved = new Set<TestSpecification>();
   readonly #ofOtherShards: TestSpecification[] = [];
 
   constructor(
@@ -21,6 +25,11 @@ export class SelectedFiles {
     readonly specFiles: ReadonlySet<string>,
     readFilesWithChats: () => Promise<ReadonlySet<string>>,
   ) {
+    // Vitest calls this filter after a change of a file, and not for a key or a button.
+    context.vitest.onFilterWatchedSpecification((specification) => {
+      this.#saved.add(specification);
+      return true;
+    });
     const { shard, sequence } = context.vitest.config;
     if (shard === undefined) return;
     const ofOtherShards = this.#ofOtherShards;
@@ -44,6 +53,11 @@ export class SelectedFiles {
     };
   }
 
+  clear(): void {
+    this.announced = [];
+    this.#saved.clear();
+  }
+
   current(): FileSelection {
     return {
       files: this.#specFilesOf(difference(this.announced, this.#ofOtherShards)),
@@ -55,10 +69,12 @@ export class SelectedFiles {
     const { project } = this.context;
     return specifications
       .filter((specification) => specification.project === project && this.specFiles.has(specification.moduleId))
-      .map(({ moduleId, testNamePattern, testLines }) => ({
-        file: moduleId,
-        namePattern: testNamePattern ?? project.serializedConfig.testNamePattern,
-        lines: testLines,
+      .map((specification) => ({
+        file: specification.moduleId,
+        namePattern: specification.testNamePattern ?? project.serializedConfig.testNamePattern,
+        lines: specification.testLines,
+        positions: specification.testIds?.map(positionOf),
+        isSaved: this.#saved.has(specification) || undefined,
       }));
   }
 }

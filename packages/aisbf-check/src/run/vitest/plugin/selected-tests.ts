@@ -15,6 +15,7 @@ import { fullTestName, type NamedSpec, specTestName } from '../test-names.js';
 import type { SelectedFile, TagSet } from './protocol.js';
 
 export interface ListedSpec {
+  readonly kind: 'spec' | 'route' | 'consistency item';
   /** The parsed spec. A short form has none, because built-in checks run its tests. */
   readonly spec?: Spec;
   /** The absolute path of the file that declares the spec. */
@@ -66,32 +67,37 @@ export function listSpecs(clusterAndChecks: Subject, declaringFile: string): rea
     name: terminalText(name),
     tests: (casesByName.get(name) ?? []).map((testCase) => ({ id: caseId(testCase), name: testName(testCase, spec) })),
   });
-  const listShortForm = (name: string, identities: readonly string[]) => ({
+  const listShortForm = (kind: ListedSpec['kind'], name: string, identities: readonly string[]) => ({
     ...nameAndTests(name, { identities }),
+    kind,
     file: declaringFile,
     at: positions.get(name),
   });
   return [
-    ...cluster.routes.map(({ id, identities }) => listShortForm(routeSpecName(id), identities)),
-    ...cluster.consistency.map(({ id }) => listShortForm(consistencySpecName(id), [])),
-    ...(cluster.specs ?? []).map((spec) => ({ ...nameAndTests(spec.name, spec), spec, file: resolve(spec.file), at: spec.at })),
+    ...cluster.routes.map(({ id, identities }) => listShortForm('route', routeSpecName(id), identities)),
+    ...cluster.consistency.map(({ id }) => listShortForm('consistency item', consistencySpecName(id), [])),
+    ...(cluster.specs ?? []).map(
+      (spec): ListedSpec => ({ ...nameAndTests(spec.name, spec), kind: 'spec', spec, file: resolve(spec.file), at: spec.at }),
+    ),
   ].filter(({ tests }) => tests.length > 0);
 }
 
-/** Applies Vitest's file, name, tag and line filters in advance, so that only selected tests are probed. Returns the remaining specs in file order. */
+/** Applies Vitest's file, name, tag, line and id filters in advance, so that only selected tests are probed. Returns the remaining specs in file order. */
 export function selectTests(
   specs: readonly ListedSpec[],
   files: readonly SelectedFile[],
   deselectedTags: readonly TagSet[] = [],
 ): readonly ListedSpec[] {
   const passesTagFilter = ({ spec }: ListedSpec): boolean => !deselectedTags.some((tags) => isEqual(tags, spec?.tags ?? []));
-  const byFile = groupBy(specs.filter(passesTagFilter), ({ file }) => file);
-  return files.flatMap(({ file, namePattern, lines = [] }) =>
-    (byFile[file] ?? []).flatMap((listed) => {
+  const byFile = groupBy(specs, ({ file }) => file);
+  return files.flatMap(({ file, namePattern, lines = [], positions }) => {
+    const ofFile = byFile[file] ?? [];
+    const chosen = new Set(ofFile.flatMap(({ tests }) => tests).filter((_, position) => positions?.includes(position) ?? true));
+    return ofFile.filter(passesTagFilter).flatMap((listed) => {
       const passesLineFilter = lines.length === 0 || lines.some((line) => line === listed.at?.line);
       if (!passesLineFilter) return [];
-      const tests = listed.tests.filter(({ name }) => matchesName({ namePattern }, fullTestName(listed.name, name)));
+      const tests = listed.tests.filter((test) => chosen.has(test) && matchesName({ namePattern }, fullTestName(listed.name, test.name)));
       return tests.length === 0 ? [] : [{ ...listed, tests }];
-    }),
-  );
+    });
+  });
 }

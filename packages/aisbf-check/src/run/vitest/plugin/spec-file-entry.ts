@@ -50,11 +50,13 @@ export async function defineSpecFile(file: string): Promise<void> {
   const { findings, specs, checks } = reply.tests;
   const access: SuiteAccess = vitest.TestRunner ?? (await import(/* @vite-ignore */ EARLIER_ENTRY));
   const fileSuite = access.getCurrentSuite();
-  for (const finding of findings) defineFindingTest(finding, retry);
-  const findingTasks = fileSuite.tasks.filter((task) => task.type === 'test');
   for (const spec of specs) defineSpec(spec, fileSuite);
   for (const check of checks) defineFindingTest(check, retry);
   if (specs.length + checks.length === 0) vitest.test.skip('no spec of this file has a test');
+  // The id of a test is its position, so the tests that come and go are the last.
+  const firstFinding = fileSuite.tasks.length;
+  for (const finding of findings) defineFindingTest(finding, retry);
+  const findingTasks = fileSuite.tasks.slice(firstFinding).filter((task) => task.type === 'test');
   // A filter selects specs, but must not hide findings, so this hook forces them to run.
   vitest.beforeAll(() => {
     for (const task of findingTasks) task.mode = 'run';

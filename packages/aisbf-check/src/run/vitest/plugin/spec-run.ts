@@ -1,15 +1,12 @@
-import { difference, groupBy } from 'es-toolkit';
+import { groupBy, noop } from 'es-toolkit';
 import { declaringFileOf, readClusterSource } from '../../../cluster-file/declaring-file.js';
 import { shortageOf } from '../../../cluster-file/dns-names.js';
 import type { CaseId } from '../../../model/case-id.js';
 import { durationMs } from '../../../model/duration.js';
-import type { RunEvent } from '../../../record/events.js';
-import { remarkOnBypassedCache } from '../../../report/bypassed-cache.js';
-import { remarkOnUnknownMembers } from '../../../report/cooldown-remarks.js';
-import { remarkOnSpelling } from '../../../report/respelt-models.js';
+import type { RunEvent, RunRecord } from '../../../record/events.js';
 import { rolloutText } from '../../../report/rollout-text.js';
+import { costText } from '../../../report/terminal-notes.js';
 import { terminalText } from '../../../report/terminal-text.js';
-import { remarkOnUntestedMembers } from '../../../report/untested-members.js';
 import { readShortForms } from '../../../specs/file/read-short-forms.js';
 import { testFilesOf } from '../../../specs/file/spec-entries.js';
 import { settleAssessment } from '../../assess.js';
@@ -20,24 +17,22 @@ import { readBaseline } from '../../stored/baseline.js';
 import { type Waited, waitForNodes } from '../../wait-for-nodes.js';
 import { CaseOutcomes, NOT_IN_RUN } from '../case-outcomes.js';
 import { findingTests } from '../finding-tests.js';
+import { remarkNotices } from '../remark-notices.js';
 import { createRetry } from '../retries.js';
 import { addSpent, followUpOptions, NOTHING_SPENT, runInSession } from '../session-run.js';
-import { nothingSentTests, skippedSpecNotices } from '../skipped-specs.js';
+import { nothingSentTests, skippedSpecNotices, withheldTestNotices } from '../skipped-specs.js';
 import { checkTestName } from '../test-names.js';
 import type { Retry, TestOutcome } from '../test-outcome.js';
 import { throwWithEnvAdvice } from '../unset-variables.js';
 import { checkTest, deselectedCheckTest, inconclusiveTests, unshownVerdictTests } from './check-tests.js';
 import { fileOfFinding } from './finding-file.js';
-import { coverageNotices, filterNotices, findingNotices } from './notices.js';
-import type { FileTests, RunJob } from './protocol.js';
+import { coverageNotices, filterNotices, findingNotices, inPluginTerms } from './notices.js';
+import type { FileTests, RunJob, RunSummary, RunUpdate } from './protocol.js';
 import { closingLines, commandForFile, pathForUser, saveRecord } from './red-run.js';
 import { type RunScope, runScopeOf } from './run-scope.js';
-import type { ListedSpec } from './selected-tests.js';
+import { RunUpdates } from './run-updates.js';
 
-export interface SpecRun {
-  readonly notices: readonly string[];
-  /** The lines that follow Vitest's summary if a test still fails then. */
-  readonly closing: readonly string[];
+export interface SpecRun extends RunSummary {
   readonly testsOf: (file: string) => FileTests;
   readonly retry: Retry;
 }
@@ -50,8 +45,14 @@ function outcomeOf(id: CaseId, isShortForm: boolean, outcomes: CaseOutcomes): Te
 }
 
 /** @param outcomes those of the run, or one outcome for all tests */
-function suitesOf(specs: readonly ListedSpec[], file: string, outcomes: CaseOutcomes | TestOutcome): FileTests['specs'] {
-  return specs
+function suitesOf({ allSpecs, unchangedSpecs }: RunScope, file: string, outcomes: CaseOutcomes | TestOutcome): FileTests['specs'] {
+  const unchanged = new Map(
+    unchangedSpecs.map(({ name, spec }): [string, TestOutcome] => [
+      name,
+      { state: 'skipped', message: terminalText(spec?.skip ?? 'unchanged since it was last sent') },
+    ]),
+  );
+  return allSpecs
     .filter((listed) => listed.file === file)
     .map(({ spec, name, at, tests }) => ({
       name,
@@ -59,7 +60,8 @@ function suitesOf(specs: readonly ListedSpec[], file: string, outcomes: CaseOutc
       tests: tests.map((listedTest) => ({
         ...listedTest,
         tags: spec?.tags,
-        outcome: outcomes instanceof CaseOutcomes ? outcomeOf(listedTest.id, spec === undefined, outcomes) : outcomes,
+        outcome:
+          unchanged.get(name) ?? (outcomes instanceof CaseOutcomes ? outcomeOf(listedTest.id, spec === undefined, outcomes) : outcomes),
       })),
     }));
 }
@@ -67,12 +69,14 @@ function suitesOf(specs: readonly ListedSpec[], file: string, outcomes: CaseOutc
 const CANCELLED: TestOutcome = { state: 'skipped', message: 'the run was cancelled' };
 
 /** A cancelled run says nothing about the cluster. The plugin's reporter keeps it from passing. */
-function cancelledRun({ allSpecs, listedChecks, clusterFile }: RunScope): SpecRun {
+function cancelledRun(scope: RunScope): SpecRun {
+  const { selectedSpecs, listedChecks, clusterFile, memory } = scope;
   const checks = listedChecks.map((check) => ({ name: checkTestName(check), outcome: CANCELLED, cases: [] }));
   return {
     notices: [],
     closing: [],
-    testsOf: (file) => ({ findings: [], specs: suitesOf(allSpecs, file, CANCELLED), checks: file === clusterFile ? checks : [] }),
+    passed: memory.passedAfter(selectedSpecs),
+    testsOf: (file) => ({ findings: [], specs: suitesOf(scope, file, CANCELLED), checks: file === clusterFile ? checks : [] }),
     retry: async () => [],
   };
 }
@@ -111,7 +115,7 @@ function assertCanRun({ cluster }: Subject, { allSpecs }: RunScope, { isWatching
  * Loads the cluster file and its specs, and runs the tests that Vitest has selected.
  * @throws before anything is sent, if a file or an option has a mistake
  */
-export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRun> {
+export async function runSpecs(job: RunJob, signal: AbortSignal, onUpdate: (update: RunUpdate) => void = noop): Promise<SpecRun> {
   const { options, sessionFolder, withAllure } = job;
   const { allow, proxy, record, failOn, timeoutMs } = options;
   const warnings: string[] = [];
@@ -124,16 +128,15 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const scope = runScopeOf(clusterAndChecks, (await testFilesOf(options.cluster)).declaringFile, job);
   if (signal.aborted) return cancelledRun(scope);
   assertCanRun(clusterAndChecks, scope, job);
-  const { allSpecs, selectedSpecs, selectedChecks, narrowed } = scope;
-  const deselectedChecks = difference(scope.listedChecks, selectedChecks).map(deselectedCheckTest);
+  const { selectedSpecs, listedChecks, selectedChecks, narrowed } = scope;
   if (selectedSpecs.length === 0 && !scope.runsClusterFile)
     return {
       notices: [...warnings, ...filterNotices(scope, job)],
       closing: [],
       testsOf: (file) => ({
         findings: [],
-        specs: suitesOf(allSpecs, file, NOT_IN_RUN),
-        checks: file === scope.clusterFile ? deselectedChecks : [],
+        specs: suitesOf(scope, file, NOT_IN_RUN),
+        checks: file === scope.clusterFile ? listedChecks.map(deselectedCheckTest) : [],
       }),
       retry: async () => [],
     };
@@ -144,51 +147,79 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const baseline = await readBaseline(options.baseline, currentRun, process.cwd());
   const runOptions = { cluster, rollout, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const events: RunEvent[] = [];
-  const run = await runInSession(sessionFolder, { ...runOptions, onEvent: (event) => void events.push(event) });
+  using updates = new RunUpdates(onUpdate, signal);
+  const run = await runInSession(sessionFolder, {
+    ...runOptions,
+    // A finding is a failed test too.
+    first: job.bail === 1,
+    maxFailedTests: job.bail,
+    tally: updates.tally,
+    onFinding: updates.progress.finding,
+    onWaiting: updates.progress.waiting,
+    onEvent(event) {
+      events.push(event);
+      updates.event(event);
+    },
+  });
+  // Retries share the budget of the first run, so their spending is added up.
+  let spent = NOTHING_SPENT;
+  let durationMs = 0;
+  function addCost({ ended }: RunRecord): void {
+    spent = addSpent(spent, ended?.spent);
+    durationMs += ended?.durationMs ?? 0;
+    onUpdate({ kind: 'cost', text: costText(spent, durationMs) });
+  }
+  const { ended } = run.view.record;
+  if (!signal.aborted || ended?.spent.completions) addCost(run.view.record);
   if (signal.aborted) return cancelledRun(scope);
+  updates.complete(run.document.findings);
   const selectedIds = new Set(selectedSpecs.flatMap(({ tests }) => idsOf(tests)));
-  const settleOptions = { failOn, mustRunOneOf: selectedIds, mayTestNothing: true };
+  const settleOptions = {
+    failOn,
+    mustRunOneOf: scope.unchangedSpecs.length === 0 && ended?.certain === undefined ? selectedIds : undefined,
+    mayTestNothing: true,
+  };
   const savedIfRed = () =>
     settleAssessment(run, settleOptions).exitCode === 0 ? undefined : saveRecord(events, cluster.name, job, onWarning);
   const recordPath = run.recordPath === undefined ? savedIfRed() : pathForUser(run.recordPath, job);
   const result = { ...run, document: { ...run.document, record: recordPath ?? null } };
   const commandForSpec = (file: string, line: number): string => commandForFile(job, file, line);
-  const outcomes = new CaseOutcomes(result, { ...settleOptions, withAllure, commandForSpec });
+  const outcomes = new CaseOutcomes(result, { ...settleOptions, withAllure, commandForSpec, showsEveryFinding: true });
   const selectedCases = result.view.cells.filter(({ id }) => selectedIds.has(id));
   const runTests = [...findingTests(outcomes), ...inconclusiveTests(outcomes), ...nothingSentTests(outcomes, 'aisbfCheck')];
   runTests.push(...unshownVerdictTests(outcomes, runTests));
   const findingsByFile = groupBy(runTests, (finding) => fileOfFinding(finding, scope, outcomes));
   const checkTests = selectedChecks.map((check) => checkTest(check, outcomes, runTests));
 
-  // Retries share the budget of the first run, so their spending is added up.
-  let spent = addSpent(NOTHING_SPENT, result.view.record.ended?.spent);
   const retry = createRetry(outcomes, async (cases) => {
     const retryResult = await runInSession(sessionFolder, {
       ...followUpOptions(runOptions, result.view, spent),
       checks: onlyCases(checks, cases),
     });
-    spent = addSpent(spent, retryResult.view.record.ended?.spent);
+    addCost(retryResult.view.record);
     return retryResult;
   });
   return {
     notices: [
       ...warnings,
       ...findingNotices(result.document, failOn),
-      ...[
-        ...remarkOnUnknownMembers(result.view),
-        ...remarkOnSpelling(result.view),
-        ...remarkOnBypassedCache(result.view),
-        ...remarkOnUntestedMembers(result.view),
-      ].map((remark) => terminalText(`Note: ${remark}.`)),
+      ...remarkNotices(result.document).map(inPluginTerms),
       ...coverageNotices(result, scope, checkTests),
       ...filterNotices(scope, job),
       ...skippedSpecNotices(selectedCases, result.view, 'aisbfCheck'),
+      ...withheldTestNotices(selectedCases, outcomes),
+      ...(ended?.certain === undefined ? [] : [`The run ended ${ended.interrupted} (--bail).`]),
     ],
+    causes: runTests.flatMap(({ outcome }) => (outcome.state === 'failed' && outcome.position === undefined ? [outcome.message] : [])),
+    passed: scope.memory.passedAfter(selectedSpecs, outcomes, runTests),
     closing: closingLines(outcomes, job),
     testsOf: (file) => ({
       findings: findingsByFile[file] ?? [],
-      specs: suitesOf(allSpecs, file, outcomes),
-      checks: file === scope.clusterFile ? [...checkTests, ...deselectedChecks] : [],
+      specs: suitesOf(scope, file, outcomes),
+      checks:
+        file === scope.clusterFile
+          ? listedChecks.map((check) => checkTests[selectedChecks.indexOf(check)] ?? deselectedCheckTest(check))
+          : [],
     }),
     retry,
   };

@@ -1,0 +1,102 @@
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { uniq } from 'es-toolkit';
+import { afterEach, expect, test, vi } from 'vitest';
+import type { PassedTests, RunJob, SelectedFile } from '../../../packages/aisbf-check/src/run/vitest/plugin/protocol.js';
+import { runSpecs } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
+import { completion, startCluster } from '../../probe/specs/scripted-cluster.js';
+import { type Answer, errorOf, respondWith } from '../../probe/specs/scripted-providers.js';
+
+afterEach(() => void vi.unstubAllEnvs());
+
+const chat = (name: string, keys = '', model = 'east/big'): string =>
+  `- { name: ${name}, chat: { model: ${model}, prompt: ${name} }, ${keys} }\n`;
+const WRONG = 'expect: { content: Paris }';
+
+/** Does what the runner processes of one watch session do, on two nodes. */
+async function aSession(specs: string, answer: Answer = () => undefined) {
+  const sent: string[] = [];
+  const respond = respondWith((received) => {
+    if (!received.isBuiltIn) sent.push(`${/spec-(\w)/.exec(received.prompt)?.[1]} ${received.node}`);
+    return answer(received);
+  });
+  const setup = { nodeIds: ['n1', 'n2'], clusterKeys: 'require: [specs]', files: { 'schema.json': '{ "required": ["id"] }' } };
+  const { cluster, folder, env } = await startCluster(`defaults: { as: ops }\nspecs:\n${specs}`, respond, setup);
+  for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+  const file = join(folder, 'app.yaml');
+  let passed: PassedTests = new Map();
+  async function run(filter: Omit<SelectedFile, 'file'> = {}, more: Partial<RunJob> = {}) {
+    const job = { options: { cluster, allow: ['spends' as const] }, sessionFolder: folder, withAllure: false, isWatching: true, passed };
+    const result = await runSpecs({ ...job, files: [{ file, ...filter }], ...more }, new AbortController().signal);
+    passed = result.passed ?? passed;
+    const { specs: suites, findings } = result.testsOf(file);
+    const tests = uniq(sent.splice(0)).toSorted();
+    const outcomes = suites.map((suite) => suite.tests.map(({ outcome }) => outcome));
+    const states = outcomes.map((ofSpec) => uniq(ofSpec.map(({ state }) => state)).join());
+    return { ...result, findings, outcomes, states, tests, specs: uniq(tests.map(([name]) => name)).join('') };
+  }
+  const edit = (name: string, from: string, to: string): void =>
+    writeFileSync(join(folder, name), readFileSync(join(folder, name), 'utf8').replace(from, to));
+  return { run, edit, file };
+}
+
+test.for([
+  ['an expectation', 'app.yaml', 'content: ok', 'content: { contains: o }', 'ac'],
+  ['a comment that moves all specs', 'app.yaml', 'specs:', '# note\nspecs:', 'c'],
+  ['the defaults', 'app.yaml', 'as: ops', 'as: ops, timeoutMs: 50000', 'abc'],
+  ['a file that one spec loads', 'schema.json', 'id', 'model', 'bc'],
+  ['the cluster file', 'aisbf-check.yaml', 'name: test', 'name: shop', 'abc'],
+] as const)('saving %s sends the specs that it affects, and the one that failed', async ([, name, from, to, specs]) => {
+  const { run, edit } = await aSession(
+    chat('spec-a', 'expect: { content: ok }') + chat('spec-b', 'expect: { schema: ./schema.json }') + chat('spec-c', WRONG),
+  );
+  await run();
+  edit(name, from, to);
+  const states = [...['a', 'b'].map((spec) => (specs.includes(spec) ? 'passed' : 'skipped')), 'failed'];
+  expect(await run({ isSaved: true })).toMatchObject({ specs, states });
+  expect((await run()).specs).toBe('abc');
+});
+
+test('a spec is unchanged only once all its tests have passed, and a skipped spec beside it fails nothing', async () => {
+  const { run, file } = await aSession(chat('spec-a'));
+  await run({ namePattern: /n1/ });
+  expect((await run({ isSaved: true })).specs).toBe('a');
+  appendFileSync(file, chat('spec-b', 'skip: later'));
+  const notices = [expect.stringContaining('1 spec skipped as unchanged')];
+  expect(await run({ isSaved: true })).toMatchObject({ specs: '', states: ['skipped', 'skipped'], findings: [], notices });
+});
+
+test('the id of a test sends only that test, and the id of a finding its file', async () => {
+  const { run } = await aSession(chat('spec-a', WRONG) + chat('spec-b'));
+  expect((await run({ positions: [3] })).tests).toEqual(['b n2']);
+  expect((await run({ positions: [4] })).specs).toBe('ab');
+});
+
+test.for([
+  [1, 'a', ['failed', 'skipped', 'skipped']],
+  [3, 'ab', ['failed', 'failed', 'skipped']],
+  [5, 'abc', ['failed', 'failed', 'passed']],
+] as const)('--bail %d sends the specs %s', async ([bail, specs, states]) => {
+  const { run } = await aSession(chat('spec-a', WRONG) + chat('spec-b', WRONG) + chat('spec-c'));
+  expect(await run({}, { bail })).toMatchObject({ specs, states, closing: expect.arrayContaining([expect.stringMatching(/^ERROR/)]) });
+});
+
+test('tests that a dead provider keeps from being sent are skipped, and its finding fails', async () => {
+  const { run } = await aSession(chat('spec-a') + chat('spec-b'), () => errorOf(503, 'down'));
+  const { states, outcomes, findings, notices } = await run();
+  expect(states[1]).toBe('skipped');
+  expect(outcomes[1]?.[0]?.message).toMatch(/^not sent.*east.*\(finding: /);
+  expect(findings).toMatchObject([{ outcome: { state: 'failed' } }]);
+  expect(notices).toContainEqual(expect.stringMatching(/^\d tests skipped and not sent/));
+});
+
+test('different replies fail with one error, which has them and every missed expectation', async () => {
+  const { run } = await aSession(chat('spec-a', 'expect: { contentJson: { price: 90, nights: 3 } }'), ({ node }) =>
+    completion({ content: JSON.stringify({ nights: 2, by: node }) }),
+  );
+  const [first, second] = (await run()).outcomes.flat();
+  expect(first?.message).toMatch(
+    /^expected price .*\nAlso: expected nights .*, got 2\nReply: {"nights":2,"by":"n1"} \(on n1.*\nReply: .*n2/,
+  );
+  expect(second?.message).toBe(first?.message);
+});
