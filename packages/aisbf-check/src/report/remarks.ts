@@ -45,7 +45,7 @@ function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
   return [`${plural(failures.length, 'probe')} failed for reasons that no finding explains: ${listed.join(', ')}`];
 }
 
-function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): readonly string[] {
+export function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): readonly string[] {
   const suspects = findings.flatMap(({ culprits }) => culprits);
   const suspectedProviders = suspects.filter(({ factor }) => factor === 'provider').map(({ level }) => level);
   return blockingProviders(view)

@@ -40,7 +40,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.
   if (document.verdict === 'unknown') test('every required check was evaluated', () => expectNoFindings(document));
   for (const notice of skippedSpecNotices(selected, view, 'clusterTests')) process.stderr.write(`${notice}\n`);
-  for (const notice of [...withheldTestNotices(selected, outcomes), ...remarkNotices(document)]) process.stderr.write(`${notice}\n`);
+  for (const notice of [...withheldTestNotices(selected, outcomes), ...remarkNotices(run.result)]) process.stderr.write(`${notice}\n`);
   for (const failing of nothingSentTests(outcomes, 'clusterTests')) defineFindingTest(failing, retry);
   const ordered = sortBy(selected, [({ cell }) => filters['check']?.indexOf(cell.check) ?? 0]);
   for (const { id, cell } of ordered) {
