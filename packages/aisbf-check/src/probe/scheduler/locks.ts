@@ -1,14 +1,7 @@
+import { once, sortBy } from 'es-toolkit';
+
 /** Releases what was acquired. Further calls have no effect. */
 export type Release = () => void;
-
-function once(work: () => void): Release {
-  let done = false;
-  return () => {
-    if (done) return;
-    done = true;
-    work();
-  };
-}
 
 export class Semaphore {
   #free: number;
@@ -71,17 +64,19 @@ class GroupLock {
 /** Names a lock to acquire. Holders with the same `group` share it, and without a group it is exclusive. */
 export interface LockRequest {
   readonly key: string;
+  /** Requests with the same key must have the same rank. */
+  readonly rank: number;
   readonly group?: string;
 }
 
-/** A set of named locks. They are always acquired in alphabetical order, which rules out deadlocks. */
+/** A set of named locks. They are always acquired in the order of their ranks and then keys, which rules out deadlocks. */
 export class Locks {
   readonly #locks = new Map<string, GroupLock>();
 
   async acquire(requests: readonly LockRequest[]): Promise<Release> {
     if (requests.length === 0) return () => undefined;
     const uniqueByKey = new Map(requests.map((request) => [request.key, request]));
-    const inOrder = [...uniqueByKey.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
+    const inOrder = sortBy([...uniqueByKey.values()], ['rank', 'key']);
     const held: Release[] = [];
     for (const { key, group } of inOrder) held.push(await this.#lock(key).acquire(group));
     return () => {

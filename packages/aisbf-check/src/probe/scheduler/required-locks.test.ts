@@ -25,9 +25,9 @@ describe('chats over a rotation whose members are unknown', () => {
     const shared = exclusive(chatTo(n1, 'alice', 'rotation/support')).filter((key) =>
       exclusive(chatTo(n2, 'root1', 'rotation/support')).includes(key),
     );
-    expect(shared).toEqual(['aa group rotation/support']);
-    expect(exclusive(chatTo({ kind: 'balancer' }, 'root1', 'rotation/support'))).toContain('aa group rotation/support');
-    expect(exclusive(chatTo(n2, 'root1', 'autoselect/chat'))).not.toContain('aa group rotation/support');
+    expect(shared).toEqual(['group rotation/support']);
+    expect(exclusive(chatTo({ kind: 'balancer' }, 'root1', 'rotation/support'))).toContain('group rotation/support');
+    expect(exclusive(chatTo(n2, 'root1', 'autoselect/chat'))).not.toContain('group rotation/support');
   });
 
   it('are forbidden on every target after a provider failure, unless harm is allowed', () => {

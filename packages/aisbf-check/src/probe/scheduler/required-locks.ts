@@ -3,7 +3,8 @@ import { destinationName } from '../../model/key.js';
 import type { BracketRequest, HttpRequest } from '../../model/probe-request.js';
 import type { LockRequest } from './locks.js';
 
-// Locks are acquired in alphabetical order of their keys. The prefixes `a`, `aa`, `b` and `d` exist only to fix that order.
+/** A lock of a lower rank is acquired first. */
+const RANK = { test: 0, token: 1, providerGroup: 2, provider: 3, order: 4 } as const;
 
 /** Returns the targets that may serve a request. Through the balancer that is every node that is not draining. */
 export function possibleTargetsOf(request: HttpRequest, cluster: Cluster): readonly string[] {
@@ -11,7 +12,7 @@ export function possibleTargetsOf(request: HttpRequest, cluster: Cluster): reado
   return cluster.nodes.filter((node) => node.drain === undefined).map((node) => node.id);
 }
 
-export const bearerKey = (request: HttpRequest): string => `a bearer ${JSON.stringify(request.bearer)}`;
+export const bearerKey = (request: HttpRequest): string => `bearer ${JSON.stringify(request.bearer)}`;
 
 /** These locks let each provider get one chat at a time from each node. */
 export function chatLocks(request: HttpRequest, cluster: Cluster, isTokenLocked: boolean): readonly LockRequest[] {
@@ -19,20 +20,20 @@ export function chatLocks(request: HttpRequest, cluster: Cluster, isTokenLocked:
   const { sentinel, providers = [] } = request.chat;
   const locks: LockRequest[] = [];
   // A route with unknown providers gets one chat at a time in the whole cluster.
-  if (sentinel !== undefined) locks.push({ key: `aa group ${sentinel}` });
-  if (!isTokenLocked) locks.push({ key: bearerKey(request), group: 'completion' });
+  if (sentinel !== undefined) locks.push({ rank: RANK.providerGroup, key: `group ${sentinel}` });
+  if (!isTokenLocked) locks.push({ rank: RANK.token, key: bearerKey(request), group: 'completion' });
   for (const target of possibleTargetsOf(request, cluster)) {
-    for (const provider of providers) locks.push({ key: `b provider ${provider} on ${target}` });
+    for (const provider of providers) locks.push({ rank: RANK.provider, key: `provider ${provider} on ${target}` });
   }
   return locks;
 }
 
 /** Returns the lock under which requests go to a target one by one, for checks that depend on the order of arrival. */
-export const orderLock = ({ to }: HttpRequest): LockRequest => ({ key: `d order ${destinationName(to)}` });
+export const orderLock = ({ to }: HttpRequest): LockRequest => ({ rank: RANK.order, key: `order ${destinationName(to)}` });
 
 /** While a bracket measures how much a usage counter rises, no other chat may use the bracket's tokens. */
 export function tokenLocks(brackets: readonly BracketRequest[]): readonly LockRequest[] {
   const measuresUsage = (bracket: BracketRequest): boolean => bracket.after.some((step) => step.until.kind === 'risen-by');
   const chats = brackets.filter(measuresUsage).flatMap((bracket) => bracket.stimuli.filter((request) => request.chat));
-  return chats.map((chat) => ({ key: bearerKey(chat) }));
+  return chats.map((chat) => ({ rank: RANK.token, key: bearerKey(chat) }));
 }
