@@ -119,13 +119,13 @@ describe('a spec file', async () => {
   const [full, filtered, empty, mistaken] = [await load('full', true), await load('full'), await load('empty'), await load('mistaken')];
   for (const task of filtered.tests) task.mode = 'skip';
 
-  test('lists findings, specs and checks in that order', () => expect(full.names).toEqual(['finding', 'a > on n1', 'b > on n1', 'c', 'd']));
+  test('lists specs, checks and findings in that order', () => expect(full.names).toEqual(['a > on n1', 'b > on n1', 'c', 'd', 'finding']));
   test('gives a test the tags and the line of its spec, and the location on request', () => {
-    expect(full.tests[1]).toMatchObject({ tags: ['smoke'], meta: { specLine: 3 }, location });
-    expect(filtered.tests[1]?.location).not.toEqual(location);
+    expect(full.tests[0]).toMatchObject({ tags: ['smoke'], meta: { specLine: 3 }, location });
+    expect(filtered.tests[0]?.location).not.toEqual(location);
   });
   test('runs its findings in spite of a filter', () =>
-    expect(filtered.tests.map(({ mode }) => mode)).toEqual(['run', 'skip', 'skip', 'skip', 'skip']));
+    expect(filtered.tests.map(({ mode }) => mode)).toEqual(['skip', 'skip', 'skip', 'skip', 'run']));
   test('tells the plugin which tags the filter rejects', () => expect(deselected[0]).toEqual([['slow']]));
   test('gets the result of a retry from the plugin', async () => expect(await attempt(full.tests[1], 1)).toEqual(['wrong again']));
   test('has a skipped test if it has no other', () => expect(empty.tests).toMatchObject([{ mode: 'skip' }]));
