@@ -40,7 +40,7 @@ function drawBehaviour(pick: Picker, members: readonly string[], nodes: readonly
   const gives = pick<Behaviour['gives']>(400, 401, 404, 500, 500, 'cut');
   const oneNode = { nodes: [pickOf(pick, nodes)] };
   if (gives === 'cut') return { member: providerOf(member), gives, ...oneNode };
-  return { member, gives, ...pick({}, oneNode), ...pick({}, { ifPromptHas: QUESTION }) };
+  return { member, gives, ...pick<Partial<Behaviour>>({}, oneNode), ...pick({}, { ifPromptHas: QUESTION }) };
 }
 
 /** Draws a route with one broken member. Applications call that route unless it is idle, and a model of that provider wherever it works. */
