@@ -127,7 +127,7 @@ describe('a spec file', async () => {
   test('runs its findings in spite of a filter', () =>
     expect(filtered.tests.map(({ mode }) => mode)).toEqual(['skip', 'skip', 'skip', 'skip', 'run']));
   test('tells the plugin which tags the filter rejects', () => expect(deselected[0]).toEqual([['slow']]));
-  test('gets the result of a retry from the plugin', async () => expect(await attempt(full.tests[1], 1)).toEqual(['wrong again']));
+  test('gets the result of a retry from the plugin', async () => expect(await attempt(full.tests[0], 1)).toEqual(['wrong again']));
   test('has a skipped test if it has no other', () => expect(empty.tests).toMatchObject([{ mode: 'skip' }]));
   test('fails to load with the error of the run', () => expect(mistaken.error).toBe('a typo'));
 });
