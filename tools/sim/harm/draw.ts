@@ -59,7 +59,11 @@ export function drawScenario(seed: number): Scenario {
   const onRoute = { model: route, asksLikeSpecs: pick(true, true, false) };
   const direct = members
     .filter((member) => providerOf(member) === providerOf(broken.member))
-    .map((model) => ({ model, nodes: nodeIds.filter((node) => !appliesTo(broken, model, node, '')), ...pick({}, {}, { everyMs: 6 * chatMs }) }))
+    .map((model) => ({
+      model,
+      nodes: nodeIds.filter((node) => !appliesTo(broken, model, node, '')),
+      ...pick({}, {}, { everyMs: 6 * chatMs }),
+    }))
     .filter((application) => application.nodes.length > 0)
     .toSorted((a, b) => b.nodes.length - a.nodes.length)
     .slice(0, 1);
