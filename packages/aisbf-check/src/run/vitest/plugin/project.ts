@@ -136,12 +136,9 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   // A filter with a line sets this option only in the root configuration.
   const includeTaskLocation = [project, vitest].some(({ config }) => config.includeTaskLocation);
   project.provide('aisbfCheck', { socket: socket.path, includeTaskLocation });
-  // On a signal, Vitest exits without calling a reporter. The listener of Vitest 3 also keeps later listeners from running.
-  const printLastLines = (): void => printLines(display.takeLastLines());
-  process.prependListener('exit', printLastLines);
+  // On a signal, Vitest exits without calling a reporter. Its live summary would overwrite lines that are printed after this hook.
+  vitest.logger.onTerminalCleanup(() => printLines(display.takeLastLines()));
   vitest.onClose(() => {
-    process.off('exit', printLastLines);
-    printLastLines();
     endRun();
     socket.close();
   });
