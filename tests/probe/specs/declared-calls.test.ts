@@ -7,6 +7,7 @@ import { completion, type Received, type Reply, runSpecs } from './scripted-clus
 const SPEC = '- { name: support, as: ops, chat: { model: "rotation/support", prompt: hi } }';
 const ROTATIONS = { support: { model_name: 'support', models: ['alpha', 'beta'].map((id) => ({ name: 'm', provider_id: id })) } };
 const DOWN = { status: 500, json: { detail: "Error code: 500 - {'error': 'down'}" } };
+const CUT_OFF = { status: 500, json: { detail: 'Connection error.' } };
 const IN_COOLDOWN = { status: 503, json: { detail: 'Provider temporarily unavailable' } };
 const AS_ROUTE = { checks: [routeMatrix], clusterKeys: 'routes: [{ id: main, model: "rotation:support", identities: [ops] }]' };
 const FORMS = [
@@ -101,7 +102,7 @@ test.each([
 ])('%s gets no call of a route if it alone fails %s, and the run is red', async (sick, model) => {
   const respond = (request: Received): Reply => {
     if (request.method === 'GET') return { json: request.url === '/api/rotations' ? ROTATIONS : { status: 'ok' } };
-    return request.node === sick && modelOf(request) === model ? DOWN : completion({ content: 'ok' });
+    return request.node === sick && modelOf(request) === model ? CUT_OFF : completion({ content: 'ok' });
   };
   for (const spec of [SPEC, SPEC.replace('as: ops', `as: ops, on: [${sick}]`)]) {
     const { received, document, ...run } = await runSpecs(spec, respond, { allow: ['spends'], quick: true });
@@ -112,6 +113,19 @@ test.each([
     const warning = run.findings[0]?.suspects.includes(sick) ? `repair or restart ${sick} first` : `has completed a chat on ${sick}, or`;
     expect(document.findings).toMatchObject([{ firstCheck: expect.stringContaining(warning), next: '' }]);
   }
+});
+
+test.each([
+  ['passes elsewhere', SPEC, 0],
+  ['runs only there', SPEC.replace('as: ops', 'as: ops, on: [n2]'), 2],
+])('after one 500 of a member on n2, a spec that %s is not sent there, and n2 is not blamed', async (_, spec, exitCode) => {
+  const respond = (request: Received): Reply => {
+    if (request.method === 'GET') return { json: request.url === '/api/rotations' ? ROTATIONS : { status: 'ok' } };
+    return request.node === 'n2' && modelOf(request) === 'beta/m' ? DOWN : completion({ content: 'ok' });
+  };
+  const { received, ...run } = await runSpecs(spec, respond, { allow: ['spends'], quick: true });
+  expect(received.filter(({ node, body }) => node === 'n2' && body.includes('rotation/support'))).toEqual([]);
+  expect(run).toMatchObject({ exitCode, findings: [{ severity: 'warning', suspects: ['beta'] }] });
 });
 
 test.each([

@@ -2,7 +2,7 @@ import { range } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
 import { answered } from '../../testing/checks/outcomes.js';
 import { checksNamed } from '../../testing/stored/checks-named.js';
-import { type Edit, instead, type Where } from '../../testing/stored/edits.js';
+import { type Edit, http, instead, patched, type Where } from '../../testing/stored/edits.js';
 import { directChatWith, guarded, inCooldown, onlyRoutes, providerError } from '../../testing/stored/guarded.js';
 import { healthy } from '../../testing/stored/records.js';
 import { rerun } from '../../testing/stored/rerun.js';
@@ -16,7 +16,7 @@ const ROTATION = ['support-private'];
 function gate(edits: readonly Edit[], routes = ROTATION, mayHarm = false) {
   const { record } = rerun({
     record: { ...healthy(), started: { ...healthy().started, probes: PROBE_REVISION } },
-    checks: checksNamed('route-matrix'),
+    checks: checksNamed('route-matrix', 'same-inventory'),
     cluster: { ...onlyRoutes(...routes), require: [], allow: mayHarm ? ['spends', 'harm'] : ['spends'] },
     edits: [...edits, guarded(mayHarm)],
   });
@@ -24,6 +24,8 @@ function gate(edits: readonly Edit[], routes = ROTATION, mayHarm = false) {
 }
 
 const fails = (provider: string, node: string, status = 500): Edit => instead(directChatWith(provider, node), providerError(status));
+
+const otherEndpoint = patched(http({ node: 'aisbf-2', method: 'GET' }), ({ body }) => ({ body: body.replaceAll('beta.internal', 'old') }));
 
 function nth(position: number, where: Where): Where {
   let count = 0;
@@ -45,6 +47,7 @@ describe('one error of a provider', () => {
     ['the key is rejected', [fails('beta', 'aisbf-2', 401)]],
     ['another provider fails through that node', [fails('beta', 'aisbf-2'), fails('gamma', 'aisbf-2')], ['chat-default', 'coding-default']],
     ['another node has one too', [fails('beta', 'aisbf-2'), fails('beta', 'aisbf-3')]],
+    ['that node has another endpoint', [fails('beta', 'aisbf-2'), otherEndpoint]],
     ['a declared test got it', [fails('beta', 'aisbf-2')], [...ROTATION, 'direct-beta']],
     ['no other member works on that node', [fails('beta', 'aisbf-2'), inCooldown('alpha', 'aisbf-2')]],
   ])('fails the gate if %s', (_, edits, routes) => {
