@@ -1,4 +1,7 @@
 import type { ChatHarm } from '../model/probe-request.js';
+import type { ChatMeaning } from './contract.js';
+import { isBlockedPrompt } from './error-texts.js';
+import { quotedStatusIn } from './quoted-status.js';
 
 // How a node counts a provider's failures (docs/internals/aisbf 8). A completed chat sets the count to 0.
 
@@ -13,3 +16,18 @@ export const failuresIfRejected = ({ kind, stream }: Chat): number => (kind === 
 
 /** The count of a chat whose provider is down or out of reach. A route tries such a member twice. */
 export const failuresIfBroken = ({ kind, stream }: Chat): number => (kind === 'direct' ? 1 : 2) * (stream ? 3 : 2);
+
+/** True if an error rejects one request or one model, so that a chat which has completed before will complete again. */
+export const rejectsRequest = (error: string): boolean =>
+  [400, 402, 403, 404, 413, 422].includes(quotedStatusIn(error)) || isBlockedPrompt(error);
+
+/** True if an error may concern only the model. A 400 or 403 may instead reject the built-in prompt, and so would each other model. */
+export function rejectsModel(error: string): boolean {
+  const status = quotedStatusIn(error);
+  const isGone = /not exist|not found|(invalid|unknown|no such|not a valid) model|retired|deprecated|decommissioned|no longer/i.test(error);
+  return [401, 404, 410].includes(status) || (/model/i.test(error) && (status === 403 || (status === 400 && isGone)));
+}
+
+/** True if a provider has returned 429. The error of a rotation quotes that in its text. */
+export const isRateLimitError = ({ code, detail, text = '' }: ChatMeaning): boolean =>
+  code !== 'completed' && [detail, text].some((error) => quotedStatusIn(error) === 429);

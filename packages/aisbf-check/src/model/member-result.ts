@@ -6,6 +6,7 @@ export const WHY_UNTESTED = [
   'selection',
   'spares',
   'inner-rotation',
+  'other-model',
   'content-flag',
   'several-steps',
   'budget',
@@ -21,7 +22,7 @@ export const WHY_UNTESTED = [
 
 export type WhyUntested = (typeof WHY_UNTESTED)[number];
 
-/** The results of sending a test's chat directly to each member of a rotation. A member is written `PROVIDER/MODEL`. */
+/** The results of sending a test's chat to each member of a rotation. A member is written `PROVIDER/MODEL`. */
 export type MemberData = {
   readonly rightMembers: readonly string[];
   readonly wrongMembers: readonly string[];

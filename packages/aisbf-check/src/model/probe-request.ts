@@ -68,8 +68,12 @@ export interface ChatHarm {
   readonly atOnce?: true;
   /** True if a store is timed during the chat, to find out why all chats are slow. Late chats are then no reason to skip it. */
   readonly timesStore?: true;
-  /** Set if a member gets the chat of a test directly. A control chat with this model has just completed at its provider, on its node. */
+  /** Set if a member gets the chat of a test directly. A control chat with this model has completed at its provider, on its node. */
   readonly controlModel?: string;
+  /** True for a control chat that follows one whose model is rejected on every node. */
+  readonly triesOtherModel?: true;
+  /** True if the spec names at most one node, so that another node cannot give it a result. */
+  readonly isOnlyTarget?: true;
   /** A label for chats that differ only in their prompts. Each shard of a run has its own prompts, but all shards use the same labels. */
   readonly variant?: string;
 }
@@ -119,8 +123,12 @@ export interface HttpRequest extends Base {
    * password guessing, and get this client blocked.
    */
   readonly afterChats?: true;
-  /** True if the request tests the members that take turns. It comes last in a budget, and its failure fails no test case. */
+  /** True if the request tests the members that take turns. A test has a result without it. */
   readonly testsMember?: true;
+  /** The test for which such a request is sent, as `declared.call` names it. */
+  readonly forCall?: string;
+  /** True if the runner may withhold such a request to save the budget or the time. The test then requests it again at the end of the run. */
+  readonly mayWait?: true;
   /** The request shows how a node ends the run, so it is sent even if the run has lost much time. */
   readonly closesRun?: true;
   /** The delay before the request is sent, for effects that appear only after a while. The request holds no lock or slot while it waits. */

@@ -18,8 +18,7 @@ function goesFirst({ cluster }: CheckContext, testCase: TestCase): boolean {
 
 /** Returns what a run usually spends after its declared tests, if no check calls a spec's route. Those calls must leave that much. */
 export function budgetReserve(checks: readonly Check[], ctx: CheckContext, { selection, shard, quick }: RunStarted): Cost {
-  // The members that take turns get only what is left, so nothing is kept for them.
-  const withoutSpecRoutes: CheckContext = { ...ctx, specRoutes: [], legacyMembers: true };
+  const withoutSpecRoutes: CheckContext = { ...ctx, specRoutes: [] };
   const plan = planRun(checks, withoutSpecRoutes, selection, () => undefined, shard);
   // A request that several test cases share is counted for the first one.
   const order = plan.cells.map((one, index) => ({ one, cost: plan.costs[index] ?? sumOfCosts([]) }));

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { omit, pick } from 'es-toolkit';
+import { omit, once, pick } from 'es-toolkit';
 import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
@@ -29,6 +29,7 @@ import type { PlannedCase } from './scheduler/collect-probes.js';
 import { OptionalDepth } from './scheduler/optional-depth.js';
 import { Channel } from './scheduler/recording/channel.js';
 import { type ChooseRepeats, repeatCases } from './scheduler/repeat-cases.js';
+import { RoomForMembers } from './scheduler/room-for-members.js';
 import { type Inspector, sendAll } from './scheduler/scheduler.js';
 import { sendBatch } from './scheduler/send-batch.js';
 import { Session } from './session.js';
@@ -38,6 +39,7 @@ import { doAllNodesHang } from './targets/hanging-chats.js';
 import { inFlight, inFlightForAtLeast, waitingStateOf } from './targets/in-flight.js';
 import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-waiting.js';
 import { describeThrown } from './transports/error-codes.js';
+import { costsAfterControls } from './usual-cost.js';
 
 export interface RunOptions {
   /** Row names are derived from it. The default is random. */
@@ -188,6 +190,13 @@ async function executeRun(
     };
     output.plan(cluster, planned.cells);
     const results = new Map<CaseId, TestResult>();
+    const usualCosts = once(() => costsAfterControls(plan, planningContext, findDoubt !== undefined));
+    session.roomForMembers = new RoomForMembers({
+      budget: session.budget,
+      nodeCount: cluster.nodes.length,
+      timeLeftMs: () => (options.timeoutMs ?? Number.POSITIVE_INFINITY) - session.now(),
+      remainingCosts: () => usualCosts().filter(({ id }) => !results.has(id)),
+    });
     const runTestCase = function* ({ check, cell }: PlannedCase, context: CheckContext) {
       const generator = judgeCase(check, cell, context);
       const trackedGenerator = userChecks.has(check) ? session.listings.watchOwnCheck(generator) : generator;

@@ -28,6 +28,7 @@ import { ListingReducer } from './scheduler/recording/listing-reducer.js';
 import { LiveResponses } from './scheduler/recording/live-responses.js';
 import { QueueTimes } from './scheduler/recording/queue-times.js';
 import { withoutProviderKeys } from './scheduler/recording/settings-only.js';
+import type { RoomForMembers } from './scheduler/room-for-members.js';
 import { Ledgers } from './targets/ledger.js';
 import { LoadMonitor } from './targets/local-machine/load-monitor.js';
 import { RateLimits } from './targets/rate-limits.js';
@@ -93,6 +94,7 @@ export class Session {
   context: CheckContext | undefined;
   /** Set once the test cases start. */
   depth: OptionalDepth | undefined;
+  roomForMembers: RoomForMembers | undefined;
   /** The current wave of probes, which is recorded with each observation. A new round starts after all probes of the last round have ended. */
   round = 0;
   readonly signal: AbortSignal;

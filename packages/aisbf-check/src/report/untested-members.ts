@@ -16,6 +16,8 @@ const REASONS: Readonly<Record<WhyUntested, (names: Names) => string>> = {
   spares: () => 'they are spares, and serve because the preferred member fails',
   'inner-rotation': ({ members }) =>
     `behind an inner rotation, a direct chat to ${members} could start a cooldown of its provider's other models`,
+  'other-model': ({ members }) =>
+    `no response through the route named ${members}, and a direct chat could start a cooldown of its provider's other models`,
   'content-flag': ({ members }) => `the rotation may keep this prompt from ${members}, because another member has the flag privacy or nsfw`,
   'several-steps': ({ tests }) => `only a spec of one step is sent to each, unlike ${tests}`,
   budget: () => 'the budget was used up',
@@ -26,7 +28,7 @@ const REASONS: Readonly<Record<WhyUntested, (names: Names) => string>> = {
   'route-settings': ({ tests }) => `what ${tests} expects may depend on the rotation's own settings`,
   'all-fail-directly': ({ tests }) => `${tests} failed with every member directly, perhaps for lack of the rotation's own settings`,
   stream: ({ tests }) => `a member gets no stream, which ${tests} needs`,
-  inconclusive: ({ members }) => `the direct chat to ${members} gave no result`,
+  inconclusive: ({ members }) => `the chat for ${members} gave no result`,
 };
 
 const WHY_UNKNOWN: readonly WhyUntested[] = ['no-global-token', 'not-listed', 'no-models'];

@@ -1,8 +1,11 @@
 import { omit, uniq, uniqBy } from 'es-toolkit';
-import type { Member } from '../contracts/contract.js';
+import { predatesRevision } from '../compat/probe-revision.js';
+import type { Member, ModelRef } from '../contracts/contract.js';
+import { resolveRoute } from '../contracts/route.js';
 import { readCountBeforeChat } from '../engine/chat/chat-cases.js';
 import { sendControlChats } from '../engine/chat/controls.js';
-import { fetchRouteProviders } from '../engine/chat/members.js';
+import { fetchListings, fetchRouteProviders, otherModelsInUse } from '../engine/chat/members.js';
+import { readRotations, settingsOf } from '../engine/chat/rotation-settings.js';
 import type { Cost } from '../engine/check.js';
 import type { Judging } from '../engine/judging.js';
 import { identityOf } from '../engine/nodes.js';
@@ -36,14 +39,25 @@ interface ComparedMember extends Member {
   readonly isSpare: boolean;
 }
 
-function* allowedMembers({ ctx, identity, origin }: SpecTest, { action, as, expect }: ChatStep): Judging<readonly ComparedMember[]> {
+/** A direct chat would bypass a content flag, and its rejection could take the other models of its provider down. */
+function* withoutUnsafe({ ctx, origin }: SpecTest, model: ModelRef, members: readonly Member[]): Judging<readonly Member[]> {
+  if (predatesRevision(ctx, 9) || origin.kind !== 'node') return members;
+  const listings = yield* fetchListings(ctx, origin, model);
+  const routes = resolveRoute(listings, model).flatMap((choice) => choice.routes.filter(({ kind }) => kind === 'rotation'));
+  const rotations = yield* readRotations(ctx, origin.id, uniq(routes.map(({ id }) => id)), true);
+  const mayHarm = (member: Member): boolean => !ctx.cluster.allow.includes('harm') && otherModelsInUse(ctx, listings, member).length > 0;
+  return members.filter((member) => !mayHarm(member) && !settingsOf(ctx, rotations, member).lacksContentFlag);
+}
+
+function* allowedMembers(test: SpecTest, { action, as, expect }: ChatStep): Judging<readonly ComparedMember[]> {
+  const { ctx, identity, origin } = test;
   const model = ctx.contract.parseModel(action.model);
   const caller = identityOf(ctx.cluster, as ?? identity);
   if (model === undefined || caller === undefined) return [];
   const { members, providers, responders = providers, spares = [] } = yield* fetchRouteProviders(ctx, origin, model, caller);
   const allowLists = [responders, ...expect.flatMap((expected) => (expected.kind === 'servedBy' ? [expected.providers] : []))];
   const allowed = members.filter(({ provider }) => allowLists.every((list) => list.includes(provider)));
-  return uniqBy(allowed, (member) => `${member.provider}/${member.model}`)
+  return uniqBy(yield* withoutUnsafe(test, model, allowed), (member) => `${member.provider}/${member.model}`)
     .slice(0, MAX_COMPARED_MEMBERS)
     .map((member) => ({ ...member, isSpare: spares.includes(member.provider) }));
 }

@@ -86,7 +86,7 @@ interface Attempt {
   readonly calls: readonly CallResult[];
 }
 
-export function* runAttempt(test: SpecTest, attempt: number): Judging<Attempt> {
+export function* runAttempt(test: SpecTest, attempt: number | string): Judging<Attempt> {
   const { spec } = test;
   const testRun = new TestRun(test, attempt);
   yield* testRun.logIn();

@@ -11,6 +11,8 @@ export interface SpecTest {
   readonly identity: string;
   /** The target of the first step. */
   readonly origin: Destination;
+  /** The identity whose token is sent instead. `{{username}}` stays that of the test. */
+  readonly sender?: string;
 }
 
 /** Everything that is needed to send a step once to one target. Each retry of the test and each repeat of the step is a new call. */

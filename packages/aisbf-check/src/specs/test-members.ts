@@ -1,10 +1,13 @@
-import { omit, partition, uniq } from 'es-toolkit';
-import { maxMemberCost, usualMemberCost } from '../engine/chat/member-cost.js';
-import { testsMembers, untestedTurns, withInnerProviders, withMemberTests } from '../engine/chat/member-tests.js';
+import { groupBy, isEqual, maxBy, omit, partition, uniq } from 'es-toolkit';
+import { predatesRevision } from '../compat/probe-revision.js';
+import { maxMemberCost, usualMemberCost, usualResetCost } from '../engine/chat/member-cost.js';
+import { isWrongReply, type MemberTest, type TestedMember, withOwnProbes } from '../engine/chat/member-probes.js';
+import { nodesOfRun, sendToMembersFirst, testsMembers, turnsBehind, withMemberTests } from '../engine/chat/member-tests.js';
 import type { TurnTaker } from '../engine/chat/turns.js';
 import type { CheckContext, CostPart } from '../engine/check.js';
 import type { Judging } from '../engine/judging.js';
-import { nodesReachedThrough } from '../engine/nodes.js';
+import { together } from '../engine/judging.js';
+import { globalIdentities, nodesReachedThrough } from '../engine/nodes.js';
 import { providerRoutingKind } from '../engine/probes/chat.js';
 import { toNode } from '../engine/probes/http.js';
 import { unknown } from '../engine/results.js';
@@ -14,10 +17,14 @@ import { memberName, type WhyUntested } from '../model/member-result.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { memoizePerObject } from '../model/once.js';
 import type { ChatAction, Expected, Spec, SpecStep } from '../model/spec.js';
+import { NOBODY } from '../model/spec.js';
 import { type SpecResult, withWarnings } from './call-result.js';
 import { allStepsOf } from './permissions.js';
+import { isSafeToRepeat, repeatOnNextTurn } from './repeat-turns.js';
+import { accessToRoute } from './route-access.js';
 import { runAttempt, runTest } from './run-test.js';
 import { callerOf } from './send/route-members.js';
+import { callName } from './send/send-inference.js';
 import type { SpecTest } from './step-call.js';
 import { specTargets, stepTargets } from './targets.js';
 
@@ -76,52 +83,85 @@ function whyNotComparable({ step, isStream }: SpecCall, result: SpecResult): Why
   return isStream && result.status === 'pass' && step.expect.some(needsStream) ? 'stream' : undefined;
 }
 
-function* sendToMember(test: SpecTest, call: SpecCall, node: string, member: TurnTaker, attempt: number): Judging<SpecResult> {
-  const spec = { ...test.spec, steps: [stepForMember(call, member)] };
-  const { result } = yield* runAttempt({ ...test, spec, origin: toNode(node) }, attempt);
+function* sendToMember(test: SpecTest, call: SpecCall, member: TurnTaker, attempt: string): Judging<SpecResult> {
+  const { result } = yield* runAttempt({ ...test, spec: { ...test.spec, steps: [stepForMember(call, member)] } }, attempt);
   const whyUntested = whyNotComparable(call, result);
   return whyUntested === undefined ? result : unknown('inconclusive', result.reason, result.evidence, { whyUntested });
 }
 
-function* withUntestedSteps(test: SpecTest, passed: SpecResult): Judging<SpecResult> {
-  const { ctx, identity, origin } = test;
-  for (const { step, model } of routeCallsOf(test)) {
-    const [to = origin] = stepTargets(ctx, step, origin);
-    const data = yield* untestedTurns(ctx, { model, identity: callerOf({ ctx, identity: step.as ?? identity }), to }, 'several-steps');
-    if (data.whyUntested !== undefined) return { ...passed, data: { ...passed.data, ...data } };
-  }
-  return passed;
+/** Counts the specs of each route by themselves, so that routes which alternate in a file still visit every node. */
+const positionsOnRoute = memoizePerObject((cluster: CheckContext['cluster']): ReadonlyMap<SpecCall, number> => {
+  const byRoute = groupBy([...routeCallsBySpec(cluster).values()].flat(), ({ model, isStream }) => JSON.stringify([model, isStream]));
+  return new Map(Object.values(byRoute).flatMap((calls) => calls.map((call, position) => [call, position])));
+});
+
+function memberTestOf(test: SpecTest, call: SpecCall): MemberTest<SpecResult> {
+  const { ctx, spec, origin } = test;
+  const identity = call.step.as ?? test.identity;
+  const routeSteps = routeCallsOf(test).flatMap(({ model, step }) => (isEqual(model, call.model) ? step : []));
+  return {
+    call: callName({ spec, identity }),
+    model: call.model,
+    identity: callerOf({ ctx, identity }),
+    to: origin,
+    nodes: nodesOfRun(ctx, uniq(specTargets(ctx, spec).flatMap((to) => nodesReachedThrough(ctx, to)))),
+    position: positionsOnRoute(ctx.cluster).get(call) ?? 0,
+    passes: spec.passes,
+    hasSeveralChats: spec.steps.filter(({ effect }) => effect === 'spends').length > 1,
+    ...(onlyCallOf(test) && {
+      send: (node, member, attempt, { id, kind }) =>
+        sendToMember({ ...test, origin: toNode(node), ...(kind === 'global' && id !== NOBODY && { sender: id }) }, call, member, attempt),
+    }),
+    ...(isSafeToRepeat(spec) && {
+      repeat: (node, attempt, turnCount) => repeatOnNextTurn({ ...test, origin: toNode(node) }, routeSteps, attempt, turnCount),
+    }),
+  };
 }
 
-/** Runs a test. If its only chat passes through a rotation, each member that takes turns must pass it too. */
-export function* runTestWithMembers(test: SpecTest): Judging<SpecResult> {
-  const { ctx, spec, identity, origin } = test;
-  const result = yield* runTest(test);
+/** Sends the direct chats that precede a test's chat through its route. */
+export function* callMembersFirst(test: SpecTest): Judging<readonly TestedMember<SpecResult>[]> {
   const call = onlyCallOf(test);
-  if (call === undefined) return result.status === 'pass' ? yield* withUntestedSteps(test, result) : result;
-  const route = { model: call.model, identity: callerOf({ ctx, identity: call.step.as ?? identity }), to: origin };
-  if (result.status !== 'pass') return yield* withInnerProviders(ctx, route, result);
-  const withMembers = yield* withMemberTests<SpecResult>(
-    ctx,
-    {
-      ...route,
-      nodes: uniq(specTargets(ctx, spec).flatMap((to) => nodesReachedThrough(ctx, to))),
-      passes: spec.passes,
-      send: (node, member, attempt) => sendToMember(test, call, node, member, attempt),
-    },
-    result,
-  );
-  return withWarnings(withMembers, result.data.warnings ?? []);
+  if (call === undefined || predatesRevision(test.ctx, 9)) return [];
+  const memberTest = memberTestOf(test, call);
+  const { id, kind } = memberTest.identity;
+  return yield* sendToMembersFirst(test.ctx, memberTest, call.isStream, kind === 'user' ? accessToRoute(test, id, call.model) : undefined);
 }
 
-const nameOf = ({ spec, identity }: SpecTest): string => `spec ${spec.name} as ${identity}`;
+/** Runs a test. If it calls a rotation, each member that takes turns must pass it too. */
+export function* runTestWithMembers(test: SpecTest): Judging<SpecResult> {
+  const { ctx } = test;
+  if (routeCallsOf(test).length === 0) return yield* runTest(test);
+  const sentFirst = yield* callMembersFirst(test);
+  const own = yield* withOwnProbes(runTest(test));
+  if (own.result.status !== 'pass' && !isWrongReply(own.result)) return own.result;
+  // After a failure the later steps were not sent, so their routes have had no control chats.
+  const isSent = ({ step }: SpecCall, index: number): boolean =>
+    index === 0 || own.result.status === 'pass' || step.at.line <= (own.result.data.line ?? 0);
+  const candidates = routeCallsOf(test)
+    .filter(isSent)
+    .map((call) => memberTestOf(test, call));
+  const turns = yield* together(candidates.map((one) => turnsBehind(ctx, one)));
+  // Repeats for the route with the most turns cover the other routes too.
+  const memberTest = maxBy(candidates, (one) => Math.max(...(turns[candidates.indexOf(one)] ?? []).map(({ count }) => count)));
+  const result = memberTest === undefined ? own.result : yield* withMemberTests(ctx, memberTest, own, sentFirst);
+  return withWarnings(result, own.result.data.warnings ?? []);
+}
 
 export function maxCostOfMembers(test: SpecTest): readonly CostPart[] {
-  const step = onlyCallOf(test)?.step;
-  if (step === undefined) return [];
-  const repeatsIfLate = step.expect.some(({ kind }) => kind === 'maxLatencyMs') ? 1 : 0;
-  return maxMemberCost(test.ctx, nameOf(test), test.origin, (test.spec.passes?.attempts ?? 1) + repeatsIfLate);
+  const { ctx, spec, origin } = test;
+  if (routeCallsOf(test).length === 0) return [];
+  return maxMemberCost(ctx, callName(test), origin, (spec.passes?.attempts ?? 1) * spec.steps.length);
 }
 
-export const usualCostOfMembers = (test: SpecTest): readonly CostPart[] =>
-  onlyCallOf(test) === undefined ? [] : usualMemberCost(nameOf(test), test.spec.passes?.needed ?? 1);
+export function usualCostOfMembers(test: SpecTest): readonly CostPart[] {
+  const { ctx, spec, origin } = test;
+  // Without a global token the run knows no members.
+  const calls = globalIdentities(ctx.cluster).length === 0 ? [] : routeCallsOf(test);
+  const attempts = spec.passes?.needed ?? 1;
+  const resets = calls.map((call) => {
+    const isSentFirst = onlyCallOf(test) !== undefined && !call.isStream && call.model.kind === 'rotation';
+    const position = isSentFirst ? positionsOnRoute(ctx.cluster).get(call) : undefined;
+    return usualResetCost(ctx, stepTargets(ctx, call.step, origin), { attempts, isStream: call.isStream, position });
+  });
+  return [...(calls.length > 0 && isSafeToRepeat(spec) ? usualMemberCost(callName(test), attempts * calls.length) : []), ...resets];
+}

@@ -47,7 +47,7 @@ export class TestRun {
   readonly #initialVariables: Variables;
   #lastEndMs: number | undefined;
 
-  constructor(test: SpecTest, nth: number) {
+  constructor(test: SpecTest, nth: number | string) {
     const { ctx, spec, identity, origin } = test;
     const round = spec.isUnmarked ? 'unmarked' : ctx.specRound;
     const attempt = round === undefined ? nth : `${nth} of round ${round}`;
@@ -124,7 +124,7 @@ export class TestRun {
     const id = `${this.#id}, step ${allStepsOf(spec).indexOf(step)}, poll ${pollCount}`;
     const source = { spec, step, id, variables: this.#variablesFor(step, to, this.#variables) };
     const options = withFields(this.#options(step, to, pollCount), { source });
-    return withFields(source, { ctx, to, pauseMs, identity: step.as ?? identity, options });
+    return withFields(source, { ctx, to, pauseMs, identity: this.#test.sender ?? step.as ?? identity, options });
   }
 
   #options(step: SpecStep, to: Destination, pollCount: number): StepOptions {

@@ -105,7 +105,7 @@ function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): 
   const evidence = [question.key, ...(repeatedChat === undefined ? [] : [repeatedChat.question.key])];
   const ofRoute = { ...result, evidence, data: { ...verdict.data, ...result.data }, factors };
   if (limit.holdsForMembers === undefined) return ofRoute;
-  return yield* withRouteMemberTests<TestResult<LimitKind>>(ctx, testCase, ofRoute, (chatResult, direct) =>
+  return yield* withRouteMemberTests<TestResult<LimitKind>>(ctx, testCase, { result: ofRoute, chat: question }, (chatResult, direct) =>
     judgeMember(limit, maximum, chatResult, direct),
   );
 }

@@ -1,5 +1,6 @@
-import { maxBy, partition } from 'es-toolkit';
+import { partition } from 'es-toolkit';
 import { type Exchange, exchangeOf } from '../../contracts/exchange.js';
+import { isFirstChoice } from '../../contracts/route.js';
 import { asksForStream } from '../../contracts/stream-only.js';
 import { groupedBy } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
@@ -17,11 +18,7 @@ const isUsersChat = ({ request: { step, chat } }: Exchange): boolean => step !==
 /** True if every rotation of the chat prefers other members, so that the provider is called only when they fail. */
 function isSpareIn(view: RunView, provider: string, chat: Exchange): boolean {
   const rotations = rotationsOfChat(view, chat);
-  const isFirstChoiceIn = (members: (typeof rotations)[number]): boolean => {
-    const highest = maxBy(members, ({ weight = 0 }) => weight)?.weight ?? 0;
-    return members.some((member) => member.provider === provider && (member.weight ?? highest) >= highest);
-  };
-  return rotations.length > 0 && !rotations.some(isFirstChoiceIn);
+  return rotations.length > 0 && !rotations.flat().some((member) => member.provider === provider && isFirstChoice(member));
 }
 
 /** Returns the provider's completions of the user's chats, if it provably completed each test that calls it. Otherwise it returns none. */

@@ -3,6 +3,7 @@ import { reportedUsage } from '../../contracts/completion-details.js';
 import type { Member } from '../../contracts/contract.js';
 import { missingNameIn } from '../../contracts/error-message.js';
 import type { Exchange } from '../../contracts/exchange.js';
+import { comesBefore, type RankedMember, resolveRoute } from '../../contracts/route.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memberName } from '../../model/member-result.js';
 import { decisiveChat, modelOfChat, nodeOfChat } from './chats.js';
@@ -13,15 +14,12 @@ import { errorTextOf } from './stated-error.js';
  * Returns each rotation that a chat may use, as a list of its members. They come from the configuration that the chat's node reports,
  * or from that of every node if the balancer did not say which node it chose.
  */
-export function rotationsOfChat(view: RunView, chat: Exchange): readonly (readonly Member[])[] {
+export function rotationsOfChat(view: RunView, chat: Exchange): readonly (readonly RankedMember[])[] {
   const route = view.ctx.contract.parseModel(modelOfChat(chat) ?? '');
   if (route?.kind !== 'rotation' && route?.kind !== 'autoselect') return [];
   const node = nodeOfChat(chat);
   const relevantListings = nodeListings(view).filter((listings) => node === undefined || listings.node === node);
-  return relevantListings.flatMap(({ rotations, autoselects }) => {
-    const rotationIds = route.kind === 'autoselect' ? (autoselects.get(route.id)?.rotations ?? []) : [route.id];
-    return rotationIds.map((id) => rotations.get(id) ?? []);
-  });
+  return relevantListings.flatMap((listings) => resolveRoute(listings, route).map(({ members }) => members));
 }
 
 /**
@@ -40,7 +38,7 @@ export function passedOverMembers(view: RunView, chat: Exchange, mayHaveResponde
     const responders = intersection(members, possibleResponders);
     // The response did not come through this rotation.
     if (responders.length === 0) continue;
-    const preferred = members.filter((member) => surelyOutweighs(member, responders));
+    const preferred = members.filter((member) => responders.every((responder) => comesBefore(member, responder)));
     // The node's first choice may have responded, so a failover is not certain.
     if (preferred.length === 0) return [];
     passedOver.push(...preferred);
@@ -48,13 +46,8 @@ export function passedOverMembers(view: RunView, chat: Exchange, mayHaveResponde
   return uniqBy(passedOver, memberName);
 }
 
-/** False if a weight is unknown: it counts as 0 for the member, and as infinite for the others. */
-function surelyOutweighs({ weight = 0 }: Member, others: readonly Member[]): boolean {
-  return others.every((other) => weight > (other.weight ?? Number.POSITIVE_INFINITY));
-}
-
 /** Keeps the members whose model the completion names. If it names none of them, all are kept. */
-function narrowByReportedModel(members: readonly Member[], { http }: Exchange): readonly Member[] {
+function narrowByReportedModel(members: readonly RankedMember[], { http }: Exchange): readonly RankedMember[] {
   const reportedModel = http && reportedUsage(http).model;
   const exactMatches = members.filter(({ model }) => model === reportedModel);
   if (exactMatches.length > 0) return exactMatches;

@@ -1,10 +1,10 @@
 import { isSubset, without } from 'es-toolkit';
-import { httpResponseOf, responseView } from '../../contracts/http-response.js';
 import { providerRoutingKind } from '../../engine/probes/chat.js';
+import { resolveRoute } from '../../contracts/route.js';
 import { dataFieldIs, dataStrings, directChats, failsWith, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import type { Observation } from '../../model/observation.js';
 import { chatsOf } from './chats.js';
+import { nodeListings } from './node-listings.js';
 
 // These functions decide how much a failing provider matters. `broken` always holds the providers that are known to fail.
 // They judge by `directChats`: the chats of every route that were sent to a node's own address, and not through the balancer.
@@ -91,18 +91,9 @@ const candidatesOf = (chat: JudgedCase): readonly string[] => chat.factors.candi
 
 /** Takes the rotations from the nodes' responses to `GET /api/rotations`, or else from the chats. A rotation may appear several times. */
 function providersOfEachRotation(view: RunView): readonly (readonly string[])[] {
-  const fromListings = [...view.seen.all()].flatMap((observation) => rotationsListedIn(view, observation));
+  const choices = nodeListings(view).flatMap((listings) =>
+    [...listings.rotations.keys()].flatMap((id) => resolveRoute(listings, { kind: 'rotation', id })),
+  );
+  const fromListings = choices.map(({ members }) => members.map(({ provider }) => provider));
   return fromListings.length > 0 ? fromListings : chatsWithFailover(view).map(candidatesOf);
-}
-
-/** Returns the providers of each rotation, if the observation is a node's listing of its rotations. */
-function rotationsListedIn({ ctx: { contract } }: RunView, observation: Observation): readonly (readonly string[])[] {
-  const request = observation.question;
-  if (request.kind !== 'http' || request.to.kind !== 'node') return [];
-  const response = httpResponseOf(observation);
-  if (request.path !== contract.endpoints.rotations.path || response?.status !== 200) return [];
-  const { json } = responseView(response);
-  if (json === undefined) return [];
-  const membersOfEachRotation = [...contract.rotationsOf(json).values()];
-  return membersOfEachRotation.map((members) => members.map(({ provider }) => provider));
 }

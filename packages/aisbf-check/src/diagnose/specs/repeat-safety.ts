@@ -1,9 +1,6 @@
 import { dataStrings, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import type { Spec, SpecStep } from '../../model/spec.js';
-import { expectedRejectionOf } from '../../specs/judge-rejection.js';
-import { changesCluster } from '../../specs/permissions.js';
 import { decisiveChat } from '../facts/chats.js';
 import { specCases } from '../facts/spec-cases.js';
 
@@ -13,21 +10,6 @@ import { specCases } from '../facts/spec-cases.js';
 const failedProvidersOf = memoizePerObject(
   (view: RunView) => new Set(specCases(view).flatMap((test) => dataStrings(test, 'failedProviders'))),
 );
-
-const expectsRejection = (step: SpecStep): boolean => expectedRejectionOf(step) !== undefined;
-
-const submitsForm = ({ action }: SpecStep): boolean => action.kind === 'request' && action.body?.kind === 'form';
-
-/**
- * Decides whether a spec may be sent several times more. It must change nothing, and expect no rejection, because many rejected requests
- * may get this client banned. It must submit no form either, because that may be a login, and failed logins lock an account.
- *
- * @example A chat is safe. A spec with `DELETE /thing`, `expect: { status: 403 }` or `form: { name: a }` is not.
- */
-export function isSafeToRepeat(spec: Spec): boolean {
-  if (changesCluster(spec)) return false;
-  return !spec.steps.some((step) => expectsRejection(step) || submitsForm(step));
-}
 
 /** True if the test may call a provider that has already failed for some spec, unless the user accepts that risk (`allow: [harm]`). */
 export function risksFailedProvider(view: RunView, test: JudgedCase): boolean {

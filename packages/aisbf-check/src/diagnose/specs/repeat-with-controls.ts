@@ -3,11 +3,12 @@ import { dataNumber, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Repetition } from '../../record/events.js';
 import { maxOwnRequests } from '../../specs/cost.js';
+import { isSafeToRepeat } from '../../specs/repeat-turns.js';
 import { isDirect } from '../facts/case-kinds.js';
 import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
 import { wrongMembersOf } from '../facts/tested-members.js';
 import { countRounds, failedOnlyInRepeats, rateOfRepeats } from './repeat-counts.js';
-import { isSafeToRepeat, mayStartCooldown } from './repeat-safety.js';
+import { mayStartCooldown } from './repeat-safety.js';
 
 // One wrong reply on one node may be chance. To find out, the run repeats the failed tests of that spec in rounds, together with controls:
 // tests of the same spec that passed, for example on another node. This file plans the next round.

@@ -1,3 +1,4 @@
+import { AcceptedChats } from '../guard/accepted-chats.js';
 import { expect, it } from 'vitest';
 import { chatAnswer, simulate } from '../../../testing/specs/simulate.js';
 import { valueFrom } from '../judging.js';
@@ -11,7 +12,7 @@ function passedOver(route: string, target: string, model: string, names: Readonl
     ({ step, chat, factors }) => (step ? answer : chat && chatAnswer('ok', { model: names[factors.provider ?? ''] })),
   );
   const routeChat = steps.findLast(({ testsMember }) => !testsMember) ?? expect.unreachable();
-  const failovers = valueFrom(failoversOf(ctx, routeChat), responses) ?? expect.unreachable();
+  const failovers = valueFrom(failoversOf(ctx, routeChat, new AcceptedChats()), responses) ?? expect.unreachable();
   return failovers.flatMap((one) => one.passedOver.map(({ provider }) => `${provider} on ${one.node}`)).toSorted();
 }
 

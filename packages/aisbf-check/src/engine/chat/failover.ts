@@ -1,119 +1,118 @@
-import { isPlainObject, uniqBy } from 'es-toolkit';
-import type { Identity } from '../../cluster-file/cluster.js';
-import { reportedUsage } from '../../contracts/completion-details.js';
-import type { Member, ModelRef } from '../../contracts/contract.js';
-import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../../contracts/exchange.js';
+import { uniq, uniqBy } from 'es-toolkit';
+import type { ModelRef } from '../../contracts/contract.js';
+import { type Exchange, exchangeOf } from '../../contracts/exchange.js';
 import { COOLDOWN_FAILURES, failuresIfRejected } from '../../contracts/failure-counts.js';
-import { modelInPath } from '../../contracts/provider-endpoints.js';
+import { comesBefore, type RankedMember } from '../../contracts/route.js';
+import { memberName } from '../../model/member-result.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
+import type { AcceptedChats } from '../guard/accepted-chats.js';
 import { attempt, type Judging, observe, together } from '../judging.js';
 import { identityOf, nodesReachedThrough } from '../nodes.js';
 import { modelName, routesByModel } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
-import { sharedAcrossCases } from '../shared.js';
+import { controlledRoute } from './controlled-route.js';
 import { controlChatOf } from './controls.js';
-import { fetchRouteProviders } from './members.js';
+import { modelOfRequest, respondersOf } from './responders.js';
 
 // A node counts a member's rejection even if another member then answers. Most responses do not say which one did.
 
-/** What a completed chat of a route may have done to the failure counts of one node. */
+interface PassedOver {
+  readonly provider: string;
+  readonly failures: number;
+  /** True if the provider must have failed, because the route prefers it to each member that may have answered. */
+  readonly isCertain?: boolean;
+  /** Once this direct chat completes, the count is 0 again. */
+  readonly reset: HttpRequest | undefined;
+}
+
+/** What a completed chat of a route, or of one of its members, may have done to the failure counts of one node. */
 export interface Failover {
   readonly node: string;
   /** Set if it is certain which provider answered through this node. */
   readonly answeredBy: string | undefined;
-  /** `reset` is a direct chat. Once it completes, the count is 0 again. */
-  readonly passedOver: readonly { readonly provider: string; readonly failures: number; readonly reset: HttpRequest | undefined }[];
+  /** Set if the member is certain too. */
+  readonly member?: string | undefined;
+  readonly passedOver: readonly PassedOver[];
+  /** The providers that this chat does not reach, because a member before them completes it. */
+  readonly unusedSpares?: readonly string[];
 }
 
-function modelOf({ contract }: CheckContext, { path, body }: HttpRequest): ModelRef | undefined {
-  const name = isPlainObject(body) ? body['model'] : undefined;
-  return typeof name === 'string' ? (modelInPath(path, name) ?? contract.parseModel(name)) : undefined;
-}
+type Members = readonly RankedMember[];
 
-/** A provider may report another name than the configured one, such as one with a version. Its control chat shows that name. */
-function* reportedNameOf(ctx: CheckContext, node: string, member: Member): Judging<string | undefined> {
-  const [control] = yield* controlChatOf(ctx, toNode(node), member);
-  const model = control && modelOf(ctx, control);
-  if (control === undefined || model?.kind !== 'provider' || model.model !== member.model) return undefined;
-  const { http } = exchangeOf(control, yield* observe(control));
-  return (http && reportedUsage(http).model) ?? undefined;
-}
+const onlyOf = (names: readonly string[]): string | undefined => (uniq(names).length === 1 ? names[0] : undefined);
 
-/** Returns the members that may have answered. In doubt these are all of them. */
-function answerersOf(members: readonly Member[], names: readonly (string | undefined)[], { http, reading }: ExchangeWithResponse) {
-  const { servedBy } = reading.meaning;
-  const reported = reportedUsage(http).model ?? '';
-  const namedModels = members.filter(({ model }, index) => (names[index] ?? model) === reported).map(({ model }) => model);
-  const named = members.filter(({ provider, model }, index) => {
-    if (servedBy !== undefined) return provider === servedBy;
-    if (namedModels.length === 0) return model === reported;
-    return names[index] === undefined ? namedModels.includes(model) : names[index] === reported;
+/** Returns the members that a node may have tried in vain, if those that `completes` selects never fail. */
+function triedInVain(choices: readonly Members[], answerers: Members, completes: (member: RankedMember) => boolean): Members {
+  return choices.flatMap((members) => {
+    const isReached = (member: RankedMember): boolean => !members.some((other) => comesBefore(other, member) && completes(other));
+    const reached = members.filter(isReached);
+    const ends = reached.filter((member) => answerers.includes(member));
+    // Members of equal weight take turns, so each may have come before the other.
+    return reached.filter(
+      (member) => !completes(member) && ends.some((end) => end.provider !== member.provider && !comesBefore(end, member)),
+    );
   });
-  return named.length > 0 ? named : members;
 }
 
-interface RouteOnNode {
-  readonly node: string;
-  readonly model: ModelRef;
-  readonly identity: Identity;
-}
-
-const membersWithReportedNames = sharedAcrossCases(
-  ({ node, model, identity }: RouteOnNode) => JSON.stringify([node, model, identity.id]),
-  function* (ctx, { node, model, identity }) {
-    const route = yield* fetchRouteProviders(ctx, toNode(node), model, identity);
-    const members = route.responding ?? route.members;
-    const isControlled = (member: Member): boolean =>
-      route.members.find(({ provider }) => provider === member.provider)?.model === member.model;
-    const names: (string | undefined)[] = [];
-    for (const member of members) names.push(isControlled(member) ? yield* reportedNameOf(ctx, node, member) : undefined);
-    return { members, names };
-  },
-);
+/** A built-in plain chat hides no rejection, because each member has accepted its like. */
+const mayHideRejection = (ctx: CheckContext, { step, chat }: HttpRequest, model: ModelRef): boolean =>
+  step !== undefined ||
+  chat?.stream === true ||
+  routesByModel(ctx)[modelName(model)]?.some(({ expect }) => expect.prompt !== undefined) === true;
 
 function* failoverOn(
   ctx: CheckContext,
   node: string,
   model: ModelRef,
-  chat: ExchangeWithResponse,
-  isOnlyNode: boolean,
+  chat: Exchange,
+  accepted: AcceptedChats,
 ): Judging<readonly Failover[]> {
-  const { key, factors, chat: harm } = chat.request;
-  const identity = identityOf(ctx.cluster, factors.identity ?? '') ?? ctx.cluster.identities[0];
-  if (identity === undefined || harm === undefined) return [];
-  const { members, names } = yield* membersWithReportedNames(ctx, { node, model, identity });
-  const answerers = answerersOf(members, names, chat);
-  // Members of equal weight take turns, so each may have come before the other.
-  const mayPrecede = (member: Member) => (answerer: Member) =>
-    member.provider !== answerer.provider && (member.weight ?? Number.POSITIVE_INFINITY) >= (answerer.weight ?? 0);
-  const isPreferredToAll = ({ weight = 0 }: Member): boolean => answerers.every((answerer) => weight > (answerer.weight ?? weight));
-  const tried = uniqBy(
-    members.filter((member) => answerers.some(mayPrecede(member))),
-    (member) => `${member.provider}/${member.model}`,
-  );
-  const passedOver: Failover['passedOver'][number][] = [];
-  for (const member of tried) {
-    const [reset] = yield* controlChatOf(ctx, toNode(node), member, `after ${key}`);
+  const { request } = chat;
+  const identity = identityOf(ctx.cluster, request.factors.identity ?? '') ?? ctx.cluster.identities[0];
+  if (identity === undefined || request.chat === undefined) return [];
+  const { controls, reportedNames, spares = [], ...route } = yield* controlledRoute(ctx, { node, model, identity });
+  const choices = route.choices.map(({ members }) => members);
+  const named = respondersOf(choices.flat(), reportedNames, chat);
+  const working = named.filter(({ provider }) => controls.get(provider)?.hasFailed !== true);
+  const answerers = working.length > 0 ? working : named;
+  const hasSurelyFailed = (member: RankedMember): boolean =>
+    choices.some((members) => members.includes(member) && answerers.every((one) => members.includes(one) && comesBefore(member, one)));
+  const hasAccepted = (member: RankedMember): boolean => !hasSurelyFailed(member) && accepted.hasAccepted(memberName(member), request);
+  const isTrusted = (member: RankedMember): boolean => hasAccepted(member) && accepted.isProven(memberName(member), node);
+
+  const passedOver: PassedOver[] = [];
+  for (const member of mayHideRejection(ctx, request, model) ? uniqBy(triedInVain(choices, answerers, isTrusted), memberName) : []) {
+    const { provider } = member;
+    // The member's own model may be the one that the provider rejects.
+    const [reset] = yield* controlChatOf(
+      ctx,
+      toNode(node),
+      { provider, model: controls.get(provider)?.model ?? member.model },
+      `after ${request.key}`,
+    );
+    const isCertain = hasSurelyFailed(member);
     // After a certain failover, the next rejection may be that of an application. So the count is cleared at once.
-    const failures = isPreferredToAll(member) ? COOLDOWN_FAILURES - 1 : failuresIfRejected(harm);
-    passedOver.push({ provider: member.provider, failures, reset });
+    passedOver.push({ provider, failures: isCertain ? COOLDOWN_FAILURES - 1 : failuresIfRejected(request.chat), isCertain, reset });
   }
-  const [answerer, ...others] = uniqBy(answerers, ({ provider }) => provider);
-  return [{ node, answeredBy: isOnlyNode && others.length === 0 ? answerer?.provider : undefined, passedOver }];
+  const used = [...triedInVain(choices, answerers, hasAccepted), ...answerers];
+  const unusedSpares = spares.filter((spare) => !used.some(({ provider }) => provider === spare));
+  const [answeredBy, member] = [onlyOf(answerers.map(({ provider }) => provider)), onlyOf(answerers.map(memberName))];
+  return [{ node, answeredBy, member, passedOver, unusedSpares }];
 }
 
-/** Reads only responses that the run already has. A built-in plain chat hides no rejection, because each member has accepted its like. */
-export function* failoversOf(ctx: CheckContext, request: HttpRequest): Judging<readonly Failover[]> {
-  const { chat, step, to } = request;
-  const model = chat === undefined || chat.kind === 'direct' || !chat.providers?.length ? undefined : modelOf(ctx, request);
+/** Reads only responses that the run already has. */
+export function* failoversOf(ctx: CheckContext, request: HttpRequest, accepted: AcceptedChats): Judging<readonly Failover[]> {
+  const { chat, to } = request;
+  const isOfRoute = chat !== undefined && (chat.kind !== 'direct' || chat.controlModel !== undefined);
+  const model = isOfRoute && chat.providers?.length ? modelOfRequest(ctx, request) : undefined;
   if (model === undefined || to.kind === 'neighbour') return [];
-  const hasOwnPrompt = routesByModel(ctx)[modelName(model)]?.some(({ expect }) => expect.prompt !== undefined) === true;
-  if (step === undefined && chat?.stream !== true && !hasOwnPrompt) return [];
   const exchange = exchangeOf(request, yield* observe(request));
-  if (!hasResponse(exchange) || exchange.reading.meaning.code !== 'completed') return [];
-  const servingNode = exchange.http.servedBy?.node;
+  if (exchange.reading.meaning.code !== 'completed') return [];
+  const servingNode = exchange.http?.servedBy?.node;
   const nodes = nodesReachedThrough(ctx, to).filter((node) => servingNode === undefined || node === servingNode);
-  const attempts = yield* together(nodes.map((node) => attempt(failoverOn(ctx, node, model, exchange, nodes.length === 1))));
-  return attempts.flatMap((one) => (one.kind === 'value' ? one.value : []));
+  if (model.kind === 'provider') return nodes.map((node) => ({ node, answeredBy: model.id, member: modelName(model), passedOver: [] }));
+  const attempts = yield* together(nodes.map((node) => attempt(failoverOn(ctx, node, model, exchange, accepted))));
+  const failovers = attempts.flatMap((one) => (one.kind === 'value' ? one.value : []));
+  return nodes.length === 1 ? failovers : failovers.map((one) => ({ ...one, answeredBy: undefined, member: undefined }));
 }

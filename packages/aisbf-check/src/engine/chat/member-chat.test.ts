@@ -38,11 +38,12 @@ it.each<[replies: string, outcome: string, passes?: MemberChat<TestResult>['pass
   ['late late late', 'wrong', TWO_OF_THREE],
 ])('a member that replies %s is %s', (replies, outcome, passes = undefined) => {
   const left = replies.split(' ');
-  const send = function* (_node: string, _member: unknown, attempt: number): Judging<TestResult> {
-    yield* observe(chat(node('n1'), 'direct', ['alpha'], attempt));
+  const send = function* (_node: string, _member: unknown, attempt: string): Judging<TestResult> {
+    yield* observe({ ...chat(node('n1'), 'direct', ['alpha'], Number.parseInt(attempt, 10)), step: {} });
     return RESULTS[left.shift() ?? ''] ?? expect.unreachable('one attempt too many');
   };
-  const { kind } = valueWith(testMember(context(), { passes, send }, 'n1', MEMBER), answered(200, completion));
+  const [identity = expect.unreachable()] = context().cluster.identities;
+  const { kind } = valueWith(testMember(context(), { call: 'spec', identity, passes, send }, 'n1', MEMBER), answered(200, completion));
   expect({ kind, left }).toEqual({ kind: outcome, left: [] });
 });
 

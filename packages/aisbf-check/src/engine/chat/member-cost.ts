@@ -1,12 +1,13 @@
 import type { Destination } from '../../model/probe-request.js';
 import type { CheckContext, CostPart } from '../check.js';
 import { chatsFor, costOfChats, costOfReads } from '../cost-parts.js';
-import { nodesReachedThrough } from '../nodes.js';
+import { nodesReachedThrough, probedNodes } from '../nodes.js';
 import { MAX_MEMBERS, USUAL_PROVIDERS } from './chat-cases.js';
 
 // A plan sends nothing, so it cannot know whether the members of a rotation take turns.
 
 const PURPOSE = `each member that takes turns (${USUAL_PROVIDERS} assumed; none if a rotation prefers one)`;
+const RESETS = 'resets of members that may have rejected a chat (fewer if responses name the member)';
 
 /**
  * Returns the most that the members of a route cost one test. After a wrong reply, each node calls that member.
@@ -15,14 +16,26 @@ const PURPOSE = `each member that takes turns (${USUAL_PROVIDERS} assumed; none 
  */
 export const maxMemberCost = (ctx: CheckContext, test: string, to: Destination, attempts: number): readonly CostPart[] => [
   costOfReads(MAX_MEMBERS, `rotations of ${test}`),
-  ...nodesReachedThrough(ctx, to).flatMap((node) => [
-    costOfChats(MAX_MEMBERS, `controls before the members on ${node}`),
-    // A rejection is the last attempt, and a control chat follows it.
-    costOfChats(MAX_MEMBERS * (attempts + 1), `members of ${test} on ${node}`),
-  ]),
+  // A member gets one more chat after a late reply, and a control chat after a rejection.
+  ...nodesReachedThrough(ctx, to).map((node) => costOfChats(MAX_MEMBERS * (attempts + 2), `members of ${test} on ${node}`)),
 ];
 
 export const usualMemberCost = (test: string, attempts: number): readonly CostPart[] => [
-  chatsFor(PURPOSE, USUAL_PROVIDERS, 'controls before the members'),
   chatsFor(PURPOSE, USUAL_PROVIDERS * attempts, `members of ${test}`),
 ];
+
+interface RouteChat {
+  readonly attempts: number;
+  readonly isStream: boolean;
+  /** How many earlier specs of this route have gone to its members first. It is undefined if this chat does not. */
+  readonly position: number | undefined;
+}
+
+/** Returns the resets after a chat through a route, if no response tells its members apart. */
+export function usualResetCost(ctx: CheckContext, targets: readonly Destination[], { attempts, isStream, position }: RouteChat): CostPart {
+  const reachedNodes = targets.flatMap((to) => nodesReachedThrough(ctx, to)).length;
+  if (position === undefined) return chatsFor(RESETS, Math.ceil(reachedNodes * USUAL_PROVIDERS * attempts * (isStream ? 1 : 0.5)));
+  // Each spec proves each member on one more node. Until then, a node resets the member about once for each spec.
+  const unprovenShare = Math.max(0, 1 - (position + 1) / probedNodes(ctx.cluster).length);
+  return chatsFor(RESETS, targets.some(({ kind }) => kind === 'node') ? Math.round(USUAL_PROVIDERS * attempts * unprovenShare) : 0);
+}

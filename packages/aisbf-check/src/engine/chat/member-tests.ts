@@ -1,194 +1,225 @@
 import { uniq } from 'es-toolkit';
-import type { Identity } from '../../cluster-file/cluster.js';
-import type { ModelRef } from '../../contracts/contract.js';
-import { type MemberSettings, memberSettingsIn, providersWithoutModels } from '../../contracts/listings.js';
+import { predatesRevision } from '../../compat/probe-revision.js';
+import { providersWithoutModels } from '../../contracts/listings.js';
 import { type MemberData, memberName, type WhyUntested } from '../../model/member-result.js';
-import type { Destination, Factors } from '../../model/probe-request.js';
+import type { Factors, HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../check.js';
-import { readerOf } from '../endpoint.js';
-import { afterEverything, attempt, type Judging, together } from '../judging.js';
+import { type Judging, together } from '../judging.js';
 import { nodesReachedThrough } from '../nodes.js';
 import { isNestedRoute, modelName } from '../probes/chat.js';
-import { getRequest, toNode } from '../probes/http.js';
-import { jsonOf } from '../responses.js';
-import { oncePerRun } from '../shared.js';
-import { asMemberTest, type MemberChat, type MemberOutcome, testMember } from './member-chat.js';
+import { untilEndOfRun } from '../until-end-of-run.js';
+import { testMember } from './member-chat.js';
+import { isWrongReply, type MemberTest, namesWith, type TestedMember, untested } from './member-probes.js';
+import { withRepeats } from './member-repeats.js';
+import { modelOfRequest } from './responders.js';
+import { type RotationFiles, readRotations, settingsOf } from './rotation-settings.js';
 import { type Turns, type TurnTaker, turnsOnNode } from './turns.js';
-
-/** The rotation or autoselect that a test has called. */
-export interface CalledRoute {
-  readonly model: ModelRef;
-  readonly identity: Identity;
-  readonly to: Destination;
-}
-
-export interface MemberTest<R extends TestResult> extends CalledRoute, MemberChat<R> {
-  /** The nodes that the same spec or route tests on all its targets. They share one chat for each member. */
-  readonly nodes: readonly string[];
-}
-
-/** Some checks call `afterEverything` several times in a row before they send a probe. */
-const QUIET_WAITS = 3;
-
-/** Waits until all other test cases have ended, so that what follows takes nothing from their budget. */
-const afterAllOthers = oncePerRun(function* (): Judging<void> {
-  for (let [quietWaits, countBefore] = [0, -1]; quietWaits < QUIET_WAITS; ) {
-    const count = [...(yield* afterEverything()).all()].length;
-    quietWaits = count === countBefore ? quietWaits + 1 : 0;
-    countBefore = count;
-  }
-});
 
 /** The repeat of a test sends only the test's own requests. */
 export const testsMembers = ({ legacyMembers, isRepetition, specRound }: CheckContext): boolean =>
   (legacyMembers ?? isRepetition ?? specRound) === undefined;
 
-type NodeTurns = Turns & { readonly node: string };
+/** A run that is narrowed to some nodes tests the members there. */
+export function nodesOfRun({ testedNodes }: CheckContext, nodes: readonly string[]): readonly string[] {
+  const selected = nodes.filter((node) => testedNodes?.has(node));
+  return selected.length === 0 ? nodes : selected;
+}
 
-function* turnsBehind(ctx: CheckContext, { model, identity, to }: CalledRoute): Judging<readonly NodeTurns[]> {
-  const nodes = nodesReachedThrough(ctx, to);
-  const turns = yield* together(nodes.map((node) => turnsOnNode(ctx, { node, model, identity })));
-  const all = turns.map((one, index) => ({ ...one, node: nodes[index] ?? '' }));
+export function* turnsBehind(ctx: CheckContext, { model, identity, to }: MemberTest<TestResult>): Judging<readonly Turns[]> {
+  const all = yield* together(nodesReachedThrough(ctx, to).map((node) => turnsOnNode(ctx, { node, model, identity })));
   // A node behind the balancer may be down, while the others list the members.
   const listing = all.filter(({ whyUntested }) => whyUntested !== 'not-listed');
   return listing.length > 0 ? listing : all;
 }
 
-const untestedData = ({ model }: CalledRoute, whyUntested: WhyUntested, untestedMembers: readonly string[] = []): Partial<MemberData> => ({
+/** The first node answers for all targets, unless it does not list the route. */
+function* filesOf(ctx: CheckContext, { nodes, model, identity, isPostponed }: MemberTest<TestResult>, own: Turns): Judging<RotationFiles> {
+  const first = yield* turnsOnNode(ctx, { node: nodes[0] ?? own.node, model, identity });
+  return yield* readRotations(ctx, first.whyUntested === 'not-listed' ? own.node : first.node, own.rotations, isPostponed);
+}
+
+type MembersOf = (turns: Turns) => readonly TurnTaker[];
+const inTurn: MembersOf = ({ members }) => members;
+const inTurnOrPreferred: MembersOf = ({ members, preferred }) => (preferred === undefined ? members : [preferred]);
+
+/**
+ * Each member is tested on one node, and the members are spread over the nodes, because a node serves one chat at a time.
+ * With `confirms`, the test's own node then calls a wrong member too. That tells a wrong member from a fault of one node.
+ */
+function* testDirectly<R extends TestResult>(
+  ctx: CheckContext,
+  test: MemberTest<R>,
+  own: Turns,
+  member: TurnTaker,
+  confirms: boolean,
+): Judging<TestedMember<R>> {
+  const name = memberName(member);
+  const { model, identity, nodes, send } = test;
+  const position = predatesRevision(ctx, 9) ? 0 : test.position;
+  const node = nodes[(inTurnOrPreferred(own).indexOf(member) + position) % nodes.length] ?? own.node;
+  if (send === undefined) return { name, node, outcome: untested('several-steps') };
+  if (member.whyNotDirectly !== undefined) return { name, node, outcome: untested(member.whyNotDirectly) };
+  const rotations = yield* filesOf(ctx, test, own);
+  const { maxTokens, lacksContentFlag } = settingsOf(ctx, rotations, member);
+  if (lacksContentFlag) return { name, node, outcome: untested(rotations.whyUnread ?? 'content-flag') };
+  const isUsable = (one: TurnTaker): boolean => memberName(one) === name && !one.hasFailed && one.whyNotDirectly === undefined;
+  const there = inTurnOrPreferred(yield* turnsOnNode(ctx, { node, model, identity })).find(isUsable);
+  const shared = there && { name, node, outcome: yield* testMember(ctx, { ...test, send }, node, { ...there, maxTokens }) };
+  if (shared !== undefined && (shared.outcome.kind !== 'wrong' || !confirms || test.to.kind === 'balancer')) return shared;
+  const outcome = yield* testMember(ctx, { ...test, send }, own.node, { ...member, maxTokens });
+  const isConclusive = outcome.kind === 'right' || outcome.kind === 'wrong';
+  return shared === undefined || isConclusive ? { name, node: own.node, outcome } : shared;
+}
+
+function* testEach<R extends TestResult>(ctx: CheckContext, test: MemberTest<R>, membersOf: MembersOf, confirms: boolean) {
+  const byName = new Map<string, { own: Turns; member: TurnTaker }>();
+  for (const own of yield* turnsBehind(ctx, test)) {
+    for (const member of membersOf(own)) {
+      const hasWorkingNode = byName.get(memberName(member))?.member.hasFailed === false;
+      if (!hasWorkingNode) byName.set(memberName(member), { own, member });
+    }
+  }
+  return yield* together([...byName.values()].map(({ own, member }) => testDirectly(ctx, test, own, member, confirms)));
+}
+
+/**
+ * Sends a test's direct chats before it calls its route. The runner then knows which members accept the chat, and need not reset them.
+ * @param mayUseGlobalToken is given for a user, and called only if there is a chat to send
+ */
+export function* sendToMembersFirst<R extends TestResult>(
+  ctx: CheckContext,
+  test: MemberTest<R>,
+  isStream: boolean,
+  mayUseGlobalToken?: () => Judging<boolean>,
+): Judging<readonly TestedMember<R>[]> {
+  // A direct chat says nothing about a stream, so it would save no reset of a preferred member.
+  const membersOf = isStream ? inTurn : inTurnOrPreferred;
+  const hasChats = (yield* turnsBehind(ctx, test)).flatMap(membersOf).some((one) => !one.hasFailed && one.whyNotDirectly === undefined);
+  return hasChats && (mayUseGlobalToken === undefined || (yield* mayUseGlobalToken())) ? yield* testEach(ctx, test, membersOf, false) : [];
+}
+
+function errorsOf(tested: readonly TestedMember<unknown>[]): Partial<MemberData> {
+  const errors = tested.flatMap(({ name, outcome }) => (outcome.kind === 'error' ? [[name, outcome.error] as const] : []));
+  return errors.length === 0 ? {} : { memberErrors: Object.fromEntries(errors) };
+}
+
+function dataOf(tested: readonly TestedMember<unknown>[]): Partial<MemberData> {
+  if (tested.length === 0) return {};
+  const withoutTurn = tested.filter(({ outcome }) => outcome.kind === 'untested' && !outcome.hadTurn);
+  const [wrongMembers, unprovenMembers] = [
+    namesWith('wrong', tested),
+    [...namesWith('error', tested), ...namesWith('untested', withoutTurn)],
+  ];
+  return {
+    rightMembers: namesWith('right', tested),
+    ...(wrongMembers.length > 0 && { wrongMembers }),
+    ...(unprovenMembers.length > 0 && { unprovenMembers }),
+    ...errorsOf(tested),
+  };
+}
+
+const withData = <R extends TestResult>(result: R, data: Partial<MemberData>): R => ({ ...result, data: { ...result.data, ...data } });
+
+const gapOf = (
+  { model }: MemberTest<TestResult>,
+  whyUntested: WhyUntested,
+  untestedMembers: readonly string[] = [],
+): Partial<MemberData> => ({
   untestedRoute: modelName(model),
   whyUntested,
   untestedMembers,
 });
 
-/** Returns the data for a passed test whose chat cannot be sent by itself. It is empty unless members take turns, or may do so. */
-export function* untestedTurns(ctx: CheckContext, route: CalledRoute, why: WhyUntested): Judging<Partial<MemberData>> {
-  const turns = yield* turnsBehind(ctx, route);
-  const reason = turns.some(({ members }) => members.length > 0) ? why : turns.find(({ whyUntested }) => whyUntested)?.whyUntested;
-  return reason === undefined ? {} : untestedData(route, reason);
-}
-
-/** The listing of all rotations omits the settings of a member, and a member without models. So this reads each rotation. */
-function* readRotations(ctx: CheckContext, { node, rotations }: NodeTurns): Judging<readonly unknown[]> {
-  if (rotations.length === 0) return [];
-  if (ctx.cluster.budget?.requests !== undefined) yield* afterAllOthers(ctx);
-  const bearer = yield* readerOf(ctx, node, 'rotations');
-  const paths = rotations.map((id) => `${ctx.contract.endpoints.rotations.path}/${encodeURIComponent(id)}`);
-  const reads = yield* together(
-    paths.map((path) => attempt(jsonOf(ctx, asMemberTest(getRequest(ctx, { to: toNode(node), bearer, path }))))),
-  );
-  return reads.flatMap((read) => (read.kind === 'value' ? [read.value] : []));
-}
-
-function* settingsOf(ctx: CheckContext, turns: NodeTurns, member: TurnTaker): Judging<MemberSettings> {
-  const settings = (yield* readRotations(ctx, turns)).map((rotation) => memberSettingsIn(rotation, member));
-  // The token limit of the cluster file is part of the chat through the route, so the rotation adds none then.
-  const limits = ctx.cluster.limits.maxAnswerTokens === undefined ? settings.flatMap(({ maxTokens }) => maxTokens ?? []) : [];
-  return { maxTokens: limits[0], lacksContentFlag: settings.some(({ lacksContentFlag }) => lacksContentFlag) };
-}
-
-interface Tested<R> {
-  readonly name: string;
-  readonly node: string;
-  readonly outcome: MemberOutcome<R>;
-}
-
-/**
- * Each member is tested on one node, and the members are spread over the nodes, because a node serves one chat at a time.
- * After a wrong reply, each node asks that member itself. That tells a wrong member from a fault of one node.
- */
-function* testOnSharedNode<R extends TestResult>(
-  ctx: CheckContext,
-  test: MemberTest<R>,
-  own: NodeTurns,
-  member: TurnTaker,
-): Judging<Tested<R>> {
-  const name = memberName(member);
-  const { model, identity, nodes } = test;
-  const node = nodes[own.members.indexOf(member) % nodes.length] ?? own.node;
-  const there = (yield* turnsOnNode(ctx, { node, model, identity })).members.find((one) => memberName(one) === name && !one.hasFailed);
-  const { maxTokens, lacksContentFlag } = yield* settingsOf(ctx, { ...own, node: nodes[0] ?? own.node }, member);
-  if (lacksContentFlag) return { name, node, outcome: { kind: 'untested', why: 'content-flag' } };
-  const shared = there && { name, node, outcome: yield* testMember(ctx, test, node, { ...there, maxTokens }) };
-  if (shared !== undefined && (shared.outcome.kind !== 'wrong' || test.to.kind === 'balancer')) return shared;
-  const outcome = yield* testMember(ctx, test, own.node, { ...member, maxTokens });
-  const isConclusive = outcome.kind === 'right' || outcome.kind === 'wrong';
-  return shared === undefined || isConclusive ? { name, node: own.node, outcome } : shared;
-}
-
-function* testEach<R extends TestResult>(
-  ctx: CheckContext,
-  test: MemberTest<R>,
-  turns: readonly NodeTurns[],
-): Judging<readonly Tested<R>[]> {
-  const byName = new Map<string, { own: NodeTurns; member: TurnTaker }>();
-  for (const own of turns) {
-    for (const member of own.members) {
-      const hasWorkingNode = byName.get(memberName(member))?.member.hasFailed === false;
-      if (!hasWorkingNode) byName.set(memberName(member), { own, member });
-    }
-  }
-  if (byName.size === 0) return [];
-  yield* afterAllOthers(ctx);
-  const tested = yield* together([...byName.values()].map(({ own, member }) => testOnSharedNode(ctx, test, own, member)));
-  // One of the members has passed through the route. If all fail without it, they lack its settings, such as a default token limit.
-  const areAllListed = turns.every(({ whyUntested }) => whyUntested === undefined);
-  const needsRoute = areAllListed && tested.every(({ outcome }) => outcome.kind === 'wrong');
-  return needsRoute ? tested.map((one) => ({ ...one, outcome: { kind: 'untested', why: 'all-fail-directly' } })) : tested;
-}
-
-function dataOf(tested: readonly Tested<unknown>[]): Partial<MemberData> {
-  if (tested.length === 0) return {};
-  const namesOf = (kind: MemberOutcome<unknown>['kind']): readonly string[] =>
-    tested.filter(({ outcome }) => outcome.kind === kind).map(({ name }) => name);
-  const errors = tested.flatMap(({ name, outcome }) => (outcome.kind === 'error' ? [[name, outcome.error] as const] : []));
-  const unprovenMembers = [...namesOf('error'), ...namesOf('untested')];
-  return {
-    rightMembers: namesOf('right'),
-    ...(namesOf('wrong').length > 0 && { wrongMembers: namesOf('wrong') }),
-    ...(unprovenMembers.length > 0 && { unprovenMembers }),
-    ...(errors.length > 0 && { memberErrors: Object.fromEntries(errors) }),
-  };
-}
-
-function* gapsOf(ctx: CheckContext, test: MemberTest<TestResult>, turns: readonly NodeTurns[], tested: readonly Tested<unknown>[]) {
+function gapIn(test: MemberTest<TestResult>, turns: readonly Turns[], tested: readonly TestedMember<unknown>[]): Partial<MemberData> {
   const skipped = tested.flatMap(({ name, outcome }) => (outcome.kind === 'untested' ? { name, why: outcome.why } : []));
-  const why = skipped[0]?.why ?? turns.find(({ whyUntested }) => whyUntested)?.whyUntested;
-  const names = skipped.filter((one) => one.why === why).map(({ name }) => name);
-  if (why !== undefined) return untestedData(test, why, names);
-  // One node answers for all targets.
-  const first = turns.find(({ node }) => node === test.nodes[0]);
-  const unlisted = first === undefined ? [] : (yield* readRotations(ctx, first)).flatMap(providersWithoutModels);
-  return unlisted.length === 0 ? {} : untestedData(test, 'no-models', unlisted);
+  const why = (skipped.find((one) => one.why === 'budget') ?? skipped[0])?.why ?? turns.find(({ whyUntested }) => whyUntested)?.whyUntested;
+  return why === undefined
+    ? {}
+    : gapOf(
+        test,
+        why,
+        skipped.filter((one) => one.why === why).map(({ name }) => name),
+      );
 }
 
-/** A route's own chat names an inner rotation as its provider. This replaces it with the providers of the members that take turns. */
+/** The result of a direct chat gets the providers of the route, so that one finding explains both. */
 function factorsWith({ factors }: TestResult, turns: readonly Turns[]): Factors {
   const listed = factors?.candidates?.filter((provider) => !isNestedRoute(provider)) ?? [];
   return { candidates: uniq([...listed, ...turns.flatMap(({ members }) => members.map(({ provider }) => provider))]) };
 }
 
-/** Gives a wrong reply through an inner rotation the same providers as that of a member, so that one finding explains both. */
-export function* withInnerProviders<R extends TestResult>(ctx: CheckContext, route: CalledRoute, failure: R): Judging<R> {
-  if (failure.data['meaning'] !== 'completed' || failure.factors?.candidates?.some(isNestedRoute) !== true) return failure;
-  const turns = yield* turnsBehind(ctx, route);
-  return turns.some(({ members }) => members.length > 0) ? { ...failure, factors: factorsWith(failure, turns) } : failure;
+const missSameExpectation = (first: TestResult, second: TestResult): boolean =>
+  first.code === second.code && first.data['line'] === second.data['line'] && first.data['column'] === second.data['column'];
+
+function* judgeMembers<R extends TestResult>(ctx: CheckContext, test: MemberTest<R>, turns: readonly Turns[], own: R): Judging<R> {
+  const hasPassed = own.status === 'pass';
+  const areAllWrong = (some: readonly TestedMember<R>[]): boolean => some.every(({ outcome }) => outcome.kind === 'wrong');
+  if (!hasPassed && areAllWrong(yield* testEach(ctx, test, inTurn, false))) return own;
+  const direct = yield* testEach(ctx, test, inTurn, true);
+  // One of the members has passed through the route. If all fail without it, they lack its settings, such as a default token limit.
+  const lackSettings = areAllWrong(direct) && turns.every(({ whyUntested }) => whyUntested === undefined);
+  const comparable = lackSettings ? direct.map((one) => ({ ...one, outcome: untested('all-fail-directly') })) : direct;
+  const { tested, failure: ofRepeat, hasRightReply } = yield* withRepeats(ctx, test, own, comparable);
+  const gap = gapIn(test, turns, tested);
+  if (gap.whyUntested === 'budget' && !test.isPostponed) return yield* judgeAtEnd(ctx, test, turns, own);
+
+  const [failure = ofRepeat] = tested.flatMap(({ outcome }) => (outcome.kind === 'wrong' ? [outcome.result] : []));
+  if (failure === undefined) return hasPassed ? withData(own, { ...dataOf(tested), ...gap }) : own;
+  // If no member is right, the spec itself may be wrong.
+  const hasControl = hasRightReply === true || namesWith('right', tested).length > 0;
+  if (!hasPassed && !(hasControl && missSameExpectation(own, failure))) return own;
+  return { ...withData(failure, dataOf(tested)), factors: factorsWith(own, turns) };
+}
+
+function* judgeAtEnd<R extends TestResult>(ctx: CheckContext, test: MemberTest<R>, turns: readonly Turns[], own: R): Judging<R> {
+  yield* untilEndOfRun(ctx);
+  return yield* judgeMembers(ctx, { ...test, isPostponed: true }, turns, own);
+}
+
+/** One node looks for the members that a rotation names without a model, which no listing shows. */
+function* withUnlistedMembers<R extends TestResult>(
+  ctx: CheckContext,
+  test: MemberTest<R>,
+  turns: readonly Turns[],
+  result: R,
+): Judging<R> {
+  const first = turns.find(({ node }) => node === test.nodes[0]);
+  if (first === undefined || test.send === undefined || result.status !== 'pass' || 'whyUntested' in result.data) return result;
+  let rotations = yield* readRotations(ctx, first.node, first.rotations, predatesRevision(ctx, 9));
+  if (rotations.whyUnread === 'budget') {
+    yield* untilEndOfRun(ctx);
+    rotations = yield* readRotations(ctx, first.node, first.rotations, true);
+  }
+  const unlisted = rotations.files.flatMap(providersWithoutModels);
+  return unlisted.length === 0 ? result : withData(result, gapOf(test, 'no-models', unlisted));
 }
 
 /**
- * Sends the chat of a passed test directly to each member that takes turns. Returns the failure of the first wrong member, or else the
- * passed result with what the members did.
+ * Holds each member that takes turns to a test that has got a reply through its route. Returns the failure of the first wrong member,
+ * or else the test's own result with what the members did.
+ * @param sentFirst the value of {@link sendToMembersFirst}. Only the error of a preferred member is taken from it.
  */
-export function* withMemberTests<R extends TestResult>(ctx: CheckContext, declared: MemberTest<R>, passed: R): Judging<R> {
-  const selected = declared.nodes.filter((node) => ctx.testedNodes?.has(node));
-  const test = selected.length === 0 ? declared : { ...declared, nodes: selected };
+export function* withMemberTests<R extends TestResult>(
+  ctx: CheckContext,
+  test: MemberTest<R>,
+  { result: own, chat }: { readonly result: R; readonly chat: HttpRequest | undefined },
+  sentFirst: readonly TestedMember<R>[] = [],
+): Judging<R> {
+  const hasPassed = own.status === 'pass';
+  if (!hasPassed && !isWrongReply(own)) return own;
   const turns = yield* turnsBehind(ctx, test);
-  const tested = yield* testEach(ctx, test, turns);
-  for (const { name, node, outcome } of tested) {
-    if (outcome.kind !== 'wrong') continue;
-    const { result } = outcome;
-    const reason = `sent directly to the member ${name} on ${node}: ${result.reason}`;
-    return { ...result, reason, data: { ...result.data, ...dataOf(tested) }, factors: factorsWith(passed, turns) };
+  if (turns.flatMap(inTurn).length === 0) {
+    const errors = sentFirst.filter(({ outcome }) => outcome.kind === 'error');
+    const data = hasPassed ? { ...dataOf(errors), ...gapIn(test, turns, []) } : errorsOf(errors);
+    return yield* withUnlistedMembers(ctx, test, turns, withData(own, data));
   }
-  return { ...passed, data: { ...passed.data, ...dataOf(tested), ...(yield* gapsOf(ctx, test, turns, tested)) } };
+  if (predatesRevision(ctx, 9)) {
+    if (!hasPassed) return own.factors?.candidates?.some(isNestedRoute) ? { ...own, factors: factorsWith(own, turns) } : own;
+    return yield* withUnlistedMembers(ctx, test, turns, yield* judgeAtEnd(ctx, { ...test, repeat: undefined }, turns, own));
+  }
+  // A user may have an own route of the same name, which has other members.
+  const calledKind = chat && modelOfRequest(ctx, chat)?.kind;
+  if (calledKind === 'user-rotation' || calledKind === 'user-autoselect') return hasPassed ? withData(own, gapOf(test, 'not-listed')) : own;
+  return yield* withUnlistedMembers(ctx, test, turns, yield* judgeMembers(ctx, test, turns, own));
 }

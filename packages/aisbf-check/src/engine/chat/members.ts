@@ -1,7 +1,18 @@
-import { difference } from 'es-toolkit';
+import { difference, uniq } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
+import { predatesRevision } from '../../compat/probe-revision.js';
+import { unexpandedChoices } from '../../compat/unexpanded-routes.js';
 import type { Member, ModelRef } from '../../contracts/contract.js';
 import { fallbackOf } from '../../contracts/listings.js';
+import {
+  type Choice,
+  innerRouteKind,
+  isFirstChoice,
+  optionAsMember,
+  type RouteListings,
+  resolveMember,
+  resolveRoute,
+} from '../../contracts/route.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
 import { fetchEndpoint } from '../endpoint.js';
@@ -9,6 +20,7 @@ import { end, type Judging } from '../judging.js';
 import { routesExpectedToSucceed } from '../nodes.js';
 import { directProvidersOf } from '../probes/chat.js';
 import { needMissing } from '../results.js';
+import { specCalls } from '../spec-calls.js';
 
 /** The providers that a chat may reach. For an autoselect, they include the provider of the selector. */
 export interface RouteProviders {
@@ -17,27 +29,15 @@ export interface RouteProviders {
   readonly providers: readonly string[];
   /** The providers that may write the response. A provider that serves only as the selector is left out. Defaults to `providers`. */
   readonly responders?: readonly string[];
-  /** The members of those providers. Defaults to `members`. */
-  readonly responding?: readonly Member[];
+  /** The members of those providers, in the order in which a node tries them. A direct model has none. */
+  readonly choices: readonly Choice[];
   /** The responders that get a chat only after a member with a higher weight has failed. */
   readonly spares?: readonly string[];
   /** Every provider that an autoselect's listing names, including its fallback and its selector. Defaults to `providers`. */
   readonly listed?: readonly string[];
 }
 
-const fromMembers = (members: readonly Member[]): RouteProviders => ({
-  members,
-  providers: [...new Set(members.map(({ provider }) => provider))],
-});
-
-/** A rotation calls its members of the highest weight in turns. If a weight is unknown, any member may be the first. */
-export function firstChoicesOf(members: readonly Member[]): readonly Member[] {
-  const highest = Math.max(...members.map(({ weight = Number.NEGATIVE_INFINITY }) => weight));
-  return members.filter(({ weight = highest }) => weight === highest);
-}
-
-const sparesOf = (rotations: readonly (readonly Member[])[]): readonly string[] =>
-  difference(fromMembers(rotations.flat()).providers, fromMembers(rotations.flatMap(firstChoicesOf)).providers);
+const providersOf = (members: readonly Member[]): readonly string[] => uniq(members.map(({ provider }) => provider));
 
 /**
  * Returns every provider that the cluster file calls directly. If a node's listing does not name the selector, any of these providers may
@@ -49,37 +49,43 @@ const possibleSelectors = (ctx: CheckContext): readonly Member[] =>
     return model?.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [];
   });
 
-function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Judging<RouteProviders> {
-  const autoselects = yield* fetchEndpoint(ctx, to, 'autoselects');
+/** Reads the listing of autoselects only if a chat with this model may reach one. */
+export function* fetchListings(ctx: CheckContext, to: Destination, model: ModelRef): Judging<RouteListings> {
+  const ofOwnAutoselect = model.kind === 'autoselect' ? yield* fetchEndpoint(ctx, to, 'autoselects') : undefined;
   const rotations = ctx.contract.rotationsOf((yield* fetchEndpoint(ctx, to, 'rotations')).value);
-  const autoselect = ctx.contract.autoselectsOf(autoselects.value).get(id);
-  if (autoselect === undefined) return fromMembers([]);
-  const selectorsOf = (): readonly Member[] => {
-    if (autoselect.selector !== undefined) return [autoselect.selector];
-    // The routes of the cluster file do not apply to a neighbour.
-    return to.kind === 'neighbour' ? [] : possibleSelectors(ctx);
-  };
-  const selectors = selectorsOf();
-  const selectable = autoselect.rotations.map((rotation) => rotations.get(rotation) ?? []);
-  const selectableMembers = selectable.flat();
-  // A route of an autoselect is a rotation's id, or a model name that refers to a provider or a rotation.
-  const providersOf = (route: string): readonly string[] => {
-    const model = ctx.contract.parseModel(route);
-    if (!rotations.has(route) && model?.kind === 'provider') return [model.id];
-    const rotationMembers = rotations.get(route) ?? rotations.get(model?.id ?? '');
-    return fromMembers(rotationMembers ?? []).providers;
-  };
-  const routes = [...autoselect.rotations, fallbackOf(autoselects.value, id) ?? ''];
-  const listedSelectors = autoselect.selector === undefined ? [] : [autoselect.selector.provider];
-  const listed = [...routes.flatMap(providersOf), ...listedSelectors];
-  const responders = fromMembers(selectableMembers).providers;
-  return {
-    ...fromMembers([...selectableMembers, ...selectors]),
-    responders,
-    responding: selectableMembers,
-    spares: sparesOf(selectable),
-    listed,
-  };
+  const hasInnerAutoselect =
+    !predatesRevision(ctx, 9) && [...rotations.values()].flat().some(({ provider }) => innerRouteKind(provider) === 'autoselect');
+  const listing = ofOwnAutoselect ?? (hasInnerAutoselect ? yield* fetchEndpoint(ctx, to, 'autoselects') : undefined);
+  return { rotations, autoselects: listing === undefined ? new Map() : ctx.contract.autoselectsOf(listing.value) };
+}
+
+function* providersOfRoute(ctx: CheckContext, to: Destination, model: ModelRef): Judging<RouteProviders> {
+  const listings = yield* fetchListings(ctx, to, model);
+  const choices = predatesRevision(ctx, 9) ? unexpandedChoices(listings, model) : resolveRoute(listings, model);
+  const responding = choices.flatMap(({ members }) => members);
+  const responders = providersOf(responding);
+  const spares = difference(responders, providersOf(responding.filter(isFirstChoice)));
+  // An inner autoselect stays among the providers, because a chat that may reach one needs another cache marker.
+  const innerAutoselect = choices.some(({ routes }) => routes.some(({ kind }) => kind === 'autoselect')) ? ['autoselect'] : [];
+  const autoselect = model.kind === 'autoselect' ? listings.autoselects.get(model.id) : undefined;
+  if (autoselect === undefined) return { members: responding, providers: [...responders, ...innerAutoselect], choices, spares };
+
+  const listedSelectors = autoselect.selector === undefined ? [] : [autoselect.selector];
+  // The routes of the cluster file do not apply to a neighbour.
+  const selectors = listedSelectors.length > 0 || to.kind === 'neighbour' ? listedSelectors : possibleSelectors(ctx);
+  const fallback = fallbackOf((yield* fetchEndpoint(ctx, to, 'autoselects')).value, model.id) ?? '';
+  const ofOptions = [...autoselect.rotations, fallback].flatMap((one) => resolveMember(listings, optionAsMember(listings, one)).members);
+  const members = [...responding, ...selectors];
+  return { members, providers: providersOf(members), responders, choices, spares, listed: providersOf([...ofOptions, ...listedSelectors]) };
+}
+
+/** Returns the other models of a member's provider that a rotation, an autoselect, an entry of `routes` or a spec calls. */
+export function otherModelsInUse({ cluster, contract }: CheckContext, listings: RouteListings, member: Member): readonly string[] {
+  const declared = [...cluster.routes.map(({ model }) => contract.parseModel(model)), ...specCalls(cluster).map(({ model }) => model)];
+  const direct = declared.flatMap((model) => (model?.kind === 'provider' ? { provider: model.id, model: model.model } : []));
+  const options = [...listings.autoselects.values()].flatMap(({ rotations }) => rotations.map((one) => optionAsMember(listings, one)));
+  const inUse = [...[...listings.rotations.values()].flat(), ...options, ...direct];
+  return uniq(inUse.filter(({ provider, model }) => provider === member.provider && model !== member.model).map(({ model }) => model));
 }
 
 /**
@@ -89,13 +95,8 @@ function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Jud
 export function* fetchRouteProviders(ctx: CheckContext, to: Destination, model: ModelRef, identity: Identity): Judging<RouteProviders> {
   const direct = directProvidersOf(model, identity);
   if (direct !== undefined)
-    return { members: model.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [], providers: direct };
-  if (model.kind === 'rotation') {
-    const listing = yield* fetchEndpoint(ctx, to, 'rotations');
-    const members = ctx.contract.rotationsOf(listing.value).get(model.id) ?? [];
-    return { ...fromMembers(members), spares: sparesOf([members]) };
-  }
-  if (model.kind === 'autoselect') return yield* autoselectMembers(ctx, to, model.id);
+    return { members: model.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [], providers: direct, choices: [] };
+  if (model.kind === 'rotation' || model.kind === 'autoselect') return yield* providersOfRoute(ctx, to, model);
   const reason = `which providers ${model.kind} ${model.id} reaches is not listed anywhere`;
   return end(needMissing('the members of a user rotation', reason));
 }

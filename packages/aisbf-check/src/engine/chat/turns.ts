@@ -1,138 +1,123 @@
 import { difference, uniqBy } from 'es-toolkit';
-import type { Identity } from '../../cluster-file/cluster.js';
-import type { Member, ModelRef } from '../../contracts/contract.js';
+import { predatesRevision } from '../../compat/probe-revision.js';
+import type { Member } from '../../contracts/contract.js';
+import type { Exchange } from '../../contracts/exchange.js';
+import { type Choice, isFirstChoice, type RouteListings, resolveRoute } from '../../contracts/route.js';
 import { memberName, type WhyUntested } from '../../model/member-result.js';
 import type { CheckContext } from '../check.js';
-import { nodeEndpoint } from '../endpoint.js';
 import { attempt, type Judging } from '../judging.js';
 import { globalIdentities } from '../nodes.js';
 import { isNestedRoute } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { sharedAcrossCases } from '../shared.js';
-import { specCalls } from '../spec-calls.js';
-import { sendAndClassifyChat } from './chat-targets.js';
-import { sendControlChats } from './controls.js';
+import { MAX_MEMBERS } from './chat-cases.js';
+import { controlledRoute, type RouteOnNode, routeOnNodeKey } from './controlled-route.js';
 import { reachableProviders } from './disabled-providers.js';
-import { fetchRouteProviders, firstChoicesOf } from './members.js';
+import { fetchListings, otherModelsInUse } from './members.js';
+import { respondersOf } from './responders.js';
 
 // The members of a rotation with the highest weight take turns, and every fresh node begins with the first. So one chat through a route
-// tests only one of them. This file finds the others, from responses that the chat through the route has needed already.
+// tests only one of them. This file finds the others, from responses that the chat through the route needs anyway.
 
 export interface TurnTaker extends Member {
   /** The model with which a control chat calls the member's provider. */
   readonly controlModel: string;
   /** True if that chat did not complete on this node. */
   readonly hasFailed: boolean;
-  /**
-   * True if a direct chat could take working models of the provider away. An inner rotation may have hidden a failure of this member, and a
-   * second one would start the provider's cooldown.
-   */
-  readonly endangersOtherModels?: boolean;
+  /** Set if only the route may give this member the chat of a test. */
+  readonly whyNotDirectly?: WhyUntested | undefined;
   /** The token limit that the rotation would add to a chat without one. */
   readonly maxTokens?: number | undefined;
 }
 
 export interface Turns {
+  readonly node: string;
   /** Empty unless several members take turns. */
   readonly members: readonly TurnTaker[];
+  /** The only first choice, if its responses look like those of a spare. */
+  readonly preferred?: TurnTaker | undefined;
+  /** After this many chats in a row, each member has had its turn. */
+  readonly count: number;
+  /** The members that take turns with each other: one list, or one for each option of an autoselect. */
+  readonly groups: readonly (readonly string[])[];
   /** The ids of the rotations that get the route's chats. */
   readonly rotations: readonly string[];
   /** Set if others take turns too, or may do so, but cannot be tested. */
   readonly whyUntested?: WhyUntested;
+  /** Returns the members that may have written a completion of the route. */
+  respondersOf(chat: Exchange): readonly string[];
 }
 
-export interface RouteOnNode {
-  readonly node: string;
-  readonly model: ModelRef;
-  readonly identity: Identity;
+const NO_TURNS = { members: [], count: 1, groups: [], rotations: [], respondersOf: () => [] };
+
+const untestable = ({ node }: RouteOnNode, whyUntested: WhyUntested): Turns => ({ ...NO_TURNS, node, whyUntested });
+
+const firstChoicesOf = ({ members }: Choice): readonly Member[] => uniqBy(members.filter(isFirstChoice), memberName);
+
+function withoutProviders(listings: RouteListings, isLeftOut: (provider: string) => boolean): RouteListings {
+  const isKept = ({ provider }: Member): boolean => isNestedRoute(provider) || !isLeftOut(provider);
+  return { ...listings, rotations: new Map([...listings.rotations].map(([id, members]) => [id, members.filter(isKept)])) };
 }
 
-type Rotations = ReadonlyMap<string, readonly Member[]>;
+function* findTurns(ctx: CheckContext, onNode: RouteOnNode): Judging<Turns> {
+  const { node, model } = onNode;
+  const route = yield* controlledRoute(ctx, onNode);
+  const { controls, reportedNames } = route;
+  const skipped = difference(route.providers, yield* reachableProviders(ctx, toNode(node), route));
+  const listings = withoutProviders(yield* fetchListings(ctx, toNode(node), model), (provider) => skipped.includes(provider));
+  const choices = resolveRoute(listings, model);
+  if (choices.length < 2 && choices.every(({ routes, members }) => routes.length + members.length === 0))
+    return untestable(onNode, 'not-listed');
 
-const INNER_ROTATION = /^\s*rotations?\s*$/i;
+  const hasFailed = (provider: string): boolean => controls.get(provider)?.hasFailed === true;
+  const firstChoices = uniqBy(choices.flatMap(firstChoicesOf), memberName);
+  const takeTurns = (choice: Choice): boolean => choice.turns > 1 && firstChoicesOf(choice).length > 1;
+  const isOutage = firstChoices.length > 0 && firstChoices.every(({ provider }) => hasFailed(provider));
+  if (isOutage && resolveRoute(withoutProviders(listings, hasFailed), model).some(takeTurns)) return untestable(onNode, 'spares');
 
-const untestable = (whyUntested: WhyUntested): Turns => ({ members: [], rotations: [], whyUntested });
-
-/** Returns the first choices among the members, with those of each inner rotation in its place. A node enters no rotation twice. */
-function resolve(rotations: Rotations, members: readonly Member[], entered: readonly string[]): { members: Member[]; entered: string[] } {
-  const parts = firstChoicesOf(members).map((member) => {
-    if (!INNER_ROTATION.test(member.provider)) return { members: [member], entered: [] };
-    const id = member.model.trim();
-    return entered.includes(id) ? { members: [], entered: [] } : resolve(rotations, rotations.get(id) ?? [], [...entered, id]);
-  });
+  const passed = choices.flatMap(({ routes }) => routes.filter(({ isSpare }) => !isSpare));
+  // The selection model may never choose a rotation for this prompt, so a wrong direct reply from there proves nothing.
+  const isSelected = choices.length > 1 || passed.some(({ kind }) => kind === 'autoselect');
+  const whyNotDirectly = (member: Member): WhyUntested | undefined => {
+    if (isSelected) return 'selection';
+    if (ctx.cluster.allow.includes('harm') || otherModelsInUse(ctx, listings, member).length === 0) return undefined;
+    // A direct rejection counts 2, so the next one of an application would take the provider's other models down.
+    if (!predatesRevision(ctx, 9)) return 'other-model';
+    return controls.has(member.provider) ? undefined : 'inner-rotation';
+  };
+  const turnTakers = firstChoices.map((member) => ({
+    ...member,
+    controlModel: (controls.get(member.provider) ?? firstChoices.find(({ provider }) => provider === member.provider) ?? member).model,
+    hasFailed: hasFailed(member.provider),
+    whyNotDirectly: whyNotDirectly(member),
+  }));
+  const all = uniqBy(
+    choices.flatMap(({ members }) => members),
+    memberName,
+  );
+  const looksLikeSpare = ({ provider }: Member): boolean => {
+    const control = controls.get(provider)?.chat;
+    return (
+      control !== undefined &&
+      respondersOf(all, reportedNames, control).some((other) => other.provider !== provider && !hasFailed(other.provider))
+    );
+  };
   return {
-    members: uniqBy(
-      parts.flatMap((part) => part.members),
-      memberName,
-    ),
-    entered: [...new Set([...entered, ...parts.flatMap((part) => part.entered)])],
+    node,
+    members: choices.some(takeTurns) ? turnTakers : [],
+    preferred: turnTakers.length === 1 ? turnTakers.find(looksLikeSpare) : undefined,
+    count: Math.min(MAX_MEMBERS, Math.max(...choices.map(({ turns }) => turns))),
+    groups: choices.map((choice) => firstChoicesOf(choice).map(memberName)).filter((group) => group.length > 0),
+    rotations: isSelected ? [] : passed.map(({ id }) => id),
+    respondersOf: (chat) => respondersOf(all, reportedNames, chat).map(memberName),
   };
 }
 
-/** Returns the route's rotations without the providers that the node skips, and the providers whose control chat did not complete. */
-function* usableRotations(ctx: CheckContext, { node, model, identity }: RouteOnNode) {
-  const to = toNode(node);
-  const route = yield* fetchRouteProviders(ctx, to, model, identity);
-  const skipped = difference(route.providers, yield* reachableProviders(ctx, to, route)).filter((provider) => !isNestedRoute(provider));
-  const failed = new Set<string | undefined>();
-  for (const control of yield* sendControlChats(ctx, to, route.members)) {
-    const meaning = yield* sendAndClassifyChat(control);
-    // A route may have the key or the role for which the node refuses a direct chat.
-    const isRefused = meaning?.reachedProvider === false && meaning.code !== 'in-cooldown';
-    if (meaning?.code !== 'completed' && !isRefused) failed.add(control.factors.provider);
-  }
-  const listed = ctx.contract.rotationsOf((yield* nodeEndpoint(ctx, node, 'rotations')).value);
-  const rotations: Rotations = new Map([...listed].map(([id, members]) => [id, members.filter((one) => !skipped.includes(one.provider))]));
-  return { rotations, failed, controlled: route.members };
-}
-
-function hasOtherModelInUse({ cluster, contract }: CheckContext, rotations: Rotations, member: Member): boolean {
-  const declared = [...cluster.routes.map(({ model }) => contract.parseModel(model)), ...specCalls(cluster).map(({ model }) => model)];
-  const direct = declared.flatMap((model) => (model?.kind === 'provider' ? { provider: model.id, model: model.model } : []));
-  return [...direct, ...[...rotations.values()].flat()].some(
-    ({ provider, model }) => provider === member.provider && model !== member.model,
-  );
-}
-
-function* choicesOf(ctx: CheckContext, { node, model }: RouteOnNode): Judging<readonly string[]> {
-  if (model.kind === 'rotation') return [model.id];
-  const autoselects = ctx.contract.autoselectsOf((yield* nodeEndpoint(ctx, node, 'autoselects')).value);
-  return [...new Set(autoselects.get(model.id)?.rotations)];
-}
-
-function* findTurns(ctx: CheckContext, route: RouteOnNode): Judging<Turns> {
-  const { rotations, failed, controlled } = yield* usableRotations(ctx, route);
-  const resolveId = (id: string, members = rotations.get(id) ?? []) => resolve(rotations, members, [id]);
-  const choices = yield* choicesOf(ctx, route);
-  const [id] = choices;
-  // The selection model may never choose a rotation for this prompt, so a wrong member there proves nothing.
-  if (choices.length > 1 && choices.some((choice) => resolveId(choice).members.length > 1)) return untestable('selection');
-  if (choices.length > 1) return { members: [], rotations: [] };
-  if (id === undefined || !rotations.has(id)) return untestable('not-listed');
-  const { members, entered } = resolveId(id);
-  const isOutage = members.length > 0 && members.every(({ provider }) => failed.has(provider));
-  const working = rotations.get(id)?.filter(({ provider }) => !failed.has(provider));
-  if (isOutage && resolveId(id, working).members.length > 1) return untestable('spares');
-  const direct = members.filter(({ provider }) => !isNestedRoute(provider));
-  const hasAutoselect = direct.length < members.length;
-  if (members.length < 2) return hasAutoselect ? untestable('not-listed') : { members: [], rotations: entered };
-  const turnTakers = direct.map((member) => ({
-    ...member,
-    controlModel: ([...controlled, ...direct].find(({ provider }) => provider === member.provider) ?? member).model,
-    hasFailed: failed.has(member.provider),
-    endangersOtherModels: !controlled.some(({ provider }) => provider === member.provider) && hasOtherModelInUse(ctx, rotations, member),
-  }));
-  return { members: turnTakers, rotations: entered, ...(hasAutoselect && { whyUntested: 'selection' }) };
-}
-
 /** Returns the members that take turns to serve a rotation or an autoselect on one node. */
-export const turnsOnNode = sharedAcrossCases(
-  ({ node, model, identity }: RouteOnNode) => JSON.stringify([node, model, identity.id]),
-  function* (ctx, route): Judging<Turns> {
-    // No node lists the members of a user's own route.
-    if (route.model.kind !== 'rotation' && route.model.kind !== 'autoselect') return untestable('not-listed');
-    if (globalIdentities(ctx.cluster).length === 0) return untestable('no-global-token');
-    const found = yield* attempt(findTurns(ctx, route));
-    return found.kind === 'value' ? found.value : untestable('not-listed');
-  },
-);
+export const turnsOnNode = sharedAcrossCases(routeOnNodeKey, function* (ctx, route): Judging<Turns> {
+  // No node lists the members of a user's own route.
+  if (route.model.kind !== 'rotation' && route.model.kind !== 'autoselect') return untestable(route, 'not-listed');
+  if (globalIdentities(ctx.cluster).length === 0) return untestable(route, 'no-global-token');
+  const found = yield* attempt(findTurns(ctx, route));
+  return found.kind === 'value' ? found.value : untestable(route, 'not-listed');
+});

@@ -1,5 +1,6 @@
 import { difference } from 'es-toolkit';
 import type { ChatMeaning } from '../../contracts/contract.js';
+import { isRateLimitError } from '../../contracts/failure-counts.js';
 import { interpretResponse } from '../../contracts/reading.js';
 import { asksForStream } from '../../contracts/stream-only.js';
 import { NEVER_SENT } from '../../model/lost-connection.js';
@@ -27,6 +28,8 @@ export interface ChatResponse {
   readonly uncountedProviders?: readonly string[];
   /** True if the provider rejected a chat that was not streamed, and said that its model only streams. */
   readonly needsStream?: boolean;
+  /** True if a provider returned 429. */
+  readonly isRateLimited?: boolean;
 }
 
 export type ChatResult = ChatResponse | { readonly kind: 'unanswered'; readonly class: ErrorClass };
@@ -58,6 +61,7 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
     ...(countedProviders && { countedProviders }),
     ...(failedProviders && { uncountedProviders: difference(failedProviders, countedProviders ?? []) }),
     ...(needsStream && { needsStream }),
+    ...(isRateLimitError(meaning) && { isRateLimited: true }),
   };
 }
 

@@ -3,6 +3,8 @@ import { COOLDOWN_FAILURES, failuresIfBroken } from '../../contracts/failure-cou
 import { destinationName } from '../../model/key.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
 import type { Failover } from '../chat/failover.js';
+import { isNestedRoute } from '../probes/chat.js';
+import { AcceptedChats } from './accepted-chats.js';
 import { type ChatResult, countsAgainstProvider, isCompletion, isLateCompletion, isUncounted } from './chat-result.js';
 import { LateChats } from './late-chats.js';
 import { isDeclaredRouteCall, isWorking, linkFailureOf, type ProviderLink, riskOf, wouldRejectionStartCooldown } from './provider-link.js';
@@ -22,6 +24,9 @@ export interface FailedCall {
  * file or in a spec. The parameter `targets` lists the nodes that may serve a chat: one node, or several if it goes through the balancer.
  */
 export class ProviderGuard {
+  readonly accepted = new AcceptedChats();
+  /** The providers that have returned 429. Applications share that limit, so the run sends them only what a declared test needs. */
+  readonly #rateLimited = new Set<string>();
   readonly #linksByProvider = new Map<string, Map<string, ProviderLink>>();
   readonly #respondingTargets = new Set<string>();
   /** The other clusters, such as staging, to which the run has sent requests. */
@@ -53,10 +58,39 @@ export class ProviderGuard {
     if (!chat.providers) return 'the providers that this chat may reach are unknown, so they cannot be protected';
     const links = this.#linksOf(request, targets).filter((link) => this.#mayReach(request, link));
     if (links.some(({ allowedReset }) => allowedReset === request.key)) return undefined;
-    const riskyLinks = links.filter((link) => riskOf(link, request, this.#lateChats) !== undefined);
+    const spared = chat.providers.map((provider) => this.#whySpared(provider, request)).find((why) => why !== undefined);
+    if (spared !== undefined) return spared;
+    const riskyLinks = this.#riskyAmong(links, request);
     const [firstRisky] = riskyLinks;
     if (firstRisky === undefined || this.#isSentDespiteRisk(request, riskyLinks, links)) return undefined;
     return riskOf(firstRisky, request, this.#lateChats);
+  }
+
+  /** Returns why a provider gets no optional chat through any node. */
+  #whySpared(provider: string, { testsMember, isOptional, chat }: HttpRequest): string | undefined {
+    const isNeeded = !(isOptional || chat?.atOnce) || chat?.confirms !== undefined;
+    if (!isNeeded && this.#rateLimited.has(provider)) return `${provider} has returned 429, and applications share its rate limit`;
+    const hasLastingError = ({ isClosed, allowedReset, lastFailure }: ProviderLink): boolean =>
+      isClosed === true && allowedReset === undefined && lastFailure?.kind !== 'cooldown';
+    const closed = testsMember && this.#linksTo(provider).find(hasLastingError);
+    return closed && `${provider} ${closed.lastFailure?.description} on ${closed.target}`;
+  }
+
+  /** A spare that works nowhere has nothing to lose, and is no risk for a chat that a member before it has completed. */
+  #riskyAmong(links: readonly ProviderLink[], request: HttpRequest): readonly ProviderLink[] {
+    const isUnusedDeadSpare = (provider: string): boolean => this.accepted.isUnusedSpare(provider, request) && this.#worksNowhere(provider);
+    return links.filter((link) => riskOf(link, request, this.#lateChats) !== undefined && !isUnusedDeadSpare(link.provider));
+  }
+
+  #worksNowhere(provider: string): boolean {
+    return !this.#linksTo(provider).some((link) => isWorking(link) && !this.#neighbours.has(link.target));
+  }
+
+  /** True if this chat may become safe once the same test has completed on another target. */
+  dependsOnFirstTarget(request: HttpRequest, targets: readonly string[]): boolean {
+    if (this.harmAllowed || !isDeclaredRouteCall(request)) return false;
+    const links = this.#linksOf(request, targets).filter((link) => this.#mayReach(request, link));
+    return this.#riskyAmong(links, request).some(({ provider }) => this.#worksNowhere(provider));
   }
 
   /** Decides on a chat that the user sends after the run. The exceptions that let the run complete its tests do not apply to it. */
@@ -80,11 +114,13 @@ export class ProviderGuard {
    */
   #isSentDespiteRisk(request: HttpRequest, riskyLinks: readonly ProviderLink[], links: readonly ProviderLink[]): boolean {
     const declared = request.chat?.declared;
-    if (declared === undefined || !isDeclaredRouteCall(request) || riskyLinks.some(({ isClosed }) => isClosed)) return false;
+    if (declared === undefined || !isDeclaredRouteCall(request) || request.testsMember) return false;
     if (this.#wasRouteTriedEnough(declared.route, request, riskyLinks)) return false;
     const isNewCall = !this.#firstTargetByCall.has(declared.call);
     const isTargetOfCall = isNewCall || this.#isFirstTargetOfCall(request);
-    const hasSaferTarget = riskyLinks.some(({ provider }) => this.#worksInTimeOnSomeNode(provider));
+    const hasSaferTarget = riskyLinks.some(({ provider, isClosed }) =>
+      isClosed ? this.#hasOpenNode(request) : this.#worksInTimeOnSomeNode(provider),
+    );
     // The nodes may still hold the count of an earlier run, and this run must not add to it.
     const haveAllFailedInEarlierRun = links.every(({ lastFailure }) => lastFailure?.kind === 'earlier-run');
     const isRiskJustified = !hasSaferTarget && !haveAllFailedInEarlierRun;
@@ -96,6 +132,14 @@ export class ProviderGuard {
     // A node serves nothing else while it waits for a slow member. So such a route gets one call in all, and not one for each spec.
     const hasSlowMember = riskyLinks.some(({ name, lastFailure }) => lastFailure?.kind === 'time-out' || this.#lateChats.has(name));
     return hasSlowMember && this.#calledRoutes.has(route);
+  }
+
+  /** The failed test of a member must not leave a declared test without any result. */
+  #hasOpenNode({ chat }: HttpRequest): boolean {
+    const links = (chat?.providers ?? []).flatMap((provider) => this.#linksTo(provider));
+    const isOpen = (node: string): boolean =>
+      !this.#neighbours.has(node) && !links.some(({ target, isClosed }) => target === node && isClosed);
+    return chat?.isOnlyTarget !== true && links.some(({ target, directChat }) => directChat !== undefined && isOpen(target));
   }
 
   /** Another cluster is no safer target, because a chat there does not test this cluster's route. */
@@ -142,7 +186,8 @@ export class ProviderGuard {
    * `alpha` may have rejected 2 chats of a rotation that `beta` then completed. A third such chat first needs a direct chat to `alpha`.
    */
   takeResets(request: HttpRequest, targets: readonly string[]): readonly HttpRequest[] {
-    const needsReset = (link: ProviderLink): boolean => isWorking(link) && wouldRejectionStartCooldown(link, request);
+    const needsReset = (link: ProviderLink): boolean =>
+      isWorking(link) && wouldRejectionStartCooldown(link, request) && !this.#rateLimited.has(link.provider);
     const links = this.#linksOf(request, targets).filter(needsReset);
     const resetChats = links.flatMap(({ resetChat }) => resetChat ?? []);
     for (const link of links) link.resetChat = undefined;
@@ -187,10 +232,15 @@ export class ProviderGuard {
     if (chat?.sentinel !== undefined) this.#unknownProviders.record(chat.sentinel, result);
     if (!chat?.providers || isBalancerError(request, result)) return;
     const links = this.#linksOf(request, targets);
+    for (const link of links) link.allowedReset = undefined;
     if (countsAgainstProvider(result)) {
       if (chat.declared) this.#failedRoutes.add(routeOnTarget(chat.declared.route, request));
       countFailure(links, chat, result);
-      if (request.testsMember) for (const link of links) link.isClosed = true;
+      for (const link of links.filter(({ provider }) => !isUncounted(result, provider))) {
+        if (request.testsMember) link.isClosed = true;
+        if (request.step !== undefined) this.accepted.recordRejection(link.provider, link.target);
+        if (result.kind === 'response' && result.isRateLimited) this.#rateLimited.add(link.provider);
+      }
       return;
     }
     this.#recordLateness(links, request, result);
@@ -228,18 +278,24 @@ export class ProviderGuard {
    * @example `beta` completed a rotation (`answeredBy`), which may have tried `alpha` first (`passedOver`). The count of `alpha` rises,
    * and that of `beta` drops to 0 if it is known to work.
    */
-  recordFailover(request: HttpRequest, { node, answeredBy, passedOver }: Failover): void {
+  recordFailover(request: HttpRequest, { node, answeredBy, member, passedOver, unusedSpares = [] }: Failover): void {
+    if (member !== undefined) this.accepted.recordCompletion(member, node, request);
+    for (const spare of unusedSpares) this.accepted.recordUnusedSpare(spare, request);
     if (answeredBy !== undefined) {
       const link = this.#link(answeredBy, node);
       if (isWorking(link)) link.failures = 0;
     }
     // If it is unknown which member responded, one that was passed over may be in cooldown, which a reset chat would reveal. Adding 2
     // makes `takeResets` return that chat. Once for each call is enough.
-    const forcesResetChat = answeredBy === undefined && this.#isFirstTargetOfCall(request);
-    for (const { provider, failures, reset } of passedOver) {
+    const forcesResetChat = answeredBy === undefined && !request.testsMember && this.#isFirstTargetOfCall(request);
+    for (const { provider, failures, isCertain, reset } of passedOver) {
+      if (isCertain) this.accepted.recordRejection(provider, node);
+      // A reset that got 429 would itself start the cooldown.
+      const mayReset = !this.#rateLimited.has(provider);
+      if (!mayReset && !isCertain) continue;
       const link = this.#link(provider, node);
       link.failures += forcesResetChat ? COOLDOWN_FAILURES - 1 : failures;
-      link.resetChat = reset;
+      link.resetChat = mayReset ? reset : undefined;
     }
   }
 
@@ -249,7 +305,7 @@ export class ProviderGuard {
 
   /** Returns a link for each provider of the chat on each target. */
   #linksOf({ chat }: HttpRequest, targets: readonly string[]): readonly ProviderLink[] {
-    const providers = chat?.providers ?? [];
+    const providers = chat?.providers?.filter((provider) => chat.kind === 'direct' || !isNestedRoute(provider)) ?? [];
     return targets.flatMap((target) => providers.map((provider) => this.#link(provider, target)));
   }
 

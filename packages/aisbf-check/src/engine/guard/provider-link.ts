@@ -34,7 +34,7 @@ export interface ProviderLink {
   /** Set once the test of a member has failed here. The run could do without that chat, so it takes no further risk on this link. */
   isClosed?: boolean;
   /** The key of the one control chat that may follow all the same, because the provider rejected only that chat or its model. */
-  allowedReset?: string;
+  allowedReset?: string | undefined;
 }
 
 interface LinkFailure {
@@ -84,7 +84,8 @@ const canAffordFailure = ({ failures }: ProviderLink, request: HttpRequest): boo
 export function riskOf(link: ProviderLink, request: HttpRequest, lateChats: LateChats): string | undefined {
   const { provider, target, lastFailure } = link;
   if (lastFailure !== undefined) {
-    const isSafe = canAffordFailure(link, request) || isHarmlessAfter(lastFailure, provider, request);
+    const clearsCount = request.chat?.triesOtherModel === true && link.failures < COOLDOWN_FAILURES;
+    const isSafe = clearsCount || canAffordFailure(link, request) || isHarmlessAfter(lastFailure, provider, request);
     return isSafe ? undefined : `${provider} ${lastFailure.description} on ${target}`;
   }
   // A provider that has missed the user's latency limit gets few further chats, because each one blocks the node.
@@ -134,9 +135,9 @@ export function wouldRejectionStartCooldown({ failures }: ProviderLink, request:
 }
 
 /** A provider that has completed one built-in chat accepts the others too. It may still reject a stream, or a user's own request. */
-function mayBeRejected({ step }: HttpRequest, chat: ChatHarm): boolean {
+function mayBeRejected({ step, testsMember }: HttpRequest, chat: ChatHarm): boolean {
   const isFromSpec = step !== undefined;
   // A route that the user declared may have its own prompt, unless a built-in one (`variant`) replaces it.
   const mayHaveUserPrompt = chat.declared !== undefined && chat.variant === undefined;
-  return chat.stream === true || isFromSpec || mayHaveUserPrompt || chat.controlModel !== undefined;
+  return chat.stream === true || isFromSpec || mayHaveUserPrompt || testsMember === true;
 }

@@ -3,6 +3,7 @@ import type { Cluster, Identity, Route } from '../../cluster-file/cluster.js';
 import { hasChosenTimeout } from '../../cluster-file/timeouts.js';
 import type { CacheKeyParts, ChatTarget, ModelRef } from '../../contracts/contract.js';
 import { modelName } from '../../contracts/model-grammar.js';
+import { innerRouteKind } from '../../contracts/route.js';
 import { LEGACY_MAX_TOKENS } from '../../contracts/useful-completion.js';
 import { cacheMarker, fitsSelectionPrompt, saltedSeed, selectionMarker } from '../../model/cache-marker.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
@@ -70,10 +71,7 @@ function withCustomPrompt({ salt }: CheckContext, prompt: string, { routePrompt,
   return instruction === undefined ? prompt : prompt.replace(/: .*$/, () => `: ${instruction}`);
 }
 
-/** A member of a rotation with such a provider id is another route. */
-const NESTED_ROUTE = /^\s*(rotation|autoselect(ion)?)s?\s*$/i;
-
-export const isNestedRoute = (provider: string): boolean => NESTED_ROUTE.test(provider);
+export const isNestedRoute = (provider: string): boolean => innerRouteKind(provider) !== undefined;
 
 /** Whether an autoselect may get the chat. A user may have an own rotation of the same name, which no listing shows. */
 export function mayReachAutoselect({ model, identity, providers = [] }: Pick<ChatOptions, 'model' | 'identity' | 'providers'>): boolean {

@@ -30,6 +30,8 @@ export const HTTP_REQUEST_FIELDS = {
   health: KEEP,
   afterChats: KEEP,
   testsMember: KEEP,
+  forCall: { service: 'keep', export: 'drop' },
+  mayWait: KEEP,
   // `key` identifies the request in the record, and includes its path.
   key: REWRITE,
   step: REWRITE,
@@ -108,6 +110,8 @@ export const CHAT_FIELDS = {
   isOtherInference: KEEP,
   atOnce: KEEP,
   timesStore: KEEP,
+  triesOtherModel: KEEP,
+  isOnlyTarget: KEEP,
   controlModel: { service: 'keep', export: 'drop' },
   variant: { service: 'keep', export: 'drop' },
 } as const satisfies FieldRules<ChatHarm>;

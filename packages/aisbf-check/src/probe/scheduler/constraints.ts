@@ -1,5 +1,5 @@
 import { destinationName } from '../../model/key.js';
-import type { ProbeRequest } from '../../model/probe-request.js';
+import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 import { lowestPhase, PHASE, phaseOf } from './phase.js';
 
 type Probes = readonly ProbeRequest[];
@@ -17,6 +17,7 @@ type Constraint = (candidates: Probes, activity: Activity) => Probes;
 /** Decides which of the wanted probes may start now. It has state, so each run of the scheduler's loop needs a new instance. */
 export class Constraints {
   readonly #constraints: readonly Constraint[] = [
+    repeatsTakeTurnsAlone,
     cheapProbesFirst(),
     chatsBeforePacedProbes,
     chatsAfterReadsAndWrites,
@@ -32,6 +33,21 @@ export class Constraints {
     if (followUps.length > 0) return followUps;
     return this.#constraints.reduce((candidates, constraint) => constraint(candidates, activity), wanted);
   }
+}
+
+const mayTakeTurn = (probe: ProbeRequest): probe is HttpRequest =>
+  probe.kind === 'http' && (probe.chat === undefined ? probe.step !== undefined : probe.chat.kind !== 'direct');
+
+/** The repeats of a test reach each member of a rotation only if no other chat of the run takes a turn between them. */
+function repeatsTakeTurnsAlone(candidates: Probes, { awaited }: Activity): Probes {
+  const isRepeat = (probe: ProbeRequest): probe is HttpRequest => mayTakeTurn(probe) && probe.forCall !== undefined;
+  if (!candidates.some(isRepeat)) return candidates;
+  const rivals = [...awaited, ...candidates].filter(mayTakeTurn);
+  const mustWait = ({ to, forCall: own = '' }: HttpRequest): boolean =>
+    rivals.some(
+      ({ to: other, forCall = '' }) => forCall < own && (other.kind === 'balancer' || destinationName(other) === destinationName(to)),
+    );
+  return candidates.filter((probe) => !isRepeat(probe) || !mustWait(probe));
 }
 
 /** A run begins with small reads, test rows and direct chats. These probes reach every component, so they reveal most problems early. */

@@ -37,3 +37,6 @@ export function tokenLocks(brackets: readonly BracketRequest[]): readonly LockRe
   const chats = brackets.filter(measuresUsage).flatMap((bracket) => bracket.stimuli.filter((request) => request.chat));
   return chats.map((chat) => ({ rank: RANK.token, key: bearerKey(chat) }));
 }
+
+/** Returns the lock under which a test goes to one target at a time. It is acquired by itself, before all others. */
+export const testLock = ({ chat }: HttpRequest): LockRequest => ({ rank: RANK.test, key: `test ${chat?.declared?.call}` });

@@ -10,8 +10,9 @@ type Probes = readonly ProbeRequest[];
 /** Stands for the providers of a probe that is no chat, or whose providers are unknown. The chat that follows it may reach any. */
 const ANY_PROVIDER = '';
 
+/** The direct chat to a member is followed by a chat that may reach the other members. */
 const providersOf = (probe: ProbeRequest): readonly string[] =>
-  (probe.kind === 'http' ? probe.chat?.providers : undefined) ?? [ANY_PROVIDER];
+  (probe.kind === 'http' && probe.chat?.controlModel === undefined ? probe.chat?.providers : undefined) ?? [ANY_PROVIDER];
 
 /**
  * A failed chat can put its provider into cooldown on all nodes. So the chat of a spec waits for the earlier specs of the same provider, and

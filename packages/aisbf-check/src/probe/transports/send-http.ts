@@ -9,7 +9,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { LockRequest, Release } from '../scheduler/locks.js';
 import { takeTurn } from '../scheduler/node-turns.js';
 import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions.js';
-import { chatLocks, orderLock, possibleTargetsOf } from '../scheduler/required-locks.js';
+import { chatLocks, orderLock, possibleTargetsOf, testLock } from '../scheduler/required-locks.js';
 import { skipIfBudgetUsedUp } from '../scheduler/wait-budget.js';
 import type { SentProbe, Session } from '../session.js';
 import { noteBacklog, waitForBacklog } from '../targets/backlog.js';
@@ -61,6 +61,9 @@ export interface SentRequest {
 
 export async function sendHttp(session: Session, request: HttpRequest, options: SendOptions = {}): Promise<Observation> {
   const { holdsTokenLock = false } = options;
+  const postponed = session.roomForMembers?.postponeIfShort(request);
+  if (postponed !== undefined) return session.observe(request, postponed, session.now());
+  const unlockTest = !holdsTokenLock && dependsOnFirstTarget(session, request) ? await waitForFirstTarget(session, request) : undefined;
   const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, holdsTokenLock));
   try {
     // A further completion would spoil the caller's count.
@@ -72,17 +75,28 @@ export async function sendHttp(session: Session, request: HttpRequest, options: 
     return observation;
   } finally {
     unlock();
+    unlockTest?.();
   }
 }
 
-const failoversAfter = ({ context, seen }: Session, request: HttpRequest) =>
-  (request.chat && context && valueFrom(failoversOf(context, request), seen)) ?? [];
+const dependsOnFirstTarget = ({ providerGuard, cluster }: Session, request: HttpRequest): boolean =>
+  providerGuard.dependsOnFirstTarget(request, possibleTargetsOf(request, cluster));
+
+/** One target shows whether a test's chat reaches a failing spare. If it does not, the other targets follow together. */
+async function waitForFirstTarget(session: Session, request: HttpRequest): Promise<Release> {
+  const unlock = await acquireLocks(session, request, [testLock(request)]);
+  if (!dependsOnFirstTarget(session, request)) unlock();
+  return unlock;
+}
+
+const failoversAfter = ({ context, seen, providerGuard }: Session, request: HttpRequest) =>
+  (request.chat && context && valueFrom(failoversOf(context, request, providerGuard.accepted), seen)) ?? [];
 
 /** The caller holds the locks of the chat's providers, so no other chat can come between a rejection and its reset. */
 async function resetFailures(session: Session, request: HttpRequest): Promise<void> {
   if (request.chat === undefined) return;
-  for (const reset of session.providerGuard.takeResets(request, possibleTargetsOf(request, session.cluster)))
-    await sendReset(session, reset);
+  const resets = session.providerGuard.takeResets(request, possibleTargetsOf(request, session.cluster));
+  await Promise.all(resets.map((reset) => sendReset(session, reset)));
 }
 
 async function resetRejectedMember(session: Session, request: HttpRequest): Promise<void> {
@@ -197,6 +211,7 @@ async function send(session: Session, active: ActiveRequest<HttpRequest>, option
     const traceparent = session.trace.next();
     const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAndResendIfBlocked(session, active, traceparent, maxWaitMs);
     session.budget.settle(request, outcome);
+    session.roomForMembers?.recordChat(request, toMs - fromMs);
     const sent = { attempt, traceparent, admission, sideProbe, doneMs: toMs };
     const retryPauseMs = RETRY_PAUSES_MS[attempt - 1];
     if (retryPauseMs === undefined || !isLocalFailure(thrown) || session.signal.aborted) {

@@ -1,5 +1,6 @@
 import { difference, sortBy, uniqBy } from 'es-toolkit';
-import { dataString, dataStrings, isPassedCase } from '../../judge/result-queries.js';
+import { isWrongReply } from '../../engine/chat/member-probes.js';
+import { dataFieldIs, dataString, dataStrings, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import type { WhyUntested } from '../../model/member-result.js';
@@ -14,6 +15,8 @@ export interface MemberInTest {
 }
 
 const ANY_MEMBER = '*';
+/** Stands for the member of a wrong reply that named none, and for the turns that a run had no budget or time for. */
+const UNNAMED_MEMBER = 'some of them';
 
 /** The order is fixed, because the history stores equal facts only once. */
 function distinct(members: readonly MemberInTest[]): readonly MemberInTest[] {
@@ -24,10 +27,15 @@ function distinct(members: readonly MemberInTest[]): readonly MemberInTest[] {
 const membersIn = (view: RunView, tests: readonly JudgedCase[], namesIn: (test: JudgedCase) => readonly string[]) =>
   distinct(tests.flatMap((test) => namesIn(test).map((member) => ({ test: testNameOf(view, test.cell), member }))));
 
-/** Returns the members whose direct chat gave a finding, with a wrong reply or an error. */
+function wrongMembersIn(test: JudgedCase): readonly string[] {
+  const named = dataStrings(test, 'wrongMembers');
+  return named.length === 0 && isWrongReply(test.verdict) && test.factors.candidates !== undefined ? [UNNAMED_MEMBER] : named;
+}
+
+/** Returns the members whose chat gave a finding, with a wrong reply or an error. */
 export function failedMembersOf(finding: Finding, view: RunView, cases: readonly JudgedCase[]): readonly MemberInTest[] {
   const errors = memberErrorsBehind(finding, view, cases).map(({ test, member }) => ({ test: testNameOf(view, test.cell), member }));
-  return distinct([...errors, ...membersIn(view, cases, (test) => dataStrings(test, 'wrongMembers'))]);
+  return distinct([...errors, ...membersIn(view, cases, wrongMembersIn)]);
 }
 
 /** With these reasons, a member has replied and met all that a direct chat can show. No later run could prove more. */
@@ -43,7 +51,9 @@ export function unprovenMembersOf(view: RunView): readonly MemberInTest[] {
   const unproven = membersIn(view, passed, (test) => {
     // A member without models is untested in every run, and has hidden no other member.
     const isUnlisted = (dataString(test, 'whyUntested') ?? 'no-models') !== 'no-models' && !('rightMembers' in test.verdict.data);
-    return isUnlisted ? [ANY_MEMBER] : difference(dataStrings(test, 'unprovenMembers'), membersWithGoodReply(test));
+    if (isUnlisted) return [ANY_MEMBER];
+    const skippedTurns = dataFieldIs(test, 'whyUntested', 'budget', 'time') ? [UNNAMED_MEMBER] : [];
+    return [...difference(dataStrings(test, 'unprovenMembers'), membersWithGoodReply(test)), ...skippedTurns];
   });
   return unproven.filter(({ test, member }) => !right.some((one) => one.test === test && (member === ANY_MEMBER || one.member === member)));
 }
@@ -51,6 +61,8 @@ export function unprovenMembersOf(view: RunView): readonly MemberInTest[] {
 /** Returns the failed members that a later run left unproven. One that has stopped taking turns needs no proof. */
 export function membersLackingProof(failed: readonly MemberInTest[], unproven: readonly MemberInTest[]): readonly string[] {
   const lacksProof = ({ test, member }: MemberInTest): boolean =>
-    unproven.some((later) => later.test === test && (later.member === ANY_MEMBER || later.member === member));
+    unproven.some(
+      (later) => later.test === test && (later.member === member || (later.member === ANY_MEMBER && member !== UNNAMED_MEMBER)),
+    );
   return [...new Set(failed.filter(lacksProof).map(({ member }) => member))];
 }

@@ -10,6 +10,7 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
 import { withFields } from '../../model/with-fields.js';
 import type { SentStep, StepCall } from '../step-call.js';
+import { specTargets } from '../targets.js';
 import { httpRequest, type RequestParts } from './http-request.js';
 import { callerOf, routeMembers } from './route-members.js';
 
@@ -52,10 +53,15 @@ function* streamFlags(call: StepCall, model: ModelRef, { forceStream }: Inferenc
   const skipResult = yield* whyNoStream(ctx, to, { id: spec.name, forceStream }, chat, 'declared');
   if (skipResult !== undefined) end(skipResult);
   const { mayEndEarly } = yield* withStreamEnding(ctx, to, chat);
-  // With `stream`, the runner first waits for a successful non-streaming chat. A user's own provider needs none, because it has no cooldown.
-  const hasCooldown = model.kind !== 'user-provider';
-  return { ...(hasCooldown && { stream: true }), ...(mayEndEarly && { mayEndEarly }) };
+  // With `stream`, the runner first waits for a successful non-streaming chat. A user's own provider gets no such control chat.
+  const hasControl = model.kind !== 'user-provider';
+  return { ...(hasControl && { stream: true }), ...(mayEndEarly && { mayEndEarly }) };
 }
+
+export const callName = ({ spec, identity }: Pick<StepCall, 'spec' | 'identity'>): string => `spec ${spec.name} as ${identity}`;
+
+const hasOneTarget = ({ ctx, spec }: StepCall): boolean =>
+  typeof spec.on !== 'string' && specTargets(ctx, spec).filter(({ kind }) => kind === 'node').length < 2;
 
 function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm: ChatHarm; readonly members: SentStep['members'] }> {
   const { model, isStream } = inference;
@@ -70,7 +76,9 @@ function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm:
   let stream: Pick<ChatHarm, 'stream' | 'mayEndEarly'> = {};
   if (isStream) stream = yield* streamFlags(call, model, inference);
   const isDeclared = kind !== 'direct' && call.options.mayFailProvider !== true;
-  const declared = isDeclared ? { declared: { route: modelName(model), call: `spec ${call.spec.name} as ${call.identity}` } } : {};
+  const declared = isDeclared
+    ? { declared: { route: modelName(model), call: callName(call) }, ...(hasOneTarget(call) && { isOnlyTarget: true as const }) }
+    : {};
   const { reachable, listed } = yield* routeMembers(call, model, isStream);
   let isHarmless = false;
   if (call.to.kind === 'balancer' && kind === 'direct' && call.ctx.specRound === undefined)

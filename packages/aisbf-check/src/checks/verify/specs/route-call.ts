@@ -13,6 +13,7 @@ import { whyNotRun } from '../../../specs/permissions.js';
 import { onlyChatOf } from '../../../specs/run-on-members.js';
 import { runTest } from '../../../specs/run-test.js';
 import { testCasesOf } from '../../../specs/targets.js';
+import { callMembersFirst } from '../../../specs/test-members.js';
 
 /** Returns the first spec of the run whose only chat is a call of this route: by the same identity, on every target, and past the cache. */
 export function specThatCalls(ctx: CheckContext, testCase: Pick<TestCase, 'route' | 'identity'>): Spec | undefined {
@@ -46,7 +47,11 @@ const completedChats = sharedAcrossCases(
     const { identity = '' } = testCase;
     const tests = testCasesOf(ctx, spec).filter((one) => one.identity === identity);
     const chats = yield* together(
-      tests.map((one) => lastChatOf(attempt(runTest({ ctx, spec, identity, origin: destinationOf(one) })), one)),
+      tests.map(function* (one) {
+        const test = { ctx, spec, identity, origin: destinationOf(one) };
+        yield* attempt(callMembersFirst(test));
+        return yield* lastChatOf(attempt(runTest(test)), one);
+      }),
     );
     const exchanges = httpExchanges(yield* observeAll(chats.flat()));
     const haveAllCompleted = exchanges.length === tests.length && exchanges.every(({ reading }) => reading.meaning.code === 'completed');

@@ -1,6 +1,6 @@
 import { isEqual } from 'es-toolkit';
-import type { Member } from '../../../contracts/contract.js';
 import type { Exchange } from '../../../contracts/exchange.js';
+import { comesBefore } from '../../../contracts/route.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { rotationsOfChat } from '../../facts/chat-members.js';
 import { chatsOf, isProviderError } from '../../facts/chats.js';
@@ -34,14 +34,8 @@ export function wasServedByFallback(view: RunView, failure: JudgedCase, chat: Ex
 
   const respondingProviders = possibleRespondersOf(view, chat);
   return rotationsOfChat(view, chat).some((members) => {
-    const fallbackWeight = highestWeight(members, respondingProviders);
-    const isFallbackMember = Number.isFinite(fallbackWeight);
-    return isFallbackMember && highestWeight(members, [provider]) > fallbackWeight;
+    const fallbacks = members.filter((member) => respondingProviders.includes(member.provider));
+    const preferred = members.filter((member) => member.provider === provider);
+    return fallbacks.length > 0 && preferred.some((member) => fallbacks.every((fallback) => comesBefore(member, fallback)));
   });
-}
-
-/** Returns `-Infinity` if none of the providers is a member of the rotation. */
-function highestWeight(members: readonly Member[], providers: readonly string[]): number {
-  const matching = members.filter(({ provider }) => providers.includes(provider));
-  return Math.max(...matching.map(({ weight = 1 }) => weight));
 }

@@ -1,0 +1,93 @@
+import type { Identity } from '../../cluster-file/cluster.js';
+import { predatesRevision } from '../../compat/probe-revision.js';
+import type { ModelRef } from '../../contracts/contract.js';
+import type { WhyUntested } from '../../model/member-result.js';
+import type { Destination, HttpRequest, ProbeRequest } from '../../model/probe-request.js';
+import type { TestResult } from '../../model/test-result.js';
+import type { CheckContext } from '../check.js';
+import type { Judging } from '../judging.js';
+import type { TurnTaker } from './turns.js';
+
+/** Says how the chat of a spec, or of an entry of `routes`, reaches each member that takes turns. */
+export interface MemberTest<R extends TestResult> {
+  /** Names the test on all its targets, as `declared.call` does. */
+  readonly call: string;
+  readonly model: ModelRef;
+  readonly identity: Identity;
+  readonly to: Destination;
+  /** The nodes behind all its targets. They share one chat for each member. */
+  readonly nodes: readonly string[];
+  /** Each test calls a member on the next node, so that after a few tests each node has shown what that member accepts. */
+  readonly position: number;
+  readonly passes?: { readonly needed: number; readonly attempts: number } | undefined;
+  /** True if the requests have waited for the end of the run, because the budget or the time was short. */
+  readonly isPostponed?: boolean;
+  /** Sends and judges one direct chat. An inconclusive result may give its reason in `whyUntested`. A spec of several steps has none. */
+  readonly send?: ((node: string, member: TurnTaker, attempt: string, sender: Identity) => Judging<R>) | undefined;
+  /** Runs the test once more through its route. A spec that writes has none. */
+  readonly repeat?: ((node: string, attempt: string, turnCount: number) => Judging<R>) | undefined;
+  /** True if one repeat reaches several members, so that its result belongs to none of them. */
+  readonly hasSeveralChats?: boolean;
+}
+
+export type MemberOutcome<R> =
+  | { readonly kind: 'right' }
+  | { readonly kind: 'wrong'; readonly result: R }
+  | { readonly kind: 'error'; readonly error: string }
+  /** With `hadTurn`, the test passed through the route once for each turn, but no response named this member. */
+  | { readonly kind: 'untested'; readonly why: WhyUntested; readonly hadTurn?: boolean };
+
+export interface TestedMember<R> {
+  readonly name: string;
+  readonly node: string;
+  readonly outcome: MemberOutcome<R>;
+}
+
+export const untested = (why: WhyUntested): MemberOutcome<never> => ({ kind: 'untested', why });
+
+export const namesWith = (kind: MemberOutcome<unknown>['kind'], tested: readonly TestedMember<unknown>[]): readonly string[] =>
+  tested.filter(({ outcome }) => outcome.kind === kind).map(({ name }) => name);
+
+type Timing = Pick<MemberTest<TestResult>, 'call' | 'isPostponed'>;
+
+/** A run that ends before such a request keeps the result that the route gave. */
+export const asMemberTest = (request: HttpRequest, { call, isPostponed }: Timing): HttpRequest => ({
+  ...request,
+  testsMember: true,
+  isOptional: true,
+  forCall: call,
+  ...(!isPostponed && { mayWait: true }),
+});
+
+/** The name is part of a probe's key. A postponed request needs a new key, because the record holds the first one as withheld. */
+export const attemptName = (ctx: CheckContext, { call, isPostponed }: Timing, nth: number): string =>
+  predatesRevision(ctx, 9) ? String(nth) : `${nth} for the members of ${call}${isPostponed ? ', postponed' : ''}`;
+
+/** Runs a generator, and passes the probes of its test through `edit`, but no control chat. Returns its value and the last of its chats. */
+export function* withOwnProbes<R>(
+  generator: Judging<R>,
+  edit: (probe: ProbeRequest) => ProbeRequest = (probe) => probe,
+): Judging<{ readonly result: R; readonly chat: HttpRequest | undefined }> {
+  let chat: HttpRequest | undefined;
+  const editOwn = (probe: ProbeRequest): ProbeRequest => {
+    if (probe.step === undefined && (probe.kind !== 'http' || probe.chat?.variant === undefined)) return probe;
+    const edited = edit(probe);
+    if (edited.kind === 'http' && edited.chat !== undefined) chat = edited;
+    return edited;
+  };
+  let step = generator.next();
+  while (step.done !== true) step = generator.next(yield step.value.map(editOwn));
+  return { result: step.value, chat };
+}
+
+/** Decides whether a member's replies so far meet `passes`. The first late reply does not count, because it may be a cold start. */
+export function verdictOf(replies: readonly TestResult[], passes = { needed: 1, attempts: 1 }): 'right' | 'wrong' | undefined {
+  const failures = replies.filter(({ status }) => status === 'fail');
+  if (replies.length - failures.length >= passes.needed) return 'right';
+  const excused = failures.some(({ code }) => code === 'too-slow') ? 1 : 0;
+  return failures.length - excused > passes.attempts - passes.needed ? 'wrong' : undefined;
+}
+
+/** True if a test failed on a chat with status 200, which a route passes on to the application instead of trying the next member. */
+export const isWrongReply = ({ status, code, data }: TestResult): boolean =>
+  status === 'fail' && data['status'] === 200 && data['meaning'] !== undefined && code !== 'all-providers-failed';

@@ -1,0 +1,50 @@
+import { providerOfMember } from '../../model/member-result.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+
+/** Names the chat of a test. The name is the same on each target, and in a direct chat to a member. A stream is another chat. */
+export function testChatOf({ forCall, chat, step }: HttpRequest): string | undefined {
+  const call = chat?.declared?.call ?? forCall;
+  return call && JSON.stringify([call, step?.source?.spec.steps.indexOf(step.source.step), chat?.stream]);
+}
+
+const pair = (first: string, second: string | undefined): string => JSON.stringify([first, second]);
+
+/** Remembers which members have completed the chats of which tests. A member that will complete a chat needs no reset after it. */
+export class AcceptedChats {
+  readonly #chatsOfMembers = new Set<string>();
+  readonly #membersOnNodes = new Set<string>();
+  readonly #rejectingLinks = new Set<string>();
+  readonly #unusedSpares = new Set<string>();
+
+  recordCompletion(member: string, node: string, request: HttpRequest): void {
+    const chat = testChatOf(request);
+    if (chat === undefined) return;
+    this.#chatsOfMembers.add(pair(member, chat));
+    // An entry of `routes` may have the built-in prompt, which says little about a spec.
+    if (request.step !== undefined) this.#membersOnNodes.add(pair(member, node));
+  }
+
+  recordRejection(provider: string, node: string): void {
+    this.#rejectingLinks.add(pair(provider, node));
+  }
+
+  recordUnusedSpare(provider: string, request: HttpRequest): void {
+    const chat = testChatOf(request);
+    if (chat !== undefined) this.#unusedSpares.add(pair(provider, chat));
+  }
+
+  /** True if the member has completed this test's chat on some node. */
+  hasAccepted(member: string, request: HttpRequest): boolean {
+    return this.#chatsOfMembers.has(pair(member, testChatOf(request)));
+  }
+
+  /** A node may have another endpoint for the provider. So the member must have completed some spec there, and rejected none. */
+  isProven(member: string, node: string): boolean {
+    return this.#membersOnNodes.has(pair(member, node)) && !this.#rejectingLinks.has(pair(providerOfMember(member), node));
+  }
+
+  /** True if a member before this provider has completed this test's chat on some node. */
+  isUnusedSpare(provider: string, request: HttpRequest): boolean {
+    return this.#unusedSpares.has(pair(provider, testChatOf(request)));
+  }
+}
