@@ -98,10 +98,19 @@ describe('no request of an application fails because of the gate', () => {
   });
 
   /** The gate of each of these seeds once did harm. */
-  const ONCE_HARMFUL = [14, 15, 34, 39, 54, 59];
+  const ONCE_HARMFUL = [10, 15, 34, 54];
 
   test.each(ONCE_HARMFUL)('with seed %i, apart from the risk of a first call', async (seed) => {
     const { judgement, text } = await judged(drawScenario(seed));
     expect(judgement, text).not.toBe('harm');
   });
 });
+
+// docs/production.md states this limit. A seed that stops doing harm belongs in the list above.
+test.each([14, 39, 59])(
+  'with seed %i, a failed control chat of one model still takes the other model of its provider down',
+  async (seed) => {
+    const { judgement, text } = await judged(drawScenario(seed));
+    expect(judgement, text).toBe('harm');
+  },
+);

@@ -5,11 +5,12 @@ import { expectGateToAgree, providerError, QUESTION, runGate, specOn, startTurns
 const THREE = { 'oak/large': 10, 'elm/large': 10, 'fir/large': 10 };
 const ROTATIONS = {
   third: THREE,
-  models: { 'oak/large': 10, 'oak/small': 10 },
+  // A provider with two models in use gets no direct chat, so only these tests use ash.
+  models: { 'ash/large': 10, 'ash/small': 10 },
   outer: { 'rotation/inner': 10 },
   inner: { 'fir/large': 10, 'elm/large': 10 },
   around: { 'rotation/retired': 10 },
-  retired: { 'oak/large': 10, 'oak/small': 10 },
+  retired: { 'ash/large': 10, 'ash/small': 10 },
   entry: THREE,
   spare: { 'oak/large': 10, 'elm/large': 10, 'fir/large': 5 },
   unlisted: { 'oak/large': 10, elm: 10 },
@@ -27,7 +28,7 @@ const threeSpecsOn = (rotation: string) => ['a', 'b', 'c'].map((name) => specOn(
 
 test.each([
   ['the third of three members', 'third', 'fir/large'],
-  ['one of two models of a provider', 'models', 'oak/small'],
+  ['one of two models of a provider', 'models', 'ash/small'],
   ['a member of an inner rotation', 'outer', 'fir/large'],
 ])('the gate is red, and names provider and model, if %s is wrong', async (_, rotation, member) => {
   const { document, share } = await expectGateToAgree(turnsLab, rotation, [wrongReply(member)], { specs: [specOn(rotation)] });
@@ -102,8 +103,8 @@ test('after any other error of a member, its node sends the provider nothing mor
 });
 
 test('a retired model behind an inner rotation does not take the other model of its provider down', async () => {
-  const retired = { when: { model: 'oak/large' }, status: 404, text: 'This model is retired.' };
+  const retired = { when: { model: 'ash/large' }, status: 404, text: 'This model is retired.' };
   const { document, share } = await expectGateToAgree(turnsLab, 'around', [retired], { specs: [specOn('around')] });
   expect(share).toBe(0);
-  expect(document.remarks?.join()).toContain('behind an inner rotation');
+  expect(document.remarks?.join()).toContain("its provider's other models");
 });

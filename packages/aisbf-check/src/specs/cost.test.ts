@@ -31,8 +31,8 @@ it.each<[keys: string, maxReads: number, maxChats: number, usualRequests: number
   [steps(DIRECT, STREAM), 2 * READS_BEFORE_CHAT, 5, 2, 4],
   [steps(chat('alpha/{{node}}'), chat('alpha/{{node}}')), 2 * READS_BEFORE_CHAT, 4, 2, 4],
   [steps(DIRECT, `${DIRECT}, on: others`), 3 * READS_BEFORE_CHAT, 6, 3, 6],
-  // Up to 16 members each get a control chat, the spec's chat and a reset. Usually 3 get the first two.
-  [ROTATION, READS_BEFORE_CHAT + 16, 20 + 48, 6 + 6, 2],
+  // tests/diagnosis/simulated/members.test.ts compares the plan of a rotation with what a run sends.
+  [ROTATION, READS_BEFORE_CHAT + 16, 68, 11, 2],
   ['request: POST /api/v1/chat/completions, json: { model: alpha/m }', READS_BEFORE_CHAT, 20, 6, 2],
 ])('the plan for %s has at most %i reads and %i chats, and usually %i requests', (keys, reads, completions, usual, ofRepeat) => {
   const ctx = contextWithSpec(`as: ops, ${keys}`);

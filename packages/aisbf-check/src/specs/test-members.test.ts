@@ -14,7 +14,6 @@ const autoselect = (...ids: string[]) => ({ model_name: 'a', available_models: i
 const LISTINGS: Readonly<Record<string, object>> = {
   '/api/rotations': {
     even: rotation({ 'alpha/m': 9, 'beta/m': 9, 'gamma/m': 1 }),
-    models: rotation({ 'beta/big': 9, 'beta/m': 9 }),
     ranked: rotation({ 'alpha/m': 9, 'beta/m': 1, 'gamma/m': 1 }),
     outer: rotation({ 'rotation/even': 9, 'gamma/m': 1 }),
     circle: rotation({ 'rotation/circle': 9, 'alpha/m': 9, 'beta/m': 9 }),
@@ -38,7 +37,7 @@ function run(keys: string, replies: readonly Outcome[] = [], settings: Settings 
     `as: ops, ${keys}`,
     (request, target, count) => {
       const listing = LISTINGS[request.path];
-      if (listing !== undefined) return answered(200, listing);
+      if (listing !== undefined) return script(request, target, count) ?? answered(200, listing);
       if (request.step === undefined || !JSON.stringify(request.body ?? '').includes('"beta/m"')) return script(request, target, count);
       const nth = counts.get(target) ?? 0;
       counts.set(target, nth + 1);
@@ -46,7 +45,7 @@ function run(keys: string, replies: readonly Outcome[] = [], settings: Settings 
     },
     settings,
   );
-  return { result, direct: steps.filter(({ testsMember }) => testsMember) };
+  return { result, direct: steps.filter(({ testsMember, chat }) => testsMember && chat?.kind === 'direct') };
 }
 
 describe('a wrong reply of beta/m', () => {
@@ -54,7 +53,6 @@ describe('a wrong reply of beta/m', () => {
     EVEN,
     `${EVEN}, passes: 2 of 3`,
     `${EVEN}, on: balancer`,
-    `${chat('rotation/models')}, ${OK}`,
     `${chat('rotation/circle')}, ${OK}`,
     `${chat('autoselect/one')}, ${OK}`,
     `request: POST /api/v1/chat/completions, json: { model: rotation/even, messages: [{ role: user, content: hi }] }, expect: { body: { not: { contains: wrong } } }`,
@@ -63,12 +61,32 @@ describe('a wrong reply of beta/m', () => {
     expect(result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'], rightMembers: [expect.any(String)] } });
   });
 
-  it('behind an inner rotation is asked for only if harm is allowed, because a rotation has another model of beta', () => {
-    const keys = `${chat('rotation/outer')}, ${OK}`;
-    const { result, direct } = run(keys, [WRONG], { cluster: { allow: ['spends'] } });
-    expect(result).toMatchObject({ status: 'pass', data: { whyUntested: 'inner-rotation', untestedMembers: ['beta/m'] } });
-    expect(direct.map(({ factors }) => factors.provider)).toEqual(['alpha']);
-    expect(run(keys, [WRONG], { cluster: { allow: ['spends', 'harm'] } }).result.data['wrongMembers']).toEqual(['beta/m']);
+  it.each([
+    ['outer', ['alpha']],
+    ['even', ['alpha']],
+    ['models', []],
+  ])('in %s is asked for directly only if harm is allowed, because a rotation has another model of beta', (id, called) => {
+    const keys = `${chat(`rotation/${id}`)}, ${OK}`;
+    const listing = { ...LISTINGS['/api/rotations'], models: rotation({ 'beta/big': 9, 'beta/m': 9 }) };
+    const script: Script = ({ path }) => (path === '/api/rotations' ? answered(200, listing) : undefined);
+    const { result, direct } = run(keys, [WRONG], { cluster: { allow: ['spends'] } }, script);
+    expect(result).toMatchObject({
+      status: 'pass',
+      data: { whyUntested: 'other-model', untestedMembers: expect.arrayContaining(['beta/m']) },
+    });
+    expect(direct.map(({ factors }) => factors.provider)).toEqual(called);
+    expect(run(keys, [WRONG], { cluster: { allow: ['spends', 'harm'] } }, script).result.data['wrongMembers']).toEqual(['beta/m']);
+  });
+
+  it.each(['ranked', 'below'])('is never asked for in %s, and the direct reply of the preferred member fails nothing', (id) => {
+    const { result, direct } = run(`${chat(`rotation/${id}`)}, ${OK}`, [WRONG], {}, ({ step, testsMember }) =>
+      step && testsMember ? WRONG : undefined,
+    );
+    expect([result.status, result.data['whyUntested'], direct.map(({ factors }) => factors.provider)]).toEqual([
+      'pass',
+      undefined,
+      ['alpha'],
+    ]);
   });
 
   it('behind an inner rotation fails the test if no other model of beta is in use', () => {
@@ -81,16 +99,13 @@ describe('a wrong reply of beta/m', () => {
     expect(result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'] } });
   });
 
-  it.each<[string, Settings?]>([
-    [`${chat('rotation/ranked')}, ${OK}`],
-    [`${chat('rotation/below')}, ${OK}`],
-    [`${chat('autoselect/calm')}, ${OK}`],
-    [`${chat('alpha/m')}, ${OK}`],
-    [EVEN, { legacyMembers: true }],
-  ])('is never asked for by %s, which passes without a remark', (keys, settings = {}) => {
-    const { result, direct } = run(keys, [WRONG], settings);
-    expect([result.status, result.data['whyUntested'], direct]).toEqual(['pass', undefined, []]);
-  });
+  it.each<[string, Settings?]>([[`${chat('autoselect/calm')}, ${OK}`], [`${chat('alpha/m')}, ${OK}`], [EVEN, { legacyMembers: true }]])(
+    'is never asked for by %s, which passes without a remark',
+    (keys, settings = {}) => {
+      const { result, direct } = run(keys, [WRONG], settings);
+      expect([result.status, result.data['whyUntested'], direct]).toEqual(['pass', undefined, []]);
+    },
+  );
 
   it('is confirmed on the node of the test, and fails nothing if that node gets a right one', () => {
     const onOtherNode: Script = ({ step, factors }, target) =>
@@ -199,5 +214,5 @@ it('without a global token, it is unknown whether members take turns', () => {
 
 it('a reply through the route that ended at a token limit still fails', () => {
   const { result, direct } = run(EVEN, [], {}, ({ step }) => step && CUT_OFF);
-  expect([result.status, direct]).toEqual(['fail', []]);
+  expect([result.status, result.data['wrongMembers'], direct.length]).toEqual(['fail', undefined, 2]);
 });

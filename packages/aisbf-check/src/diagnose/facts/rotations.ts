@@ -1,6 +1,6 @@
 import { isSubset, without } from 'es-toolkit';
-import { providerRoutingKind } from '../../engine/probes/chat.js';
 import { resolveRoute } from '../../contracts/route.js';
+import { providerRoutingKind } from '../../engine/probes/chat.js';
 import { dataFieldIs, dataStrings, directChats, failsWith, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { chatsOf } from './chats.js';

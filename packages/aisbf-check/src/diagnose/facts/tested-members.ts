@@ -3,7 +3,7 @@ import { dataObject, dataStrings, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { providerOfMember } from '../../model/member-result.js';
 
-// After a test has passed through a rotation, the run sends its chat directly to each member that takes turns.
+// A run sends the chat of a test to each member that takes turns, directly or by repeats through the route.
 
 const membersIn = (tests: readonly JudgedCase[], list: 'rightMembers' | 'wrongMembers'): readonly string[] =>
   unique(tests.flatMap((test) => dataStrings(test, list)));
@@ -25,7 +25,7 @@ export function wrongMemberFacts(failures: readonly JudgedCase[]): readonly stri
   if (wrong.length === 0) return [];
   const right = difference(membersIn(failures, 'rightMembers'), wrong);
   const control = right.length === 0 ? '' : `, and passes with ${right.join(', ')}`;
-  return [`the members take turns: sent directly, the chat fails with ${wrong.join(', ')}${control}`];
+  return [`the members take turns: the chat fails with ${wrong.join(', ')}${control}`];
 }
 
 export interface MemberError {

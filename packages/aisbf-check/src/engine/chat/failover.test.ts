@@ -1,6 +1,6 @@
-import { AcceptedChats } from '../guard/accepted-chats.js';
 import { expect, it } from 'vitest';
 import { chatAnswer, simulate } from '../../../testing/specs/simulate.js';
+import { AcceptedChats } from '../guard/accepted-chats.js';
 import { valueFrom } from '../judging.js';
 import { failoversOf } from './failover.js';
 

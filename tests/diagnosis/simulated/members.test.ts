@@ -1,0 +1,133 @@
+import { afterAll, describe, expect, test } from 'vitest';
+import type { Outcome } from '../../../tools/sim/harm/outcome.js';
+import { type Behaviour, QUESTION, type Rotation, type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
+import { startSimulator } from '../../../tools/sim/harm/simulator.js';
+
+const simulator = await startSimulator();
+afterAll(simulator.stop);
+
+const SHOP = 'rotation/shop';
+const AS_USER = { as: 'admin' };
+const THREE = { 'oak/a': 10, 'elm/b': 10, 'fir/c': 10 };
+const EQUAL_NAMES = { 'oak/a': 10, 'elm/a': 10, 'fir/a': 10 };
+const TWO_MODELS = { 'oak/a': 10, 'oak/b': 10 };
+const WITH_SPARE = { 'oak/a': 10, 'elm/a': 5 };
+
+const onSpecs = (member: string, gives: Behaviour['gives']): Behaviour => ({ member, gives, ifPromptHas: QUESTION });
+
+const gate = (shop: Rotation, specCount: number, behaviours: readonly Behaviour[] = [], more: Partial<Scenario> = {}) =>
+  simulator.run({ rotations: { shop }, specs: specsOn(SHOP, specCount, AS_USER), behaviours, balancer: 'plain', ...more });
+
+const behindAutoselect = (shop: Rotation): Partial<Scenario> => ({
+  rotations: { shop, other: { 'ash/z': 1 } },
+  autoselects: { desk: ['shop', 'other'] },
+  specs: specsOn('autoselect/desk', 1, AS_USER),
+});
+
+const unsentTargets = ({ results }: Outcome) => [
+  ...new Set(
+    results.filter(({ cell, verdict }) => cell.check === 'specs' && verdict.code === 'withheld').map(({ cell }) => cell.node ?? 'balancer'),
+  ),
+];
+
+describe('a healthy suite', () => {
+  test.each<[string, Rotation, number, Partial<Scenario>]>([
+    ['three members', THREE, 20, {}],
+    ['three members with equal model names', EQUAL_NAMES, 10, {}],
+    ['streams', EQUAL_NAMES, 3, { specs: specsOn(SHOP, 3, AS_USER, { stream: true }) }],
+  ])('sends what its plan says, within a tenth: %s', async (_, shop, count, more) => {
+    const { exitCode, gateChats, plannedChats } = await gate(shop, count, [], more);
+    expect(exitCode).toBe(0);
+    expect(Math.abs(gateChats.length / plannedChats - 1)).toBeLessThan(0.1);
+  });
+
+  test('needs few resets of a preferred member that looks like its spare', async () => {
+    expect((await gate(WITH_SPARE, 20)).calls.length).toBeLessThanOrEqual(115);
+  });
+
+  test.each<[string, Rotation, number, Partial<Scenario>]>([
+    ['a budget just above its plan', EQUAL_NAMES, 10, { file: { budget: { completions: 100 } } }],
+    ['no budget for the members', EQUAL_NAMES, 1, { balancer: 'none', file: { budget: { completions: 12 } } }],
+    ['no time for the members', { 'oak/a': 10, 'elm/b': 10 }, 10, { balancer: 'none', options: { timeoutMs: 19_000 } }],
+  ])('passes on every target with %s', async (_, shop, count, more) => {
+    const outcome = await gate(shop, count, [], more);
+    expect([outcome.exitCode, unsentTargets(outcome)]).toEqual([0, []]);
+  });
+
+  test('sends the prompt of a user to no member before that user has completed a chat through the route', async () => {
+    const [first] = (await gate(THREE, 2)).gateChats.filter(({ prompt }) => prompt.includes(QUESTION));
+    expect(first?.model).toBe(SHOP);
+  });
+});
+
+describe('a wrong member', () => {
+  test.each<[string, Rotation, string, Partial<Scenario>?]>([
+    ['has the first turn', EQUAL_NAMES, 'oak'],
+    ['has the second turn', EQUAL_NAMES, 'elm'],
+    ['is the first model of its provider', TWO_MODELS, 'oak/a'],
+    ['is the second model of its provider', TWO_MODELS, 'oak/b'],
+    ['has a slash in its model', { 'oak/meta/a': 10, 'elm/meta/b': 10 }, 'elm'],
+    ['lacks a content flag', { 'oak/a': { weight: 10, privacy: true }, 'elm/a': 10 }, 'elm'],
+    ['is behind an autoselect of two rotations', THREE, 'fir', behindAutoselect(THREE)],
+  ])('is named if it %s', async (_, shop, member, more = {}) => {
+    const findings = [{ id: 'spec-fails-on-component', culprits: [{ factor: 'provider', level: member.split('/')[0] }] }];
+    expect(await gate(shop, 1, [onSpecs(member, 'wrong')], more)).toMatchObject({ exitCode: 1, findings });
+  });
+
+  test.each(['oak', 'fir'])('that no response names gives the same finding: %s', async (member) => {
+    const { findings } = await gate(EQUAL_NAMES, 1, [onSpecs(member, 'wrong')], behindAutoselect(EQUAL_NAMES));
+    expect(findings).toMatchObject([{ id: 'spec-fails' }]);
+  });
+
+  test('is not suspected if all members are wrong', async () => {
+    const { findings } = await gate(
+      THREE,
+      1,
+      Object.keys(THREE).map((member) => onSpecs(member, 'wrong')),
+    );
+    expect(findings).toMatchObject([{ id: 'spec-fails' }]);
+  });
+
+  test('is reached by the second of two steps, although two members take turns', async () => {
+    const steps = ['first', 'second'].map((word) => ({
+      chat: { model: SHOP, prompt: `${QUESTION} ${word}` },
+      expect: { content: { contains: 'seven' } },
+    }));
+    const wrong = { ...onSpecs('oak', 'wrong'), ifPromptHas: 'second' };
+    const { exitCode } = await gate({ 'oak/a': 10, 'elm/a': 10 }, 1, [wrong], {
+      balancer: 'none',
+      specs: [{ name: 's', as: 'ops', steps }],
+    });
+    expect(exitCode).toBe(1);
+  });
+});
+
+describe('a member that returns an error', () => {
+  test.each<[string, Rotation, Behaviour, string[]]>([
+    ['400', EQUAL_NAMES, onSpecs('elm', 400), []],
+    ['400 on one node', EQUAL_NAMES, { ...onSpecs('elm', 400), nodes: ['n1'] }, []],
+    ['400 before a spare that looks like it', WITH_SPARE, onSpecs('oak', 400), []],
+    ['401, which allows no reset', EQUAL_NAMES, onSpecs('elm', 401), ['n2', 'balancer']],
+    ['404 for the first of two models', TWO_MODELS, { member: 'oak/a', gives: 404 }, []],
+    ['500 as an unused spare', WITH_SPARE, { member: 'elm', gives: 500 }, []],
+  ])('enters no cooldown with %s', async (_, shop, behaviour, unsent) => {
+    const outcome = await gate(shop, 4, [behaviour]);
+    expect([outcome.exitCode, outcome.cooldowns, unsentTargets(outcome)]).toEqual([0, [], unsent]);
+  });
+
+  test('fails the spec if all members do, although each has failed on another node', async () => {
+    const behaviours = Object.keys(THREE).map((member) => onSpecs(member, 500));
+    expect((await gate(THREE, 1, behaviours, { specs: specsOn(SHOP, 1) })).exitCode).toBe(1);
+  });
+
+  test('lets a spec reach a dead spare through one node only', async () => {
+    const outcome = await gate(WITH_SPARE, 1, [{ member: 'elm', gives: 500 }, onSpecs('oak', 400)]);
+    expect([outcome.exitCode, unsentTargets(outcome).length]).toEqual([1, 3]);
+  });
+
+  test('gets no direct chat after its 429', async () => {
+    const { gateChats } = await gate(EQUAL_NAMES, 6, [{ member: 'elm', gives: 429, afterCalls: 6 }]);
+    const limited = gateChats.find(({ calls }) => calls.some(({ gave }) => gave === 429)) ?? expect.unreachable();
+    expect(gateChats.filter(({ model, sentMs }) => model === 'elm/a' && sentMs > limited.endMs)).toEqual([]);
+  });
+});
