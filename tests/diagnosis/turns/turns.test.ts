@@ -67,7 +67,8 @@ test('a budget that is enough without the chats of members keeps the gate green'
   const { requests = 0, completions = 0 } = view.record.ended?.spent ?? {};
   const forMembers = view.record.observations.flatMap(({ question }) => (question.kind === 'http' && question.testsMember ? question : []));
   const chats = forMembers.filter(({ chat }) => chat !== undefined);
-  for (const budget of [{ requests: requests - forMembers.length }, { completions: completions - chats.length }]) {
+  // Without its direct chat, each member needs one more reset.
+  for (const budget of [{ requests: requests - forMembers.length + chats.length }, { completions }]) {
     await lab.reset();
     const { document } = await runGate(turnsLab, [], { specs, budget });
     expect(document).toMatchObject({ exitCode: 0, findings: [], remarks: [expect.stringMatching(/take turns.*the budget was used up$/)] });

@@ -61,9 +61,11 @@ describe('a first member that rejects the specs, but no built-in chat', () => {
       if (request.method === 'GET')
         return { json: request.url === '/api/rotations' ? { support: { model_name: 'support', models } } : { status: 'ok' } };
       const isSpec = modelOf(request) === 'rotation/support';
-      const before = modelOf(request) === 'alpha/large' ? 0 : (failures.get(request.node) ?? 0);
-      failures.set(request.node, before + Number(isSpec));
+      const isRejected = modelOf(request) === 'alpha/large' && !String(request.body).includes('aisbf-check');
+      const before = modelOf(request) === 'alpha/large' && !isRejected ? 0 : (failures.get(request.node) ?? 0);
+      failures.set(request.node, before + (isRejected ? 2 : Number(isSpec)));
       mostFailures = Math.max(mostFailures, ...failures.values());
+      if (isRejected) return { status: 500, json: { detail: 'Error code: 400 - no such tool' } };
       const ofControl = modelOf(request) === 'alpha/large' ? {} : ofSpare;
       return completion({ content: 'ok' }, { object: 'chat.completion', created: 1, model: 'm', ...(isSpec ? answer : ofControl) });
     };
@@ -149,7 +151,8 @@ test.each([
   const { received, exitCode } = await runSpecs(specs.join('\n'), respond, { allow: ['spends'] });
   const accepted = received.filter(({ body }) => String(body).includes('accepted'));
   expect(accepted.filter((request) => modelOf(request) === 'rotation/support')).toHaveLength(expectedCalls);
-  expect(accepted).toHaveLength(expectedCalls === 0 ? 0 : expectedCalls + ROTATIONS.support.models.length);
+  // The member without a count still gets its direct chat, which comes first.
+  expect(accepted).toHaveLength(expectedCalls === 0 ? 1 : expectedCalls + ROTATIONS.support.models.length);
   expect(exitCode).toBe(1);
 });
 
@@ -192,11 +195,13 @@ test('a cooldown that a spec starts behind a spare with the same model is report
     isInCooldown ||= modelOf(request) === 'rotation/support';
     return isInCooldown && modelOf(request) === 'alpha/m' ? IN_COOLDOWN : completion({ content: 'ok' }, { model: 'm' });
   };
-  const { document, ...run } = await runSpecs(SPEC, respond, { allow: ['spends'], nodeIds: ['n1'] });
+  // A spec of two steps goes to no member directly, so only a reset shows the cooldown.
+  const spec = SPEC.replace(/chat: .*? }/, 'steps: [{ request: GET /health }, { $& }]');
+  const { document, ...run } = await runSpecs(spec, respond, { allow: ['spends'], nodeIds: ['n1'] });
   expect(run).toMatchObject({ exitCode: 0, findings: [{ id: 'provider-unavailable', severity: 'warning', suspects: ['alpha'] }] });
   expect(document.remarks).toEqual([
     expect.stringMatching(/through n1 put alpha into cooldown on all nodes until \d\d:\d\d:\d\d UTC, if/),
-    expect.stringMatching(/take turns.*alpha\/m had failed/),
+    expect.stringMatching(/take turns.*only a spec of one step/),
   ]);
 });
 
@@ -219,7 +224,6 @@ test('the control chats of a slow route wait as long as its spec does', async ()
   const timeouts = view.record.observations.flatMap(({ question }) =>
     question.kind === 'http' && question.chat?.kind === 'direct' ? timeoutsOf(view.ctx, question).requestTimeoutMs : [],
   );
-  // Each node sends each member one chat, and one node repeats them because it cannot tell which member answered.
-  // The members take turns, so each then gets a control chat and the spec's chat.
-  expect(timeouts).toEqual(Array(12).fill({ ms: 300_000, key: 'timeoutMs of the spec' }));
+  // Each node sends each member a control chat, and each member gets the spec's chat. One node resets the member that it has not tested.
+  expect(timeouts).toEqual(Array(9).fill({ ms: 300_000, key: 'timeoutMs of the spec' }));
 });

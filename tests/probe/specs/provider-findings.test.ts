@@ -73,9 +73,10 @@ describe('a provider rejects the built-in chat', () => {
     ['its second model', specOn('rotation/two-models')],
     ['another provider', first],
   ] as const)('a retired model is named, although %s serves the spec', async ([, spec]) => {
-    const result = await runSpecs(spec, respondWith(builtIn(RETIRED)), { allow: ['spends'] });
+    const respond = respondWith(({ model }) => (model === 'east/big' ? RETIRED : undefined));
+    const result = await runSpecs(spec, respond, { allow: ['spends'] });
     expect(summaryOf(result)).toEqual([0, 'warning: Provider east returns an error about the requested model']);
-    expect(result.document.findings[0]?.firstCheck).toContain('All failed chats had the model big.');
+    expect(result.document.findings[0]?.firstCheck).toContain('Only chats with the model big failed; those with small completed.');
   });
 });
 

@@ -204,6 +204,7 @@ async function send(session: Session, active: ActiveRequest<HttpRequest>, option
       skipIfOutOfTime(session, request, options) ??
       (maySkip ? skipIfUnhealthy(session, request) : undefined) ??
       knownFailure(ledgers, request) ??
+      skipIfMemberLacksBudget(session, request) ??
       skipIfHarmful(session, request) ??
       chargeBudget(session, request);
     if (outcomeWithoutSending) return { outcome: outcomeWithoutSending, fromMs: session.now(), sent: { attempt } };
@@ -264,6 +265,12 @@ function repeatIfSpoiled(session: Session, request: HttpRequest, first: SentRequ
   return session.providerGuard.wasSpoiledByDirectChat(request, targets, chatResultOf(request, first.outcome))
     ? { ...first, repeat: request }
     : undefined;
+}
+
+/** Without a budget for its reset, the guard would withhold this chat too, as if its provider had failed. */
+function skipIfMemberLacksBudget({ budget }: Session, request: HttpRequest): Outcome | undefined {
+  const why = request.testsMember && budget.shortfallFor([request]);
+  return why === undefined ? undefined : withheldOutcome('budget', why);
 }
 
 function chargeBudget(session: Session, request: HttpRequest): Outcome | undefined {
