@@ -7,6 +7,7 @@ import { makeClaim } from '../claims/make-claim.js';
 import { type MatchedFinding, type NamedFinding, wordingOf } from '../claims/named-finding.js';
 import { ambiguousUnlessCalled } from '../claims/unproven-call.js';
 import { builtInRejectionsOf } from '../facts/built-in-rejections.js';
+import { chatsOf } from '../facts/chats.js';
 import { commonPermanentCause, commonStatusOf, failedCallsTo, isUsersProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { failuresAt, type ProviderFailure, soleModelOf } from '../facts/provider-failures.js';
@@ -143,7 +144,9 @@ export function failingModelsClaim(
   const { provider, failing } = status;
   const calls = failures.map(({ chat }) => chat).filter(hasResponse);
   const { kind } = failureOf(view, [status], calls);
-  const routesSurvive = !explains.some(isFailedCase) && routesSurviveWithout(view, provider, new Set());
+  // If another model has passed the control chat instead, the run has withheld no test, and failover may let them all pass.
+  const wasReplaced = chatsOf(view).some(({ request }) => request.chat?.triesOtherModel && request.factors.provider === provider);
+  const routesSurvive = !explains.some(isFailedCase) && (wasReplaced || routesSurviveWithout(view, provider, new Set()));
   const suspects = [providerSuspect(provider)];
   const claim = makeClaim('provider', {
     finding: withModel(view, findingFor(kind, routesSurvive, false, false), failures),
@@ -154,7 +157,8 @@ export function failingModelsClaim(
     // No other node was given these models, so the link of the one that was may be the cause.
     ...(failing.length === 1 && { attribution: 'aliased' as const, rivals: [[...failing.map(nodeSuspect), ...suspects]] }),
   });
-  return kind.id === 'provider-down' ? ambiguousUnlessCalled(view, claim, calls) : claim;
+  const reported: Claim = wasReplaced ? { ...claim, standsAlone: true } : claim;
+  return kind.id === 'provider-down' ? ambiguousUnlessCalled(view, reported, calls) : reported;
 }
 
 /** `broken` has all providers that complete through no node. */
