@@ -34,8 +34,19 @@ const balancerEjectsThird: Edit = (stored) => {
   return { outcome: { kind: 'answered', answer: { ...response, servedBy: { raw: 'aisbf-1', node: 'aisbf-1' } } } };
 };
 
+/** The further samples after an error would otherwise all get the node of the last stored response. */
+function roundRobin(): Edit {
+  let served = 0;
+  return (stored) => {
+    const response = httpOf(stored);
+    if (response?.servedBy === undefined) return undefined;
+    const node = `aisbf-${(served++ % 3) + 1}`;
+    return { outcome: { kind: 'answered', answer: { ...response, servedBy: { raw: node, node } } } };
+  };
+}
+
 const documentOf = (edits: readonly Edit[]) =>
-  diagnosed(rerun({ checks: checksNamed('node-health', 'identities', 'balancer-parity'), edits }).record);
+  diagnosed(rerun({ checks: checksNamed('node-health', 'identities', 'balancer-parity'), edits: [roundRobin(), ...edits] }).record);
 
 const THIRD_IS_DOWN = ['node-unreachable aisbf-3'];
 const PROXY = ['proxy-fails proxy'];
