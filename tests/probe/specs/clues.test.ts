@@ -52,7 +52,14 @@ test('a prompt that arrived shorter is a fact, and its causes are only likely', 
 });
 
 test.each([
-  ['Spec "a" fails after a failover from "alpha"', 1, {}, 'alpha/large answered other chats in this run, but not this request'],
+  ['Spec "a" fails after an error with "alpha"', 1, {}, 'No birds.'],
+  // This budget has no room for the direct chat that would show the error.
+  [
+    'Spec "a" fails after a failover from "alpha"',
+    1,
+    { clusterKeys: 'budget: { completions: 12 }' },
+    'alpha/large answered other chats in this run, but not this request',
+  ],
   ['Spec "a" fails after an error with "alpha"', 1, { disambiguate: true }, 'Error code: 400 - No birds.'],
   ['Spec "a" fails', 10, {}, 'answered by'],
 ])('an answer of the second member gives: %s', async (title, weightOfBeta, options, fact) => {

@@ -32,6 +32,13 @@ test.each([
 ])('the specs of %s give one finding about the provider with the wrong answers', async (_, specs) => {
   const { document } = await runSpecs(specs, wrongFrom(/beta|rotation/), { allow });
   expect(document.findings).toMatchObject([{ title: '2 specs fail with provider beta', specs: ['beta/m', 'rotation:r'] }]);
+  expect(document.findings[0]?.evidence.facts).toContain(
+    'the members take turns: the chat fails with beta/m, and passes with alpha/m, gamma/m',
+  );
+});
+
+test('a direct spec that passes is the control of an equal one that fails', async () => {
+  const { document } = await runSpecs(chat('a', 'alpha/m') + chat('b', 'beta/m'), wrongFrom(/beta/), { allow });
   expect(document.findings[0]?.evidence.facts).toContain('answered by beta; the same request passes with alpha');
 });
 
@@ -55,9 +62,15 @@ test.each([
 });
 
 test.each([
-  ['sends the chat once to each member', { disambiguate: true }, '', ['alpha/m', 'beta/m', 'gamma/m'], ['beta']],
+  [
+    'adds no chat if each node has called the wrong member',
+    { disambiguate: true },
+    '',
+    ['alpha/m', 'beta/m', 'gamma/m', 'beta/m', 'beta/m'],
+    ['beta'],
+  ],
   ['keeps to servedBy', { disambiguate: true }, ', servedBy: [alpha, beta]', ['alpha/m', 'beta/m'], ['beta']],
-  ['is off by default', {}, '', [], ['a']],
+  ['is off by default', {}, ', servedBy: [alpha, beta]', [], ['a']],
 ])('--disambiguate %s', async (_, options, servedBy, models, suspects) => {
   const spec = chat('a', 'rotation:r', { expects: `content: heron${servedBy}` });
   const { findings, received } = await runSpecs(spec, wrongFrom(/beta|rotation/), { allow, ...options });

@@ -55,8 +55,8 @@ describe('a quick run', () => {
     const { exitCode, results, chats } = await run(spec('hi'), withRoute());
     expect({ exitCode, results: results.map(({ status }) => status) }).toEqual({ exitCode: 0, results: Array(6).fill('pass') });
     expect(chats.map(({ model, maxTokens }) => `${model} ${maxTokens}`).sort()).toEqual([
-      // One more shows that the first member still works, because the answer may have come from the spare.
-      ...Array(4).fill('alpha/m undefined'),
+      // The answer may have come from the spare. So the first member gets the spec's chat, and one reset on another node.
+      ...Array(5).fill('alpha/m undefined'),
       ...Array(3).fill('beta/m undefined'),
       ...Array(3).fill('rotation/support undefined'),
     ]);
@@ -82,10 +82,10 @@ describe('a quick run', () => {
     expect(ownChats('rotation/support')).toHaveLength(3);
   });
 
-  test('finds a dead spare, and spares it as a full run does', async () => {
+  test('finds a dead spare, and still sends the spec to every node', async () => {
     const { chats, ...result } = await run(spec('hi'), withRoute(), ({ model }) => model === 'beta/m');
     expect(result).toMatchObject({ exitCode: 0, findings: [{ severity: 'warning', suspects: ['beta'] }] });
-    expect(chats.filter(({ prompt }) => prompt === 'hi')).toHaveLength(1);
+    expect(chats.filter(({ prompt }) => prompt === 'hi')).toHaveLength(3);
   });
 
   // One failure and two passes are too few to accuse a node.
@@ -124,7 +124,9 @@ describe.each([true, false])('with quick: %s, the specs of a provider', (quick) 
   test('are sent in the order of their file, so a failure of the last one skips no other', async () => {
     const { chats, view } = await run([...earlier, spec('long', 'alpha/m')].join('\n'), { quick }, ({ prompt }) => prompt === 'long');
     const prompts = chats.filter(({ isBuiltIn }) => !isBuiltIn).map(({ prompt }) => prompt);
-    expect(prompts.slice(0, 13)).toEqual([...['routed', 'streamed', 'steps', 'equal'].flatMap((name) => [name, name, name]), 'long']);
+    // The members get direct chats too: the preferred one of `routed`, and both of `equal`.
+    const counts = { routed: 4, streamed: 3, steps: 3, equal: 5, long: 1 };
+    expect(prompts.slice(0, 16)).toEqual(Object.entries(counts).flatMap(([name, count]) => Array(count).fill(name)));
     expect(view.cells.filter(({ cell, verdict }) => cell.part !== 'long' && verdict.status !== 'pass')).toEqual([]);
   });
 });

@@ -107,6 +107,8 @@ function memberTestOf(test: SpecTest, call: SpecCall): MemberTest<SpecResult> {
     nodes: nodesOfRun(ctx, uniq(specTargets(ctx, spec).flatMap((to) => nodesReachedThrough(ctx, to)))),
     position: positionsOnRoute(ctx.cluster).get(call) ?? 0,
     passes: spec.passes,
+    forbids: (provider) =>
+      routeSteps.some(({ expect }) => expect.some((one) => one.kind === 'servedBy' && !one.providers.includes(provider))),
     hasSeveralChats: spec.steps.filter(({ effect }) => effect === 'spends').length > 1,
     ...(onlyCallOf(test) && {
       send: (node, member, attempt, { id, kind }) =>

@@ -46,7 +46,8 @@ function timedOutWhileStreaming(view: RunView, failure: JudgedCase): boolean {
 function failedChatsOf(view: RunView, failures: readonly JudgedCase[]): readonly FailedChat[] {
   // To find out why a rotation replied wrongly, the run may send the chat to each of its models (members) separately. It does that for
   // only one test of a spec, so the other tests share the errors that this one recorded.
-  const recordedErrors = failures.flatMap((failure) => Object.entries(dataObject(failure, 'memberErrors')));
+  // Only the first test may have been repeated on the members, which words their errors best. So its entries come last, and win.
+  const recordedErrors = failures.toReversed().flatMap((failure) => Object.entries(dataObject(failure, 'memberErrors')));
   const memberErrors = new Map(recordedErrors.map(([member, error]) => [member, String(error)]));
   return failures.flatMap((test) => {
     const chat = decisiveExchange(view, test);

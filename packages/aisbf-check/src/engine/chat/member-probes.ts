@@ -26,6 +26,8 @@ export interface MemberTest<R extends TestResult> {
   readonly send?: ((node: string, member: TurnTaker, attempt: string, sender: Identity) => Judging<R>) | undefined;
   /** Runs the test once more through its route. A spec that writes has none. */
   readonly repeat?: ((node: string, attempt: string, turnCount: number) => Judging<R>) | undefined;
+  /** True for a provider that the spec's `servedBy` keeps its prompt from. */
+  readonly forbids?: (provider: string) => boolean;
   /** True if one repeat reaches several members, so that its result belongs to none of them. */
   readonly hasSeveralChats?: boolean;
 }

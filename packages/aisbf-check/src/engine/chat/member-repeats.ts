@@ -99,7 +99,7 @@ function* repeatOnNode<R extends TestResult>(
 function* seriesFor<R extends TestResult>(ctx: CheckContext, test: Repeatable<R>, own: R, direct: readonly TestedMember<R>[]) {
   const { model, identity, nodes, position, to } = test;
   const all = (yield* together(nodes.map((node) => turnsOnNode(ctx, { node, model, identity })))).filter(
-    ({ members }) => members.length > 0,
+    ({ members }) => members.length > 0 && !members.some(({ provider }) => test.forbids?.(provider)),
   );
   const healthy = all.filter(({ members }) => !members.some(({ hasFailed }) => hasFailed));
   const onSharedNode = healthy[position % healthy.length] ?? all[0];

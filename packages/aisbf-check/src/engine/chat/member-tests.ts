@@ -43,6 +43,10 @@ type MembersOf = (turns: Turns) => readonly TurnTaker[];
 const inTurn: MembersOf = ({ members }) => members;
 const inTurnOrPreferred: MembersOf = ({ members, preferred }) => (preferred === undefined ? members : [preferred]);
 
+/** Such a test fails through its route anyway, and its prompt must go no further. */
+const hasForbiddenMember = ({ forbids }: MemberTest<TestResult>, turns: readonly Turns[]): boolean =>
+  turns.flatMap(inTurnOrPreferred).some(({ provider }) => forbids?.(provider));
+
 /**
  * Each member is tested on one node, and the members are spread over the nodes, because a node serves one chat at a time.
  * With `confirms`, the test's own node then calls a wrong member too. That tells a wrong member from a fault of one node.
@@ -95,7 +99,9 @@ export function* sendToMembersFirst<R extends TestResult>(
 ): Judging<readonly TestedMember<R>[]> {
   // A direct chat says nothing about a stream, so it would save no reset of a preferred member.
   const membersOf = isStream ? inTurn : inTurnOrPreferred;
-  const hasChats = (yield* turnsBehind(ctx, test)).flatMap(membersOf).some((one) => !one.hasFailed && one.whyNotDirectly === undefined);
+  const turns = yield* turnsBehind(ctx, test);
+  if (hasForbiddenMember(test, turns)) return [];
+  const hasChats = turns.flatMap(membersOf).some((one) => !one.hasFailed && one.whyNotDirectly === undefined);
   return hasChats && (mayUseGlobalToken === undefined || (yield* mayUseGlobalToken())) ? yield* testEach(ctx, test, membersOf, false) : [];
 }
 
@@ -218,6 +224,7 @@ export function* withMemberTests<R extends TestResult>(
     if (!hasPassed) return own.factors?.candidates?.some(isNestedRoute) ? { ...own, factors: factorsWith(own, turns) } : own;
     return yield* withUnlistedMembers(ctx, test, turns, yield* judgeAtEnd(ctx, { ...test, repeat: undefined }, turns, own));
   }
+  if (hasForbiddenMember(test, turns)) return own;
   // A user may have an own route of the same name, which has other members.
   const calledKind = chat && modelOfRequest(ctx, chat)?.kind;
   if (calledKind === 'user-rotation' || calledKind === 'user-autoselect') return hasPassed ? withData(own, gapOf(test, 'not-listed')) : own;

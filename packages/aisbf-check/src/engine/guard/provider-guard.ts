@@ -38,6 +38,8 @@ export class ProviderGuard {
   readonly #calledRoutes = new Set<string>();
   /** A call is one test of a declared route, such as `spec greets as admin`. The run tries the same call on each target. */
   readonly #firstTargetByCall = new Map<string, string>();
+  /** The first target on which each call may have passed over a member. */
+  readonly #firstDoubtByCall = new Map<string, string>();
   /** The declared routes that have failed, each with the target on which it failed (`routeOnTarget`). */
   readonly #failedRoutes = new Set<string>();
 
@@ -287,7 +289,10 @@ export class ProviderGuard {
     }
     // If it is unknown which member responded, one that was passed over may be in cooldown, which a reset chat would reveal. Adding 2
     // makes `takeResets` return that chat. Once for each call is enough.
-    const forcesResetChat = answeredBy === undefined && !request.testsMember && this.#isFirstTargetOfCall(request);
+    const call = request.testsMember || passedOver.length === 0 ? undefined : request.chat?.declared?.call;
+    const target = destinationName(request.to);
+    if (call !== undefined && !this.#firstDoubtByCall.has(call)) this.#firstDoubtByCall.set(call, target);
+    const forcesResetChat = answeredBy === undefined && call !== undefined && this.#firstDoubtByCall.get(call) === target;
     for (const { provider, failures, isCertain, reset } of passedOver) {
       if (isCertain) this.accepted.recordRejection(provider, node);
       // A reset that got 429 would itself start the cooldown.
