@@ -5,9 +5,9 @@ import { memberName } from '../../model/member-result.js';
 import { type Judging, observe } from '../judging.js';
 import { toNode } from '../probes/http.js';
 import { sharedAcrossCases } from '../shared.js';
-import { sendControlChats } from './controls.js';
 import { fetchRouteProviders, type RouteProviders } from './members.js';
 import { modelOfRequest, reportedModelOf } from './responders.js';
+import { sendControlChats } from './send-controls.js';
 
 export interface RouteOnNode {
   readonly node: string;

@@ -9,8 +9,8 @@ import { identityOf } from '../nodes.js';
 import { redisRequest } from '../probes/redis.js';
 import { sqlRequest } from '../probes/sql.js';
 import { sendAndClassifyChat } from './chat-targets.js';
-import { sendControlChats } from './controls.js';
 import type { RouteProviders } from './members.js';
+import { sendControlChats } from './send-controls.js';
 
 /** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (see docs/internals/aisbf D4). */
 export interface DisabledProvider {

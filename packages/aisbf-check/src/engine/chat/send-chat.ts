@@ -12,11 +12,11 @@ import { needMissing, skippedForMissingSetting } from '../results.js';
 import { sharedAcrossCases } from '../shared.js';
 import { soleCallerKey } from '../sole-callers.js';
 import { type ChatAttempt, type ChatRequestBuilder, tryChatTargets } from './chat-targets.js';
-import { sendControlChats } from './controls.js';
 import { reachableProviders } from './disabled-providers.js';
 import type { Chat } from './identity-chat.js';
 import { isIdentityRejected } from './identity-rejected.js';
 import { fetchRouteProviders, type RouteProviders } from './members.js';
+import { sendControlChats } from './send-controls.js';
 import { waitForSentinel } from './sentinel.js';
 import { withStreamEnding } from './streamable.js';
 

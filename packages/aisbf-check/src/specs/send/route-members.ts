@@ -1,9 +1,9 @@
 import { uniq } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
-import { sendControlChats } from '../../engine/chat/controls.js';
 import { reachableProviders } from '../../engine/chat/disabled-providers.js';
 import { fetchRouteProviders, type RouteProviders } from '../../engine/chat/members.js';
+import { sendControlChats } from '../../engine/chat/send-controls.js';
 import type { CheckContext } from '../../engine/check.js';
 import { attempt, end, type Judging, together } from '../../engine/judging.js';
 import { identityOf, nodesReachedThrough } from '../../engine/nodes.js';
