@@ -273,6 +273,25 @@ test('a direct chat finds a node with a cache of its own, even without a global 
   expect(document.findings).toMatchObject([{ layer: 'cache', culprits: [{ level: 'node-2' }] }]);
 });
 
+describe("a spec's rotation", () => {
+  const specs = [{ name: 'greets', as: 'ops', chat: { model: 'rotation/chat-quick', prompt: 'Hello' } }];
+  const file = () => readmeFile({ identities: BOTH_TOKENS, specs });
+
+  test('gets no chat of the cache test, which uses the control chats', async () => {
+    const { document, view } = await gate(file());
+    const builtIn = view.record.observations.filter(
+      ({ question }) => question.kind === 'http' && question.chat?.kind === 'rotation' && question.step === undefined,
+    );
+    expect([document.checks.find(({ id }) => id === 'shared-cache')?.cells.pass, builtIn]).toEqual([6, []]);
+  });
+
+  test('still shows a node with a cache of its own', async () => {
+    await lab.inject('node-memory-cache', { on: 'aisbf-2' });
+    const { document } = await gate(file());
+    expect(document).toMatchObject({ exitCode: 1, findings: [{ layer: 'cache', culprits: [{ factor: 'node', level: 'aisbf-2' }] }] });
+  });
+});
+
 test('a node with another Redis prefix is the suspect with routes and with specs', async () => {
   await lab.inject('node-other-prefix', { on: 'aisbf-2' });
   for (const spelling of SPELLINGS) {

@@ -24,7 +24,7 @@ import { protectedPaths } from './audit/private-responses/protected-paths.js';
 import { protectedPathRound, sendingOrderOf } from './audit/private-responses/rounds.js';
 import { CONNECTIONS } from './audit/separate-processes/workers.js';
 import { needsSpecRoute } from './spec-route-cases.js';
-import { cacheWritingChats } from './verify/shared-cache/cache-writing-chats.js';
+import { cacheWritingChats, mayUseControlChats } from './verify/shared-cache/cache-writing-chats.js';
 import { mayInsertCanary } from './verify/shared-database/canary-row.js';
 import { mayRequestDashboard } from './verify/shared-database/dashboard-log.js';
 import { balancerRequestCount } from './verify/shared-database/entry-dashboard.js';
@@ -115,7 +115,7 @@ const sharedCache: Estimate = (testCase, ctx) => {
   if (testCase.part === 'read') return [chatsFor('each node reads the cached response of another; no provider is called', 1)];
   if (specsByPart(ctx).has(testCase.part ?? ''))
     return [chatsFor("each spec's own text, if the response cache holds it; no provider is called", 1)];
-  const [writer] = cacheWritingChats(ctx);
+  const [writer] = mayUseControlChats(ctx) ? [] : cacheWritingChats(ctx);
   const route = writer && (declaredRouteOf(ctx, writer) ?? specRouteTo(ctx, writer.model));
   const call = writer && route && { ...testCase, identity: writer.identity.id, route: route.id };
   if (call === undefined || !(route?.isFromSpecs || specThatCalls(ctx, call))) return [];

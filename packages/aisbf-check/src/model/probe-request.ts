@@ -70,8 +70,10 @@ export interface ChatHarm {
   readonly timesStore?: true;
   /** Set if a member gets the chat of a test directly. A control chat with this model has completed at its provider, on its node. */
   readonly controlModel?: string;
-  /** True for a control chat that follows one whose model is rejected on every node. */
+  /** True for a control chat that follows one whose model fails on every node. */
   readonly triesOtherModel?: true;
+  /** True for the chat that shows that a user may call a route. Its members then get that chat directly. */
+  readonly precedesMembers?: true;
   /** True if the spec names at most one node, so that another node cannot give it a result. */
   readonly isOnlyTarget?: true;
   /** A label for chats that differ only in their prompts. Each shard of a run has its own prompts, but all shards use the same labels. */

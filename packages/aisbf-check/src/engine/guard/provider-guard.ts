@@ -288,11 +288,12 @@ export class ProviderGuard {
       if (isWorking(link)) link.failures = 0;
     }
     // If it is unknown which member responded, one that was passed over may be in cooldown, which a reset chat would reveal. Adding 2
-    // makes `takeResets` return that chat. Once for each call is enough.
+    // makes `takeResets` return that chat. Once for each call is enough, and direct chats that follow reveal it too.
     const call = request.testsMember || passedOver.length === 0 ? undefined : request.chat?.declared?.call;
     const target = destinationName(request.to);
     if (call !== undefined && !this.#firstDoubtByCall.has(call)) this.#firstDoubtByCall.set(call, target);
-    const forcesResetChat = answeredBy === undefined && call !== undefined && this.#firstDoubtByCall.get(call) === target;
+    const isFirstDoubt = call !== undefined && this.#firstDoubtByCall.get(call) === target;
+    const forcesResetChat = answeredBy === undefined && isFirstDoubt && !request.chat?.precedesMembers;
     for (const { provider, failures, isCertain, reset } of passedOver) {
       if (isCertain) this.accepted.recordRejection(provider, node);
       // A reset that got 429 would itself start the cooldown.

@@ -111,6 +111,7 @@ export const CHAT_FIELDS = {
   atOnce: KEEP,
   timesStore: KEEP,
   triesOtherModel: KEEP,
+  precedesMembers: KEEP,
   isOnlyTarget: KEEP,
   controlModel: { service: 'keep', export: 'drop' },
   variant: { service: 'keep', export: 'drop' },

@@ -4,6 +4,7 @@ import type { Member, ModelRef } from '../../../contracts/contract.js';
 import { sendAndClassifyChat } from '../../../engine/chat/chat-targets.js';
 import { controlChatOf } from '../../../engine/chat/controls.js';
 import { fetchRouteProviders } from '../../../engine/chat/members.js';
+import { sendControlChats } from '../../../engine/chat/send-controls.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { attempt, type Judging, together } from '../../../engine/judging.js';
 import { identityOf } from '../../../engine/nodes.js';
@@ -27,6 +28,7 @@ export const chatsOfWorkingMembers = sharedAcrossCases(nameAsKey, function* (ctx
   const routes = cacheWritingChats(ctx).filter(({ model }) => providerRoutingKind(model) !== 'direct');
   const listings = yield* together(routes.map(({ model, identity }) => attempt(fetchRouteProviders(ctx, toNode(node), model, identity))));
   const members = listings.flatMap((listing) => (listing.kind === 'value' ? listing.value.members : []));
+  yield* sendControlChats(ctx, toNode(node), members);
   const firstMembers = uniqBy(members, ({ provider }) => provider);
   return (yield* together(firstMembers.map((member) => completedControl(ctx, node, member)))).flat();
 });

@@ -1,11 +1,11 @@
-import { isEqual } from 'es-toolkit';
+import { isEqual, zip } from 'es-toolkit';
 import type { CheckContext } from '../../../engine/check.js';
 import { attempt, end, type Judging, together } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { skippedForMissingSetting } from '../../../engine/results.js';
 import { nameAsKey, oncePerRun, sharedAcrossCases } from '../../../engine/shared.js';
 import type { CacheableCall } from './cache-endpoint.js';
-import { cacheWritingChats, MAX_ROUTES_TO_TRY } from './cache-writing-chats.js';
+import { cacheWritingChats, MAX_ROUTES_TO_TRY, mayUseControlChats } from './cache-writing-chats.js';
 import { judgeEntry } from './judge-entry.js';
 import type { CacheResult } from './kind.js';
 import { chatsOfWorkingMembers, lacksChat } from './working-members.js';
@@ -28,6 +28,8 @@ export interface WriteTest {
  * If it leaves none on any node, and `beta/chat-model` leaves one through `aisbf-3`, that entry is judged instead.
  */
 export const judgeCacheWrite = sharedAcrossCases(nameAsKey, function* (ctx, node: string): Judging<WriteTest> {
+  const ofControl = (yield* passedWritesOfControls(ctx))?.get(node);
+  if (ofControl !== undefined) return ofControl;
   const first = yield* firstWriteTest(ctx, node);
   if (lacksChat(first.result)) return (yield* testWithWorkingMember(ctx, node)) ?? first;
   const isEntryMissing = first.result.code === 'key-nowhere';
@@ -36,6 +38,16 @@ export const judgeCacheWrite = sharedAcrossCases(nameAsKey, function* (ctx, node
   if (yield* hasAnyNodeCachedFirstRoute(ctx)) return first;
   const onOtherRoutes = yield* together(first.untried.map((call) => runWriteTest(ctx, node, [call])));
   return onOtherRoutes.find(isInRedis) ?? first;
+});
+
+/** Returns nothing unless one member's control chats left entries that every node can read. In any doubt, the route itself is tested. */
+const passedWritesOfControls = oncePerRun(function* (ctx): Judging<ReadonlyMap<string, WriteTest | undefined> | undefined> {
+  const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
+  const [call] = mayUseControlChats(ctx) ? yield* chatsOfWorkingMembers(ctx, nodes[0] ?? '') : [];
+  if (call === undefined) return undefined;
+  const tests = yield* together(nodes.map((node) => judgeWriteOfMember(ctx, node, call)));
+  const endpoints = new Set(tests.map((test) => test?.entry?.endpoint));
+  return endpoints.size === 1 && !endpoints.has(undefined) ? new Map(zip(nodes, tests)) : undefined;
 });
 
 /** Returns the write test of every node, by the node's id. */
