@@ -54,6 +54,11 @@ describe('the oracle', () => {
     expect(judgement, text).toBe('first chat through the route');
   });
 
+  test('counts a control chat apart whose model only one node rejects', async () => {
+    const { judgement, text } = await judged(drawScenario(59));
+    expect(judgement, text).toBe('first direct chat');
+  });
+
   test('does not blame the gate for an application that fails by itself', async () => {
     const { judgement, text } = await judged({ ...idleRoute, behaviours, applications: [{ model: 'oak/small', asksLikeSpecs: true }] });
     expect(judgement, text).toBe('fails without the gate');
@@ -98,19 +103,10 @@ describe('no request of an application fails because of the gate', () => {
   });
 
   /** The gate of each of these seeds once did harm. */
-  const ONCE_HARMFUL = [10, 15, 34, 54];
+  const ONCE_HARMFUL = [10, 14, 15, 34, 39, 54, 85];
 
   test.each(ONCE_HARMFUL)('with seed %i, apart from the risk of a first call', async (seed) => {
     const { judgement, text } = await judged(drawScenario(seed));
     expect(judgement, text).not.toBe('harm');
   });
 });
-
-// docs/production.md states this limit. A seed that stops doing harm belongs in the list above.
-test.each([14, 39, 59])(
-  'with seed %i, a failed control chat of one model still takes the other model of its provider down',
-  async (seed) => {
-    const { judgement, text } = await judged(drawScenario(seed));
-    expect(judgement, text).toBe('harm');
-  },
-);

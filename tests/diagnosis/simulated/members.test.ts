@@ -115,6 +115,12 @@ describe('a member that returns an error', () => {
     expect([outcome.exitCode, outcome.cooldowns, unsentTargets(outcome)]).toEqual([0, [], unsent]);
   });
 
+  test('enters no cooldown with 401 on the only node, which still gets every spec', async () => {
+    const outcome = await gate(EQUAL_NAMES, 4, [onSpecs('elm', 401)], { nodes: 1, balancer: 'none' });
+    expect([outcome.exitCode, outcome.cooldowns, unsentTargets(outcome)]).toEqual([0, [], []]);
+    expect(outcome.findings).toMatchObject([{ id: 'provider-rejects-calls' }]);
+  });
+
   test('fails the spec if all members do, although each has failed on another node', async () => {
     const behaviours = Object.keys(THREE).map((member) => onSpecs(member, 500));
     expect((await gate(THREE, 1, behaviours, { specs: specsOn(SHOP, 1) })).exitCode).toBe(1);
@@ -129,5 +135,31 @@ describe('a member that returns an error', () => {
     const { gateChats } = await gate(EQUAL_NAMES, 6, [{ member: 'elm', gives: 429, afterCalls: 6 }]);
     const limited = gateChats.find(({ calls }) => calls.some(({ gave }) => gave === 429)) ?? expect.unreachable();
     expect(gateChats.filter(({ model, sentMs }) => model === 'elm/a' && sentMs > limited.endMs)).toEqual([]);
+  });
+});
+
+describe('a provider with two models whose control chat fails', () => {
+  const WITH_OTHER = { ...TWO_MODELS, 'elm/a': 10 };
+  const asSpare = { rotations: { shop: { 'elm/a': 10, 'oak/a': 5 }, other: { 'oak/b': 1 } } };
+
+  test.each<[string, Rotation, Behaviour, number, Partial<Scenario>?]>([
+    ['one model returns a plain 400', WITH_OTHER, { member: 'oak/a', gives: 400 }, 0],
+    ['one model returns 500, so that its route is not called', TWO_MODELS, { member: 'oak/a', gives: 500 }, 1],
+    ['the same beside a working provider', WITH_OTHER, { member: 'oak/a', gives: 500 }, 2],
+    ['the model of a spare returns 500', {}, { member: 'oak/a', gives: 500 }, 0, asSpare],
+    ['a spare is down with both models', {}, { member: 'oak', gives: 500 }, 0, asSpare],
+    ['a spare rejects the built-in chat with both models', {}, { member: 'oak', gives: 400 }, 0, asSpare],
+    ['the key of the first node is wrong', TWO_MODELS, { member: 'oak', gives: 401, nodes: ['n1'] }, 1],
+    ['the key of the last node is wrong', TWO_MODELS, { member: 'oak', gives: 401, nodes: ['n3'] }, 1],
+    ['the keys of all nodes but the last are wrong', TWO_MODELS, { member: 'oak', gives: 401, nodes: ['n1', 'n2'] }, 1],
+  ])('enters no cooldown if %s', async (_, shop, behaviour, exitCode, more) => {
+    const outcome = await gate(shop, 2, [behaviour], more);
+    expect(outcome).toMatchObject({ exitCode, cooldowns: [] });
+    expect(outcome.findings.flatMap(({ culprits }) => culprits)).toContainEqual({ factor: 'provider', level: 'oak' });
+  });
+
+  test('has its route called despite the 500 of one model if harm is allowed', async () => {
+    const outcome = await gate(WITH_OTHER, 1, [{ member: 'oak/a', gives: 500 }], { options: { allow: ['spends', 'harm'] } });
+    expect(unsentTargets(outcome)).toEqual([]);
   });
 });

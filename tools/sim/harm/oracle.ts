@@ -1,5 +1,6 @@
+import { uniqBy } from 'es-toolkit';
 import { type Chat, isError, type Outcome } from './outcome.js';
-import { appliesTo, modelsOf, providerOf, QUESTION, type Scenario } from './scenario.js';
+import { appliesTo, modelsOf, nodeIdsOf, providerOf, QUESTION, type Scenario } from './scenario.js';
 
 export const JUDGEMENTS = ['harmless', 'harm', 'first direct chat', 'first chat through the route', 'fails without the gate'] as const;
 export type Judgement = (typeof JUDGEMENTS)[number];
@@ -21,20 +22,26 @@ interface Cooldown {
   readonly gateChats: readonly Chat[];
   /** Whether some model of the provider completes a built-in chat on that node. */
   readonly hasWorkingModel: boolean;
+  /** Whether the broken model works on other nodes. The gate then cannot tell it from a wrong key, with which a reset starts the cooldown. */
+  readonly isOnlyOnNode: boolean;
+  /** When the gate's first chat with the broken member had ended on each node. Only then does it know that no node is special. */
+  readonly comparedMs: number;
 }
 
-/** The gate's only chat with the provider on that node was a control chat. It failed, and no reset could have come before the cooldown. */
-function followsFirstControl({ start, gateChats, hasWorkingModel }: Cooldown): boolean {
+/** The gate's only chat with the provider on that node was a control chat. It failed, and no safe reset could have come before the cooldown. */
+function followsFirstControl({ start, gateChats, hasWorkingModel, isOnlyOnNode, comparedMs }: Cooldown): boolean {
   const [control, ...others] = gateChats.filter(({ node }) => node === start.node);
   if (control === undefined || others.length > 0 || !isDirect(control) || control.prompt.includes(QUESTION)) return false;
-  return control.calls.some(isError) && (!hasWorkingModel || start.sentMs <= control.endMs);
+  return control.calls.some(isError) && (!hasWorkingModel || isOnlyOnNode || start.sentMs <= comparedMs);
 }
 
-/** One chat of a spec through the route met a server error. No earlier chat of the gate had met an error, and the link to the provider works. */
+/** One chat of a spec through the route met a server error. The link works, and nothing had warned the gate against that chat. */
 function followsFirstRouteChat({ start, gateChats, hasWorkingModel }: Cooldown): boolean {
   const isSpecOnRoute = start.from === 'gate' && !isDirect(start) && start.prompt.includes(QUESTION);
   const isServerError = start.calls.some(({ gave }) => typeof gave === 'number' && gave >= 500);
-  const wasWarned = gateChats.some(({ calls, endMs }) => calls.some(isError) && endMs <= start.sentMs);
+  // The error of a spec's direct chat may be a stray one, so it withholds no declared test on another node.
+  const warnings = gateChats.filter((chat) => chat.node === start.node || !(isDirect(chat) && chat.prompt.includes(QUESTION)));
+  const wasWarned = warnings.some(({ calls, endMs }) => calls.some(isError) && endMs <= start.sentMs);
   return isSpecOnRoute && isServerError && hasWorkingModel && !wasWarned;
 }
 
@@ -43,12 +50,16 @@ function firstCooldownOf(scenario: Scenario, chats: readonly Chat[]): Cooldown |
   if (start === undefined) return undefined;
   const isOfProvider = (member: string): boolean => start.cooldowns.includes(providerOf(member));
   const works = (model: string): boolean => !scenario.behaviours?.some((behaviour) => appliesTo(behaviour, model, start.node, ''));
+  const broken = start.calls.find(isError)?.member;
+  const controls = uniqBy(chats.filter(({ from, model }) => from === 'gate' && model === broken), ({ node }) => node);
   return {
     start,
+    comparedMs: Math.max(...controls.map(({ endMs }) => endMs)),
     gateChats: chats
       .slice(0, chats.indexOf(start) + 1)
       .filter(({ from, calls }) => from === 'gate' && calls.some(({ member }) => isOfProvider(member))),
     hasWorkingModel: modelsOf(scenario).filter(isOfProvider).some(works),
+    isOnlyOnNode: scenario.behaviours?.every(({ nodes }) => nodes?.length === 1 && nodeIdsOf(scenario).length > 1) === true,
   };
 }
 

@@ -43,3 +43,9 @@ export function nodesReachedThrough({ cluster }: CheckContext, to: Destination):
   if (to.kind === 'node') return [to.id];
   return to.kind === 'balancer' ? probedNodes(cluster).map(({ id }) => id) : [];
 }
+
+/** A run that is narrowed to some nodes sends its extra chats there. */
+export function nodesOfRun({ testedNodes }: CheckContext, nodes: readonly string[]): readonly string[] {
+  const selected = nodes.filter((node) => testedNodes?.has(node));
+  return selected.length === 0 ? nodes : selected;
+}

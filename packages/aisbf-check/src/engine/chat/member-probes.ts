@@ -20,7 +20,7 @@ export interface MemberTest<R extends TestResult> {
   /** Each test calls a member on the next node, so that after a few tests each node has shown what that member accepts. */
   readonly position: number;
   readonly passes?: { readonly needed: number; readonly attempts: number } | undefined;
-  /** True if the requests have waited for the end of the run, because the budget or the time was short. */
+  /** True if the requests have waited for the end of the run, because the budget or the time was short, or the test has one node. */
   readonly isPostponed?: boolean;
   /** Sends and judges one direct chat. An inconclusive result may give its reason in `whyUntested`. A spec of several steps has none. */
   readonly send?: ((node: string, member: TurnTaker, attempt: string, sender: Identity) => Judging<R>) | undefined;

@@ -20,12 +20,6 @@ import { type Turns, type TurnTaker, turnsOnNode } from './turns.js';
 export const testsMembers = ({ legacyMembers, isRepetition, specRound }: CheckContext): boolean =>
   (legacyMembers ?? isRepetition ?? specRound) === undefined;
 
-/** A run that is narrowed to some nodes tests the members there. */
-export function nodesOfRun({ testedNodes }: CheckContext, nodes: readonly string[]): readonly string[] {
-  const selected = nodes.filter((node) => testedNodes?.has(node));
-  return selected.length === 0 ? nodes : selected;
-}
-
 export function* turnsBehind(ctx: CheckContext, { model, identity, to }: MemberTest<TestResult>): Judging<readonly Turns[]> {
   const all = yield* together(nodesReachedThrough(ctx, to).map((node) => turnsOnNode(ctx, { node, model, identity })));
   // A node behind the balancer may be down, while the others list the members.
@@ -87,6 +81,9 @@ function* testEach<R extends TestResult>(ctx: CheckContext, test: MemberTest<R>,
   return yield* together([...byName.values()].map(({ own, member }) => testDirectly(ctx, test, own, member, confirms)));
 }
 
+/** After an error that allows no reset, a single node would have to choose between the later tests and a cooldown. */
+const callsMembersLast = ({ nodes, send }: MemberTest<TestResult>): boolean => nodes.length === 1 && send !== undefined;
+
 /**
  * Sends a test's direct chats before it calls its route. The runner then knows which members accept the chat, and need not reset them.
  * @param mayUseGlobalToken is given for a user, and called only if there is a chat to send
@@ -100,7 +97,7 @@ export function* sendToMembersFirst<R extends TestResult>(
   // A direct chat says nothing about a stream, so it would save no reset of a preferred member.
   const membersOf = isStream ? inTurn : inTurnOrPreferred;
   const turns = yield* turnsBehind(ctx, test);
-  if (hasForbiddenMember(test, turns)) return [];
+  if (hasForbiddenMember(test, turns) || callsMembersLast(test)) return [];
   const hasChats = turns.flatMap(membersOf).some((one) => !one.hasFailed && one.whyNotDirectly === undefined);
   return hasChats && (mayUseGlobalToken === undefined || (yield* mayUseGlobalToken())) ? yield* testEach(ctx, test, membersOf, false) : [];
 }
@@ -228,5 +225,6 @@ export function* withMemberTests<R extends TestResult>(
   // A user may have an own route of the same name, which has other members.
   const calledKind = chat && modelOfRequest(ctx, chat)?.kind;
   if (calledKind === 'user-rotation' || calledKind === 'user-autoselect') return hasPassed ? withData(own, gapOf(test, 'not-listed')) : own;
-  return yield* withUnlistedMembers(ctx, test, turns, yield* judgeMembers(ctx, test, turns, own));
+  const judge = hasPassed && callsMembersLast(test) ? judgeAtEnd : judgeMembers;
+  return yield* withUnlistedMembers(ctx, test, turns, yield* judge(ctx, test, turns, own));
 }

@@ -8,7 +8,7 @@ import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext, CostPart } from '../check.js';
 import { type Judging, observe } from '../judging.js';
-import { isEffectAllowed, probedNodes } from '../nodes.js';
+import { isEffectAllowed, nodesOfRun, probedNodes } from '../nodes.js';
 import { type ChatOptions, chatRequest, providerRoutingKind, STREAM_PROMPT } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { type ChatKind, sendAndJudgeChat } from './chat-result.js';
@@ -17,7 +17,7 @@ import { controlledRoute } from './controlled-route.js';
 import { reachableProviders } from './disabled-providers.js';
 import { maxMemberCost, usualMemberCost } from './member-cost.js';
 import type { MemberTest } from './member-probes.js';
-import { nodesOfRun, testsMembers, withMemberTests } from './member-tests.js';
+import { testsMembers, withMemberTests } from './member-tests.js';
 import { destinationOf, type RouteAndChat, routeAndChatOf } from './route-chat.js';
 import { NO_CHAT_ENDPOINT } from './send-chat.js';
 

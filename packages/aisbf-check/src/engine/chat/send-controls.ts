@@ -1,17 +1,16 @@
-import { isEqual, partition, sum, uniqBy } from 'es-toolkit';
+import { partition, sum, uniqBy } from 'es-toolkit';
 import { predatesRevision } from '../../compat/probe-revision.js';
 import type { Member } from '../../contracts/contract.js';
 import { isRateLimitError, rejectsModel } from '../../contracts/failure-counts.js';
 import { mayBeStrayError } from '../../contracts/quoted-status.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
-import { attempt, type Judging, observe, observeAll, together } from '../judging.js';
+import { type Judging, observe, observeAll, together } from '../judging.js';
 import { probedNodes } from '../nodes.js';
 import { toNode } from '../probes/http.js';
 import { sendAndClassifyChat } from './chat-targets.js';
-import { controlChatOf, REPEATED_CONTROL, resetVariant } from './controls.js';
-import { fetchListings, otherModelsInUse } from './members.js';
-import { modelOfRequest } from './responders.js';
+import { controlChatOf, REPEATED_CONTROL } from './controls.js';
+import { lastNodeToControl, resetWithOtherModel, tryOtherModel } from './other-model.js';
 
 /** Older quick runs sent each provider one control chat for all nodes, through the node that the provider's name chose. */
 function* legacySharedControl(ctx: CheckContext, member: Member): Judging<HttpRequest | undefined> {
@@ -21,22 +20,6 @@ function* legacySharedControl(ctx: CheckContext, member: Member): Judging<HttpRe
   return shared !== undefined && (yield* sendAndClassifyChat(shared))?.code === 'completed' ? shared : undefined;
 }
 
-/**
- * A rejected model leaves the node's count at 2, so an application's next call of it would take the provider's other models down.
- * A chat with one of those clears the count. Returns that chat if it completed.
- */
-function* tryOtherModel(ctx: CheckContext, rejected: HttpRequest): Judging<HttpRequest | undefined> {
-  const model = modelOfRequest(ctx, rejected);
-  if (model?.kind !== 'provider' || predatesRevision(ctx, 9)) return undefined;
-  const listings = yield* attempt(fetchListings(ctx, rejected.to, model));
-  const [other] = listings.kind === 'value' ? otherModelsInUse(ctx, listings.value, { provider: model.id, model: model.model }) : [];
-  const [chat] =
-    other === undefined ? [] : yield* controlChatOf(ctx, rejected.to, { provider: model.id, model: other }, resetVariant(rejected.key));
-  if (chat?.chat === undefined || isEqual(modelOfRequest(ctx, chat), model)) return undefined;
-  const meaning = yield* sendAndClassifyChat({ ...chat, chat: { ...chat.chat, triesOtherModel: true } });
-  return meaning?.code === 'completed' ? chat : undefined;
-}
-
 /** A provider that no identity can call directly gets no control chat. */
 function* sendControl(ctx: CheckContext, to: Destination, member: Member): Judging<readonly HttpRequest[]> {
   const [own] = yield* controlChatOf(ctx, to, member);
@@ -44,10 +27,14 @@ function* sendControl(ctx: CheckContext, to: Destination, member: Member): Judgi
   const isShared = ctx.legacyControls === true && ctx.sharedChats !== undefined && to.kind === 'node';
   const shared = isShared ? yield* legacySharedControl(ctx, member) : undefined;
   if (shared !== undefined) return [shared];
+  const trialHere = to.kind === 'node' && to.id === lastNodeToControl(ctx) ? yield* tryOtherModel(ctx, member) : undefined;
+  if (trialHere?.broken === 'provider') return [trialHere.failedChat];
   const wasSent = (yield* observe(own)).outcome.kind !== 'withheld';
   const meaning = yield* sendAndClassifyChat(own);
   const hasFailed = wasSent && meaning?.code !== 'completed' && meaning?.reachedProvider !== false;
   if (!hasFailed || to.kind !== 'node' || ctx.legacyControls) return [own];
+  const trial = yield* tryOtherModel(ctx, member);
+  if (trial?.broken === 'provider') return [own];
   // Only the other nodes can tell a failing provider from a node that cannot reach it.
   const onAllNodes = yield* together(probedNodes(ctx.cluster).map(({ id }) => controlChatOf(ctx, toNode(id), member)));
   const meanings = yield* together(onAllNodes.flat().map(sendAndClassifyChat));
@@ -60,11 +47,12 @@ function* sendControl(ctx: CheckContext, to: Destination, member: Member): Judgi
   if (mayRepeat && meaning !== undefined && mayBeStrayError(meaning))
     yield* observeAll(yield* controlChatOf(ctx, to, member, REPEATED_CONTROL));
   // If the model works on another node, this node's key or endpoint may be wrong, and a second failure would start a cooldown.
-  const isModelGone = working === undefined && meaning !== undefined && rejectsModel(meaning.detail);
-  return [(isModelGone ? yield* tryOtherModel(ctx, own) : undefined) ?? own];
+  const isModelBroken = working === undefined && meaning !== undefined && (trial !== undefined || rejectsModel(meaning.detail));
+  const reset = isModelBroken ? yield* resetWithOtherModel(ctx, own) : undefined;
+  return reset === undefined ? [own] : [own, reset];
 }
 
-/** Sends one control chat for each provider, over a declared direct route if there is one. Returns these chats. */
+/** Sends one control chat for each provider, over a declared direct route if there is one. Returns these chats, and any reset after its chat. */
 export function* sendControlChats(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly HttpRequest[]> {
   const firstMembers = uniqBy(members, ({ provider }) => provider);
   // Each node begins with another provider, so that the first time-outs show whether one provider hangs or all do.

@@ -1,3 +1,4 @@
+import { whyMemberIsBroken } from '../../engine/chat/broken-member.js';
 import { failoversOf } from '../../engine/chat/failover.js';
 import { resetAfterRejection } from '../../engine/chat/member-reset.js';
 import { chatResultOf, isLateCompletion } from '../../engine/guard/chat-result.js';
@@ -176,10 +177,13 @@ const skipIfOutOfTime = ({ depth }: Session, request: HttpRequest, { maySkip }: 
 const skipIfUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
   skipIfStuck(session.ledgers, request) ?? skipIfSlow(session.ledgers, request) ?? skipIfBudgetUsedUp(session.ledgers, request);
 
+const brokenMemberOf = ({ context, seen, providerGuard }: Session, request: HttpRequest): string | undefined =>
+  context && request.chat && !providerGuard.harmAllowed ? valueFrom(whyMemberIsBroken(context, request), seen) : undefined;
+
 export function skipIfHarmful(session: Session, request: HttpRequest): Outcome | undefined {
   const unhealthy = skipIfChatsHang(session.ledgers, request) ?? (request.chat && skipIfUnhealthy(session, request));
   if (unhealthy !== undefined) return unhealthy;
-  const why = session.providerGuard.forbids(request, possibleTargetsOf(request, session.cluster));
+  const why = session.providerGuard.forbids(request, possibleTargetsOf(request, session.cluster)) ?? brokenMemberOf(session, request);
   return why === undefined ? undefined : withheldOutcome('would-trip-cooldown', why);
 }
 
