@@ -1,5 +1,5 @@
 import { uniqBy } from 'es-toolkit';
-import type { ChatKind } from '../engine/chat/chat-result.js';
+import type { ChatKind } from '../engine/chat/judge-chat.js';
 import type { Comparison } from '../engine/compare-values.js';
 import type { Response, Row } from '../model/observation.js';
 import type { Destination, ProbeRequest } from '../model/probe-request.js';

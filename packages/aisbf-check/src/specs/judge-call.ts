@@ -3,7 +3,7 @@ import { SPEC_KEY } from '../cluster-file/timeouts.js';
 import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../contracts/exchange.js';
 import { droppedForOllama } from '../contracts/release-limits.js';
 import { isReleasedPath } from '../contracts/released-paths.js';
-import { sendAndJudgeChat } from '../engine/chat/chat-result.js';
+import { sendAndJudgeChat } from '../engine/chat/judge-chat.js';
 import { attempt, type Judging, observe } from '../engine/judging.js';
 import { pass } from '../engine/results.js';
 import { withoutResponse } from '../engine/without-response.js';

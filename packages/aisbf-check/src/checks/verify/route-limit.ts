@@ -3,7 +3,7 @@ import type { Expectation } from '../../cluster-file/cluster.js';
 import type { ChatMeaning } from '../../contracts/contract.js';
 import { exchangeOf } from '../../contracts/exchange.js';
 import { chatCases, chatCost, splitOffSharedReadCost } from '../../engine/chat/chat-cases.js';
-import type { ChatKind } from '../../engine/chat/chat-result.js';
+import type { ChatKind } from '../../engine/chat/judge-chat.js';
 import { judgeRouteChat, type RouteChat } from '../../engine/chat/route-chat.js';
 import { maxRouteMemberCost, withRouteMemberTests } from '../../engine/chat/route-member-tests.js';
 import { type Check, type CheckContext, defineCheck } from '../../engine/check.js';

@@ -13,8 +13,8 @@ import { attempt, type Judging, together } from '../judging.js';
 import { identityOf, nodesReachedThrough, probedNodes } from '../nodes.js';
 import { toNode } from '../probes/http.js';
 import { fail, needMissing } from '../results.js';
-import { type ChatKind, sendForCompletion } from './chat-result.js';
 import type { Chat } from './identity-chat.js';
+import { type ChatKind, sendForCompletion } from './judge-chat.js';
 import { sendChat } from './send-chat.js';
 
 // AISBF requires the role `admin` for routes that the user does not own.

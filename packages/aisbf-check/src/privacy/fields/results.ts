@@ -1,4 +1,4 @@
-import type { ChatData } from '../../engine/chat/chat-result.js';
+import type { ChatData } from '../../engine/chat/judge-chat.js';
 import type { Finding } from '../../model/finding.js';
 import type { SpecKind, UnmetExpectation } from '../../model/spec-result.js';
 import type { ProbeData, TestResult } from '../../model/test-result.js';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { routedPath } from '../../contracts/inference-paths.js';
-import { REJECTIONS } from '../../engine/chat/chat-result.js';
+import { REJECTIONS } from '../../engine/chat/judge-chat.js';
 import type { Assertion } from '../../model/spec.js';
 import { type Evaluation, MET, metWithWarning } from './mismatch.js';
 

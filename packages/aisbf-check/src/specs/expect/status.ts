@@ -1,7 +1,7 @@
 import { errorTextIn, innermostMessage } from '../../contracts/error-message.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { describeResponseBody } from '../../contracts/http-response.js';
-import { REJECTIONS } from '../../engine/chat/chat-result.js';
+import { REJECTIONS } from '../../engine/chat/judge-chat.js';
 import type { ExpectedOf, SourceLocation, SpecStep } from '../../model/spec.js';
 import { matchesStatus } from '../../model/status-pattern.js';
 import type { SpecResult } from '../call-result.js';

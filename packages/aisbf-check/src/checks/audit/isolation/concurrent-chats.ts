@@ -1,4 +1,4 @@
-import { sendForCompletion } from '../../../engine/chat/chat-result.js';
+import { sendForCompletion } from '../../../engine/chat/judge-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe, together } from '../../../engine/judging.js';
 import type { Observation } from '../../../model/observation.js';

@@ -1,4 +1,4 @@
-import { type ChatKind, sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
+import { type ChatKind, sendAndJudgeChat } from '../../../engine/chat/judge-chat.js';
 import { judgeRouteChat } from '../../../engine/chat/route-chat.js';
 import type { CheckContext, Cost } from '../../../engine/check.js';
 import { attempt, type Judging, together } from '../../../engine/judging.js';

@@ -1,4 +1,4 @@
-import type { ChatKind } from '../../../engine/chat/chat-result.js';
+import type { ChatKind } from '../../../engine/chat/judge-chat.js';
 
 /** `anothers-answer` means that a response went to the wrong client. */
 export interface IsolationKind {

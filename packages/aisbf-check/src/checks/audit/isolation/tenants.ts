@@ -1,5 +1,5 @@
 import type { Identity } from '../../../cluster-file/cluster.js';
-import { type Completion, sendAndJudgeChat, sendForCompletion } from '../../../engine/chat/chat-result.js';
+import { type Completion, sendAndJudgeChat, sendForCompletion } from '../../../engine/chat/judge-chat.js';
 import { sendChat } from '../../../engine/chat/send-chat.js';
 import type { CheckContext, Cost } from '../../../engine/check.js';
 import { missingSettingReason, type SkipReason } from '../../../engine/declare.js';

@@ -1,8 +1,8 @@
 import { maxBy } from 'es-toolkit';
 import { streamDefects } from '../../../contracts/event-stream.js';
 import { httpExchanges } from '../../../contracts/exchange.js';
-import type { ChatData, ChatKind } from '../../../engine/chat/chat-result.js';
 import type { Chat } from '../../../engine/chat/identity-chat.js';
+import type { ChatData, ChatKind } from '../../../engine/chat/judge-chat.js';
 import { chatFactors, destinationOf, judgeRouteChat, type RouteAndChat, routeAndChatOf } from '../../../engine/chat/route-chat.js';
 import { tryChat } from '../../../engine/chat/send-chat.js';
 import { whyNoStream } from '../../../engine/chat/streamable.js';

@@ -1,4 +1,4 @@
-import type { ChatKind } from '../../../engine/chat/chat-result.js';
+import type { ChatKind } from '../../../engine/chat/judge-chat.js';
 
 export interface StreamingKind {
   readonly code: 'buffered' | 'not-declared' | ChatKind['code'];

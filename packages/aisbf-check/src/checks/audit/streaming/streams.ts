@@ -1,5 +1,5 @@
-import { type ChatKind, sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
 import type { Chat } from '../../../engine/chat/identity-chat.js';
+import { type ChatKind, sendAndJudgeChat } from '../../../engine/chat/judge-chat.js';
 import type { RouteAndChat } from '../../../engine/chat/route-chat.js';
 import { sendThroughBalancer, tryChat } from '../../../engine/chat/send-chat.js';
 import type { CheckContext } from '../../../engine/check.js';

@@ -1,4 +1,4 @@
-import type { ChatKind } from '../../../engine/chat/chat-result.js';
+import type { ChatKind } from '../../../engine/chat/judge-chat.js';
 import type { TestResult } from '../../../model/test-result.js';
 import type { StateLocation } from './neighbour-state.js';
 

@@ -1,6 +1,6 @@
 import type { Neighbour, RedisTarget } from '../../../cluster-file/cluster.js';
-import { sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
 import type { Chat } from '../../../engine/chat/identity-chat.js';
+import { sendAndJudgeChat } from '../../../engine/chat/judge-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { attempt, end, type Judging, observe } from '../../../engine/judging.js';
 import { cacheKeyOf } from '../../../engine/probes/chat.js';

@@ -1,5 +1,5 @@
 import { chatCases, chatCost, splitOffSharedReadCost } from '../../../engine/chat/chat-cases.js';
-import type { ChatKind } from '../../../engine/chat/chat-result.js';
+import type { ChatKind } from '../../../engine/chat/judge-chat.js';
 import { judgeRouteCall, judgeRouteChat } from '../../../engine/chat/route-chat.js';
 import { maxRouteMemberCost, withRouteMemberTests } from '../../../engine/chat/route-member-tests.js';
 import { type Check, defineCheck } from '../../../engine/check.js';

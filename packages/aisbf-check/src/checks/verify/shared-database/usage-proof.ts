@@ -1,4 +1,4 @@
-import { sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
+import { sendAndJudgeChat } from '../../../engine/chat/judge-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe } from '../../../engine/judging.js';
 import { stepResultsOf } from '../../../engine/outcomes.js';

@@ -1,7 +1,7 @@
 import { isEqual, isPlainObject, omit, pick } from 'es-toolkit';
 import type { Cluster, Route } from '../../../cluster-file/cluster.js';
 import { chatCases } from '../../../engine/chat/chat-cases.js';
-import { sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
+import { sendAndJudgeChat } from '../../../engine/chat/judge-chat.js';
 import { destinationOf, judgeRouteChat } from '../../../engine/chat/route-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { attempt, type Judging, valueOrEarlyResult } from '../../../engine/judging.js';
