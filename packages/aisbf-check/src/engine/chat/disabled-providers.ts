@@ -8,7 +8,7 @@ import { type Judging, observeAll, type Responses } from '../judging.js';
 import { identityOf } from '../nodes.js';
 import { redisRequest } from '../probes/redis.js';
 import { sqlRequest } from '../probes/sql.js';
-import { sendAndClassifyChat } from './chat-targets.js';
+import { sendAndClassifyChat } from './chat-endpoints.js';
 import type { RouteProviders } from './members.js';
 import { sendControlChats } from './send-controls.js';
 

@@ -11,7 +11,7 @@ import { attempt, type Judging, together } from '../judging.js';
 import { nodesOfRun, probedNodes } from '../nodes.js';
 import { toNode } from '../probes/http.js';
 import { sharedAcrossCases } from '../shared.js';
-import { sendAndClassifyChat } from './chat-targets.js';
+import { sendAndClassifyChat } from './chat-endpoints.js';
 import { controlChatOf, resetVariant } from './controls.js';
 import { fetchListings, otherModelsInUse } from './members.js';
 import { modelOfRequest } from './responders.js';

@@ -11,7 +11,7 @@ import { type Judging, observe } from '../judging.js';
 import { isEffectAllowed, nodesOfRun, probedNodes } from '../nodes.js';
 import { type ChatOptions, chatRequest, providerRoutingKind, STREAM_PROMPT } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
-import { tryChatTargets } from './chat-targets.js';
+import { tryChatEndpoints } from './chat-endpoints.js';
 import { controlledRoute } from './controlled-route.js';
 import { reachableProviders } from './disabled-providers.js';
 import { type ChatKind, sendAndJudgeChat } from './judge-chat.js';
@@ -36,7 +36,7 @@ type Addressed = Pick<ChatOptions, 'identity' | 'model' | 'providers' | 'nth' | 
 /** One failed stream starts a cooldown, so a member gets the stream's prompt without streaming. */
 function* sendPrompt(ctx: CheckContext, { chat }: RouteAndChat, node: string, options: Addressed): Judging<HttpRequest | undefined> {
   const routePrompt = chat.routePrompt ?? (chat.stream ? STREAM_PROMPT : undefined);
-  const sent = yield* tryChatTargets(toNode(node), ctx.contract.chatWays(options.model, options.identity), (to, way) => {
+  const sent = yield* tryChatEndpoints(toNode(node), ctx.contract.chatWays(options.model, options.identity), (to, way) => {
     const request = chatRequest(ctx, { ...options, to, way, ...omitUndefined({ routePrompt }) });
     // After a late chat through the route, the runner would withhold the one that tells a slow member from a cold start.
     return request?.chat === undefined || request.chat.kind === 'direct'

@@ -11,7 +11,7 @@ import { toNode } from '../probes/http.js';
 import { needMissing, skippedForMissingSetting } from '../results.js';
 import { sharedAcrossCases } from '../shared.js';
 import { soleCallerKey } from '../sole-callers.js';
-import { type ChatAttempt, type ChatRequestBuilder, tryChatTargets } from './chat-targets.js';
+import { type ChatAttempt, type ChatRequestBuilder, tryChatEndpoints } from './chat-endpoints.js';
 import { reachableProviders } from './disabled-providers.js';
 import type { Chat } from './identity-chat.js';
 import { isIdentityRejected } from './identity-rejected.js';
@@ -62,24 +62,24 @@ export const NO_CHAT_ENDPOINT = needMissing('a way', 'the contract has no endpoi
 
 const isDirect = ({ model }: Chat): boolean => providerRoutingKind(model) === 'direct';
 
-const targetCache = memoizePerObject((_ctx: CheckContext) => new Map<string, readonly ChatTarget[]>());
+const endpointCache = memoizePerObject((_ctx: CheckContext) => new Map<string, readonly ChatTarget[]>());
 
-/** Returns the targets of a chat. They are cached, because callers compare them with `===`. */
-function targetsOf(ctx: CheckContext, chat: Chat): readonly ChatTarget[] {
-  const cache = targetCache(ctx);
+/** Returns the endpoints of a chat. They are cached, because callers compare them with `===`. */
+function endpointsOf(ctx: CheckContext, chat: Chat): readonly ChatTarget[] {
+  const cache = endpointCache(ctx);
   const cacheKey = chatCacheKey(chat);
-  const targets = cache.get(cacheKey) ?? ctx.contract.chatWays(chat.model, chat.identity);
-  cache.set(cacheKey, targets);
-  return targets;
+  const endpoints = cache.get(cacheKey) ?? ctx.contract.chatWays(chat.model, chat.identity);
+  cache.set(cacheKey, endpoints);
+  return endpoints;
 }
 
-/** Waits until a chat with unknown providers may be sent. Returns the target with which it completed on another node, if any. */
+/** Waits until a chat with unknown providers may be sent. Returns the endpoint with which it completed on another node, if any. */
 function* waitForTurn(ctx: CheckContext, { to, chat }: AddressedChat): Judging<ChatTarget | undefined> {
   const buildRequest = requestBuilder(ctx, chat, undefined);
   const { model } = chat;
-  const send = (node: string) => tryChatTargets(toNode(node), targetsOf(ctx, chat), buildRequest);
+  const send = (node: string) => tryChatEndpoints(toNode(node), endpointsOf(ctx, chat), buildRequest);
   const previous = yield* waitForSentinel(ctx, { model, group: providerGroupNameOf(chat), send }, to.kind === 'node' ? to.id : undefined);
-  return previous?.meaning?.code === 'completed' ? previous.target : undefined;
+  return previous?.meaning?.code === 'completed' ? previous.endpoint : undefined;
 }
 
 function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, routeProviders: RouteProviders): Judging<readonly string[]> {
@@ -100,8 +100,8 @@ function* providersReached(ctx: CheckContext, { to, chat }: AddressedChat): Judg
 
 export interface PreparedChat {
   readonly buildRequest: ChatRequestBuilder;
-  /** The targets to try, most likely first. */
-  readonly ways: readonly ChatTarget[];
+  /** The endpoints to try, most likely first. */
+  readonly endpoints: readonly ChatTarget[];
 }
 
 /**
@@ -115,41 +115,41 @@ export const prepareChat = sharedAcrossCases(addressedChatCacheKey, function* (c
   if (impossibleResult !== undefined) end(impossibleResult);
   const providers = yield* providersReached(ctx, sending);
   const mustWait = providers === undefined && to.kind === 'node';
-  const workingTarget = mustWait ? yield* waitForTurn(ctx, sending) : undefined;
-  const targets = targetsOf(ctx, chat);
+  const workingEndpoint = mustWait ? yield* waitForTurn(ctx, sending) : undefined;
+  const endpoints = endpointsOf(ctx, chat);
   const buildRequest = requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers);
-  if (workingTarget === undefined) return { buildRequest, ways: targets };
-  return { buildRequest, ways: [workingTarget, ...targets.filter((target) => target !== workingTarget)] };
+  if (workingEndpoint === undefined) return { buildRequest, endpoints };
+  return { buildRequest, endpoints: [workingEndpoint, ...endpoints.filter((endpoint) => endpoint !== workingEndpoint)] };
 });
 
-/** Tries the targets of a chat in order until the destination knows the route. It ignores how other nodes respond. */
+/** Tries the endpoints of a chat in order until the destination knows the route. It ignores how other nodes respond. */
 export const tryChat = sharedAcrossCases(addressedChatCacheKey, function* (ctx, sending: AddressedChat): Judging<ChatAttempt> {
-  const { buildRequest, ways } = yield* prepareChat(ctx, sending);
-  return (yield* tryChatTargets(sending.to, ways, buildRequest)) ?? end(NO_CHAT_ENDPOINT);
+  const { buildRequest, endpoints } = yield* prepareChat(ctx, sending);
+  return (yield* tryChatEndpoints(sending.to, endpoints, buildRequest)) ?? end(NO_CHAT_ENDPOINT);
 });
 
 const sendToEveryNode = (ctx: CheckContext, chat: Chat) =>
   together(probedNodes(ctx.cluster).map(({ id }) => attempt(tryChat(ctx, { to: toNode(id), chat: withAssignedCaller(ctx, id, chat) }))));
 
-/** Returns the first target with which the chat completed on any node. Undefined if there is only one target, or none completed. */
-const provenTarget = sharedAcrossCases(chatCacheKey, function* (ctx, chat: Chat): Judging<ChatTarget | undefined> {
-  const targets = targetsOf(ctx, chat);
-  if (targets.length < 2) return undefined;
+/** Returns the first endpoint with which the chat completed on any node. Undefined if there is only one endpoint, or none completed. */
+const provenEndpoint = sharedAcrossCases(chatCacheKey, function* (ctx, chat: Chat): Judging<ChatTarget | undefined> {
+  const endpoints = endpointsOf(ctx, chat);
+  if (endpoints.length < 2) return undefined;
   const attempts = yield* sendToEveryNode(ctx, chat);
   const sentChats = attempts.flatMap((outcome) => (outcome.kind === 'value' ? [outcome.value] : []));
-  return targets.find((target) => sentChats.some((sent) => sent.target === target && sent.meaning?.code === 'completed'));
+  return endpoints.find((endpoint) => sentChats.some((sent) => sent.endpoint === endpoint && sent.meaning?.code === 'completed'));
 });
 
-/** Returns the request that was sent, preferring a target that is known to work. It may end the test case: see {@link prepareChat}. */
+/** Returns the request that was sent, preferring an endpoint that is known to work. It may end the test case: see {@link prepareChat}. */
 export function* sendChat(ctx: CheckContext, to: Destination, chat: Chat): Judging<HttpRequest> {
   const sent = yield* tryChat(ctx, { to, chat });
-  // If the most likely target works here, no other node needs to confirm it.
-  const isProven = sent.target === targetsOf(ctx, chat)[0] && sent.meaning?.code === 'completed';
+  // If the most likely endpoint works here, no other node needs to confirm it.
+  const isProven = sent.endpoint === endpointsOf(ctx, chat)[0] && sent.meaning?.code === 'completed';
   if (to.kind !== 'node' || isProven) return sent.question;
-  const workingTarget = yield* provenTarget(ctx, chat);
-  if (workingTarget === undefined || workingTarget === sent.target) return sent.question;
+  const workingEndpoint = yield* provenEndpoint(ctx, chat);
+  if (workingEndpoint === undefined || workingEndpoint === sent.endpoint) return sent.question;
   const { buildRequest } = yield* prepareChat(ctx, { to, chat });
-  const request = buildRequest(to, workingTarget);
+  const request = buildRequest(to, workingEndpoint);
   if (request === undefined) return sent.question;
   yield* observe(request);
   return request;
@@ -180,8 +180,8 @@ export function* sendThroughBalancer(ctx: CheckContext, chat: Chat): Judging<Htt
   const to: Destination = { kind: 'balancer' };
   const providers = yield* providersReachedThroughAnyNode(ctx, chat);
   if (providers === undefined) yield* waitForTurn(ctx, { to, chat });
-  const proven = yield* provenTarget(ctx, chat);
-  const targets = proven === undefined ? targetsOf(ctx, chat) : [proven];
-  const sent = yield* tryChatTargets(to, targets, requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers));
+  const proven = yield* provenEndpoint(ctx, chat);
+  const endpoints = proven === undefined ? endpointsOf(ctx, chat) : [proven];
+  const sent = yield* tryChatEndpoints(to, endpoints, requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers));
   return sent?.question ?? end(NO_CHAT_ENDPOINT);
 }

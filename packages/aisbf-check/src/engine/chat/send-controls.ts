@@ -8,7 +8,7 @@ import type { CheckContext } from '../check.js';
 import { type Judging, observe, observeAll, together } from '../judging.js';
 import { probedNodes } from '../nodes.js';
 import { toNode } from '../probes/http.js';
-import { sendAndClassifyChat } from './chat-targets.js';
+import { sendAndClassifyChat } from './chat-endpoints.js';
 import { controlChatOf, REPEATED_CONTROL } from './controls.js';
 import { lastNodeToControl, resetWithOtherModel, tryOtherModel } from './other-model.js';
 

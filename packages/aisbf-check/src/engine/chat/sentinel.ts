@@ -6,7 +6,7 @@ import { probedNodes } from '../nodes.js';
 import { modelName } from '../probes/chat.js';
 import { globLiteral, redisRequest } from '../probes/redis.js';
 import { notEvaluated } from '../results.js';
-import type { ChatAttempt } from './chat-targets.js';
+import type { ChatAttempt } from './chat-endpoints.js';
 
 /** Returns the order in which nodes get a chat. Each route starts at a different node, so that first failures do not all land on one node. */
 function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {

@@ -1,6 +1,6 @@
 import { omit } from 'es-toolkit';
 import type { ChatTarget } from '../../contracts/contract.js';
-import { isWrongTarget, sendAndClassifyChat } from '../../engine/chat/chat-targets.js';
+import { isWrongEndpoint, sendAndClassifyChat } from '../../engine/chat/chat-endpoints.js';
 import { end, type Judging } from '../../engine/judging.js';
 import { needMissing } from '../../engine/results.js';
 import { isJsonObject } from '../../model/json-value.js';
@@ -68,7 +68,7 @@ export function* sendChatStep(action: ChatAction, call: StepCall): Judging<SentS
     const sent = yield* sendTo(target, action, call);
     if (sent.request.kind !== 'http') return sent;
     const classifiedResponse = yield* sendAndClassifyChat(sent.request);
-    if (classifiedResponse === undefined || !isWrongTarget(classifiedResponse)) return sent;
+    if (classifiedResponse === undefined || !isWrongEndpoint(classifiedResponse)) return sent;
     firstRejected ??= sent;
   }
   if (firstRejected !== undefined) return firstRejected;

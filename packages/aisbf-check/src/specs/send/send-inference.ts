@@ -1,5 +1,5 @@
 import type { ModelRef } from '../../contracts/contract.js';
-import { sendAndClassifyChat } from '../../engine/chat/chat-targets.js';
+import { sendAndClassifyChat } from '../../engine/chat/chat-endpoints.js';
 import { providerGroupNameOf } from '../../engine/chat/send-chat.js';
 import { whyNoStream, withStreamEnding } from '../../engine/chat/streamable.js';
 import { attempt, end, type Judging, observe, together } from '../../engine/judging.js';

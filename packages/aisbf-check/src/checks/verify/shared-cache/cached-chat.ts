@@ -1,4 +1,4 @@
-import { isWrongTarget, sendAndClassifyChat } from '../../../engine/chat/chat-targets.js';
+import { isWrongEndpoint, sendAndClassifyChat } from '../../../engine/chat/chat-endpoints.js';
 import type { Chat } from '../../../engine/chat/identity-chat.js';
 import { NO_CHAT_ENDPOINT, prepareChat } from '../../../engine/chat/send-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
@@ -44,7 +44,7 @@ export interface KeyLookup {
  * 600 s. The second attempt is returned, and {@link ttlOf} gives 600.
  */
 export function* sendChatAndReadCache(ctx: CheckContext, to: Destination, chat: Chat, lookups: readonly KeyLookup[]): Judging<CachedChat> {
-  const { buildRequest, ways: apiPaths } = yield* prepareChat(ctx, { to, chat });
+  const { buildRequest, endpoints: apiPaths } = yield* prepareChat(ctx, { to, chat });
   let firstRejected: CachedChat | undefined;
   for (const apiPath of apiPaths) {
     const request = buildRequest(to, apiPath);
@@ -56,7 +56,7 @@ export function* sendChatAndReadCache(ctx: CheckContext, to: Destination, chat: 
     if (outcome.kind !== 'answered') return sent;
     // The probe has already sent the chat. The runner never sends a request twice, so this call only classifies the recorded response.
     const response = yield* sendAndClassifyChat(request);
-    const isWrongPath = response !== undefined && isWrongTarget(response);
+    const isWrongPath = response !== undefined && isWrongEndpoint(response);
     if (!isWrongPath) return sent;
     firstRejected ??= sent;
   }

@@ -1,7 +1,7 @@
 import { uniqBy } from 'es-toolkit';
 import { predatesRevision } from '../../../compat/probe-revision.js';
 import type { Member, ModelRef } from '../../../contracts/contract.js';
-import { sendAndClassifyChat } from '../../../engine/chat/chat-targets.js';
+import { sendAndClassifyChat } from '../../../engine/chat/chat-endpoints.js';
 import { controlChatOf } from '../../../engine/chat/controls.js';
 import { fetchRouteProviders } from '../../../engine/chat/members.js';
 import { sendControlChats } from '../../../engine/chat/send-controls.js';

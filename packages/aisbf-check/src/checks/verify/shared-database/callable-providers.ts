@@ -1,6 +1,6 @@
 import type { Identity } from '../../../cluster-file/cluster.js';
 import { providerHealth } from '../../../contracts/provider-health.js';
-import { sendAndClassifyChat } from '../../../engine/chat/chat-targets.js';
+import { sendAndClassifyChat } from '../../../engine/chat/chat-endpoints.js';
 import type { CheckContext, Cost } from '../../../engine/check.js';
 import { acceptedGlobal } from '../../../engine/endpoint.js';
 import { attempt, end, type Judging, together } from '../../../engine/judging.js';

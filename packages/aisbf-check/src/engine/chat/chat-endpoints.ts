@@ -10,7 +10,7 @@ const UNKNOWN_ROUTE_CODES: ReadonlySet<ChatMeaning['code']> = new Set(['route-un
 const WRONG_PATH_REFUSALS: ReadonlySet<Refusal> = new Set(['user-token-on-global-path', 'global-token-on-user-path']);
 
 /** Whether a response shows that the caller must use another path or model name. The node then called no provider. */
-export const isWrongTarget = ({ code, refusal }: ChatMeaning): boolean =>
+export const isWrongEndpoint = ({ code, refusal }: ChatMeaning): boolean =>
   UNKNOWN_ROUTE_CODES.has(code) || (refusal !== undefined && WRONG_PATH_REFUSALS.has(refusal));
 
 export function* sendAndClassifyChat(request: HttpRequest): Judging<ChatMeaning | undefined> {
@@ -18,29 +18,29 @@ export function* sendAndClassifyChat(request: HttpRequest): Judging<ChatMeaning 
   return response.kind === 'value' ? response.value.reading.meaning : undefined;
 }
 
-export type ChatRequestBuilder = (to: Destination, target: ChatTarget) => HttpRequest | undefined;
+export type ChatRequestBuilder = (to: Destination, endpoint: ChatTarget) => HttpRequest | undefined;
 
 export interface ChatAttempt {
-  readonly target: ChatTarget;
+  readonly endpoint: ChatTarget;
   readonly question: HttpRequest;
   readonly meaning: ChatMeaning | undefined;
 }
 
 /**
- * Sends the chat to each target in turn, and returns the first attempt that is not rejected as a wrong target.
- * If every target is wrong, the first attempt is returned. Returns undefined if there is no target.
+ * Sends the chat to each endpoint in turn, and returns the first attempt that is not rejected as a wrong endpoint.
+ * If every endpoint is wrong, the first attempt is returned. Returns undefined if there is no endpoint.
  */
-export function* tryChatTargets(
+export function* tryChatEndpoints(
   to: Destination,
-  targets: readonly ChatTarget[],
+  endpoints: readonly ChatTarget[],
   buildRequest: ChatRequestBuilder,
 ): Judging<ChatAttempt | undefined> {
   let firstRejected: ChatAttempt | undefined;
-  for (const target of targets) {
-    const request = buildRequest(to, target);
+  for (const endpoint of endpoints) {
+    const request = buildRequest(to, endpoint);
     if (request === undefined) continue;
-    const tried: ChatAttempt = { target, question: request, meaning: yield* sendAndClassifyChat(request) };
-    if (tried.meaning === undefined || !isWrongTarget(tried.meaning)) return tried;
+    const tried: ChatAttempt = { endpoint, question: request, meaning: yield* sendAndClassifyChat(request) };
+    if (tried.meaning === undefined || !isWrongEndpoint(tried.meaning)) return tried;
     firstRejected ??= tried;
   }
   return firstRejected;
