@@ -7,6 +7,8 @@ export interface NotCovered {
   readonly example: string;
   /** Names the setting or option to add, such as `redis:`. It is null if `declare` holds a reason. Older documents lack it. */
   readonly remedy?: string | null;
+  /** Identifies the missing setting, because several share a key. Older documents lack it. */
+  readonly setting?: string;
   /** Set if nothing tested a declared store or dashboard account. It says why, and what to add. */
   readonly sentence?: string;
 }

@@ -216,6 +216,7 @@ export const documentSchema = z
           declare: z.string(),
           example: z.string(),
           remedy: z.string().nullable().exactOptional().describe('The setting or option to add; null if declare holds a reason.'),
+          setting: z.string().exactOptional().describe('Identifies the missing setting, if one is missing.'),
           sentence: z.string().exactOptional().describe('For a declared store whose use was not tested: why, and what to add.'),
         }),
       ),

@@ -12,12 +12,9 @@ function remedyOf({ remedy, declare, example }: NotCovered): string | null {
   return setting === undefined ? null : declarationLabel(setting);
 }
 
-const SETTINGS_WITH_KEY = Object.keys(DECLARATIONS).filter(isDeclarationName).filter(isNamedByKey);
-
-/** Several settings share a key, so the document tells them apart by its field `remedy`. */
-function missingKeyOf(gap: NotCovered): string | undefined {
-  const setting = SETTINGS_WITH_KEY.find((name) => declarationLabel(name) === remedyOf(gap));
-  return setting && DECLARATIONS[setting].key;
+function missingKeyOf({ setting, remedy, example }: NotCovered): string | undefined {
+  const name = setting ?? (remedy === null ? undefined : readLegacyReason(example).setting);
+  return isDeclarationName(name) && isNamedByKey(name) ? DECLARATIONS[name].key : undefined;
 }
 
 /** Only the first missing key says where it belongs: `database (add "mysql" to the cluster file), cache (add "redis")`. */

@@ -67,7 +67,7 @@ describe('the headline', () => {
   const { coverage, checks } = document;
 
   it('takes the remedy of an untested area from its field', () => {
-    const notCovered = [{ area: 'cache', declare: 'reworded', example: 'reworded', remedy: 'redis:' }];
+    const notCovered = [{ area: 'cache', declare: 'reworded', example: 'reworded', remedy: 'redis:', setting: 'redis' }];
     expect(headlineOf({ ...document, coverage: { ...coverage, notCovered } })?.text).toContain(
       'Not tested: cache (add "redis" to the cluster file).',
     );
@@ -80,7 +80,7 @@ describe('the headline', () => {
       coverage: {
         ...coverage,
         // Older versions wrote a colon in the models of their examples.
-        notCovered: coverage.notCovered.map(({ remedy: _, ...gap }) => ({
+        notCovered: coverage.notCovered.map(({ remedy: _, setting: _setting, ...gap }) => ({
           ...gap,
           example: gap.example.replace('autoselect/', 'autoselect:'),
         })),

@@ -36,6 +36,7 @@ export const needsSetting = (area: string, name: DeclarationName): NotCovered =>
   declare: DECLARATIONS[name].key,
   example: DECLARATIONS[name].example,
   remedy: declarationLabel(name),
+  setting: name,
 });
 
 export const allowOptions = (sets: PermissionSets): string => sets.map((set) => `--allow ${set.join(',')}`).join(' or ');
