@@ -288,7 +288,7 @@ describe("a spec's rotation", () => {
   test('still shows a node with a cache of its own', async () => {
     await lab.inject('node-memory-cache', { on: 'aisbf-2' });
     const { document } = await gate(file());
-    expect(document).toMatchObject({ exitCode: 1, findings: [{ layer: 'cache', culprits: [{ factor: 'node', level: 'aisbf-2' }] }] });
+    expect(document).toMatchObject({ exitCode: 1, findings: [{ layer: 'cache', culprits: [{ factor: 'node', level: 'node-2' }] }] });
   });
 });
 

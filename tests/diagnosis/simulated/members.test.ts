@@ -163,3 +163,13 @@ describe('a provider with two models whose control chat fails', () => {
     expect(unsentTargets(outcome)).toEqual([]);
   });
 });
+
+test('one 500 beside a dead spare is one sample, and blames no node', async () => {
+  const behaviours = [
+    { member: 'fir', gives: 401 },
+    { member: 'elm', gives: 500, nodes: ['n2'] },
+  ];
+  const { exitCode, findings } = await gate({ ...THREE, 'fir/c': 5 }, 1, behaviours, { balancer: 'none' });
+  expect(exitCode).toBe(0);
+  expect(findings.map(({ title }) => title)).toContain('One call from n2 to provider elm failed');
+});

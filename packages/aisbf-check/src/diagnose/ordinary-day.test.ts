@@ -1,4 +1,4 @@
-import { range } from 'es-toolkit';
+import { omit, range } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
 import { answered } from '../../testing/checks/outcomes.js';
 import { checksNamed } from '../../testing/stored/checks-named.js';
@@ -13,9 +13,11 @@ import { assessOnItsDay } from '../run/assess.js';
 
 const ROTATION = ['support-private'];
 
-function gate(edits: readonly Edit[], routes = ROTATION, mayHarm = false) {
+function gate(edits: readonly Edit[], routes = ROTATION, mayHarm = false, hasMysql = true) {
+  const { started } = healthy();
+  const cluster = hasMysql ? started.cluster : omit(started.cluster, ['mysql']);
   const { record } = rerun({
-    record: { ...healthy(), started: { ...healthy().started, probes: PROBE_REVISION } },
+    record: { ...healthy(), started: { ...started, cluster, probes: PROBE_REVISION } },
     checks: checksNamed('route-matrix', 'same-inventory'),
     cluster: { ...onlyRoutes(...routes), require: [], allow: mayHarm ? ['spends', 'harm'] : ['spends'] },
     edits: [...edits, guarded(mayHarm)],
@@ -63,6 +65,10 @@ describe('one error of a provider', () => {
     });
   });
 
+  test('blames no node if harm is allowed and the error is a rate limit', () => {
+    expect(gate([fails('beta', 'aisbf-2', 429)], ROTATION, true).exitCode).toBe(0);
+  });
+
   // A rotation retries a 500 by itself, so only a direct chat can show one. The seed is the position of the chat that gets it.
   test.each([[ROTATION], [[...ROTATION, 'chat-default']]])('at any one call of a gate on %j gives no error', (routes) => {
     const isCall: Where = (request) => request.kind === 'http' && request.chat?.kind === 'direct' && request.to.kind === 'node';
@@ -101,5 +107,10 @@ describe('a provider that only one node refuses', () => {
       exitCode: severity === 'error' ? 1 : 0,
       findings: [{ id: 'node-disabled-provider', severity }],
     });
+  });
+
+  test('is an error if two nodes refuse it, Redis holds no cooldown, and MySQL is not declared', () => {
+    const edits = [cooling, inCooldown('beta', 'aisbf-2'), heldInRedis(-2)];
+    expect(gate(edits, ROTATION, false, false).exitCode).toBe(1);
   });
 });

@@ -7,6 +7,7 @@ import { decisiveChat } from './chats.js';
 import { providerControlsOf } from './controls.js';
 import { commonPermanentCause, isCompleted } from './provider-calls.js';
 import { type ProviderFailure, providerFailuresOf } from './provider-failures.js';
+import { neverCompletes } from './responding-providers.js';
 import { respondersOf } from './rotations.js';
 
 const mayBeChance = ({ chat }: ProviderFailure): boolean =>
@@ -37,7 +38,10 @@ export const strayErrorsOf = memoizePerObject((view: RunView): readonly StrayErr
   const failures = providerFailuresOf(view);
   return failures.filter(mayBeChance).flatMap((failure) => {
     const { node, provider } = failure;
-    const isAlone = failures.every((other) => other === failure || (other.provider !== provider && other.node !== node));
+    // A provider that fails on every node, such as a dead spare, says nothing about this one.
+    const isUnrelated = (other: ProviderFailure): boolean =>
+      other.provider !== provider && (other.node !== node || neverCompletes(view, other.provider));
+    const isAlone = failures.every((other) => other === failure || isUnrelated(other));
     return node !== undefined && isAlone && testsSurviveOn(view, node, provider) ? { ...failure, node } : [];
   });
 });

@@ -40,14 +40,17 @@ const failedOnBrokenNode = (view: RunView, provider: string): boolean =>
   });
 
 /** False if the provider is switched off, or if a node called it during a cooldown that Redis holds. Such nodes do not share their state. */
-function isOrdinaryCooldown(view: RunView, provider: string): boolean {
+function isOrdinaryCooldown(view: RunView, { provider, cooling }: ProviderStatus): boolean {
   const calls = directCallsToProvider(view, provider);
   const refusal = minBy(
     calls.filter(({ reading }) => saysDisabled(reading.meaning)),
     ({ toMs }) => toMs,
   );
   if (refusal === undefined) return false;
-  const { by = 'cooldown', secondsLeft = 0 } = whyDisabled(view.ctx, refusal.request, refusal.reading.meaning, view.seen);
+  const { by, secondsLeft = 0 } = whyDisabled(view.ctx, refusal.request, refusal.reading.meaning, view.seen);
+  // If several nodes refuse a provider for which Redis holds no cooldown, only MySQL could rule out a switch.
+  const { redis, mysql } = view.ctx.cluster;
+  if (by === undefined) return cooling.length === 1 || redis === undefined || mysql !== undefined;
   const endMs = refusal.fromMs + 1000 * secondsLeft;
   return by === 'cooldown' && !calls.some((call) => isCompleted(call) && call.fromMs > refusal.toMs && call.toMs < endMs);
 }
@@ -55,7 +58,7 @@ function isOrdinaryCooldown(view: RunView, provider: string): boolean {
 function claimFor(view: RunView, status: ProviderStatus, node: string): Claim {
   const isConfirmed = othersCompletedAround(view, status, node);
   const routesSurvive = routesNamingProvider(view, status.provider).length === 0 && testsSurviveOn(view, node, status.provider);
-  const isHarmless = routesSurvive && isOrdinaryCooldown(view, status.provider);
+  const isHarmless = routesSurvive && isOrdinaryCooldown(view, status);
   const claim = makeClaim('provider-disabled', {
     finding: {
       id: 'node-disabled-provider',

@@ -41,10 +41,12 @@ function* sendControl(ctx: CheckContext, to: Destination, member: Member): Judgi
   // The node may have counted a failure before this run. One more chat through a healthy node shows whether a cooldown has begun.
   const working = onAllNodes.flat().find((_, index) => meanings[index]?.code === 'completed');
   const isRateLimited = meaning !== undefined && isRateLimitError(meaning) && !predatesRevision(ctx, 9);
-  if (working !== undefined && !isRateLimited) yield* observeAll(yield* controlChatOf(ctx, working.to, member, 'after a failure'));
+  const [later] = working !== undefined && !isRateLimited ? yield* controlChatOf(ctx, working.to, member, 'after a failure') : [];
+  if (later !== undefined) yield* observe(later);
   // Only a repeat tells a stray error from a lasting one, and a second failure starts a cooldown.
-  const mayRepeat = working !== undefined && ctx.cluster.allow.includes('harm') && !predatesRevision(ctx, 9);
-  if (mayRepeat && meaning !== undefined && mayBeStrayError(meaning))
+  const mayRepeat = ctx.cluster.allow.includes('harm') && meaning !== undefined && mayBeStrayError(meaning) && !predatesRevision(ctx, 9);
+  // If the provider has begun to fail on all nodes, a failed repeat would blame a healthy one.
+  if (mayRepeat && later !== undefined && (yield* sendAndClassifyChat(later))?.code === 'completed')
     yield* observeAll(yield* controlChatOf(ctx, to, member, REPEATED_CONTROL));
   // If the model works on another node, this node's key or endpoint may be wrong, and a second failure would start a cooldown.
   const isModelBroken = working === undefined && meaning !== undefined && (trial !== undefined || rejectsModel(meaning.detail));
@@ -60,7 +62,7 @@ export function* sendControlChats(ctx: CheckContext, to: Destination, members: r
   const start = Math.max(0, position) % Math.max(1, firstMembers.length);
   const inOrder = [...firstMembers.slice(start), ...firstMembers.slice(0, start)];
   const sendAll = (some: readonly Member[]) => together(some.map((member) => sendControl(ctx, to, member)));
-  // If such a model is rejected, the chat with another one must not wait behind the other providers.
+  // If a provider rejects one of its models, the reset with another must not wait behind the other providers.
   const hasOtherModel = ({ provider, model }: Member): boolean => members.some((one) => one.provider === provider && one.model !== model);
   const [urgent, others] = partition(inOrder, (member) => hasOtherModel(member) && !predatesRevision(ctx, 9));
   return [...(yield* sendAll(urgent)), ...(yield* sendAll(others))].flat();
