@@ -72,6 +72,13 @@ test('the id of a test sends only that test, and the id of a finding its file', 
   expect((await run({ positions: [4] })).specs).toBe('ab');
 });
 
+test('a route that is missing on the only selected node is not called missing on all', async () => {
+  const missing = { status: 400, json: { detail: "Rotation 'gone' not found. Available: ['alone']" } };
+  const { run } = await aSession(chat('spec-a', '', 'rotation/gone'), () => missing);
+  expect((await run({ positions: [1] })).findings).toMatchObject([{ name: expect.stringMatching(/is missing on n2$/) }]);
+  expect((await run()).findings).toMatchObject([{ name: expect.stringContaining('No node has the route') }]);
+});
+
 test.for([
   [1, 'a', ['failed', 'skipped', 'skipped']],
   [3, 'ab', ['failed', 'failed', 'skipped']],

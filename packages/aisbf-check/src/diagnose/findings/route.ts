@@ -1,4 +1,5 @@
 import { intersection, isSubset } from 'es-toolkit';
+import { probedNodes } from '../../engine/nodes.js';
 import { failedWith, isChat, isFailedCase, isOfCheck, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
@@ -84,6 +85,7 @@ export const routeMissing = {
   values: {
     model: modelNames,
     missing: missingMembers,
+    asked: ({ nodes }) => joinNamesShort(nodes),
     adminAdvice: ({ failures }) => grantedPermissionAdvice(identityNames(failures), 'role admin'),
     remedy: ({ view, failures }) =>
       unique(failures.flatMap((chat) => marketReferenceOf(view, chat) ?? []).map(marketReferenceRemedy)).join(' '),
@@ -142,6 +144,12 @@ export const routeMissing = {
       firstCheck:
         'Compare each name that {model} refers to in autoselect.json or rotations.json with the ids that the nodes list. Start with {missing}.',
       facts: factsOfListedRoute,
+    },
+    'some-nodes': {
+      when: ({ view: { ctx } }) => probedNodes(ctx.cluster).some(({ id }) => ctx.testedNodes?.has(id) === false),
+      title: { one: 'Route {suspect} is missing on {asked}', several: 'Routes {suspects} are missing on {asked}' },
+      fix: null,
+      firstCheck: 'Run the same tests on all nodes. This run asked only {asked}, so it cannot tell whether the others have {model}.',
     },
   },
 } as const satisfies FindingDefinition;
