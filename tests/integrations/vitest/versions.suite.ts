@@ -176,6 +176,14 @@ export function testPluginIn(version: VitestVersion): void {
     expect(count(good, '/a')).toBe(1);
   });
 
+  test('--bail leaves the cause in the JUnit report', async () => {
+    await using good = await startTinyNode(PAGES);
+    await using bad = await startTinyNode({ pages: { '/a': {} } });
+    const project = await projectWith([good, bad], { 'specs/a.yaml': '- { name: b, request: GET /b }\n' });
+    await project.vitest('run', '--bail=1', '--reporter=junit', '--outputFile.junit=junit.xml');
+    expect(await project.read('junit.xml')).toMatch(/<testcase [^>]*name="finding: [^>]*>\s*<failure/);
+  });
+
   test('testWithLab passes its options to the lab, or names the Vitest that it needs', async () => {
     const source = "import { testWithLab } from 'aisbf-check/lab/vitest';\ntestWithLab({ nodes: 0 })('a', ({ lab }) => lab);";
     const project = await aProject({ 'vitest.config.mjs': PLAIN_CONFIG, 'a.test.mjs': source }, {}, version);

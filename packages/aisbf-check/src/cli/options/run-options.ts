@@ -147,7 +147,7 @@ export const quickOption = (): Option =>
 
 /** Builds the option that ends a run at its first finding. It conflicts with `--shard`, because a shard names no root cause. */
 export const stopAtFirstOption = (flag: '--first' | '--bail'): Option =>
-  new Option(flag, 'end the run at the first finding that fails it').conflicts('shard');
+  new Option(flag, 'end the run at the first finding or spec that fails it').conflicts('shard');
 
 /**
  * Returns the path for the run record: the value of `--record`, or a new file in `reports`. If that folder is not writable, it prints a

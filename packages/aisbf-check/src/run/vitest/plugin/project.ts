@@ -71,7 +71,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
 
   const selectedFiles = new SelectedFiles(context, specFiles.all, () => specFiles.readFilesWithChats());
   const label = project.name ? `aisbf-check (${project.name})` : 'aisbf-check';
-  const display = new RunDisplay(label, printMessage, Boolean(vitest.config.silent));
+  const display = new RunDisplay(label, printMessage, vitest.config.silent === true);
   const printLines = (lines: readonly string[]): void => {
     if (lines.length > 0) printMessage(lines.join('\n'));
   };
@@ -135,7 +135,9 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   const socket = await listenForWorkers(handleRequest);
   // A filter with a line sets this option only in the root configuration.
   const includeTaskLocation = [project, vitest].some(({ config }) => config.includeTaskLocation);
-  project.provide('aisbfCheck', { socket: socket.path, includeTaskLocation });
+  // `--bail` leaves the last tests without a result, which a JUnit report shows as a pass.
+  const runsFindingsFirst = Boolean(project.config.bail || vitest.config.bail) && !vitest.config.watch;
+  project.provide('aisbfCheck', { socket: socket.path, includeTaskLocation, runsFindingsFirst });
   // On a signal, Vitest exits without calling a reporter. Its live summary would overwrite lines that are printed after this hook.
   vitest.logger.onTerminalCleanup(() => printLines(display.takeLastLines()));
   vitest.onClose(() => {

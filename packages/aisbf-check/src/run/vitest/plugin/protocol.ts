@@ -8,6 +8,7 @@ declare module 'vitest' {
       readonly socket: string;
       /** Mirrors Vitest's option of the same name. If it is false, we give tests no location, because reporters would add it to the test names. */
       readonly includeTaskLocation: boolean;
+      readonly runsFindingsFirst: boolean;
     };
   }
 
@@ -91,11 +92,11 @@ export interface RunSummary {
   readonly closing: readonly string[];
   /** The errors of the findings that name a cause. `--bail` keeps their tests from running. */
   readonly causes?: readonly string[];
-  /** It is absent if nothing was sent. */
+  /** This field is absent if nothing was sent. */
   readonly passed?: PassedTests | undefined;
 }
 
-/** What the runner tells of its run without being asked. */
+/** The runner sends these messages while its run goes. */
 export type RunUpdate =
   | { readonly kind: 'count' | 'announcement' | 'cost'; readonly text: string }
   /** The lines to print if the run is interrupted now. */

@@ -46,7 +46,7 @@ export function runScopeOf(subject: Subject, clusterFile: string, job: RunJob): 
   const specTestsIn = (path: string): number => countTests(allSpecs.filter(({ file }) => file === path));
   const files = job.files.map((selected) => {
     const firstFinding = specTestsIn(selected.file) + (selected.file === clusterFile ? listedChecks.length : 0);
-    // Only the tests of its whole file give a finding again.
+    // A finding comes from several tests, so the id of a finding selects its whole file.
     return selected.positions?.some((position) => position >= firstFinding) ? { ...selected, positions: undefined } : selected;
   });
   const matchingSpecs = selectTests(allSpecs, files, deselectedTags);

@@ -60,5 +60,8 @@ export async function defineSpecFile(file: string): Promise<void> {
   // A filter selects specs, but must not hide findings, so this hook forces them to run.
   vitest.beforeAll(() => {
     for (const task of findingTasks) task.mode = 'run';
+    // The ids are fixed by now, so the order may change.
+    const tasks = vitest.inject('aisbfCheck').runsFindingsFirst ? findingTasks[0]?.file.tasks : undefined;
+    tasks?.unshift(...tasks.splice(firstFinding));
   });
 }

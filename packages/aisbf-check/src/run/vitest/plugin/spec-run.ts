@@ -150,7 +150,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal, onUpdate: (upda
   using updates = new RunUpdates(onUpdate, signal);
   const run = await runInSession(sessionFolder, {
     ...runOptions,
-    // A finding is a failed test too.
+    // A finding counts as a failed test, so it reaches a limit of 1 by itself.
     first: job.bail === 1,
     maxFailedTests: job.bail,
     tally: updates.tally,
