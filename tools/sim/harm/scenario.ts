@@ -16,7 +16,7 @@ export interface Behaviour {
   readonly nodes?: readonly string[];
   /** By default it applies to every chat. `QUESTION` is in the prompts of all specs. */
   readonly ifPromptHas?: string;
-  /** So many matching calls succeed first, as under a rate limit. */
+  /** This number of matching calls succeeds first, as under a rate limit. */
   readonly afterCalls?: number;
 }
 
@@ -50,7 +50,7 @@ export interface Scenario {
   /** The default is a quick gate with `spends` and its planned time-out. */
   readonly options?: Pick<RunChecksOptions, 'quick' | 'allow' | 'timeoutMs' | 'disambiguate' | 'first'>;
   readonly applications?: readonly Application[];
-  /** It decides the times of the applications' requests, and how the latency varies. */
+  /** The seed decides the times of the applications' requests, and how the latency varies. */
   readonly seed?: number;
 }
 

@@ -4,7 +4,7 @@ import { parseModel } from './model-grammar.js';
 
 // A rotation tries its members from the highest weight down, and those of the highest weight take turns. A member may be another route.
 
-/** What one node lists at `GET /api/rotations` and `GET /api/autoselect`. */
+/** One node lists these at `GET /api/rotations` and `GET /api/autoselect`. */
 export interface RouteListings {
   readonly rotations: ReturnType<Contract['rotationsOf']>;
   readonly autoselects: ReturnType<Contract['autoselectsOf']>;

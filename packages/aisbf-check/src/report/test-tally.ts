@@ -28,7 +28,7 @@ function addPlanned(groups: Map<string, CaseGroup>, name: string): CaseGroup {
 
 /** Counts the results of a run in progress. Waivers and the baseline are not applied yet. */
 export class TestTally {
-  /** Specs and short forms by name. */
+  /** The key is the name of a spec or of a short form. */
   readonly specs = new Map<string, CaseGroup>();
   readonly #tests = new Map<string, CaseGroup>();
   readonly #groupsOfOpenCase = new Map<CaseId, { readonly test: CaseGroup; readonly spec: CaseGroup | undefined }>();
@@ -68,7 +68,7 @@ export class TestTally {
     this.options.onChange?.();
   }
 
-  /** Such as `12 of 80 tests ended, 3 failed`. It is undefined until the run has its plan. */
+  /** Returns a text such as `12 of 80 tests ended, 3 failed`, or undefined until the run has its plan. */
   get text(): string | undefined {
     if (this.#tests.size === 0) return undefined;
     const failed = this.#failedTests.size === 0 ? '' : `, ${this.#failedTests.size} failed`;

@@ -36,7 +36,7 @@ export interface RunChecksResult extends Assessment {
   readonly recordPath?: string | undefined;
 }
 
-/** What the commands and the Vitest plugin pass beside the public options. */
+/** The commands and the Vitest plugin pass these beside the public options. */
 export interface FollowOptions extends RunChecksOptions {
   readonly tally?: TestTally | undefined;
   /** Stops the run once this many declared tests have failed. */

@@ -12,7 +12,7 @@ import { isIdentityRejected } from './identity-rejected.js';
 
 // A control chat calls the provider of one member directly, to show whether that provider works.
 
-/** The variant of a control chat that repeats a failed one on the same node. */
+/** A control chat has this variant if it repeats a failed one on the same node. */
 export const REPEATED_CONTROL = 'after its failure';
 
 type Caller = { readonly identity: Identity; readonly model: ModelRef };

@@ -26,7 +26,7 @@ interface PassedOver {
   readonly reset: HttpRequest | undefined;
 }
 
-/** What a completed chat of a route, or of one of its members, may have done to the failure counts of one node. */
+/** Says what a completed chat of a route, or of one of its members, may have done to the failure counts of one node. */
 export interface Failover {
   readonly node: string;
   /** Set if it is certain which provider answered through this node. */

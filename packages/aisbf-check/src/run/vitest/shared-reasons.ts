@@ -30,7 +30,7 @@ export function sharedReasons(view: RunView, causeOf: OwnCause): ReadonlyMap<Cas
   );
 }
 
-/** Those chats also share the lines with their further mismatches and their replies. */
+/** Chats that fail for one cause share the lines with their further mismatches and their replies. */
 export function sharedChatLines(view: RunView, causeOf: OwnCause): ReadonlyMap<CaseId, readonly string[]> {
   return new Map(
     equalFailures(view, causeOf).flatMap((cases) => {

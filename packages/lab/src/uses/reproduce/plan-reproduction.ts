@@ -43,7 +43,7 @@ export interface ReproductionPlan extends HarmlessNodes {
   readonly requests: readonly ApplicationRequest[];
   /** One sentence for each failed spec that no lab can reproduce. */
   readonly leftOut: readonly string[];
-  /** Whether the bad members of rotations explain every finding that decides the result. */
+  /** True if the bad members of rotations explain every finding that decides the result. */
   readonly isDueToMembers: boolean;
   replayOf(findings: readonly RecordedFinding[], depth: ReplayDepth): Replay;
 }

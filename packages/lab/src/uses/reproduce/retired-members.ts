@@ -6,7 +6,7 @@ import { memberNamed, unsharedMembers } from './listed-members.js';
 import { createAddressRemover, providerErrorOf, readingOf } from './recorded-response.js';
 import { decisiveObservation, isUnsent, type JudgedCase } from './spec-failures.js';
 
-/** A member that only some nodes have in a rotation, and that its provider rejects, such as a replaced model in old files. */
+/** Only some nodes have such a member in a rotation, and its provider rejects it. A replaced model in old files is an example. */
 export interface RetiredMember {
   /** Its name is `PROVIDER/MODEL`. */
   readonly name: string;
@@ -34,7 +34,7 @@ export function retiredMembers(view: RunView): readonly RetiredMember[] {
   });
 }
 
-/** Whether a test failed on a node without a retired member, only because the run's chats to that member started a shared cooldown. */
+/** True if a test failed on a node without a retired member, only because the run's chats to that member started a shared cooldown. */
 export function metOthersCooldown(view: RunView, retired: readonly RetiredMember[], testCase: JudgedCase): boolean {
   const chat = retired.length > 0 && testCase.verdict.status === 'fail' ? decisiveObservation(view, testCase) : undefined;
   const causes = chat === undefined ? [] : chatsBehindCooldown(view.record.observations, chat);
@@ -44,6 +44,6 @@ export function metOthersCooldown(view: RunView, retired: readonly RetiredMember
   return causes.length > 0 && causes.every(isOfOthers);
 }
 
-/** Whether the run held a spec back on a node that has a retired member. */
+/** True if the run held a spec back on a node that has a retired member. */
 export const isHeldBackByRetired = (retired: readonly RetiredMember[], testCase: JudgedCase): boolean =>
   isUnsent(testCase) && retired.some(({ nodes }) => nodes.includes(testCase.cell.node ?? ''));

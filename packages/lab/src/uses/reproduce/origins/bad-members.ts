@@ -10,14 +10,14 @@ import type { RecordedFinding } from '../recorded-findings.js';
 import { httpResponseOf, readingOf, responseOfProvider } from '../recorded-response.js';
 import { decisiveObservation, failsOnTime, isSpecCase, type JudgedCase, lostItsTools, specFailureOf } from '../spec-failures.js';
 
-/** A member of a rotation that takes turns with others, and replies to one spec wrongly, late or cut off. */
+/** A bad member takes turns with others, and replies to one spec wrongly, late or cut off. */
 export interface BadMember {
   readonly rule: ProviderRule;
-  /** The failed tests that it explains. */
+  /** The member explains these failed tests. */
   readonly cases: readonly JudgedCase[];
 }
 
-/** A test of a spec that failed although a provider replied. */
+/** Such a test of a spec has failed although a provider replied. */
 interface BadReply {
   readonly testCase: JudgedCase;
   readonly chat: Observation;
@@ -63,7 +63,7 @@ function responseOf(view: RunView, member: string, { testCase, chat, prompt, mem
   return reply && { ...reply, ...(isCut && { isCut }) };
 }
 
-/** @param replies those of one spec, to one prompt */
+/** The replies must belong to one prompt of one spec. */
 function badMemberOf(view: RunView, member: string, replies: readonly BadReply[]): BadMember | undefined {
   const own = replies.filter(({ members }) => members.includes(member));
   const [example] = own;
