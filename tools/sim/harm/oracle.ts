@@ -51,7 +51,10 @@ function firstCooldownOf(scenario: Scenario, chats: readonly Chat[]): Cooldown |
   const isOfProvider = (member: string): boolean => start.cooldowns.includes(providerOf(member));
   const works = (model: string): boolean => !scenario.behaviours?.some((behaviour) => appliesTo(behaviour, model, start.node, ''));
   const broken = start.calls.find(isError)?.member;
-  const controls = uniqBy(chats.filter(({ from, model }) => from === 'gate' && model === broken), ({ node }) => node);
+  const controls = uniqBy(
+    chats.filter(({ from, model }) => from === 'gate' && model === broken),
+    ({ node }) => node,
+  );
   return {
     start,
     comparedMs: Math.max(...controls.map(({ endMs }) => endMs)),
