@@ -9,6 +9,11 @@ import { withheldOutcome } from './permissions.js';
 /** A chat through the balancer needs all nodes, so a run has about this many chats under way even on a large cluster. */
 const CHATS_AT_ONCE = 2;
 
+/** Repeats through a route go to one node in turn, and need resets that the plan does not count. */
+const COST_OF_REPEATS = 3;
+
+const isRepeat = ({ chat }: HttpRequest): boolean => chat !== undefined && chat.kind !== 'direct';
+
 interface Limits {
   readonly budget: BudgetLedger;
   readonly nodeCount: number;
@@ -20,7 +25,7 @@ interface Limits {
 /** Postpones the tests of members to the end of the run unless the rest of the plan fits, so that they displace no declared test. */
 export class RoomForMembers {
   /** The members of one test go together, or else some of them would be called twice. */
-  readonly #hasRoomByCall = new Map<string | undefined, boolean>();
+  readonly #hasRoomByCall = new Map<string, boolean>();
   readonly #providers = new Set<string>();
   readonly #chats = { count: 0, ms: 0 };
   #lastChatMs = 0;
@@ -37,8 +42,9 @@ export class RoomForMembers {
 
   postponeIfShort(request: HttpRequest): Outcome | undefined {
     if (request.mayWait !== true) return undefined;
-    const hasRoom = this.#hasRoomByCall.get(request.forCall) ?? this.#fits(request);
-    this.#hasRoomByCall.set(request.forCall, hasRoom);
+    const key = JSON.stringify([request.forCall, isRepeat(request)]);
+    const hasRoom = this.#hasRoomByCall.get(key) ?? this.#fits(request);
+    this.#hasRoomByCall.set(key, hasRoom);
     return hasRoom ? undefined : withheldOutcome('budget', 'the declared tests go first, because the budget or the time is short');
   }
 
@@ -46,7 +52,8 @@ export class RoomForMembers {
     const { budget, nodeCount, timeLeftMs, remainingCosts } = this.limits;
     const planned = sumOfCosts(remainingCosts());
     // The plan has assumed a number of providers, which the control chats may have disproved.
-    const completions = Math.ceil(planned.completions * Math.max(1, this.#providers.size / USUAL_PROVIDERS));
+    const factor = Math.max(1, this.#providers.size / USUAL_PROVIDERS) * (isRepeat(request) ? COST_OF_REPEATS : 1);
+    const completions = Math.ceil(planned.completions * factor);
     const requests = planned.requests + completions - planned.completions;
     if (request.chat === undefined && request.step === undefined) return budget.hasRoomFor({ requests, completions: 0 }, request);
     // The control chats come first, and their replies are shorter than those of specs.
