@@ -5,6 +5,7 @@ import type { Behaviour } from './scenario.js';
 export interface ProviderCall {
   readonly member: string;
   readonly gave: Behaviour['gives'] | 'right';
+  readonly takesMs?: number | undefined;
 }
 
 export const isError = ({ gave }: ProviderCall): boolean => gave !== 'right' && gave !== 'wrong';

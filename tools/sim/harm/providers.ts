@@ -22,7 +22,7 @@ export class Providers {
     if (behaviour === undefined) return { member, gave: 'right' };
     const earlierCalls = this.#matches.get(behaviour) ?? 0;
     this.#matches.set(behaviour, earlierCalls + 1);
-    return { member, gave: earlierCalls < (behaviour.afterCalls ?? 0) ? 'right' : behaviour.gives };
+    return { member, gave: earlierCalls < (behaviour.afterCalls ?? 0) ? 'right' : behaviour.gives, takesMs: behaviour.takesMs };
   }
 
   replyTo({ member, gave }: ProviderCall, request: Completion): ProviderReply {

@@ -12,6 +12,8 @@ export interface Behaviour {
   readonly member: string;
   /** An error status, a wrong reply, or a refused connection. */
   readonly gives: number | 'wrong' | 'cut';
+  /** The member takes this long instead of the usual time. */
+  readonly takesMs?: number;
   /** By default it applies on all nodes. */
   readonly nodes?: readonly string[];
   /** By default it applies to every chat. `QUESTION` is in the prompts of all specs. */

@@ -97,7 +97,7 @@ class BlockingNode {
     const request = readCompletion(body);
     const call = providers.call(`${provider}/${request.model}`, this.id, request.text);
     this.#calls.push(call);
-    const ms = isError(call) ? ERROR_MS : (scenario.chatMs ?? 1000) * (0.9 + 0.2 * Math.random());
+    const ms = call.takesMs ?? (isError(call) ? ERROR_MS : (scenario.chatMs ?? 1000) * (0.9 + 0.2 * Math.random()));
     if (isStream) this.#streamMs += ms;
     else await sleep(ms);
     return providers.replyTo(call, request);

@@ -181,10 +181,13 @@ const brokenMemberOf = ({ context, seen, providerGuard }: Session, request: Http
   context && request.chat && !providerGuard.harmAllowed ? valueFrom(whyMemberIsBroken(context, request), seen) : undefined;
 
 export function skipIfHarmful(session: Session, request: HttpRequest): Outcome | undefined {
-  const unhealthy = skipIfChatsHang(session.ledgers, request) ?? (request.chat && skipIfUnhealthy(session, request));
-  if (unhealthy !== undefined) return unhealthy;
+  const hanging = skipIfChatsHang(session.ledgers, request);
+  const unhealthy = hanging ?? (request.chat && skipIfUnhealthy(session, request));
+  // The diagnosis names a provider that hangs only if a spec was withheld for its sake.
+  const mayWaitForProvider = hanging !== undefined && request.step !== undefined && session.ledgers.redisFailure === undefined;
+  if (unhealthy !== undefined && !mayWaitForProvider) return unhealthy;
   const why = session.providerGuard.forbids(request, possibleTargetsOf(request, session.cluster)) ?? brokenMemberOf(session, request);
-  return why === undefined ? undefined : withheldOutcome('would-trip-cooldown', why);
+  return why === undefined ? hanging : withheldOutcome('would-trip-cooldown', why);
 }
 
 const reasonOf = ({ reason }: AbortSignal): string => (reason instanceof Error ? reason.message : String(reason));
