@@ -24,15 +24,17 @@ interface Cooldown {
   readonly hasWorkingModel: boolean;
   /** Whether the broken model works on other nodes. The gate then cannot tell it from a wrong key, with which a reset starts the cooldown. */
   readonly isOnlyOnNode: boolean;
+  /** Whether both of two nodes got a plain 400. No third node can then show whether the provider rejects every built-in chat. */
+  readonly lacksThirdNode: boolean;
   /** When the gate's first chat with the broken member had ended on each node. Only then does it know that no node is special. */
   readonly comparedMs: number;
 }
 
 /** The gate's only chat with the provider on that node was a control chat. It failed, and no safe reset could have come before the cooldown. */
-function followsFirstControl({ start, gateChats, hasWorkingModel, isOnlyOnNode, comparedMs }: Cooldown): boolean {
+function followsFirstControl({ start, gateChats, hasWorkingModel, isOnlyOnNode, lacksThirdNode, comparedMs }: Cooldown): boolean {
   const [control, ...others] = gateChats.filter(({ node }) => node === start.node);
   if (control === undefined || others.length > 0 || !isDirect(control) || control.prompt.includes(QUESTION)) return false;
-  return control.calls.some(isError) && (!hasWorkingModel || isOnlyOnNode || start.sentMs <= comparedMs);
+  return control.calls.some(isError) && (!hasWorkingModel || isOnlyOnNode || lacksThirdNode || start.sentMs <= comparedMs);
 }
 
 /** One chat of a spec through the route met a server error. The link works, and nothing had warned the gate against that chat. */
@@ -57,6 +59,7 @@ function firstCooldownOf(scenario: Scenario, chats: readonly Chat[]): Cooldown |
   );
   return {
     start,
+    lacksThirdNode: controls.length === 2 && controls.every(({ calls }) => calls[0]?.gave === 400),
     comparedMs: Math.max(...controls.map(({ endMs }) => endMs)),
     gateChats: chats
       .slice(0, chats.indexOf(start) + 1)

@@ -220,6 +220,8 @@ async function executeRun(
       options.listener?.planned(cluster, next.cells);
       // Shared generators are cached by context, and must see the responses of the later stages too.
       const context = contextOfPlan();
+      // The guard must ask for the same control chats as the tests, also if a filter leaves nodes out.
+      session.context = { ...planningContext, ...pick(context, ['testedNodes']) };
       stopReason = await sendAll(
         session,
         open,

@@ -18,8 +18,10 @@ export function* whyMemberIsBroken(ctx: CheckContext, request: HttpRequest): Jud
   for (const node of nodesReachedThrough(ctx, request.to)) {
     const route = yield* attempt(controlledRoute(ctx, { node, model, identity }));
     if (route.kind !== 'value') continue;
-    const firstChoices = route.value.choices.flatMap(({ members }) => members.filter(isFirstChoice));
-    const broken = firstChoices.find((member) => route.value.brokenMembers.has(memberName(member)));
+    const { choices, brokenMembers } = route.value;
+    const byChoice = choices.map(({ members }) => members.find((member) => isFirstChoice(member) && brokenMembers.has(memberName(member))));
+    // An autoselect may never choose the option with that member.
+    const [broken] = byChoice.includes(undefined) ? [] : byChoice;
     if (broken !== undefined)
       return `${memberName(broken)} returns a server error, and a cooldown would stop the other models of ${broken.provider}`;
   }

@@ -1,8 +1,9 @@
-import { isEqual } from 'es-toolkit';
+import { isEqual, uniq } from 'es-toolkit';
 import { predatesRevision } from '../../compat/probe-revision.js';
 import type { ChatMeaning, Member } from '../../contracts/contract.js';
 import { isRateLimitError, rejectsModel } from '../../contracts/failure-counts.js';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
+import { rankEntries } from '../../contracts/route.js';
 import { asksForStream } from '../../contracts/stream-only.js';
 import { memberName } from '../../model/member-result.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -28,16 +29,15 @@ function* chatWithOtherModel(ctx: CheckContext, control: HttpRequest, variant?: 
   return chat === undefined || isEqual(modelOfRequest(ctx, chat), model) ? undefined : chat;
 }
 
-/** Returns the chat that has cleared the count of a failed control chat, if one has. */
-export function* resetWithOtherModel(ctx: CheckContext, failed: HttpRequest): Judging<HttpRequest | undefined> {
-  const chat = yield* chatWithOtherModel(ctx, failed, resetVariant(failed.key));
-  if (chat?.chat === undefined) return undefined;
-  const meaning = yield* sendAndClassifyChat({ ...chat, chat: { ...chat.chat, triesOtherModel: true } });
-  return meaning?.code === 'completed' ? chat : undefined;
-}
-
-const mayConcernModel = (meaning: ChatMeaning | undefined): boolean =>
+const mayConcernModel = (meaning: ChatMeaning | undefined): meaning is ChatMeaning =>
   meaning !== undefined && quotedStatusIn(meaning.detail) >= 400 && !isRateLimitError(meaning) && !asksForStream(meaning);
+
+/** True if a rotation prefers this member. Its next call is then near, and would start the cooldown anyway. */
+function* isPreferred(ctx: CheckContext, { to }: HttpRequest, member: Member): Judging<boolean> {
+  const listings = yield* attempt(fetchListings(ctx, to, { kind: 'provider', id: member.provider, model: member.model }));
+  const entries = listings.kind === 'value' ? [...listings.value.rotations.values()].flatMap(rankEntries) : [];
+  return entries.some(({ entry, tier }) => tier === 0 && memberName(entry) === memberName(member));
+}
 
 const nodesToControl = (ctx: CheckContext): readonly string[] =>
   nodesOfRun(
@@ -48,21 +48,53 @@ const nodesToControl = (ctx: CheckContext): readonly string[] =>
 /** This node sends its control chat last if the provider has several models in use, so that its count is 0 if the others fail. */
 export const lastNodeToControl = (ctx: CheckContext): string | undefined => nodesToControl(ctx).at(-1);
 
-export type OtherModelTrial = { readonly broken: 'model' } | { readonly broken: 'provider'; readonly failedChat: HttpRequest };
+/** The error of one node may be its own, or a stray one. */
+const MIN_FAILING_NODES = 2;
+
+type Trial = { readonly broken: 'model' } | { readonly broken: 'provider'; readonly failedChat: HttpRequest };
 
 /** Tells a broken model from a broken provider, without two failures in a row on any node. Returns undefined if neither is shown. */
-export const tryOtherModel = sharedAcrossCases(memberName, function* (ctx, member: Member): Judging<OtherModelTrial | undefined> {
+export const tryOtherModel = sharedAcrossCases(memberName, function* (ctx, member: Member): Judging<Trial | undefined> {
   const nodes = nodesToControl(ctx);
-  if (nodes.length < 2 || predatesRevision(ctx, 9)) return undefined;
+  if (nodes.length <= MIN_FAILING_NODES || predatesRevision(ctx, 9)) return undefined;
   const [last] = yield* controlChatOf(ctx, toNode(nodes.at(-1) ?? ''), member);
   const other = last && (yield* chatWithOtherModel(ctx, last));
   if (last === undefined || other === undefined) return undefined;
   const controls = yield* together(nodes.slice(0, -1).map((node) => controlChatOf(ctx, toNode(node), member)));
   const meanings = yield* together(controls.flat().map(sendAndClassifyChat));
-  if (meanings.some((meaning) => meaning?.code === 'completed') || !meanings.some(mayConcernModel)) return undefined;
+  const errors = meanings.filter(mayConcernModel);
+  if (errors.length < MIN_FAILING_NODES || meanings.some((meaning) => meaning?.code === 'completed')) return undefined;
   // Applications keep calling, so the reset must not wait for a trial if the error already points to the model.
-  if (meanings.some((meaning) => meaning !== undefined && rejectsModel(meaning.detail))) return undefined;
+  if (errors.some(({ detail }) => rejectsModel(detail)) && (yield* isPreferred(ctx, last, member))) return undefined;
   const ofOther = yield* sendAndClassifyChat(other);
   if (ofOther?.code !== 'completed') return ofOther?.reachedProvider ? { broken: 'provider', failedChat: other } : undefined;
   return mayConcernModel(yield* sendAndClassifyChat(last)) ? { broken: 'model' } : undefined;
 });
+
+function* isResetWorthRisk(ctx: CheckContext, failed: HttpRequest, member: Member, errors: readonly ChatMeaning[]): Judging<boolean> {
+  const [status = 0, ...otherStatuses] = uniq(errors.map(({ detail }) => quotedStatusIn(detail)));
+  // A node with another error may have a wrong key or endpoint as well.
+  if (otherStatuses.length > 0 || predatesRevision(ctx, 9)) return false;
+  const trial = yield* tryOtherModel(ctx, member);
+  if (trial !== undefined) return trial.broken === 'model';
+  const mayBeOfModel = errors.some(({ detail }) => rejectsModel(detail)) || (status >= 500 && errors.length >= MIN_FAILING_NODES);
+  return mayBeOfModel && (yield* isPreferred(ctx, failed, member));
+}
+
+/**
+ * Returns the chat that has cleared the count of a failed control chat, if one has.
+ * @param onAllNodes the results of that control chat, which has completed on no node
+ */
+export function* resetWithOtherModel(
+  ctx: CheckContext,
+  failed: HttpRequest,
+  member: Member,
+  onAllNodes: readonly (ChatMeaning | undefined)[],
+): Judging<HttpRequest | undefined> {
+  const isOwnError = mayConcernModel(yield* sendAndClassifyChat(failed));
+  if (!isOwnError || !(yield* isResetWorthRisk(ctx, failed, member, onAllNodes.filter(mayConcernModel)))) return undefined;
+  const chat = yield* chatWithOtherModel(ctx, failed, resetVariant(failed.key));
+  if (chat?.chat === undefined) return undefined;
+  const meaning = yield* sendAndClassifyChat({ ...chat, chat: { ...chat.chat, triesOtherModel: true } });
+  return meaning?.code === 'completed' ? chat : undefined;
+}

@@ -1,7 +1,7 @@
 import { partition, sum, uniqBy } from 'es-toolkit';
 import { predatesRevision } from '../../compat/probe-revision.js';
 import type { Member } from '../../contracts/contract.js';
-import { isRateLimitError, rejectsModel } from '../../contracts/failure-counts.js';
+import { isRateLimitError } from '../../contracts/failure-counts.js';
 import { mayBeStrayError } from '../../contracts/quoted-status.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
@@ -33,8 +33,7 @@ function* sendControl(ctx: CheckContext, to: Destination, member: Member): Judgi
   const meaning = yield* sendAndClassifyChat(own);
   const hasFailed = wasSent && meaning?.code !== 'completed' && meaning?.reachedProvider !== false;
   if (!hasFailed || to.kind !== 'node' || ctx.legacyControls) return [own];
-  const trial = yield* tryOtherModel(ctx, member);
-  if (trial?.broken === 'provider') return [own];
+  if ((yield* tryOtherModel(ctx, member))?.broken === 'provider') return [own];
   // Only the other nodes can tell a failing provider from a node that cannot reach it.
   const onAllNodes = yield* together(probedNodes(ctx.cluster).map(({ id }) => controlChatOf(ctx, toNode(id), member)));
   const meanings = yield* together(onAllNodes.flat().map(sendAndClassifyChat));
@@ -49,8 +48,7 @@ function* sendControl(ctx: CheckContext, to: Destination, member: Member): Judgi
   if (mayRepeat && later !== undefined && (yield* sendAndClassifyChat(later))?.code === 'completed')
     yield* observeAll(yield* controlChatOf(ctx, to, member, REPEATED_CONTROL));
   // If the model works on another node, this node's key or endpoint may be wrong, and a second failure would start a cooldown.
-  const isModelBroken = working === undefined && meaning !== undefined && (trial !== undefined || rejectsModel(meaning.detail));
-  const reset = isModelBroken ? yield* resetWithOtherModel(ctx, own) : undefined;
+  const reset = working === undefined ? yield* resetWithOtherModel(ctx, own, member, meanings) : undefined;
   return reset === undefined ? [own] : [own, reset];
 }
 

@@ -1,0 +1,63 @@
+import { afterAll, expect, test } from 'vitest';
+import { type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
+import { startSimulator } from '../../../tools/sim/harm/simulator.js';
+
+const simulator = await startSimulator();
+afterAll(simulator.stop);
+
+const TWO_MODELS = { shop: { 'oak/a': 10, 'oak/b': 10, 'elm/a': 10 } };
+const gate = (scenario: Omit<Scenario, 'specs'>) =>
+  simulator.run({ balancer: 'plain', specs: specsOn('rotation/shop', 4, { as: 'admin' }), ...scenario });
+
+test.each([{ file: { budget: { completions: 50 } } }, { options: { timeoutMs: 36_000 } }])(
+  'repeats displace no spec: %j',
+  async (limit) => {
+    expect((await gate({ rotations: TWO_MODELS, ...limit })).exitCode).toBe(0);
+  },
+);
+
+test('a retired spare is not reset with a model that fails too', async () => {
+  const rotations = { shop: { 'elm/a': 10, 'oak/a': 5 }, legacy: { 'oak/b': 1 }, current: { 'oak/c': 1 } };
+  const behaviours = ['oak/a', 'oak/b'].map((member) => ({ member, gives: 404 }));
+  expect((await gate({ rotations, behaviours })).cooldowns).toEqual([]);
+});
+
+test("one node's 403 stays red beside a model that rejects built-in chats", async () => {
+  const rotations = { shop: { 'oak/a': 10, 'elm/a': 5 }, vision: { 'oak/b': 1 } };
+  const behaviours = [
+    { member: 'oak/a', gives: 403, nodes: ['n1'] },
+    { member: 'oak/b', gives: 400 },
+  ];
+  expect(await gate({ nodes: 2, rotations, behaviours })).toMatchObject({ exitCode: 1, cooldowns: [] });
+});
+
+test('a run on some of the nodes does not call a route whose model is broken', async () => {
+  const options = { quick: true, nodes: ['n1', 'n2'] };
+  expect((await gate({ rotations: TWO_MODELS, behaviours: [{ member: 'oak/a', gives: 500 }], options })).cooldowns).toEqual([]);
+});
+
+test('an autoselect is called although one of its options has a broken model', async () => {
+  const rotations = { shop: { 'elm/a': 1 }, other: { 'oak/a': 10, 'oak/b': 10 } };
+  const scenario = { rotations, autoselects: { desk: ['shop', 'other'] }, behaviours: [{ member: 'oak/a', gives: 500 }] };
+  expect(await simulator.run({ ...scenario, specs: specsOn('autoselect/desk', 2) })).toMatchObject({ exitCode: 0, cooldowns: [] });
+});
+
+test.each(['oak', 'elm'])('no node is blamed if %s hangs', async (member) => {
+  const { findings } = await gate({ rotations: TWO_MODELS, behaviours: [{ member, gives: 'wrong', takesMs: 200_000 }] });
+  const suspects = findings.flatMap(({ culprits }) => culprits);
+  expect(suspects).toContainEqual({ factor: 'provider', level: member });
+  expect(suspects.filter(({ factor }) => factor === 'node')).toEqual([]);
+});
+
+test('a node with a wrong key gets no reset although the model is retired too', async () => {
+  const rotations = { shop: { 'elm/a': 10, 'oak/a': 5 }, current: { 'oak/b': 1 } };
+  const behaviours = [
+    { member: 'oak', gives: 401, nodes: ['n1'] },
+    { member: 'oak/a', gives: 404 },
+  ];
+  expect((await gate({ rotations, behaviours })).cooldowns).toEqual([]);
+});
+
+test('two nodes do not call a route whose model is broken', async () => {
+  expect((await gate({ nodes: 2, rotations: TWO_MODELS, behaviours: [{ member: 'oak/a', gives: 500 }] })).cooldowns).toEqual([]);
+});
