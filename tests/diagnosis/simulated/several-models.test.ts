@@ -16,8 +16,11 @@ test.each([{ file: { budget: { completions: 50 } } }, { options: { timeoutMs: 36
   },
 );
 
-test('a retired spare is not reset with a model that fails too', async () => {
-  const rotations = { shop: { 'elm/a': 10, 'oak/a': 5 }, legacy: { 'oak/b': 1 }, current: { 'oak/c': 1 } };
+test.each<[string, Scenario['rotations']]>([
+  ['in one rotation', { shop: { 'elm/a': 10, 'oak/a': 5 } }],
+  ['behind an inner rotation', { shop: { 'elm/a': 10, 'rotation/inner': 5 }, inner: { 'oak/a': 1 } }],
+])('a retired spare %s is not reset with a model that fails too', async (_, ofSpec) => {
+  const rotations = { ...ofSpec, legacy: { 'oak/b': 1 }, current: { 'oak/c': 1 } };
   const behaviours = ['oak/a', 'oak/b'].map((member) => ({ member, gives: 404 }));
   expect((await gate({ rotations, behaviours })).cooldowns).toEqual([]);
 });

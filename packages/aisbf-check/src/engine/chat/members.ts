@@ -1,4 +1,4 @@
-import { difference, uniq } from 'es-toolkit';
+import { difference, uniq, uniqBy } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import { predatesRevision } from '../../compat/probe-revision.js';
 import { unexpandedChoices } from '../../compat/unexpanded-routes.js';
@@ -13,12 +13,13 @@ import {
   resolveMember,
   resolveRoute,
 } from '../../contracts/route.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
 import { fetchEndpoint } from '../endpoint.js';
 import { end, type Judging } from '../judging.js';
 import { routesExpectedToSucceed } from '../nodes.js';
-import { directProvidersOf } from '../probes/chat.js';
+import { directProvidersOf, modelName } from '../probes/chat.js';
 import { needMissing } from '../results.js';
 import { specCalls } from '../spec-calls.js';
 
@@ -79,10 +80,18 @@ function* providersOfRoute(ctx: CheckContext, to: Destination, model: ModelRef):
   return { members, providers: providersOf(members), responders, choices, spares, listed: providersOf([...ofOptions, ...listedSelectors]) };
 }
 
+/** Returns the models that an entry of `routes` or a spec calls. */
+export const declaredModels = memoizePerObject(({ cluster, contract }: CheckContext): readonly ModelRef[] => {
+  const called = [
+    ...cluster.routes.flatMap(({ model }) => contract.parseModel(model) ?? []),
+    ...specCalls(cluster).map(({ model }) => model),
+  ];
+  return uniqBy(called, modelName);
+});
+
 /** Returns the other models of a member's provider that a rotation, an autoselect, an entry of `routes` or a spec calls. */
-export function otherModelsInUse({ cluster, contract }: CheckContext, listings: RouteListings, member: Member): readonly string[] {
-  const declared = [...cluster.routes.map(({ model }) => contract.parseModel(model)), ...specCalls(cluster).map(({ model }) => model)];
-  const direct = declared.flatMap((model) => (model?.kind === 'provider' ? { provider: model.id, model: model.model } : []));
+export function otherModelsInUse(ctx: CheckContext, listings: RouteListings, member: Member): readonly string[] {
+  const direct = declaredModels(ctx).flatMap((model) => (model.kind === 'provider' ? { provider: model.id, model: model.model } : []));
   const options = [...listings.autoselects.values()].flatMap(({ rotations }) => rotations.map((one) => optionAsMember(listings, one)));
   const inUse = [...[...listings.rotations.values()].flat(), ...options, ...direct];
   return uniq(inUse.filter(({ provider, model }) => provider === member.provider && model !== member.model).map(({ model }) => model));

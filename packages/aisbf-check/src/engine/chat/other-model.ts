@@ -3,7 +3,7 @@ import { predatesRevision } from '../../compat/probe-revision.js';
 import type { ChatMeaning, Member } from '../../contracts/contract.js';
 import { isRateLimitError, rejectsModel } from '../../contracts/failure-counts.js';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
-import { rankEntries } from '../../contracts/route.js';
+import { type Choice, isFirstChoice, resolveRoute } from '../../contracts/route.js';
 import { asksForStream } from '../../contracts/stream-only.js';
 import { memberName } from '../../model/member-result.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -14,7 +14,7 @@ import { toNode } from '../probes/http.js';
 import { sharedAcrossCases } from '../shared.js';
 import { sendAndClassifyChat } from './chat-endpoints.js';
 import { controlChatOf, resetVariant } from './controls.js';
-import { fetchListings, otherModelsInUse } from './members.js';
+import { declaredModels, fetchListings, otherModelsInUse } from './members.js';
 import { modelOfRequest } from './responders.js';
 
 // A failed control chat leaves the node's count at 2, so the next call of that model would take the provider's other models down.
@@ -32,11 +32,16 @@ function* chatWithOtherModel(ctx: CheckContext, control: HttpRequest, variant?: 
 const mayConcernModel = (meaning: ChatMeaning | undefined): meaning is ChatMeaning =>
   meaning !== undefined && quotedStatusIn(meaning.detail) >= 400 && !isRateLimitError(meaning) && !asksForStream(meaning);
 
-/** True if a rotation prefers this member. Its next call is then near, and would start the cooldown anyway. */
+/** True if a declared route prefers this member. The next call of that route would start the cooldown anyway. */
 function* isPreferred(ctx: CheckContext, { to }: HttpRequest, member: Member): Judging<boolean> {
-  const listings = yield* attempt(fetchListings(ctx, to, { kind: 'provider', id: member.provider, model: member.model }));
-  const entries = listings.kind === 'value' ? [...listings.value.rotations.values()].flatMap(rankEntries) : [];
-  return entries.some(({ entry, tier }) => tier === 0 && memberName(entry) === memberName(member));
+  const prefersMember = ({ members }: Choice): boolean =>
+    members.some((one) => isFirstChoice(one) && memberName(one) === memberName(member));
+  for (const model of declaredModels(ctx).filter(({ kind }) => kind === 'rotation' || kind === 'autoselect')) {
+    const listings = yield* attempt(fetchListings(ctx, to, model));
+    const choices = listings.kind === 'value' ? resolveRoute(listings.value, model) : [];
+    if (choices.length > 0 && choices.every(prefersMember)) return true;
+  }
+  return false;
 }
 
 const nodesToControl = (ctx: CheckContext): readonly string[] =>
