@@ -64,6 +64,11 @@ describe('the oracle', () => {
     expect(judgement, text).toBe('fails without the gate');
   });
 
+  test('does not blame the gate for a cooldown that its resets only postponed', async () => {
+    const { judgement, text } = await judged(drawScenario(8283));
+    expect(judgement, text).toBe('cooldown without the gate');
+  });
+
   test('reports a gate that repeats a rejected chat', async () => {
     const { judgement, text } = await judged({
       ...idleRoute,

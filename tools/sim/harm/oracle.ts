@@ -2,7 +2,14 @@ import { uniqBy } from 'es-toolkit';
 import { type Chat, isError, type Outcome } from './outcome.js';
 import { appliesTo, modelsOf, nodeIdsOf, providerOf, QUESTION, type Scenario } from './scenario.js';
 
-export const JUDGEMENTS = ['harmless', 'harm', 'first direct chat', 'first chat through the route', 'fails without the gate'] as const;
+export const JUDGEMENTS = [
+  'harmless',
+  'harm',
+  'first direct chat',
+  'first chat through the route',
+  'cooldown without the gate',
+  'fails without the gate',
+] as const;
 export type Judgement = (typeof JUDGEMENTS)[number];
 
 const failuresOf = (chats: readonly Chat[]): readonly Chat[] =>
@@ -47,6 +54,14 @@ function followsFirstRouteChat({ start, gateChats, hasWorkingModel }: Cooldown):
   return isSpecOnRoute && isServerError && hasWorkingModel && !wasWarned;
 }
 
+/** The applications start this cooldown without the gate too, only at another time, and no failure of the gate counted towards it. */
+function startsWithoutGate({ start, gateChats }: Cooldown, chatsWithoutGate: readonly Chat[]): boolean {
+  const isOfProvider = (provider: string): boolean => start.cooldowns.includes(provider);
+  const lastOnNode = gateChats.findLast(({ node }) => node === start.node);
+  const leftCount = Object.keys(lastOnNode?.counts ?? {}).some(isOfProvider);
+  return start.from !== 'gate' && !leftCount && chatsWithoutGate.some(({ cooldowns }) => cooldowns.some(isOfProvider));
+}
+
 function firstCooldownOf(scenario: Scenario, chats: readonly Chat[]): Cooldown | undefined {
   const start = chats.find(({ cooldowns }) => cooldowns.length > 0);
   if (start === undefined) return undefined;
@@ -77,6 +92,7 @@ export function judge(scenario: Scenario, outcome: Outcome): Judgement {
   }
   const cooldown = firstCooldownOf(scenario, outcome.chats);
   if (cooldown === undefined) return 'harm';
+  if (startsWithoutGate(cooldown, outcome.chatsWithoutGate)) return 'cooldown without the gate';
   if (followsFirstControl(cooldown)) return 'first direct chat';
   return followsFirstRouteChat(cooldown) ? 'first chat through the route' : 'harm';
 }
