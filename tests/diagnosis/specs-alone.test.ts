@@ -275,7 +275,7 @@ test('a direct chat finds a node with a cache of its own, even without a global 
 
 describe("a spec's rotation", () => {
   const specs = [{ name: 'greets', as: 'ops', chat: { model: 'rotation/chat-quick', prompt: 'Hello' } }];
-  const file = () => readmeFile({ identities: BOTH_TOKENS, specs });
+  const file = () => readmeFile({ ...pick(parse(lab.clusterFile), ['neighbours']), identities: BOTH_TOKENS, specs });
 
   test('gets no chat of the cache test, which uses the control chats', async () => {
     const { document, view } = await gate(file());

@@ -58,6 +58,7 @@ export function builtInRejectionsOf(view: RunView, provider: string): BuiltInRej
   const completions = completionsOfEveryTest(view, provider);
   if (completions.length === 0) return undefined;
   const completedModels = completions.flatMap((chat) => modelAt(view, provider, chat) ?? []);
-  const haveModelsCompleted = failures.every(({ model }) => model !== undefined && completedModels.includes(model));
-  return { calls, isAboutRequest: haveModelsCompleted && CAUSES_IN_REQUEST.includes(cause) };
+  // The run may also have tried a model that no test calls. All errors have one cause, so one model that completes the tests is enough.
+  const hasModelCompleted = failures.some(({ model }) => model !== undefined && completedModels.includes(model));
+  return { calls, isAboutRequest: hasModelCompleted && CAUSES_IN_REQUEST.includes(cause) };
 }

@@ -149,7 +149,7 @@ export const routeMissing = {
       when: ({ view: { ctx } }) => probedNodes(ctx.cluster).some(({ id }) => ctx.testedNodes?.has(id) === false),
       title: { one: 'Route {suspect} is missing on {asked}', several: 'Routes {suspects} are missing on {asked}' },
       fix: null,
-      firstCheck: 'Run the same tests on all nodes. This run asked only {asked}, so it cannot tell whether the others have {model}.',
+      firstCheck: 'Run the same tests on all nodes. This run tested only {asked}, so it cannot tell whether the others have {model}.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -86,7 +86,7 @@ export const declaredModels = memoizePerObject(({ cluster, contract }: CheckCont
     ...cluster.routes.flatMap(({ model }) => contract.parseModel(model) ?? []),
     ...specCalls(cluster).map(({ model }) => model),
   ];
-  return uniqBy(called, modelName);
+  return uniqBy(called, (model) => modelName(model));
 });
 
 /** Returns the other models of a member's provider that a rotation, an autoselect, an entry of `routes` or a spec calls. */
