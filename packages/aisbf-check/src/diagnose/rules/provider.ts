@@ -3,6 +3,7 @@ import { failedWith, isFailedCase, probedNodesOf } from '../../judge/result-quer
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { asWarningIfSpareServes } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
+import { builtInRejectionsOf } from '../facts/built-in-rejections.js';
 import { decisiveChat } from '../facts/chats.js';
 import { providerControlsOf, streamControlsOf } from '../facts/controls.js';
 import { isCausedByNodeItself } from '../facts/node-own-error.js';
@@ -38,6 +39,11 @@ function streamClaim(view: RunView, status: ProviderStatus): Claim {
 /** True if the test case failed on a chat with a model that completes nowhere, although its provider works. */
 const failedOnBrokenModel = (view: RunView, provider: string, { verdict }: JudgedCase): boolean =>
   failuresOfBrokenModels(view, provider).some(({ chat }) => chat.request.key === verdict.evidence[0]);
+
+/** A rejected built-in chat says nothing about its model if a model that works rejects that chat too. */
+const showsBrokenModel = (view: RunView, provider: string, key: string | undefined): boolean =>
+  failuresOfBrokenModels(view, provider).some(({ chat }) => chat.request.key === key) &&
+  builtInRejectionsOf(view, provider)?.isAboutRequest !== true;
 
 function modelsClaim(view: RunView, status: ProviderStatus): Claim {
   const failures = failuresOfBrokenModels(view, status.provider);
@@ -79,9 +85,7 @@ export const provider: Rule = {
     const faultyNodes = brokenNodes(view);
     const { overpriced, reachability } = separateOverpriced(providerControlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
     // A chat with another model is no control for a node's link, so the failures of a model that works nowhere are judged apart.
-    const [ofBrokenModels, comparable] = partition(reachability, ({ provider: id, key }) =>
-      failuresOfBrokenModels(view, id).some(({ chat }) => chat.request.key === key),
-    );
+    const [ofBrokenModels, comparable] = partition(reachability, ({ provider: id, key }) => showsBrokenModel(view, id, key));
     const statuses = providerStatuses(comparable);
     const down = statuses.filter(failsEverywhere);
     const neverWorking = new Set(statuses.filter(({ working }) => working.length === 0).map((status) => status.provider));
