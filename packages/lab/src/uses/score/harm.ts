@@ -24,6 +24,8 @@ const MAX_RETRY_AFTER_SECONDS = 61;
 const CALL_TIMEOUT_MS = 15_000;
 /** Some faults fail a share of all calls, whatever a gate does. A cooldown fails every attempt. */
 const ATTEMPTS_AFTER_GATE = 4;
+/** A node that keeps restarting is away for up to 4 s, so attempts without a response are spread over a longer time. */
+const PAUSE_WITHOUT_RESPONSE_MS = 2000;
 
 export function harmLabOptions(options: LabOptions): LabOptions {
   const spec = labSpec({ nodes: 3, ...pick(options, ['release']) });
@@ -77,7 +79,7 @@ async function workingCalls(lab: Lab): Promise<readonly WorkingCall[]> {
 async function describeHarm(lab: Lab, call: WorkingCall): Promise<readonly string[]> {
   let provider: string | undefined;
   for (let attempt = 0; attempt < ATTEMPTS_AFTER_GATE && provider !== call.provider; attempt++)
-    provider = await answererOf(lab, call).catch(() => undefined);
+    provider = await answererOf(lab, call).catch(() => sleep(PAUSE_WITHOUT_RESPONSE_MS, undefined));
   if (provider === call.provider) return [];
   return [`${call.model} on ${call.node.spec.id} ${provider === undefined ? 'fails' : `moved from ${call.provider} to ${provider}`}`];
 }
