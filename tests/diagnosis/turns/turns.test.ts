@@ -1,3 +1,4 @@
+import { sum } from 'es-toolkit';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { chatAs } from '../../lab/client.js';
 import { expectGateToAgree, providerError, QUESTION, runGate, specOn, startTurnsLab, wrongReply } from './oracle.js';
@@ -66,9 +67,11 @@ test('a budget that is enough without the chats of members keeps the gate green'
   const { view } = await runGate(turnsLab, [], { specs });
   const { requests = 0, completions = 0 } = view.record.ended?.spent ?? {};
   const forMembers = view.record.observations.flatMap(({ question }) => (question.kind === 'http' && question.testsMember ? question : []));
-  const chats = forMembers.filter(({ chat }) => chat !== undefined);
-  // Without its direct chat, each member needs one more reset.
-  for (const budget of [{ requests: requests - forMembers.length + chats.length }, { completions }]) {
+  const otherReads = requests - completions - forMembers.filter(({ chat }) => chat === undefined).length;
+  // Each member is reset once, and once more unless the balancer picks the node on which that has happened.
+  const chats = { controls: 3 * 3, ofSpec: 3 + 1, resets: 3 * 2 };
+  const mostChats = sum(Object.values(chats));
+  for (const budget of [{ requests: otherReads + mostChats }, { completions: mostChats }]) {
     await lab.reset();
     const { document } = await runGate(turnsLab, [], { specs, budget });
     expect(document).toMatchObject({ exitCode: 0, findings: [], remarks: [expect.stringMatching(/take turns.*the budget was used up$/)] });
