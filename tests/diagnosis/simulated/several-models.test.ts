@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from 'vitest';
-import { type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
+import { QUESTION, type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
 import { startSimulator } from '../../../tools/sim/harm/simulator.js';
 
 const simulator = await startSimulator();
@@ -32,6 +32,16 @@ test("one node's 403 stays red beside a model that rejects built-in chats", asyn
     { member: 'oak/b', gives: 400 },
   ];
   expect(await gate({ nodes: 2, rotations, behaviours })).toMatchObject({ exitCode: 1, cooldowns: [] });
+});
+
+test('two models that reject only built-in chats give a warning beside a third that accepts them', async () => {
+  const rotations = { current: { 'oak/c': 1 }, desk: { 'elm/a': 10, 'oak/b': 5 }, shop: { 'oak/a': 1 } };
+  const acceptsSpecs = { member: 'oak', gives: 400, ifPromptHas: QUESTION, afterCalls: Number.MAX_SAFE_INTEGER };
+  const behaviours = [acceptsSpecs, ...['oak/a', 'oak/b'].map((member) => ({ member, gives: 400 }))];
+  const specs = ['desk', 'shop'].flatMap((name) => specsOn(`rotation/${name}`, 1, { name }));
+  const { exitCode, cooldowns, findings } = await simulator.run({ rotations, behaviours, specs });
+  expect({ exitCode, cooldowns }).toEqual({ exitCode: 0, cooldowns: [] });
+  expect(findings).toMatchObject([{ severity: 'warning', culprits: [{ level: 'oak' }] }]);
 });
 
 test('a run on some of the nodes does not call a route whose model is broken', async () => {

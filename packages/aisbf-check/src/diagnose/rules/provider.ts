@@ -10,8 +10,8 @@ import { isCausedByNodeItself } from '../facts/node-own-error.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { failedCallsTo, isRepeatedControl } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
-import { failuresOfBrokenModels } from '../facts/provider-failures.js';
-import { mayHaveSameModel } from '../facts/provider-models.js';
+import { failuresAt, failuresOfBrokenModels } from '../facts/provider-failures.js';
+import { completedModelsOf, mayHaveSameModel } from '../facts/provider-models.js';
 import { type ProviderStatus, providerStatuses, separateOverpriced } from '../facts/provider-status.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
@@ -40,10 +40,13 @@ function streamClaim(view: RunView, status: ProviderStatus): Claim {
 const failedOnBrokenModel = (view: RunView, provider: string, { verdict }: JudgedCase): boolean =>
   failuresOfBrokenModels(view, provider).some(({ chat }) => chat.request.key === verdict.evidence[0]);
 
-/** A rejected built-in chat says nothing about its model if a model that works rejects that chat too. */
+const hasModelWithoutFailure = (view: RunView, provider: string): boolean =>
+  completedModelsOf(view, provider).some((model) => failuresAt(view, provider).every((failure) => failure.model !== model));
+
+/** A rejected built-in chat says nothing about its model if every model that works rejects that chat too. */
 const showsBrokenModel = (view: RunView, provider: string, key: string | undefined): boolean =>
   failuresOfBrokenModels(view, provider).some(({ chat }) => chat.request.key === key) &&
-  builtInRejectionsOf(view, provider)?.isAboutRequest !== true;
+  (builtInRejectionsOf(view, provider)?.isAboutRequest !== true || hasModelWithoutFailure(view, provider));
 
 function modelsClaim(view: RunView, status: ProviderStatus): Claim {
   const failures = failuresOfBrokenModels(view, status.provider);
