@@ -88,7 +88,7 @@ jobs:
           node-version: ${{ matrix.node }}
       - run: npm run demo
       - run: npm test
-      - run: AISBF_CHECK_USER_NODE="$(command -v node)" npm test -- tests/package/install/readme.test.ts
+      - run: AISBF_CHECK_USER_NODE="$(command -v node)" npm test -- tests/package/install/readme.nightly.test.ts
   coverage:
     runs-on: ubuntu-latest
     timeout-minutes: 15

@@ -10,7 +10,7 @@ const UPDATES: Tasks = {
   },
   outputs: {
     description: 'the command outputs that the guides and the pages of findings show',
-    steps: [BUILD_STEP, [...VITEST, 'tests/docs/shown-commands.test.ts', 'tests/docs/finding-pages.test.ts']],
+    steps: [BUILD_STEP, [...VITEST, 'tests/docs/shown-commands.nightly.test.ts', 'tests/docs/finding-pages.test.ts']],
     env: { AISBF_CHECK_WRITE_DOCS: '1' },
   },
   picture: {

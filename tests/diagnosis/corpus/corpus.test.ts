@@ -74,7 +74,7 @@ describe('the comparison', () => {
 
 // Those of merged records are shown in claims-across.test.ts and merge-records.test.ts, those of specs in tests/probe/specs,
 // those of `gate --against` in changes/against, that of a DNS name in tests/cli/dns-nodes.test.ts,
-// and that of the dashboard in tests/diagnosis/specs-alone.test.ts.
+// and that of the dashboard in tests/diagnosis/specs-alone.nightly.test.ts.
 const SHOWN_ELSEWHERE =
   /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails|spec-fails.*|spec-unclear|configuration-differs|environments-share-store|comparison-incomplete|nodes-missing|dashboard-on-another-database)$/;
 

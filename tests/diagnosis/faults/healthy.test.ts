@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { diagnoseLab } from '../clusters/diagnose-lab.js';
 
-// from-the-shell.test.ts has the usual three nodes.
+// from-the-shell.nightly.test.ts has the usual three nodes.
 describe('a healthy lab', () => {
   it.each([
     { contract: 'aisbf-0.99', nodes: 1 },
