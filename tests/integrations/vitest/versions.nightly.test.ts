@@ -2,4 +2,4 @@ import { describe } from 'vitest';
 import { VITEST_VERSIONS } from './versions.js';
 import { testPluginIn } from './versions.suite.js';
 
-describe.for(VITEST_VERSIONS.slice(0, -1))('Vitest $major', testPluginIn);
+describe.for(VITEST_VERSIONS)('Vitest $major', testPluginIn);

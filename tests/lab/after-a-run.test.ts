@@ -1,3 +1,0 @@
-import { testAfterRuns } from './after-a-run.suite.js';
-
-await testAfterRuns('samples');
