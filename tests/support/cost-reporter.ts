@@ -1,5 +1,6 @@
 import { groupBy, sortBy, sumBy } from 'es-toolkit';
 import type { Reporter, TestModule, Vitest } from 'vitest/node';
+import { calibrationSeconds } from './calibration.js';
 
 const LISTED_FILES = 20;
 
@@ -24,11 +25,15 @@ const elapsedSeconds = (files: readonly FileCost[]): number =>
 
 const cpuOf = (files: readonly FileCost[]): number => sumBy(files, ({ cpuSeconds }) => cpuSeconds);
 
-/** Prints where the time of `.ci/run` went: its phases, each project, and the most expensive files. */
+/**
+ * Prints where the time of `.ci/run` went: its phases, each project, and the most expensive files.
+ * A slow commit raises a project's cost in calibration loops, and a slow machine does not.
+ */
 export class CostReporter implements Reporter {
   readonly #earlierPhases: readonly (readonly [number, string])[];
   readonly #starts = new Map<TestModule['id'], number>();
   readonly #files: FileCost[] = [];
+  #firstLoopSeconds = 0;
   #print: (text: string) => void = () => undefined;
 
   /** @param earlierPhases has a line `SECONDS NAME` for each phase before the tests */
@@ -38,6 +43,8 @@ export class CostReporter implements Reporter {
 
   onInit({ logger }: Vitest): void {
     this.#print = (text) => logger.log(text);
+    this.#firstLoopSeconds = calibrationSeconds();
+    this.#print(`The calibration loop takes ${this.#firstLoopSeconds.toFixed(2)} CPU seconds.`);
   }
 
   onTestModuleQueued({ id }: TestModule): void {
@@ -60,11 +67,20 @@ export class CostReporter implements Reporter {
     const phases = [...this.#earlierPhases, [process.uptime(), 'tests'] as const];
     const projects = Object.entries(groupBy(this.#files, ({ project }) => project));
     const mostExpensive = sortBy(this.#files, [({ cpuSeconds }) => -cpuSeconds]).slice(0, LISTED_FILES);
+    const lastLoopSeconds = calibrationSeconds();
+    const loopSeconds = (this.#firstLoopSeconds + lastLoopSeconds) / 2;
     const tables = [
+      `The calibration loop took ${this.#firstLoopSeconds.toFixed(2)} CPU seconds before the tests, and ${lastLoopSeconds.toFixed(2)} after them.`,
       table(['seconds', 'phase'], [...phases, [sumBy(phases, ([seconds]) => seconds), 'total']]),
       table(
-        ['seconds', 'CPU seconds', 'tests', 'project (several run at the same time)'],
-        projects.map(([name, files]) => [elapsedSeconds(files), cpuOf(files), sumBy(files, ({ tests }) => tests), name]),
+        ['seconds', 'CPU seconds', 'in loops', 'tests', 'project (several run at the same time)'],
+        projects.map(([name, files]) => [
+          elapsedSeconds(files),
+          cpuOf(files),
+          cpuOf(files) / loopSeconds,
+          sumBy(files, ({ tests }) => tests),
+          name,
+        ]),
       ),
       table(
         ['seconds', 'CPU seconds', 'tests', 'file (the CPU time includes child processes, but not containers)'],
