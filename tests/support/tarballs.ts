@@ -1,7 +1,9 @@
-import { cp, readdir, writeFile } from 'node:fs/promises';
+import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { pickBy } from 'es-toolkit';
 import { execa } from 'execa';
+import { z } from 'zod';
 import { builtOnce } from './run-folder.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -39,14 +41,30 @@ export async function install(project: string, ...packages: readonly string[]): 
   await execa('npm', ['install', ...OFFLINE_FRIENDLY, ...packages], { cwd: project, env: npmEnv() });
 }
 
+const lockFile = z.looseObject({ packages: z.record(z.string(), z.looseObject({ version: z.string().optional() })) });
+
+/** Returns the packages of a lock file that come from the registry. A link to a workspace has no version. */
+async function lockedPackagesOf(folder: string) {
+  const { packages } = lockFile.parse(JSON.parse(await readFile(join(folder, 'package-lock.json'), 'utf8')));
+  return pickBy(packages, ({ version }, path) => path.startsWith('node_modules/') && version !== undefined);
+}
+
+/** Installs tarballs with the versions of our own lock file, so that another project's release changes no result. */
+export async function installLocked(project: string, ...tarballs: readonly string[]): Promise<void> {
+  const lock = { lockfileVersion: 3, packages: { '': {}, ...(await lockedPackagesOf(root)) } };
+  await writeFile(join(project, 'package-lock.json'), JSON.stringify(lock));
+  await install(project, ...tarballs);
+}
+
 /** The packages that a project needs in addition to aisbf-check for its own Vitest suite with Allure. */
-const VITEST = ['vitest@4', 'allure-vitest@3', 'allure-js-commons@3'] as const;
+const VITEST = { vitest: '4', 'allure-vitest': '3', 'allure-js-commons': '3' };
 
 /** Gives a project all our packages and `VITEST`, for tests whose subject is not the install. */
 export async function copyInstalledPackages(project: string): Promise<void> {
   const installed = await builtOnce('installed', async (folder) => {
-    await writeFile(join(folder, 'package.json'), '{}');
-    await install(folder, ...Object.values(await packInto(folder)), ...VITEST);
+    // npm would update a package that its command line names.
+    await writeFile(join(folder, 'package.json'), JSON.stringify({ devDependencies: VITEST }));
+    await installLocked(folder, ...Object.values(await packInto(folder)));
   });
   await execa('cp', ['-RPl', join(installed, 'node_modules'), project]);
 }

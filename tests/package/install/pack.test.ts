@@ -9,7 +9,7 @@ import { documentSchema } from '../../../packages/aisbf-check/src/report/documen
 import { reportFormats } from '../../../packages/aisbf-check/src/report/registry.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { resultsIn } from '../../integrations/reports/allure-results.js';
-import { install, packInto } from '../../support/tarballs.js';
+import { installLocked, packInto } from '../../support/tarballs.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 /** The size limits for an install of the core package. */
@@ -37,8 +37,8 @@ beforeAll(async () => {
   files = (await execa('tar', ['tzf', tarballs['aisbf-check']])).stdout.split('\n').map((path) => path.replace('package/', ''));
   await writeFile(join(project, 'package.json'), JSON.stringify({ name: 'somebody-else', private: true, type: 'module' }));
   await writeFile(join(project, 'aisbf-check.yaml'), tinyClusterFile([node]));
-  await install(project, tarballs['aisbf-check']);
-}, 600_000);
+  await installLocked(project, tarballs['aisbf-check']);
+});
 
 afterAll(async () => {
   await node[Symbol.asyncDispose]();
@@ -107,14 +107,14 @@ test('gates without Vitest, and writes JUnit and Allure results', async () => {
   expect(exitCode).toBe(0);
   expect(testCasesIn(await readFile(join(project, 'without-vitest.xml'), 'utf8'))).toContain('node-health node-health/n1/-/-/-/-');
   expect(resultsIn(join(project, 'allure')).get('node-health/n1/-/-/-/-')).toMatchObject({ status: 'passed' });
-}, 120_000);
+});
 
 test('the lab installs beside the core package, and needs no fake-aisbf from a registry', async () => {
   // This is checked before the install, so that npm never requests that name from a registry.
   const { stdout } = await execa('tar', ['xzOf', tarballs['aisbf-check-lab'], 'package/package.json']);
   expect(JSON.parse(stdout)).toMatchObject({ bundleDependencies: ['fake-aisbf'] });
-  await install(project, tarballs['aisbf-check-lab']);
-}, 300_000);
+  await installLocked(project, tarballs['aisbf-check-lab']);
+});
 
 test('runs gate from the node_modules of another project', async () => {
   const { stdout, stderr, exitCode } = await inProject('aisbf-check', 'gate', '--json');
@@ -122,7 +122,7 @@ test('runs gate from the node_modules of another project', async () => {
   expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ verdict: 'warn', exitCode: 0 });
   expect(exitCode).toBe(0);
   expect(stderr).toMatch(/^\d+ tests, JUnit report in reports\/junit\.xml$/m);
-}, 120_000);
+});
 
 test('traces need no additional package except for gRPC, where the error names it', async () => {
   const diagnose = ['aisbf-check', 'diagnose', '--report'];
@@ -131,7 +131,7 @@ test('traces need no additional package except for gRPC, where the error names i
   const { stderr, exitCode } = await inProject('env', 'OTEL_EXPORTER_OTLP_PROTOCOL=grpc', ...diagnose, 'otlp');
   expect(stderr).toMatch(/is not installed\. Please run npm install --save-dev @opentelemetry\/exporter-trace-otlp-grpc@\S+$/m);
   expect(exitCode).toBe(0);
-}, 120_000);
+});
 
 test('writes Allure results that contain no installation path', async () => {
   const { stderr, exitCode } = await inProject('aisbf-check', 'gate', '--allure', 'allure');
@@ -139,7 +139,7 @@ test('writes Allure results that contain no installation path', async () => {
   const results = resultsIn(join(project, 'allure'));
   expect(results.get('node-health/n1/-/-/-/-')).toMatchObject({ status: 'passed', historyId: 'node-health/n1/-/-/-/-' });
   expect(JSON.stringify([...results.values()])).not.toContain('node_modules');
-}, 120_000);
+});
 
 test('is a library with types', async () => {
   const script =
