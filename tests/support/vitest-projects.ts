@@ -20,7 +20,7 @@ const RUN_LAST = ['released', ...IN_BACKGROUND];
 
 const testsIn = (folders: readonly string[], suffix = 'test.ts'): string[] => folders.map((folder) => `${folder}/**/*.${suffix}`);
 
-/** Returns a Vitest project for each kind of test, and one for its nightly repeats. */
+/** Returns a Vitest project for each kind of test, and one for its tests of the night. */
 export function projectsOf(kinds: Readonly<Record<string, TestKind>>): TestProjectInlineConfiguration[] {
   const allFolders = Object.values(kinds).flatMap(({ folders }) => folders);
   const projects = Object.entries(kinds).flatMap(([name, { folders, env = {}, setupFiles = [], hasNightly }]) => {
