@@ -55,7 +55,7 @@ test('bash completes commands, options, check ids and names of the cluster file,
   expect(commands).toEqual(expect.arrayContaining(['completion', 'diagnose', 'explain', 'gate', 'init', 'lab']));
   expect(commands).not.toContain('complete');
   expect(others.slice(0, -1)).toEqual(Object.values(EXPECTED));
-}, 120_000);
+});
 
 test.for(['zsh', 'fish'])('prints a completion script that %s can parse', async (shell, { skip }) => {
   await using place = await aWorkspace();

@@ -36,7 +36,7 @@ const told = async (): Promise<readonly Complaint[]> => (await examined()).filte
 const schema = (): string => lab.spec.environments.production.schema;
 const by = (all: readonly Complaint[], title: string): Complaint | undefined => all.find((one) => one.title === title);
 
-test('accepts accounts with the documented grants, and the canary test leaves no row', { timeout: 120_000 }, async () => {
+test('accepts accounts with the documented grants, and the canary test leaves no row', async () => {
   await makeAccounts(lab);
   const before = await lab.mysql.root(`SELECT COUNT(*) AS n FROM ${schema()}.user_api_tokens`);
   expect(await told()).toMatchObject(STORES.map((title) => ({ title, state: 'ok' })));
@@ -62,7 +62,7 @@ test.each([
   ],
   ['mysql-canary', `REVOKE DELETE ON SCHEMA.user_api_tokens FROM ${WRITER}`, 'DELETE command denied', /DELETE ON .*user_api_tokens/],
   ['mysql-canary', `REVOKE UPDATE (is_active) ON SCHEMA.user_api_tokens FROM ${WRITER}`, 'UPDATE command denied', /UPDATE \(is_active\)/],
-])('%s: %s', { timeout: 120_000 }, async (title, statement, words, line) => {
+])('%s: %s', async (title, statement, words, line) => {
   await makeAccounts(lab);
   await lab.mysql.root(statement.replace('SCHEMA', schema()));
   const all = await told();
@@ -73,7 +73,7 @@ test.each([
   expect(by(await told(), title)).toMatchObject({ state: 'ok' });
 });
 
-test.each(['-scan', '-ttl', '-time'])('redis-commands: %s', { timeout: 120_000 }, async (right) => {
+test.each(['-scan', '-ttl', '-time'])('redis-commands: %s', async (right) => {
   await makeAccounts(lab);
   await lab.redis.command('ACL', 'SETUSER', 'check_reader', right);
   const all = await told();
@@ -82,7 +82,7 @@ test.each(['-scan', '-ttl', '-time'])('redis-commands: %s', { timeout: 120_000 }
   expect(by(await told(), 'redis-commands')).toMatchObject({ state: 'ok' });
 });
 
-test('reports rejected credentials only for the account that they belong to', { timeout: 120_000 }, async () => {
+test('reports rejected credentials only for the account that they belong to', async () => {
   await makeAccounts(lab);
   await lab.mysql.root(`ALTER USER ${READER} IDENTIFIED BY 'changed'`);
   const all = await told();
@@ -100,7 +100,7 @@ test('the suggested grants match docs/reference/grants.md', () => {
   expect(commandsIn(redisAcl('check_reader'))).toBe(commandsIn(page));
 });
 
-test('lists routes with recent traffic and no spec, and prints only a hint without the grant', { timeout: 120_000 }, async () => {
+test('lists routes with recent traffic and no spec, and prints only a hint without the grant', async () => {
   const traffic = async () => by(await examined(), 'traffic');
   await makeAccounts(lab);
   await lab.mysql.root(`INSERT INTO ${schema()}.token_usage (provider_id, model_name, rotation_id, tokens_used, timestamp) VALUES

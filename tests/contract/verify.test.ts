@@ -1,19 +1,18 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
-import { REAL_TIMEOUT_MS } from '../lab/released/released.js';
 import { AS_ALICE, verify } from './support/command.js';
 import { nodeKinds } from './support/kinds.js';
 
-describe.each(nodeKinds)('aisbf-check contract verify on a %s node', { timeout: REAL_TIMEOUT_MS }, (nodeKind) => {
+describe.each(nodeKinds)('aisbf-check contract verify on a %s node', (nodeKind) => {
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ nodes: 2, engine: 'native', nodeKind });
     const [, second] = lab.nodes;
     second?.setup.put('open', (setup) => ({ ...setup, aisbf: { ...setup.aisbf, auth: { ...setup.aisbf.auth, enabled: false } } }));
     await second?.restart();
-  }, REAL_TIMEOUT_MS);
-  afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
+  });
+  afterAll(() => lab?.stop());
 
   const tokens = () => ({ global: lab.token('ops'), user: lab.token('alice') });
   const url = (index: number): string => lab.nodes[index]?.url ?? '';

@@ -5,8 +5,6 @@ import { describe, expect, it, test } from 'vitest';
 import { runShown } from './support/run-shown.js';
 import { missingLines, type ShownCommand, shownCommands, withOutputs } from './support/shown-commands.js';
 
-/** Each lab starts two stores and four nodes; the machine may be busy. */
-const TIMEOUT_MS = 600_000;
 /** `AISBF_CHECK_WRITE_DOCS=1` puts what the commands print now into the pages, instead of comparing. */
 const writes = process.env['AISBF_CHECK_WRITE_DOCS'] === '1';
 
@@ -48,7 +46,7 @@ describe.skipIf(lacking.length > 0).each(['docs/reference/playbook.md', 'docs/fl
 
     it('has shown commands', () => expect(shown.length).toBeGreaterThan(0));
 
-    test.each([...new Set(shown.map(labOf))])('%s', { timeout: TIMEOUT_MS }, async (lab) => {
+    test.each([...new Set(shown.map(labOf))])('%s', async (lab) => {
       const commands = shown.filter((command) => labOf(command) === lab);
       const printed = await runShown(commands);
       for (const [at, command] of commands.entries()) outputs.set(command, (printed[at] ?? '').trimEnd());

@@ -19,7 +19,7 @@ test('the reference names every key', () => {
   expect(keys.filter((key) => !reference.includes(`\`${key}\``))).toEqual([]);
 });
 
-test('the examples of the guides pass on a healthy lab', { timeout: 180_000 }, async () => {
+test('the examples of the guides pass on a healthy lab', async () => {
   const script = [
     { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
     { when: { contains: 'return an order' }, text: 'Within 30 days.' },

@@ -7,7 +7,6 @@ import type { DrillReport } from '../../packages/lab/src/uses/drill/report.js';
 
 const ROOT = join(import.meta.dirname, '../..');
 const BIN = join(ROOT, 'packages/aisbf-check/bin/aisbf-check.js');
-const TIMEOUT_MS = 900_000;
 const DELETED = '- { name: deleted, as: ops, severity: warning, chat: { model: "rotation/deleted", prompt: hi } }';
 const TYPO = '- { name: typo, as: ops, chat: { model: "rotation/typo", prompt: hi } }';
 const ONLY_ALPHA =
@@ -39,7 +38,7 @@ beforeAll(async () => {
   result = await execa(process.execPath, [BIN, ...words], { cwd: folder, reject: false });
   expect(result.stderr).toContain('Wrote');
   report = JSON.parse(await read('reports/drill.json'));
-}, TIMEOUT_MS);
+});
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
@@ -105,7 +104,7 @@ test('names the specs that notice each symptom, in the files only', async () => 
   ]);
 });
 
-test('the command of a failed cell shows the failure', { timeout: TIMEOUT_MS }, async () => {
+test('the command of a failed cell shows the failure', async () => {
   const command = cell('route support', 'alpha 429')?.command?.replace(/^aisbf-check/, '"$0" "$1"') ?? '';
   const { stdout } = await execa('sh', ['-c', command, process.execPath, BIN], { cwd: folder });
   expect(stdout).toMatch(/^HTTP\/1.1 429/);

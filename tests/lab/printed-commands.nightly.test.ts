@@ -30,7 +30,7 @@ beforeAll(async () => {
   project = await aWorkspace(inChildProcess);
   for (const [name, value] of Object.entries(FILES)) await project.write(name, JSON.stringify(value));
   first = await run(`${LAB} --node-kind fake -- diagnose --spec ticket --record bug.ndjson`);
-}, 120_000);
+});
 afterAll(() => project?.[Symbol.asyncDispose]());
 
 test('the lab names the setting that its fake nodes ignore', () => {

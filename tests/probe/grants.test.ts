@@ -10,7 +10,7 @@ describe('the grants of docs/reference/grants.md, on MariaDB and Redis', () => {
   });
   afterAll(() => lab?.stop());
 
-  it('are enough for every check', { timeout: 120_000 }, () => expectEnough(lab));
+  it('are enough for every check', () => expectEnough(lab));
 
   it.each([
     {

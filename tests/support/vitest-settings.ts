@@ -46,9 +46,9 @@ export const sharedSettings: ViteUserConfig = {
     // Lab tests often wait, so 2 cores can serve 3 workers.
     maxWorkers: 3,
     sequence: { sequencer: SlowFirst },
-    // These limits only end a test that hangs. A busy machine must not reach them.
-    testTimeout: 600_000,
-    hookTimeout: 600_000,
+    // These limits only end a test that hangs. The slowest install must not reach them on a busy machine, and no test sets its own.
+    testTimeout: 1_800_000,
+    hookTimeout: 1_800_000,
     expect: { poll: { timeout: 30_000 } },
     coverage: {
       provider: 'v8',

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cacheKey } from '../../../packages/aisbf-check/src/contracts/cache-key.js';
 import type { NodeSetup } from '../../../packages/lab/src/generated-files/node-files.js';
-import { REAL_TIMEOUT_MS } from '../../lab/released/released.js';
 import type { Subject } from '../support/subject.js';
 
 /** Tests the settings that each node takes from its own aisbf.json (docs/internals/aisbf 2, 5, 9). It restarts the second node. */
@@ -14,12 +13,12 @@ export function settingsContract(subject: () => Subject): void {
       const { second } = subject();
       second.setup.put('settings', change);
       await second.restart();
-    }, REAL_TIMEOUT_MS);
+    });
     afterAll(async () => {
       const { second } = subject();
       second.setup.drop('settings');
       await second.restart();
-    }, REAL_TIMEOUT_MS);
+    });
   };
   const limits = {
     enabled: true,

@@ -43,7 +43,7 @@ const noResult = (check: string, words: string) => ({
   inconclusive: [{ check, reason: expect.stringContaining(words), hint: expect.stringContaining('convergence.withinSeconds') }],
 });
 
-it('fails a node on another database, because later rows of its neighbour arrive', { timeout: 120_000 }, async () => {
+it('fails a node on another database, because later rows of its neighbour arrive', async () => {
   const { document } = await withFault(lab, 'node-on-sqlite:aisbf-2', () => {
     const identities = parse(lab.clusterFile).identities.filter(({ kind }: { kind: string }) => kind === 'global');
     return runWith({ lagSeconds: 0, keys: { identities, rateLimit: undefined, consistency: [] } });
@@ -52,7 +52,7 @@ it('fails a node on another database, because later rows of its neighbour arrive
   expect(document.findings.flatMap(({ culprits }) => culprits)).toMatchObject([{ factor: 'node', level: 'aisbf-2' }]);
 });
 
-it('passes if convergence.withinSeconds is above the lag', { timeout: 120_000 }, async () => {
+it('passes if convergence.withinSeconds is above the lag', async () => {
   const keys = { entry: undefined, routes: parse(lab.clusterFile).routes, convergence: { withinSeconds: 60 } };
   const { document, view } = await runWith({ lagSeconds: 6, keys });
   expect(document).toMatchObject({ exitCode: 0, findings: [] });
@@ -60,13 +60,13 @@ it('passes if convergence.withinSeconds is above the lag', { timeout: 120_000 },
   expect(view.cells.flatMap(({ verdict }) => verdict.data['rung'] ?? [])).toEqual(['visit', 'visit']);
 });
 
-it('has no result for usage rows and log rows, if the account may not read the status', { timeout: 120_000 }, async () => {
+it('has no result for usage rows and log rows, if the account may not read the status', async () => {
   const { routes, mysql } = parse(lab.clusterFile);
   const { document } = await runWith({ checkIds: ['shared-database', 'database-state'], keys: { routes, mysql: { url: mysql.url } } });
   expect(document).toMatchObject(noResult('shared-database', 'a replica whose lag may exceed 5 s'));
 });
 
-it('names the lag of a writable replica, and blames no dashboard or usage table', { timeout: 120_000 }, async () => {
+it('names the lag of a writable replica, and blames no dashboard or usage table', async () => {
   const { allow, routes } = parse(lab.clusterFile);
   const checkIds = ['shared-database', 'database-state', 'config-convergence', 'route-matrix'];
   const keys = { allow, routes, convergence: { withinSeconds: 1, inProduction: true } };

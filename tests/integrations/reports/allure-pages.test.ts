@@ -43,7 +43,7 @@ test('builds one page per results folder, and adds each run to its history once'
   expect(page).not.toContain('googletagmanager');
   expect(page).not.toMatch(/(src|href)="https?:/);
   expect(readFileSync(join(workspace.folder, 'allure-report', 'index.html'), 'utf8')).toContain('<a href="shop/index.html">shop</a>');
-}, 120_000);
+});
 
 test('prints the command to run when there are no results', async () => {
   await using workspace = await aWorkspace();

@@ -65,7 +65,7 @@ async function startSession(clusterFile: string, env: Readonly<Record<string, st
 }
 
 describe.each(['forks', 'threads'])('vitest --watch with %s', (pool) => {
-  test('probes in its first run only, until the options change', { timeout: 240_000 }, async () => {
+  test('probes in its first run only, until the options change', async () => {
     await using node = await startTinyNode();
     await using session = await startSession(tinyClusterFile([node]), {}, pool);
     await session.save(0);
@@ -80,7 +80,7 @@ describe.each(['forks', 'threads'])('vitest --watch with %s', (pool) => {
 });
 
 describe('probing on every rerun', () => {
-  test('is enabled by AISBF_CHECK_WATCH=probe', { timeout: 240_000 }, async () => {
+  test('is enabled by AISBF_CHECK_WATCH=probe', async () => {
     await using node = await startTinyNode();
     await using session = await startSession(tinyClusterFile([node]), { AISBF_CHECK_WATCH: 'probe' }, 'forks');
     await session.save(0);

@@ -4,15 +4,14 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
-import { REAL_TIMEOUT_MS } from './released.js';
 
 /** This is a separate suite because it also needs a Docker engine. */
-describe('released nodes in containers, with MariaDB', { timeout: REAL_TIMEOUT_MS }, () => {
+describe('released nodes in containers, with MariaDB', () => {
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ nodes: 2, engine: 'docker', nodeKind: 'real' });
-  }, REAL_TIMEOUT_MS);
-  afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
+  });
+  afterAll(() => lab?.stop());
 
   it('a healthy cluster gives no finding', async () => {
     const { findings, exitCode } = await diagnoseBriefly(lab);

@@ -4,7 +4,6 @@ import { z } from 'zod';
 import { listenOnLoopback } from '../../../packages/lab/src/components/net/http-server.js';
 import { providerOf } from '../../../packages/lab/src/topology/spec.js';
 import { expectGateToAgree, RIGHT_REPLY, specOn, startTurnsLab } from '../../diagnosis/turns/oracle.js';
-import { REAL_TIMEOUT_MS } from './released.js';
 
 const chatSchema = z.looseObject({ model: z.string(), max_tokens: z.number().nullish() });
 
@@ -20,7 +19,7 @@ const startCuttingProvider = () =>
     response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(chat === undefined ? { data: [] } : completion));
   });
 
-it('a member gets the token limit that its rotation raises', { timeout: REAL_TIMEOUT_MS }, async () => {
+it('a member gets the token limit that its rotation raises', async () => {
   const { port, close } = await startCuttingProvider();
   onTestFinished(close);
   await using turnsLab = await startTurnsLab(

@@ -3,6 +3,3 @@
  * run.
  */
 export const usesReleasedNodes = process.env['AISBF_CHECK_REAL'] === '1';
-
-/** A released node takes 8 s to start, and up to 50 s on a busy machine. */
-export const REAL_TIMEOUT_MS = 300_000;

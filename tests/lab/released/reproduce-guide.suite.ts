@@ -5,7 +5,6 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { aWorkspace, inChildProcess, type Workspace } from '../../cli/command-line.js';
-import { REAL_TIMEOUT_MS } from './released.js';
 
 const root = join(import.meta.dirname, '../../..');
 const guide = await readFile(join(root, 'docs/reproduce.md'), 'utf8');
@@ -69,9 +68,7 @@ async function writeFiles(project: Workspace, hasBugs: boolean): Promise<void> {
   }
 }
 
-test("the guide's test is red and then green: a wrong weight, one node's file, and a spare that loses tools", {
-  timeout: 3 * REAL_TIMEOUT_MS,
-}, async () => {
+test("the guide's test is red and then green: a wrong weight, one node's file, and a spare that loses tools", async () => {
   await using project = await aWorkspace(inChildProcess);
   const path = (name: string): string => join(project.folder, name);
   // Vitest loads an installed package as it is, and would take seconds to transform these linked ones.

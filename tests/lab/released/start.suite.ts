@@ -7,7 +7,6 @@ import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { requirementsFile } from '../../../packages/lab/src/components/nodes/released/places.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
-import { REAL_TIMEOUT_MS } from './released.js';
 
 describe('options that released nodes do not support are rejected before anything starts', () => {
   it.each([
@@ -25,17 +24,13 @@ it('every dependency of released AISBF is pinned', async () => {
 });
 
 describe.each(releasesWith('mysql-unusable'))('%s as shipped', (release) => {
-  it(
-    'cannot open MySQL, so every node uses its own SQLite file, which is detected',
-    async () => {
-      await using lab = await startLab({ ...SMALL_LAB, nodes: 2, nodeKind: 'real', release });
-      for (const node of lab.nodes) expect(existsSync(join(node.home, '.aisbf', 'aisbf.db'))).toBe(true);
-      const { findings, exitCode } = await diagnoseBriefly(lab);
-      expect(findings.map(({ layer, culprits, fix }) => ({ layer, culprits, fix }))).toEqual([
-        { layer: 'database', culprits: [{ factor: 'everything', level: '*' }], fix: 'infrastructure' },
-      ]);
-      expect(exitCode).toBe(1);
-    },
-    REAL_TIMEOUT_MS,
-  );
+  it('cannot open MySQL, so every node uses its own SQLite file, which is detected', async () => {
+    await using lab = await startLab({ ...SMALL_LAB, nodes: 2, nodeKind: 'real', release });
+    for (const node of lab.nodes) expect(existsSync(join(node.home, '.aisbf', 'aisbf.db'))).toBe(true);
+    const { findings, exitCode } = await diagnoseBriefly(lab);
+    expect(findings.map(({ layer, culprits, fix }) => ({ layer, culprits, fix }))).toEqual([
+      { layer: 'database', culprits: [{ factor: 'everything', level: '*' }], fix: 'infrastructure' },
+    ]);
+    expect(exitCode).toBe(1);
+  });
 });

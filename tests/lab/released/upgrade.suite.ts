@@ -5,7 +5,6 @@ import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
-import { REAL_TIMEOUT_MS } from './released.js';
 
 const NEW = DEFAULT_RELEASE;
 const OLD = releaseBefore(NEW);
@@ -25,14 +24,14 @@ const skew = (node: string): unknown => ({
 });
 
 /** Upgrades released nodes one by one. Version skew is reported for the node in the minority, and only until the upgrade ends. */
-describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }, () => {
+describe(`a rolling upgrade from ${OLD} to ${NEW}`, () => {
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ ...SMALL_LAB, nodes: 3, nodeKind: 'real', release: OLD });
     // No single release is correct during the upgrade, so none is declared and the nodes are compared with each other.
     lab.internals.cluster.put('upgrade', ({ release: _release, ...document }) => document);
-  }, REAL_TIMEOUT_MS);
-  afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
+  });
+  afterAll(() => lab?.stop());
 
   const upgradeAndDiagnose = async (id: string): Promise<Document> => {
     const node = lab.node(id);

@@ -55,7 +55,7 @@ export function testWrittenFolders(part: 'samples' | 'others'): void {
 
     beforeAll(async () => {
       run = await runVitest(cwd, files);
-    }, 1_800_000);
+    });
 
     test.each(files)('%s passes', (file) => expectToPass(file, run));
   });
@@ -72,7 +72,7 @@ export function testWrittenFolders(part: 'samples' | 'others'): void {
         await writeFile(rotations, (await readFile(rotations, 'utf8')).replace('"weight": 5', '"weight": 50'));
       }
       repaired = await runVitest(cwd, files);
-    }, 1_800_000);
+    });
 
     test.each(files)('%s fails until the files are repaired', (file) => {
       expect(broken.reportOf(file)).toMatch(/<failure .*No idea\..*<\/failure>/s);

@@ -9,7 +9,7 @@ import { anOrdinaryUser, type OrdinaryUser } from './ordinary-user.js';
 
 const STORE_PROGRAMS = ['mariadbd', 'mariadb-install-db', 'my_print_defaults', 'mysqld', 'redis-server', 'valkey-server'];
 
-describe('in a fresh clone, a user without root, Docker, MariaDB and Redis', { timeout: 1_800_000 }, () => {
+describe('in a fresh clone, a user without root, Docker, MariaDB and Redis', () => {
   let user: OrdinaryUser;
   let clone: string;
   let demoOutput: string;

@@ -27,7 +27,7 @@ beforeAll(async () => {
   await repositoryIn(join(folder, 'clone'));
   // npm clones the repository, installs the build dependencies, builds and packs. The build needs lifecycle scripts.
   await install(project, `git+${pathToFileURL(join(folder, 'clone')).href}`, 'vitest@4', '--ignore-scripts=false');
-}, 1_800_000);
+});
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
 

@@ -42,7 +42,7 @@ beforeAll(async () => {
   await install(project, ...OLDER);
   // This fails if npm finds a peer dependency conflict (ERESOLVE).
   await install(project, ...Object.values(await packInto(project)));
-}, 1_800_000);
+});
 
 afterAll(async () => {
   await node[Symbol.asyncDispose]();

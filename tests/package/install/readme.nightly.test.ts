@@ -85,7 +85,7 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
     await write('src/msw.test.ts', `${shown(FAKE_README, 'setupServer')}${blocked}`);
     await user.own(project);
     await (manager === 'npm' ? installWithNpm() : installWithPnpm());
-  }, 1_800_000);
+  });
 
   test("README's spec gives the cluster's verdict, beside the project's own tests", async () => {
     const addresses = lab.nodes.map(({ url }) => url);

@@ -29,6 +29,6 @@ export function badInputs(get: GetWorld): void {
       const sections: string[] = [];
       for (const [index, input] of BAD_INPUTS.entries()) sections.push(await runAndDescribe(input, index));
       await expect(`${sections.join('\n\n')}\n`).toMatchFileSnapshot('bad-inputs.md');
-    }, 120_000);
+    });
   });
 }

@@ -15,7 +15,7 @@ let lab: Lab | undefined;
 beforeAll(async () => {
   project = await installTarball();
   lab = await startLab({ nodes: 3, engine: 'native' });
-}, 600_000);
+});
 
 afterAll(async () => {
   await lab?.stop();

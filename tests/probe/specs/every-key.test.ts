@@ -204,7 +204,7 @@ const PLACES: readonly Place[] = [
 let lab: Lab;
 beforeAll(async () => {
   lab = await startLab({ nodes: 1, engine: 'native' });
-}, 180_000);
+});
 afterAll(() => lab?.stop());
 
 const checks = allChecks.filter(({ id }) => ['specs', 'consistency', 'route-matrix', 'latency', 'cost'].includes(id));

@@ -25,7 +25,6 @@ import { toolsContract } from '../../contract/topics/tools.js';
 import { usageContract } from '../../contract/topics/usage.js';
 import { verifyContract } from '../../contract/topics/verify.js';
 import { withoutMysqlContract } from '../../contract/topics/without-mysql.js';
-import { REAL_TIMEOUT_MS } from '../../lab/released/released.js';
 import { oneAtATime } from './machine-lock.js';
 
 function members(...providers: readonly string[]): RotationJson['providers'] {
@@ -85,13 +84,13 @@ describe.each([
   // These releases cannot open MySQL as shipped, so tests that need a user are omitted.
   ...brokenKinds.map((one) => [one, 'no users'] as const),
 ])('the contract', (kind, users) => {
-  describe(`kept by ${kindName(kind)}`, { timeout: REAL_TIMEOUT_MS }, () => {
+  describe(`kept by ${kindName(kind)}`, () => {
     if (kind.kind === 'real') oneAtATime();
     let subject: Subject | undefined;
     beforeAll(async () => {
       subject = await startSubject(kind);
-    }, REAL_TIMEOUT_MS);
-    afterAll(() => subject?.lab.stop(), REAL_TIMEOUT_MS);
+    });
+    afterAll(() => subject?.lab.stop());
 
     const getSubject = (): Subject => {
       if (subject === undefined) throw new Error('the lab is not running');

@@ -3,7 +3,6 @@ import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { kindName, kinds } from '../../contract/support/kinds.js';
 import { COOLDOWN_SECONDS, FAILING, HEALTHY, withOutageRoutes } from '../../contract/support/outage-routes.js';
 import { Subject, servedBy } from '../../contract/support/subject.js';
-import { REAL_TIMEOUT_MS } from '../../lab/released/released.js';
 import { oneAtATime } from './machine-lock.js';
 
 const REFUSE = { kind: 'refuse' } as const;
@@ -12,16 +11,16 @@ const status = (code: number) => ({ kind: 'status', status: code }) as const;
 /** The releases share their failover code, so one fake and one released kind are enough. */
 const oneOfEach = kinds.filter((kind) => kinds.find((other) => other.kind === kind.kind) === kind);
 
-describe.each(oneOfEach.map((kind) => [kindName(kind), kind] as const))('an outage on %s', { timeout: REAL_TIMEOUT_MS }, (_name, kind) => {
+describe.each(oneOfEach.map((kind) => [kindName(kind), kind] as const))('an outage on %s', (_name, kind) => {
   if (kind.kind === 'real') oneAtATime();
   let subject: Subject;
   beforeAll(async () => {
     subject = new Subject(await startLab(kind.options), kind);
     for (const node of subject.lab.nodes) node.setup.put('outages', withOutageRoutes);
     await Promise.all(subject.lab.nodes.map((node) => node.restart()));
-  }, REAL_TIMEOUT_MS);
+  });
   afterEach(() => subject.lab.upstreams.revert());
-  afterAll(() => subject?.lab.stop(), REAL_TIMEOUT_MS);
+  afterAll(() => subject?.lab.stop());
 
   const calls = (upstream: string): Promise<number> => subject.lab.upstreams.count(upstream);
   const stream = (model: string) => subject.chat({ model, more: { stream: true } });

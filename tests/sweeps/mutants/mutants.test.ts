@@ -64,7 +64,7 @@ function outcomesIn(stdout: string): (id: string) => string {
   };
 }
 
-test('no mutant of a recipe or an example passes without a warning', { timeout: 900_000 }, async () => {
+test('no mutant of a recipe or an example passes without a warning', async () => {
   await using lab = await startLab({ nodes: 2, engine: 'native', script });
   const cwd = mkdtempSync(join(tmpdir(), 'aisbf-check-mutants-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
