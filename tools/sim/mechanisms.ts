@@ -11,7 +11,7 @@ export interface Mechanism {
 
 const ROWS: readonly (readonly [name: string, file: string, code: string, off: Mechanism['off'], seed: number])[] = [
   ['turns', 'scheduler/node-turns.ts', 'disturb(ledgers, turn, rival)', false, 2236],
-  ['model-alone', 'scheduler/node-turns.ts', 'ledgers.needsTurnsAtModel.get(chatKindOf(request))', undefined, 2236],
+  ['model-alone', 'scheduler/model-turns.ts', 'ledgers.needsTurnsAtModel.get(chatKindOf(request))', undefined, 2236],
   ['backlog', 'targets/backlog.ts', 'hasBeenQuickSinceLastFailure(ledger)', false, 98],
   ['abandoned-work', 'targets/backlog.ts', 'wasGivenUp(request, outcome)', false, 21],
   ['repeat-alone', 'transports/send-http.ts', 'hasFailedUnderOwnLoad(ledgers, active, outcome, fromMs)', false, 10_078],

@@ -5,7 +5,8 @@ import { DEFAULT_PER_NODE } from '../../cluster-file/cluster.js';
 import { userAccessProbe } from '../../contracts/chat-target.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { Ledgers } from '../targets/ledger.js';
-import { takeTurn, timeModel } from './node-turns.js';
+import { timeModel } from './model-turns.js';
+import { takeTurn } from './node-turns.js';
 
 const chatOn = (id: string, provider = 'alpha'): HttpRequest => chat(node(id), 'direct', [provider]);
 const read = get(node('n1'), '/');

@@ -2,7 +2,7 @@ import { DEFAULT_CHAT_TIMEOUT_MS, isDeclared, TIMEOUT_KEYS } from '../../cluster
 import type { HttpRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { MAX_QUEUED_REQUESTS, SLOW_CHAT_MS } from '../../patterns/standstills.js';
-import { mayShareProvider } from '../scheduler/node-turns.js';
+import { mayShareProvider } from '../scheduler/model-turns.js';
 import { type ActiveRequest, type EndedRequest, gotResponse, hasTimedOut, isChat, type Ledger, type Ledgers } from './ledger.js';
 
 // Extends the time-out of a request that may only be waiting in a queue. An AISBF node may serve nothing else during a chat, so a read can

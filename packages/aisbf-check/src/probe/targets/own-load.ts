@@ -3,7 +3,7 @@ import { wasConnectionDropped } from '../../model/lost-connection.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { isExpensive, SLOW_CHAT_MS } from '../../patterns/standstills.js';
-import { mayShareProvider } from '../scheduler/node-turns.js';
+import { mayShareProvider } from '../scheduler/model-turns.js';
 import type { ActiveRequest, EndedRequest, Ledgers } from './ledger.js';
 
 // Decides whether this run delayed its own request, so that the cluster is not accused of it. An AISBF node has one event loop, which an

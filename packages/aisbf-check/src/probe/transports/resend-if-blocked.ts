@@ -5,7 +5,7 @@ import { timeoutsOf } from '../../engine/probes/request-timeouts.js';
 import type { Admission, SideProbe } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import { timeModel } from '../scheduler/node-turns.js';
+import { timeModel } from '../scheduler/model-turns.js';
 import type { Session } from '../session.js';
 import { extensionMs } from '../targets/extended-timeouts.js';
 import type { ActiveRequest } from '../targets/ledger.js';
