@@ -43,6 +43,10 @@ export interface Scenario {
   readonly behaviours?: readonly Behaviour[];
   /** How long a model takes, 1 s by default. */
   readonly chatMs?: number;
+  /** The share of its time after which a stream begins, 1 by default. */
+  readonly firstTokenShare?: number;
+  /** How many calls a provider serves at once, while the others wait in a queue. By default there is no limit. */
+  readonly slots?: Readonly<Record<string, number>>;
   /** Whether the cluster file declares a balancer, and whether that names the node in a header. */
   readonly balancer?: 'none' | 'plain' | 'names-node';
   /** Their identities are `ops`, which has the global token, and the user `admin`. */

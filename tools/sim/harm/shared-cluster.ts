@@ -8,6 +8,7 @@ import { fakeNodeOf, type ProviderReply, upstreamOf } from '../world/nodes.js';
 import { BALANCER_PORT, type Call, type Reachable, type Reply } from '../world/world.js';
 import { nodeConfigOf } from './files.js';
 import { type Chat, isError, type ProviderCall } from './outcome.js';
+import { ProviderQueues } from './provider-queues.js';
 import { Providers } from './providers.js';
 import { nodeIdsOf, providerOf, RIGHT_REPLY, type Scenario } from './scenario.js';
 
@@ -36,6 +37,7 @@ class BlockingNode {
   #queue: Promise<unknown> = Promise.resolve();
   #calls: ProviderCall[] = [];
   #streamMs = 0;
+  #afterFirstTokenMs = 0;
 
   constructor(
     readonly cluster: SharedCluster,
@@ -57,6 +59,7 @@ class BlockingNode {
   async #serve({ port, path, method, headers, body }: Call, from: Chat['from'], sentMs: number): Promise<Reply> {
     this.#calls = [];
     this.#streamMs = 0;
+    this.#afterFirstTokenMs = 0;
     const response = await this.#respond(new Request(`http://127.0.0.1:${port}${path}`, { method, headers, body }));
     const [{ status }, text] = [response, await response.text()];
     const endMs = Math.round(now() + this.#streamMs + NETWORK_MS);
@@ -78,7 +81,8 @@ class BlockingNode {
       });
     }
     const added = { date: new Date().toUTCString(), ...(isThroughBalancer && { 'x-upstream': this.id }) };
-    return { atMs: endMs, status, text, headers: { ...Object.fromEntries(response.headers), ...added } };
+    const lastEventMs = Math.round(this.#afterFirstTokenMs);
+    return { atMs: endMs - lastEventMs, lastEventMs, status, text, headers: { ...Object.fromEntries(response.headers), ...added } };
   }
 
   #effects(): Pick<Chat, 'calls' | 'counts' | 'cooldowns'> {
@@ -98,8 +102,10 @@ class BlockingNode {
     const call = providers.call(`${provider}/${request.model}`, this.id, request.text);
     this.#calls.push(call);
     const ms = call.takesMs ?? (isError(call) ? ERROR_MS : (scenario.chatMs ?? 1000) * (0.9 + 0.2 * Math.random()));
-    if (isStream) this.#streamMs += ms;
-    else await sleep(ms);
+    const waitMs = this.cluster.queues.enter(provider, ms);
+    if (isStream) this.#streamMs += waitMs + ms;
+    else await sleep(waitMs + ms);
+    if (isStream && !isError(call)) this.#afterFirstTokenMs = ms * (1 - (scenario.firstTokenShare ?? 1));
     return providers.replyTo(call, request);
   }
 }
@@ -108,11 +114,13 @@ class BlockingNode {
 export class SharedCluster implements Reachable {
   readonly chats: Chat[] = [];
   readonly providers: Providers;
+  readonly queues: ProviderQueues;
   readonly #nodes: readonly BlockingNode[];
   #turn = 0;
 
   constructor(readonly scenario: Scenario) {
     this.providers = new Providers(scenario.behaviours ?? []);
+    this.queues = new ProviderQueues(scenario);
     const config = nodeConfigOf(scenario);
     this.#nodes = nodeIdsOf(scenario).map((id, index) => new BlockingNode(this, id, index, config));
   }

@@ -41,7 +41,8 @@ async function dispatch({ origin, path, method, headers, body }: Options, handle
   if (!Number.isFinite(reply.atMs)) return;
   const pieces = reply.headers['content-type']?.startsWith('text/event-stream') ? reply.text.split(/(?<=\n\n)/) : [reply.text];
   for (const [index, piece] of pieces.entries()) {
-    at(reply.atMs + index * BETWEEN_EVENTS_MS, () => {
+    const delayMs = index === pieces.length - 1 ? (reply.lastEventMs ?? 0) : 0;
+    at(reply.atMs + index * BETWEEN_EVENTS_MS + delayMs, () => {
       if (!isOver && index === 0) handler.onResponseStart(controller, reply.status, reply.headers);
       if (!isOver) handler.onResponseData(controller, Buffer.from(piece));
       if (isOver || index < pieces.length - 1) return;

@@ -20,6 +20,8 @@ export interface Call {
 /** A response and the time of its arrival, which is infinite if it never comes. */
 export interface Reply {
   readonly atMs: number;
+  /** The last event of a stream comes this much later than it otherwise would. */
+  readonly lastEventMs?: number;
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly text: string;
