@@ -298,7 +298,7 @@ export interface Observation {
   readonly waited?: Waited;
   readonly admission?: Admission;
   readonly sideProbe?: SideProbe;
-  /** True if a first attempt failed while the node was busy with other requests of this run. */
+  /** True if a first attempt failed or was late while its node or model was busy with other requests of this run. */
   readonly isRepeatAlone?: true;
   /** When the request was sent, in ISO 8601. */
   readonly at: string;

@@ -1,11 +1,14 @@
+import { takeRightWhile } from 'es-toolkit';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { SLOW_CHAT_MS } from '../../patterns/standstills.js';
-import type { Ledgers } from '../targets/ledger.js';
+import type { EndedRequest, Ledgers } from '../targets/ledger.js';
 
 // Keeps the chats of this run from queueing behind each other at a model, which all nodes share. A local model often serves one at a time.
 
 /** A model may serve one call at a time. If fewer than this many calls fit into the limit of a chat, the nodes take turns to call it. */
 const MIN_CALLS_WITHIN_LIMIT = 3;
+/** In a queue, the second of two equal chats takes twice as long as the first. The rest is a margin for the time that a node adds. */
+const MIN_RATIO_IN_QUEUE = 1.5;
 
 /** Chats of one kind call the same models. */
 export const chatKindOf = ({ chat, factors }: HttpRequest): string =>
@@ -22,20 +25,70 @@ const isFirstTimedCall = ({ endedChatKinds }: Ledgers, request: HttpRequest): bo
 export const isControl = ({ chat, step, factors }: HttpRequest): boolean =>
   chat?.kind === 'direct' && factors.provider !== undefined && (step ?? chat.declared ?? chat.variant) === undefined;
 
-export const needsModelAlone = (ledgers: Ledgers, request: HttpRequest): boolean =>
-  ledgers.needsTurnsAtModel.get(chatKindOf(request)) === true || isFirstTimedCall(ledgers, request);
+/** Is equal for the chats that one step of a spec sends to all targets. */
+function stepKeyOf(request: HttpRequest): string {
+  const source = request.step?.source;
+  return `${chatKindOf(request)} ${source?.spec.name} ${source?.spec.steps.indexOf(source.step)}`;
+}
 
-/** Call this when a chat is sent, and the result when it has completed. */
-export function timeModel({ needsTurnsAtModel, clock }: Ledgers, request: HttpRequest, limitMs: number): () => void {
+/** True unless the last equal chats that overlapped at each of its providers were served side by side. */
+export const mayQueue = ({ providersWithoutQueue }: Ledgers, { chat }: HttpRequest): boolean =>
+  chat?.providers?.some((provider) => !providersWithoutQueue.has(provider)) === true;
+
+/**
+ * The first timed chat of a kind shows how long its model takes alone. Replies differ in length, so where chats may queue, that holds for
+ * the first chat of each step. After a time-out, more single chats would only hang one after the other.
+ */
+function isTimedAlone(ledgers: Ledgers, request: HttpRequest): boolean {
+  if (request.step?.isTimed !== true || ledgers.hasChatTimedOut) return false;
+  // The test of a member cannot be repeated if it is late, because the repeat could reach another member.
+  if (request.forCall !== undefined) return true;
+  return !ledgers.completedTimedChats.has(mayQueue(ledgers, request) ? stepKeyOf(request) : chatKindOf(request));
+}
+
+export const needsModelAlone = (ledgers: Ledgers, request: HttpRequest): boolean =>
+  ledgers.needsTurnsAtModel.get(chatKindOf(request)) === true || isFirstTimedCall(ledgers, request) || isTimedAlone(ledgers, request);
+
+type EndedChat = EndedRequest & { readonly request: HttpRequest };
+
+/** Returns the chats of this run that a provider of this chat has completed since `sentMs`. */
+export const completedBeside = (ledgers: Ledgers, request: HttpRequest, sentMs: number): readonly EndedChat[] =>
+  ledgers.all
+    .flatMap(({ ended }) => takeRightWhile(ended, ({ endMs }) => endMs > sentMs))
+    .filter(
+      (other): other is EndedChat => other.status === 200 && other.request.kind === 'http' && mayShareProvider(other.request, request),
+    );
+
+/** Only equal chats can be compared: the control chats of a provider, or the chats of one step. */
+function noteQueue(ledgers: Ledgers, request: HttpRequest, sentMs: number, tookMs: number): void {
+  if (!isControl(request) && request.step === undefined) return;
+  const isEqualChat = (other: HttpRequest): boolean => (isControl(request) ? isControl(other) : stepKeyOf(other) === stepKeyOf(request));
+  const equalChats = completedBeside(ledgers, request, sentMs).filter((other) => isEqualChat(other.request));
+  if (equalChats.length === 0) return;
+  const hasQueued = equalChats.some((other) => tookMs > MIN_RATIO_IN_QUEUE * (other.endMs - other.sentMs));
+  for (const provider of request.chat?.providers ?? []) {
+    if (hasQueued) ledgers.providersWithoutQueue.delete(provider);
+    else ledgers.providersWithoutQueue.add(provider);
+  }
+}
+
+/** Call this when a chat is sent, and the result with the status of its response. */
+export function timeModel(ledgers: Ledgers, request: HttpRequest, limitMs: number): (status: number) => void {
+  const { needsTurnsAtModel, completedTimedChats, clock } = ledgers;
   const [kind, sentMs] = [chatKindOf(request), clock.now()];
   const hadModelAlone = needsTurnsAtModel.get(kind) === true;
-  return () => {
+  const isTimed = request.step?.isTimed === true;
+  return (status) => {
     const tookMs = clock.now() - sentMs;
+    if (status === 200) noteQueue(ledgers, request, sentMs, tookMs);
+    if (status === 200 && isTimed) completedTimedChats.add(kind).add(stepKeyOf(request));
     const allowedMs = request.chat?.lateAfterMs ?? request.step?.lateAfterMs ?? limitMs;
     // A late chat of a route is repeated, so that route needs no margin.
     const safeMs = request.chat?.lateAfterMs ?? allowedMs / MIN_CALLS_WITHIN_LIMIT;
-    if (request.chat?.atOnce || tookMs < Math.max(SLOW_CHAT_MS, safeMs) || needsTurnsAtModel.get(kind) === false) return;
-    // Taking turns does not help a model that is late even alone.
-    needsTurnsAtModel.set(kind, !(hadModelAlone && tookMs > allowedMs));
+    if (request.chat?.atOnce || tookMs < Math.max(SLOW_CHAT_MS, safeMs)) return;
+    // In a queue, turns cost no time. A stream needs them there even if it lasts longer than the limit of its first token.
+    if (isTimed && mayQueue(ledgers, request)) needsTurnsAtModel.set(kind, true);
+    // Otherwise, taking turns does not help a model that is late even alone.
+    else if (needsTurnsAtModel.get(kind) !== false) needsTurnsAtModel.set(kind, !(hadModelAlone && tookMs > allowedMs));
   };
 }

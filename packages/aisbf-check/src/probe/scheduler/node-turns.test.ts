@@ -59,6 +59,6 @@ it('the nodes take turns to call a model that needs much of its time limit', asy
   const ledgers = newLedgers();
   const noteCompletion = timeModel(ledgers, chatOn('n1'), 60_000);
   await vi.advanceTimersByTimeAsync(51_000);
-  noteCompletion();
+  noteCompletion(200);
   expect(await begun([chatOn('n1'), chatOn('n2'), chatOn('n3', 'beta')], { ledgers })).toEqual([true, false, true]);
 });

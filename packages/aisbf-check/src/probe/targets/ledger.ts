@@ -129,6 +129,12 @@ export class Ledgers {
   readonly needsTurnsAtModel = new Map<string, boolean>();
   /** The kinds of chat of which at least one has ended. */
   readonly endedChatKinds = new Set<string>();
+  /** The kinds of chat, and the steps of specs, of which a chat with a spec's latency limit has completed. */
+  readonly completedTimedChats = new Set<string>();
+  /** The kinds of chat that have missed a spec's latency limit without the help of this run. */
+  readonly lateChatKinds = new Set<string>();
+  /** The providers that served overlapping chats of this run side by side, the last time that equal chats overlapped there. */
+  readonly providersWithoutQueue = new Set<string>();
   /** The keys of the requests that are needed to test the user's specs and routes. */
   readonly specProbes = new Set<string>();
 

@@ -48,7 +48,7 @@ async function sendOnce(
     .send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, isUninterruptible, hasGrace })
     .catch((error: unknown): HttpAttempt => ({ outcome: outcomeOfThrown(error) }));
   active.sentMs = undefined;
-  if (outcome.kind === 'answered') noteCompletion?.();
+  if (outcome.kind === 'answered' && outcome.answer.kind === 'http') noteCompletion?.(outcome.answer.status);
   return { outcome, thrown, sideProbe: endSideProbe?.() };
 }
 

@@ -25,6 +25,7 @@ import { skipUnlessCacheHit } from './cache-hit-guard.js';
 import { isLocalFailure } from './error-codes.js';
 import { pause } from './pause.js';
 import { repeatOf } from './repeat-alone.js';
+import { repeatIfQueued } from './repeat-if-queued.js';
 import { sendAndResendIfBlocked } from './resend-if-blocked.js';
 
 /** The pauses before each retry. A request is retried only if this machine failed to send it. */
@@ -227,7 +228,9 @@ async function send(session: Session, active: ActiveRequest<HttpRequest>, option
       const first = { outcome, fromMs, sent };
       const doubted = isInDoubt
         ? doubtFailure(session, request, first, options)
-        : (repeatIfIdleClose(session, request, first, options) ?? repeatIfSpoiled(session, request, first, options));
+        : (repeatIfIdleClose(session, request, first, options) ??
+          repeatIfSpoiled(session, request, first, options) ??
+          repeatIfLate(session, request, first, options));
       const isLate =
         doubted === undefined && isOverLimit(session, request, fromMs) && isLateCompletion(chatResultOf(request, outcome, true));
       const hasWaited = isLate && hasWaitedAtModel(ledgers, request, fromMs);
@@ -272,6 +275,12 @@ function repeatIfSpoiled(session: Session, request: HttpRequest, first: SentRequ
   return session.providerGuard.wasSpoiledByDirectChat(request, targets, chatResultOf(request, first.outcome))
     ? { ...first, repeat: request }
     : undefined;
+}
+
+function repeatIfLate(session: Session, request: HttpRequest, first: SentRequest, options: SendOptions): SentRequest | undefined {
+  const repeat = repeatIfQueued(session, request, first.outcome, first.fromMs);
+  const mayRepeat = options.maySkip === true && options.isAlone !== true && !mustStand(request);
+  return repeat !== undefined && mayRepeat ? { ...first, repeat } : undefined;
 }
 
 /** Without a budget for its reset, the guard would withhold this chat too, as if its provider had failed. */
