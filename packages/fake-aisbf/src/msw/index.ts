@@ -1,6 +1,8 @@
 import { http, type RequestHandler } from 'msw';
 import type { FakeAisbfOptions, FakeNodeControls } from '../standalone/fake-aisbf.js';
-import { clientOptionsAt, openInProcessNode } from '../standalone/in-process-node.js';
+import { openInProcessNode } from '../standalone/in-process-node.js';
+import { assertKnownOptions } from '../standalone/known-options.js';
+import { clientOptionsAt } from '../standalone/users.js';
 import { nodeAddress } from './node-address.js';
 
 export interface MockAisbfOptions extends Omit<FakeAisbfOptions, 'port'> {
@@ -27,6 +29,7 @@ export interface MockAisbf extends FakeNodeControls, AsyncDisposable {
  * ```
  */
 export async function mockAisbf({ url = 'http://aisbf.test', ...options }: MockAisbfOptions = {}): Promise<MockAisbf> {
+  assertKnownOptions(options, ['url']);
   const address = nodeAddress(url);
   let node = await openInProcessNode(options);
   const stop = (): Promise<void> => node.close();
@@ -36,7 +39,7 @@ export async function mockAisbf({ url = 'http://aisbf.test', ...options }: MockA
     globalToken: node.globalToken,
     models: node.models,
     user: node.user,
-    clientOptions: (username) => clientOptionsAt(address.url, username),
+    clientOptions: (username) => clientOptionsAt(address.url, username, options.user),
     requests: () => node.requests(),
     behave: (behaviour, provider) => node.behave(behaviour, provider),
     script: (rules) => node.script(rules),

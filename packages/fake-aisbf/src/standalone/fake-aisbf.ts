@@ -13,11 +13,18 @@ export interface FakeAisbfOptions {
   /** Additional models, as the client names them: `rotation/support`, `autoselect/coding`, `openai/gpt-5`. */
   readonly models?: readonly string[] | undefined;
   /**
+   * The folder with your `providers.json`, `rotations.json`, `autoselect.json` and `aisbf.json`, as for the lab. Only the first is required.
+   * The providers are replaced by fake ones, and no key, token or address of the files is used.
+   */
+  readonly config?: string | undefined;
+  /**
    * A folder whose `.aisbf` subfolder holds a node's configuration, to use instead of the default one. The configured providers are
    * replaced by fake ones, the configured database and Redis are not used, and nothing is written to the folder.
    */
   readonly home?: string | undefined;
-  /** Seconds that a provider is skipped after three failures. Default: as configured, which is 300. */
+  /** The name of an administrator, who can call every model below `/api/u/NAME/`. `clientOptions(NAME)` returns the token. */
+  readonly user?: string | undefined;
+  /** Seconds that a failing provider is skipped. Default: as configured, which is 300. */
   readonly cooldownSeconds?: number | undefined;
   /** More requests than this in a minute get the node's own 429. Default: no limit. */
   readonly requestsPerMinute?: number | undefined;
@@ -41,14 +48,14 @@ export interface FakeNodeControls {
   readonly url: string;
   /**
    * Returns the base URL and the token for an OpenAI client: `new OpenAI(node.clientOptions())`.
-   * @param username `alice` for that user's paths; by default the client uses the global token and `/api/v1`
+   * @param username `alice` or the option `user`, for that user's paths; by default the client uses the global token and `/api/v1`
    */
   clientOptions(username?: string): ClientOptions;
   /** The token for all paths except those of users. */
   readonly globalToken: string;
   /** What `GET /api/v1/models` lists. */
   readonly models: readonly string[];
-  /** A predefined user, for the paths below `/api/u/NAME/`. */
+  /** The predefined user `alice`, who has a provider of her own. */
   readonly user: { readonly name: string; readonly token: string; readonly models: readonly string[] };
   /** The completions and embeddings that providers received, oldest first. */
   requests(): readonly ProviderRequest[];

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { createFetchHandler, makeApp } from '../node/app.js';
 import { openCacheManager } from '../node/cache-manager.js';
 import type { NodeConfig } from '../node/config.js';
-import { nodeDatabase, type Sql } from '../node/database.js';
+import { nodeDatabase } from '../node/database.js';
 import { modelListing } from '../node/listings.js';
 import { type FakeNode, makeNode } from '../node/node.js';
 import { activeQuirks } from '../node/quirks.js';
@@ -12,29 +12,10 @@ import { openResponseCache } from '../node/response-cache.js';
 import { IN_MEMORY, openSqlite } from '../node/sqlite.js';
 import { DEFAULT_RELEASE } from '../releases.js';
 import type { ConfiguredNames } from '../upstreams/route-rules.js';
-import { personalProviderConfig } from './default-files.js';
-import type { ClientOptions, FakeAisbfOptions, FakeNodeControls } from './fake-aisbf.js';
+import type { FakeAisbfOptions, FakeNodeControls } from './fake-aisbf.js';
 import { type HostedProviders, hostProviders } from './hosted-providers.js';
 import { readConfig } from './read-config.js';
-
-export interface NewUser {
-  readonly name: string;
-  readonly token: string;
-  /** The id of the user's own provider. */
-  readonly provider: string;
-}
-
-/** The user gets no tier, because real AISBF returns 500 for most requests of a user with one. */
-async function addUser(sql: Sql, { name, token, provider }: NewUser): Promise<void> {
-  await sql.query("INSERT INTO users (id, username, password_hash, tier_id) VALUES (1, ?, '', NULL)", [name]);
-  await sql.query("INSERT INTO user_api_tokens (user_id, token, scope) VALUES (1, ?, 'both')", [token]);
-  const config = JSON.stringify(personalProviderConfig(provider));
-  await sql.query('INSERT INTO user_providers (user_id, provider_id, config) VALUES (1, ?, ?)', [provider, config]);
-}
-
-/** The tokens are constant, so that a client can be configured once. They are valid only for this node. */
-const GLOBAL_TOKEN = 'global-token';
-const USER = { name: 'alice', token: 'alice-token', provider: 'personal' } as const;
+import { ALICE, addUsers, GLOBAL_TOKEN } from './users.js';
 
 const ignore = (): void => undefined;
 
@@ -42,6 +23,10 @@ function buildConfig(options: FakeAisbfOptions): NodeConfig {
   const { cooldownSeconds, requestsPerMinute, responseCache } = options;
   const config = readConfig(options);
   const { auth, cache, response_cache, client_rate_limiting } = config.aisbf;
+  if (options.user !== undefined && !auth.enabled)
+    throw new Error(
+      `Failed to add the user ${options.user}: a node without authentication knows no user. Please set auth.enabled in aisbf.json, or omit user.`,
+    );
   // A limit of 0 means unlimited.
   const limits = { requests_per_minute: requestsPerMinute ?? 0, requests_per_hour: 0 };
   return {
@@ -80,7 +65,7 @@ async function createNode(options: FakeAisbfOptions, config: NodeConfig, provide
     openCacheManager(config.aisbf.cache, ignore),
     openResponseCache(config.aisbf.response_cache, ignore),
   ]);
-  await addUser(sql, USER);
+  await addUsers(sql, options.user);
   const database = nodeDatabase(sql);
   const quirks = activeQuirks(nodeOptions);
   return makeNode({ options: nodeOptions, config, quirks, database, cache, responses, upstream: providers.client, log });
@@ -101,14 +86,14 @@ export async function openInProcessNode(options: FakeAisbfOptions): Promise<InPr
     if (!isClosed) options.log?.(line);
   };
   const pause = options.retryDelays === true ? (ms: number) => sleep(ms, undefined, { ref: false }) : async () => undefined;
-  const providers = hostProviders({ ids: [...config.providers.keys(), USER.provider], names: namesIn(config), pause, log });
+  const providers = hostProviders({ ids: [...config.providers.keys(), ALICE.provider], names: namesIn(config), pause, log });
   const node = await createNode({ ...options, log }, config, providers);
   const { data } = await modelListing(node);
   const respond = createFetchHandler(makeApp(node));
   return {
     globalToken: GLOBAL_TOKEN,
     models: data.map(({ id }) => String(id)),
-    user: { name: USER.name, token: USER.token, models: [`user-provider/${USER.provider}`] },
+    user: { name: ALICE.name, token: ALICE.token, models: [`user-provider/${ALICE.provider}`] },
     requests: () => [...providers.requests],
     behave: providers.behave,
     script: providers.script,
@@ -124,12 +109,4 @@ export async function openInProcessNode(options: FakeAisbfOptions): Promise<InPr
       await node.database.close();
     },
   };
-}
-
-export function clientOptionsAt(url: string, username: string | undefined): ClientOptions {
-  if (username === undefined) return { baseURL: `${url}/api/v1`, apiKey: GLOBAL_TOKEN };
-  if (username === USER.name) return { baseURL: `${url}/api/u/${USER.name}`, apiKey: USER.token };
-  throw new Error(
-    `Failed to find the user ${username}: the node has only ${USER.name}. Please name that user, or none for the global token.`,
-  );
 }

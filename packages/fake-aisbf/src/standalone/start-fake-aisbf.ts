@@ -1,6 +1,8 @@
 import type { FakeAisbf, FakeAisbfOptions } from './fake-aisbf.js';
-import { clientOptionsAt, openInProcessNode } from './in-process-node.js';
+import { openInProcessNode } from './in-process-node.js';
+import { assertKnownOptions } from './known-options.js';
 import { listen } from './listen.js';
+import { clientOptionsAt } from './users.js';
 
 /**
  * Starts a fake AISBF node with fake providers in this process, on loopback. It needs no database, no Redis and no files.
@@ -14,6 +16,7 @@ import { listen } from './listen.js';
  * await client.chat.completions.create({ model: 'rotation/chat', messages: [{ role: 'user', content: 'Hello' }] });
  */
 export async function startFakeAisbf(options: FakeAisbfOptions = {}): Promise<FakeAisbf> {
+  assertKnownOptions(options);
   const { respond, close, ...controls } = await openInProcessNode(options);
   const server = await listen(options.port ?? 0, respond).catch(async (error: unknown) => {
     await close();
@@ -27,7 +30,7 @@ export async function startFakeAisbf(options: FakeAisbfOptions = {}): Promise<Fa
   return {
     ...controls,
     url: server.url,
-    clientOptions: (username) => clientOptionsAt(server.url, username),
+    clientOptions: (username) => clientOptionsAt(server.url, username, options.user),
     stop,
     [Symbol.asyncDispose]: stop,
   };
