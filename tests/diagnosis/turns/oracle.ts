@@ -21,7 +21,7 @@ export const RIGHT_REPLY = 'The depot opens at seven on all working days.';
 const REQUESTS = 24;
 const SPENDS: Allowance[] = ['spends'];
 
-/** A provider with several models in use gets direct chats only with `harm`, so the inner rotations test that way. */
+/** Two models of one provider in a route get direct chats only with `harm`, so the inner rotations test that way. */
 export const permissionsFor = (isInner: boolean): Allowance[] => (isInner ? [...SPENDS, 'harm'] : SPENDS);
 
 /** The weight of each member, by `PROVIDER/MODEL`. A member may also be `rotation/ID`, or a provider without any model. */

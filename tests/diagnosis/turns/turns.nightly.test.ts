@@ -6,7 +6,7 @@ import { expectGateToAgree, providerError, QUESTION, runGate, specOn, startTurns
 const THREE = { 'oak/large': 10, 'elm/large': 10, 'fir/large': 10 };
 const ROTATIONS = {
   third: THREE,
-  // A provider with two models in use gets no direct chat, so only these tests use ash.
+  // Two models of one provider in a route get no direct chat, and are repeated through the route.
   models: { 'ash/large': 10, 'ash/small': 10 },
   outer: { 'rotation/inner': 10 },
   inner: { 'fir/large': 10, 'elm/large': 10 },

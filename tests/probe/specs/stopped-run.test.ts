@@ -22,8 +22,7 @@ test.for([
     return isBuiltIn ? from('big') : errorOf(400, 'no such tool');
   });
   const { cluster, env } = await startCluster(specOn(route), respond, { nodeIds: ['n1'] });
-  // Another model of east is in use, so its direct chat needs `harm`.
-  await runChecks({ cluster, env, checks: [specs], allow: stopAt === route ? ['spends'] : ['spends', 'harm'], signal: controller.signal });
+  await runChecks({ cluster, env, checks: [specs], allow: ['spends'], signal: controller.signal });
   expect(controller.signal.aborted).toBe(true);
   expect(later).toMatchObject(resets.map((model) => ({ model, isBuiltIn: true })));
 });

@@ -61,21 +61,32 @@ describe('a wrong reply of beta/m', () => {
     expect(result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'], rightMembers: [expect.any(String)] } });
   });
 
-  it.each([
-    ['outer', ['alpha']],
-    ['even', ['alpha']],
-    ['models', []],
-  ])('in %s is asked for directly only if harm is allowed, because a rotation has another model of beta', (id, called) => {
+  const withSecondModel: Script = ({ path }) => {
+    const models = rotation({ 'beta/big': 9, 'beta/m': 9 });
+    const backed = rotation({ 'alpha/m': 9, 'beta/m': 9, 'beta/big': 1 });
+    return path === '/api/rotations' ? answered(200, { ...LISTINGS[path], models, backed }) : undefined;
+  };
+
+  it.each(['outer', 'even'])('in %s is asked for directly, although another rotation has another model of beta', (id) => {
+    const { result } = run(`${chat(`rotation/${id}`)}, ${OK}`, [WRONG], { cluster: { allow: ['spends'] } }, withSecondModel);
+    expect(result).toMatchObject({ status: 'fail', data: { wrongMembers: ['beta/m'] } });
+  });
+
+  it.each<[string, string, string[], Settings?]>([
+    ['models', 'two models of beta take turns', []],
+    ['backed', 'a spare is another model of beta', ['alpha']],
+    ['outer', 'a record of probe revision 9 has another model of beta', ['alpha'], { probeRevision: 9 }],
+    ['even', 'a record of probe revision 9 has another model of beta', ['alpha'], { probeRevision: 9 }],
+  ])('in %s is asked for directly only if harm is allowed, because %s', (id, _, called, settings = {}) => {
     const keys = `${chat(`rotation/${id}`)}, ${OK}`;
-    const listing = { ...LISTINGS['/api/rotations'], models: rotation({ 'beta/big': 9, 'beta/m': 9 }) };
-    const script: Script = ({ path }) => (path === '/api/rotations' ? answered(200, listing) : undefined);
-    const { result, direct } = run(keys, [WRONG], { cluster: { allow: ['spends'] } }, script);
+    const { result, direct } = run(keys, [WRONG], { ...settings, cluster: { allow: ['spends'] } }, withSecondModel);
     expect(result).toMatchObject({
       status: 'pass',
       data: { whyUntested: 'other-model', untestedMembers: expect.arrayContaining(['beta/m']) },
     });
     expect(direct.map(({ factors }) => factors.provider)).toEqual(called);
-    expect(run(keys, [WRONG], { cluster: { allow: ['spends', 'harm'] } }, script).result.data['wrongMembers']).toEqual(['beta/m']);
+    const withHarm = run(keys, [WRONG], { ...settings, cluster: { allow: ['spends', 'harm'] } }, withSecondModel);
+    expect(withHarm.result.data['wrongMembers']).toEqual(['beta/m']);
   });
 
   it.each(['ranked', 'below'])('is never asked for in %s, and the direct reply of the preferred member fails nothing', (id) => {

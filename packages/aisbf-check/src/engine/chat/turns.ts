@@ -78,9 +78,17 @@ function* findTurns(ctx: CheckContext, onNode: RouteOnNode): Judging<Turns> {
   const passed = choices.flatMap(({ routes }) => routes.filter(({ isSpare }) => !isSpare));
   // The selection model may never choose a rotation for this prompt, so a wrong direct reply from there proves nothing.
   const isSelected = choices.length > 1 || passed.some(({ kind }) => kind === 'autoselect');
+  const all = uniqBy(
+    choices.flatMap(({ members }) => members),
+    memberName,
+  );
+  // The control chat has shown whether that model works, and it can reset the count. The route calls no other model of the provider.
+  const hasOnlyControlledModel = ({ provider }: Member): boolean =>
+    all.every((one) => one.provider !== provider || one.model === controls.get(provider)?.model);
   const whyNotDirectly = (member: Member): WhyUntested | undefined => {
     if (isSelected) return 'selection';
     if (ctx.cluster.allow.includes('harm') || otherModelsInUse(ctx, listings, member).length === 0) return undefined;
+    if (hasOnlyControlledModel(member) && !predatesRevision(ctx, 10)) return undefined;
     // A direct rejection counts 2, so the next one of an application would take the provider's other models down.
     if (!predatesRevision(ctx, 9)) return 'other-model';
     return controls.has(member.provider) ? undefined : 'inner-rotation';
@@ -91,10 +99,6 @@ function* findTurns(ctx: CheckContext, onNode: RouteOnNode): Judging<Turns> {
     hasFailed: hasFailed(member.provider),
     whyNotDirectly: whyNotDirectly(member),
   }));
-  const all = uniqBy(
-    choices.flatMap(({ members }) => members),
-    memberName,
-  );
   const looksLikeSpare = ({ provider }: Member): boolean => {
     const control = controls.get(provider)?.chat;
     return (
