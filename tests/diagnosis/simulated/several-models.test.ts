@@ -1,4 +1,5 @@
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
+import { isError, type Outcome } from '../../../tools/sim/harm/outcome.js';
 import { QUESTION, type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
 import { startSimulator } from '../../../tools/sim/harm/simulator.js';
 
@@ -73,4 +74,49 @@ test('a node with a wrong key gets no reset although the model is retired too', 
 
 test('two nodes do not call a route whose model is broken', async () => {
   expect((await gate({ nodes: 2, rotations: TWO_MODELS, behaviours: [{ member: 'oak/a', gives: 500 }] })).cooldowns).toEqual([]);
+});
+
+describe('providers with a big and a small model in different rotations', () => {
+  const SMART = 'rotation/smart';
+  const rotations = { smart: { 'oak/big': 10, 'elm/big': 10 }, fast: { 'oak/small': 10, 'elm/small': 10 } };
+  const team = { rotations, specs: specsOn(SMART, 2) };
+  const onSpecs = { member: 'elm/big', ifPromptHas: QUESTION };
+  const specChatsTo = (model: string, { gateChats }: Outcome) =>
+    gateChats.filter((chat) => chat.model === model && chat.prompt.includes(QUESTION));
+
+  test('a wrong member is named, although its replies look like the others and an application takes turns', async () => {
+    const outcome = await simulator.run({
+      ...team,
+      behaviours: [{ ...onSpecs, gives: 'wrong' }],
+      applications: [{ model: SMART, everyMs: 1000 }],
+    });
+    expect(outcome).toMatchObject({ exitCode: 1, findings: [{ id: 'spec-fails-on-component', culprits: [{ level: 'elm' }] }] });
+  });
+
+  test('a member that rejects the specs gets a warning, and no cooldown', async () => {
+    const outcome = await simulator.run({ ...team, behaviours: [{ ...onSpecs, gives: 400 }] });
+    expect(outcome).toMatchObject({ exitCode: 0, cooldowns: [], findings: [{ id: 'provider-rejects-calls' }] });
+  });
+
+  test.each<[string, Partial<Scenario>]>([
+    ['its model is retired', { behaviours: [{ member: 'elm/big', gives: 404 }] }],
+    ['`routes` gives the control chat another model', { file: { routes: [{ id: 'small', model: 'elm/small', identities: ['ops'] }] } }],
+    ['an autoselect chooses among rotations', { autoselects: { desk: ['smart', 'fast'] }, specs: specsOn('autoselect/desk', 2) }],
+  ])('a member gets no direct chat of a spec if %s', async (_, more) => {
+    const outcome = await simulator.run({ ...team, ...more });
+    expect([outcome.exitCode, outcome.cooldowns, specChatsTo('elm/big', outcome)]).toEqual([0, [], []]);
+  });
+
+  test.each([410, 413, 500])('a route is not called if it prefers a model that returns %i, which it would retry', async (gives) => {
+    const outcome = await simulator.run({ ...team, behaviours: [{ member: 'elm/big', gives }] });
+    expect([outcome.exitCode, outcome.cooldowns, specChatsTo(SMART, outcome)]).toEqual([2, [], []]);
+  });
+
+  test('a member that returns 413 to the direct chat of a spec is reset', async () => {
+    const { gateChats } = await simulator.run({ ...team, behaviours: [{ ...onSpecs, gives: 413 }] });
+    const ofMember = gateChats.filter(({ model }) => model === 'elm/big');
+    const rejected = ofMember.find(({ calls }) => calls.some(isError)) ?? expect.unreachable();
+    const next = ofMember.find(({ node, sentMs }) => node === rejected.node && sentMs >= rejected.endMs);
+    expect([rejected.counts, next?.counts]).toEqual([{ elm: 2 }, {}]);
+  });
 });

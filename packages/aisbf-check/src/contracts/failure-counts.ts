@@ -17,6 +17,12 @@ export const failuresIfRejected = ({ kind, stream }: Chat): number => (kind === 
 /** The count of a chat whose provider is down or out of reach. A route tries such a member twice. */
 export const failuresIfBroken = ({ kind, stream }: Chat): number => (kind === 'direct' ? 1 : 2) * (stream ? 3 : 2);
 
+/** A rotation gives up on a member at once after these statuses only. */
+const FINAL_STATUSES = [400, 401, 402, 403, 404, 405, 422];
+
+/** True if a rotation tries a member twice after this status, so that one chat starts a cooldown. A 429 has rules of its own. */
+export const isRetriedByRotation = (status: number): boolean => status >= 400 && status !== 429 && !FINAL_STATUSES.includes(status);
+
 /** True if an error rejects one request or one model, so that a chat which has completed before will complete again. */
 export const rejectsRequest = (error: string): boolean =>
   [400, 402, 403, 404, 413, 422].includes(quotedStatusIn(error)) || isBlockedPrompt(error);

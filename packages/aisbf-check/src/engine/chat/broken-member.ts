@@ -8,7 +8,7 @@ import { controlledRoute } from './controlled-route.js';
 import { modelOfRequest } from './responders.js';
 
 /**
- * A route tries a member twice after a server error, so one chat starts the cooldown of all models of its provider.
+ * A route tries a member twice after most errors, such as 410 or 500, so one chat starts the cooldown of all models of its provider.
  * Returns why a chat through a route would do so, if the provider has a model that works. It reads only responses that the run already has.
  */
 export function* whyMemberIsBroken(ctx: CheckContext, request: HttpRequest): Judging<string | undefined> {
@@ -23,7 +23,7 @@ export function* whyMemberIsBroken(ctx: CheckContext, request: HttpRequest): Jud
     // An autoselect may never choose the option with that member.
     const [broken] = byChoice.includes(undefined) ? [] : byChoice;
     if (broken !== undefined)
-      return `${memberName(broken)} returns a server error, and a cooldown would stop the other models of ${broken.provider}`;
+      return `${memberName(broken)} returns an error that a route retries, and a cooldown would stop the other models of ${broken.provider}`;
   }
   return undefined;
 }

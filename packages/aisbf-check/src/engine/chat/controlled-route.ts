@@ -1,6 +1,7 @@
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import { type Exchange, exchangeOf } from '../../contracts/exchange.js';
+import { isRetriedByRotation } from '../../contracts/failure-counts.js';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
 import { memberName } from '../../model/member-result.js';
 import { type Judging, observe } from '../judging.js';
@@ -29,7 +30,7 @@ export interface ControlledRoute extends RouteProviders {
   readonly controls: ReadonlyMap<string, Control>;
   /** The model that a member has reported in its control chat. */
   readonly reportedNames: ReadonlyMap<string, string>;
-  /** The members that have returned a server error, although another model of their provider works. */
+  /** The members that have returned an error that a rotation retries, although another model of their provider works. */
   readonly brokenMembers: ReadonlySet<string>;
 }
 
@@ -46,7 +47,7 @@ export const controlledRoute = sharedAcrossCases(routeOnNodeKey, function* (ctx,
     const isRefused = chat.http !== undefined && !reachedProvider && code !== 'in-cooldown';
     const control = { model: called?.kind === 'provider' ? called.model : '', chat, hasFailed: code !== 'completed' && !isRefused };
     const replaced = controls.get(provider);
-    if (replaced !== undefined && quotedStatusIn(replaced.chat.reading.meaning.detail) >= 500)
+    if (replaced !== undefined && isRetriedByRotation(quotedStatusIn(replaced.chat.reading.meaning.detail)))
       brokenMembers.add(memberName({ provider, model: replaced.model }));
     controls.set(provider, control);
     const reported = reportedModelOf(chat);
