@@ -56,10 +56,15 @@ describe('one error of a provider', () => {
     expect(gate(edits, routes).exitCode).toBe(1);
   });
 
-  test('is repeated if harm is allowed, and the repeat decides', () => {
-    const once = instead(nth(0, directChatWith('beta', 'aisbf-2')), providerError(500));
-    expect(gate([once], ROTATION, true).exitCode).toBe(0);
-    expect(gate([fails('beta', 'aisbf-2')], ROTATION, true)).toMatchObject({
+  test.each([
+    ['500', providerError(500)],
+    ['502', providerError(502)],
+    ['401', providerError(401)],
+    ['a refused connection', answered(500, { detail: 'Connection error.' })],
+  ])('is repeated if harm is allowed, and the repeat decides: %s', (_, error) => {
+    const control = directChatWith('beta', 'aisbf-2');
+    expect(gate([instead(nth(0, control), error)], ROTATION, true).exitCode).toBe(0);
+    expect(gate([instead(control, error)], ROTATION, true)).toMatchObject({
       exitCode: 1,
       findings: [{ id: 'node-cannot-reach-provider' }],
     });

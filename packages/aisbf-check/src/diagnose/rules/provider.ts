@@ -1,4 +1,5 @@
 import { partition } from 'es-toolkit';
+import { predatesRevision } from '../../compat/probe-revision.js';
 import { failedWith, isFailedCase, probedNodesOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { asWarningIfSpareServes } from '../claims/declared-routes.js';
@@ -76,9 +77,11 @@ function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
       (testCase) => !failedOnBrokenModel(view, status.provider, testCase),
     ),
   });
-  // A run that may do harm skips no test, and failover lets them all pass.
-  const hasFailedAgain = failedCallsTo(view, status.provider).some((call) => call.request.factors.node === node && isRepeatedControl(call));
-  return hasFailedAgain ? { ...claim, standsAlone: true } : claim;
+  // A run that may do harm skips no test, and failover lets them all pass. Older runs repeated only some errors to confirm them.
+  const standsAlone = predatesRevision(view.ctx, 10)
+    ? failedCallsTo(view, status.provider).some((call) => call.request.factors.node === node && isRepeatedControl(call))
+    : view.ctx.cluster.allow.includes('harm');
+  return standsAlone ? { ...claim, standsAlone } : claim;
 }
 
 /** A cooldown alone blames no component. */

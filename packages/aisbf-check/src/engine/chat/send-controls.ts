@@ -43,7 +43,8 @@ function* sendControl(ctx: CheckContext, to: Destination, member: Member): Judgi
   const [later] = working !== undefined && !isRateLimited ? yield* controlChatOf(ctx, working.to, member, 'after a failure') : [];
   if (later !== undefined) yield* observe(later);
   // Only a repeat tells a stray error from a lasting one, and a second failure starts a cooldown.
-  const mayRepeat = ctx.cluster.allow.includes('harm') && meaning !== undefined && mayBeStrayError(meaning) && !predatesRevision(ctx, 9);
+  const mayRepeat =
+    ctx.cluster.allow.includes('harm') && meaning !== undefined && !predatesRevision(ctx, mayBeStrayError(meaning) ? 9 : 10);
   // If the provider has begun to fail on all nodes, a failed repeat would blame a healthy one.
   if (mayRepeat && later !== undefined && (yield* sendAndClassifyChat(later))?.code === 'completed')
     yield* observeAll(yield* controlChatOf(ctx, to, member, REPEATED_CONTROL));
