@@ -1,7 +1,7 @@
 import { type Completion, firstModelOfferedInPrompt, wordToRepeat } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 import type { ToolCall } from './response.js';
-import { countUse, matchingRules, type ScriptRule } from './script.js';
+import { countUse, matchingRules, type ScriptRule, takeDelayMs } from './script.js';
 
 /** A fake provider replies to a chat with a text, with tool calls or with an error. */
 export interface ChatAnswer {
@@ -9,6 +9,8 @@ export interface ChatAnswer {
   readonly calls?: readonly ToolCall[];
   /** With it, `text` is the message of the error, or empty for the usual message. */
   readonly errorStatus?: number;
+  /** The rule that gave this answer. */
+  readonly rule?: ScriptRule;
 }
 
 /**
@@ -49,8 +51,15 @@ export function chatAnswer(state: ProviderState, completionNumber: number, reque
     const answer = scriptedAnswer(rule, request);
     if (answer === undefined) continue;
     countUse(rule);
-    return answer;
+    return { ...answer, rule };
   }
   const greeting = `hello from ${state.name} n=${completionNumber} model=${request.model}`;
   return forcedCall(request) ?? { text: greeting };
+}
+
+export function takeChatDelayMs({ script = [], name }: ProviderState, request: Completion, { rule }: ChatAnswer): number {
+  // An autoselect's prompt quotes the client's prompt, so a delay that waits for a text must not match it.
+  const isSelection = firstModelOfferedInPrompt(request.text) !== undefined;
+  const received = isSelection ? { model: request.model, text: '' } : request;
+  return takeDelayMs(script, [{ ...received, provider: name }], rule === undefined ? [] : [rule]);
 }

@@ -1,9 +1,10 @@
+import { sumBy } from 'es-toolkit';
 import { Hono } from 'hono';
 import { z } from 'zod';
 import { behaviourSchema, dialectSchema, type ProviderReport } from './behaviour.js';
 import type { ProviderServer } from './provider-server.js';
 import { ProviderState } from './provider-state.js';
-import { scriptSchema } from './script.js';
+import { type ScriptRule, scriptSchema } from './script.js';
 
 export interface HostedProvider {
   readonly state: ProviderState;
@@ -37,11 +38,16 @@ export function controlApp(providers: ReadonlyMap<string, HostedProvider>): Hono
     for (const { state } of providers.values()) state.dialect = dialect;
     return context.body(null, 204);
   });
-  app.put('/script', async (context) => {
-    const script = scriptSchema.parse(await context.req.json());
-    for (const { state } of providers.values()) state.script = script;
-    return context.body(null, 204);
-  });
+  // The rules of `/expected-replies` follow those of `/script`. Setting one list keeps the other, and what is left of its `times`.
+  const lists: (readonly ScriptRule[])[] = [[], []];
+  for (const [index, path] of ['/script', '/expected-replies'].entries()) {
+    app.put(path, async (context) => {
+      lists[index] = scriptSchema.parse(await context.req.json());
+      for (const { state } of providers.values()) state.script = lists.flat();
+      return context.body(null, 204);
+    });
+  }
+  app.post('/end-delays', (context) => context.json(sumBy([...providers.values()], ({ state }) => ProviderState.endDelays(state))));
   // Makes all providers respond normally again. The dialect and the script are kept.
   app.post('/revert', async (context) => {
     for (const { state, server } of providers.values()) {

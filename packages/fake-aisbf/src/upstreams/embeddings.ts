@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { compact, uniq } from 'es-toolkit';
 import { z } from 'zod';
 import type { ProviderState } from './provider-state.js';
-import { countUse, embeddingSizeSchema, matchingRules } from './script.js';
+import { countUse, embeddingSizeSchema, matchingRules, takeDelayMs } from './script.js';
 
 const DEFAULT_SIZE = 768;
 
@@ -24,14 +24,16 @@ type EmbeddingAnswer =
   | { readonly errorStatus: number; readonly text: string }
   | { readonly object: 'list'; readonly model: string; readonly data: readonly object[] };
 
-export function embeddingList(state: ProviderState, body: unknown): EmbeddingAnswer {
+export function embeddingList(state: ProviderState, body: unknown): { readonly answer: EmbeddingAnswer; readonly delayMs: number } {
   const { model, input, dimensions, encoding_format } = requestSchema.catch(() => requestSchema.parse({})).parse(body);
   const script = (state.script ?? []).filter(({ embedding, status }) => embedding !== undefined || status !== undefined);
-  const rules = input.map((text) => matchingRules(script, { provider: state.name, model, text }).at(0));
+  const requests = input.map((text) => ({ provider: state.name, model, text }));
+  const rules = requests.map((request) => matchingRules(script, request).at(0));
   const failing = rules.find((rule) => rule?.status !== undefined);
+  const delayMs = takeDelayMs(state.script ?? [], requests, failing === undefined ? compact(rules) : [failing]);
   if (failing?.status !== undefined) {
     countUse(failing);
-    return { errorStatus: failing.status, text: failing.text ?? '' };
+    return { answer: { errorStatus: failing.status, text: failing.text ?? '' }, delayMs };
   }
   for (const rule of uniq(compact(rules))) countUse(rule);
   const data = input.map((text, index) => {
@@ -40,5 +42,5 @@ export function embeddingList(state: ProviderState, body: unknown): EmbeddingAns
     // OpenAI's SDKs request base64 by default.
     return { object: 'embedding', index, embedding: encoding_format === 'base64' ? toBase64(vector) : vector };
   });
-  return { object: 'list', model, data };
+  return { answer: { object: 'list', model, data }, delayMs };
 }

@@ -1,9 +1,9 @@
-import { chatAnswer } from './chat-answer.js';
+import { chatAnswer, takeChatDelayMs } from './chat-answer.js';
 import { type ProtocolName, protocolForDialect, textInDialect, usageInDialect } from './dialects.js';
 import { embeddingList } from './embeddings.js';
 import { GEMINI_CHAT_PATH, readGeminiCompletion } from './gemini.js';
 import { type Completion, firstModelOfferedInPrompt, readCompletion } from './prompt.js';
-import type { ProviderState } from './provider-state.js';
+import { ProviderState } from './provider-state.js';
 import { rejectionOf } from './request-rules.js';
 import { type CompletionContent, chunkedBody, type Protocol } from './response.js';
 import { readResponsesCompletion } from './responses-api.js';
@@ -62,6 +62,9 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   const rejection = protocolName === 'openai' ? rejectionOf(dialect, requestBody) : undefined;
   if (rejection !== undefined) return jsonResponse(rejection, 400);
   const answer = chatAnswer(state, completionNumber, completion);
+  // The behaviour may change during the delay, which must not affect this reply.
+  const { kind } = state.behaviour;
+  await ProviderState.delay(state, takeChatDelayMs(state, completion, answer), request.signal);
   if (answer.errorStatus !== undefined) return statusResponse(state, answer.errorStatus, answer);
   const protocol = protocolForDialect(dialect, protocolName, answer.calls);
   const content: CompletionContent = {
@@ -71,7 +74,6 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
     text: textInDialect(dialect, answer.text),
     usage: usageInDialect(dialect, usageOf(state)),
   };
-  const { kind } = state.behaviour;
   if (kind === 'broken-json') return malformedResponse(stream, protocol);
   const isTruncated = kind === 'truncated-stream';
   if (stream) return new Response(chunkedBody(protocol.stream(content), isTruncated), { headers: { 'content-type': protocol.streamType } });
@@ -87,7 +89,8 @@ async function handleEmbeddings(state: ProviderState, request: Request): Promise
   state.nextNumber();
   const errorResponse = await delayOrReject(state, request);
   if (errorResponse !== undefined) return errorResponse;
-  const answer = embeddingList(state, body);
+  const { answer, delayMs } = embeddingList(state, body);
+  await ProviderState.delay(state, delayMs, request.signal);
   if ('errorStatus' in answer) return statusResponse(state, answer.errorStatus, answer);
   const { prompt } = usageOf(state);
   return jsonResponse({ ...answer, usage: { prompt_tokens: prompt, total_tokens: prompt } });

@@ -10,7 +10,7 @@ export function previewResponse(script: readonly ScriptRule[], provider: string,
   const state = new ProviderState(provider);
   // A preview gets copies, so that it uses up no rule.
   state.script = script.filter(({ status }) => status === undefined).map((rule) => ({ ...rule }));
-  if (!('messages' in body)) return embeddingList(state, body);
+  if (!('messages' in body)) return embeddingList(state, body).answer;
   const request = readCompletion(body);
   const { text, calls } = chatAnswer(state, 1, request);
   const content = { provider, number: 1, model: request.model, text, usage: { prompt: 1, completion: 1 } };

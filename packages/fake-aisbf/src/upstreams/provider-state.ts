@@ -6,6 +6,9 @@ const MAX_REQUESTS_KEPT = 1_000;
 const MAX_BODIES_KEPT = 100;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
+const sleepUnlessAborted = (ms: number, signals: AbortSignal[]): Promise<void> =>
+  sleep(Math.min(ms, MAX_TIMER_MS), undefined, { signal: AbortSignal.any(signals) }).catch(() => undefined);
+
 export class ProviderState {
   readonly name: string;
   /** The model that the provider names when AISBF asks it to choose one. If null, it chooses the first model offered in the prompt. */
@@ -16,6 +19,8 @@ export class ProviderState {
   #behaviour: Behaviour = { kind: 'answer' };
   /** A change of behaviour aborts this controller, which ends all calls of `wait`. */
   #changed = new AbortController();
+  /** One controller for each reply that a rule is delaying. */
+  readonly #delays = new Set<AbortController>();
   #count = 0;
   readonly #requests: UpstreamRequest[] = [];
 
@@ -63,8 +68,24 @@ export class ProviderState {
     state.#requests.length = 0;
   }
 
+  /** Waits for the delay of a rule. Unlike `wait`, it outlasts a change of behaviour. */
+  static async delay(state: ProviderState, ms: number, client: AbortSignal): Promise<void> {
+    if (ms === 0) return;
+    const ended = new AbortController();
+    state.#delays.add(ended);
+    await sleepUnlessAborted(ms, [ended.signal, client]);
+    state.#delays.delete(ended);
+  }
+
+  /** Sends the replies that rules are delaying, and returns their number. */
+  static endDelays(state: ProviderState): number {
+    const count = state.#delays.size;
+    for (const delay of state.#delays) delay.abort();
+    return count;
+  }
+
   /** Waits for `ms`, or until the behaviour changes or the client disconnects. */
   async wait(ms: number, client: AbortSignal): Promise<void> {
-    await sleep(Math.min(ms, MAX_TIMER_MS), undefined, { signal: AbortSignal.any([this.#changed.signal, client]) }).catch(() => undefined);
+    await sleepUnlessAborted(ms, [this.#changed.signal, client]);
   }
 }

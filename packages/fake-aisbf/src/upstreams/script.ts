@@ -3,7 +3,12 @@ import { z } from 'zod';
 const MAX_EMBEDDING_SIZE = 16_384;
 const REPLY_KEYS = ['text', 'json', 'toolCall', 'toolCalls', 'embedding', 'status'] as const;
 
-const isOneReply = (keys: readonly (typeof REPLY_KEYS)[number][]): boolean =>
+type ReplyKey = (typeof REPLY_KEYS)[number];
+
+const replyKeysOf = (rule: { readonly [key in ReplyKey]?: unknown }): readonly ReplyKey[] =>
+  REPLY_KEYS.filter((key) => rule[key] !== undefined);
+
+const isOneReply = (keys: readonly ReplyKey[]): boolean =>
   keys.length === 1 || (keys.length === 2 && keys.includes('status') && keys.includes('text'));
 
 const conditionSchema = z.strictObject({
@@ -28,6 +33,8 @@ const ruleSchema = z
     when: conditionSchema.optional(),
     /** The rule decides only this many requests, counted over all providers. By default there is no limit. */
     times: z.int().positive().optional(),
+    /** The provider waits this many milliseconds before it responds. A rule without a reply only delays, and other rules give the reply. */
+    delayMs: z.number().min(0).optional(),
     /** The provider fails with this HTTP status. `text` is then the message of its error. */
     status: z.int().min(400).max(599).optional(),
     text: z.string().optional(),
@@ -38,15 +45,15 @@ const ruleSchema = z
     toolCalls: z.array(toolCallSchema).min(1).optional(),
     embedding: z.union([z.array(z.number()), z.strictObject({ size: embeddingSizeSchema })]).optional(),
   })
-  .refine((rule) => isOneReply(REPLY_KEYS.filter((key) => rule[key] !== undefined)), {
-    error: `a rule needs exactly one of ${REPLY_KEYS.join(', ')}, or status with text`,
+  .refine((rule) => (replyKeysOf(rule).length === 0 ? rule.delayMs !== undefined : isOneReply(replyKeysOf(rule))), {
+    error: `a rule needs exactly one of ${REPLY_KEYS.join(', ')}, or status with text, or only delayMs`,
   });
 
 /** The first matching rule decides. A request that matches no rule gets the default response. */
 export const scriptSchema = z.array(ruleSchema);
 export type ScriptRule = z.infer<typeof ruleSchema>;
 
-interface ReceivedRequest {
+export interface ReceivedRequest {
   readonly provider: string;
   readonly model: string;
   readonly text: string;
@@ -73,6 +80,18 @@ export function matchingRules(
     const historyMatches = (when.after ?? []).every((part) => text.includes(part));
     return providerMatches && modelMatches && textMatches && historyMatches;
   });
+}
+
+/**
+ * Returns the first delay among the rules that gave the reply and the matching rules that only delay. It counts a use of the latter kind.
+ * @param requests one chat, or each input of a request for embeddings
+ */
+export function takeDelayMs(script: readonly ScriptRule[], requests: readonly ReceivedRequest[], replying: readonly ScriptRule[]): number {
+  const withoutReply = script.filter((rule) => replyKeysOf(rule).length === 0);
+  const delaying = requests.flatMap((request) => matchingRules(withoutReply, request));
+  const first = script.find((rule) => delaying.includes(rule) || (replying.includes(rule) && rule.delayMs !== undefined));
+  if (first !== undefined && delaying.includes(first)) countUse(first);
+  return first?.delayMs ?? 0;
 }
 
 /** @throws if a rule is malformed or names a provider that is not in `providers` */

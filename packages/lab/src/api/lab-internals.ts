@@ -25,9 +25,11 @@ export interface LabInternals {
   /** The addresses at which the variables of the cluster file say that the stores are. */
   readonly storeAddresses: EditableValue<Pick<LabAddresses, 'mysql' | 'redis'>>;
   /** Saves and restores the settings of the fake providers. */
-  readonly providerSettings: Pick<ProviderSettings, 'clearRequests' | 'save' | 'restore' | 'script'>;
+  readonly providerSettings: Pick<ProviderSettings, 'clearRequests' | 'endDelays' | 'put' | 'save' | 'restore' | 'script'>;
   /** Sets a script like `upstreams.script`, but leaves warnings to the caller. */
   loadScript(rules: readonly ScriptRule[]): Promise<void>;
+  /** The absolute path of the option `cluster`, if the lab was started with it. */
+  readonly userClusterFile?: string;
   /** The faults that the lab was started with, in the given order. */
   readonly startFaults: readonly TargetedFault[];
   /** The diagnosis that each of `startFaults` should produce. Nodes and other components have their names from the cluster file. */

@@ -1,9 +1,11 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { sum } from 'es-toolkit';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { noop, sum } from 'es-toolkit';
 import { ensureStartedNodeReady } from '../components/nodes/ready.js';
 import { clearResponseCaches, deleteRedisKeys } from '../faults/helpers/delete-redis-keys.js';
 import { hasCooldown } from '../faults/helpers/provider-fault.js';
+import { send } from '../support/send.js';
 import type { FaultInjector } from './fault-injector.js';
 import type { Lab } from './lab.js';
 import type { LabNode } from './lab-parts.js';
@@ -14,6 +16,13 @@ const FAILURE_LINE = 'PROVIDER FAILURE RECORDED';
 const PROVIDER_STATE_KEYS = ['*aisbf:provider_disabled:', '*aisbf:adaptive_rate_limiter:'];
 /** A released node whose cache is not in Redis keeps the same in these files. */
 const PROVIDER_STATE_FILES = ['cache.db', 'cache.db-wal', 'cache.db-shm', 'cache'];
+
+/** A node needs a moment to cache a reply, or to make its next call to a provider. */
+const SETTLE_MS = 150;
+/** A frozen node never responds. */
+const ROUND_TRIP_TIMEOUT_MS = 2000;
+/** A client that keeps sending during the reset must not hold it up for ever. */
+const MAX_SETTLE_ROUNDS = 10;
 
 const failuresAtLastReset = new WeakMap<Lab, number>();
 
@@ -37,9 +46,23 @@ async function restoreNode(lab: Lab, node: LabNode): Promise<void> {
   await ensureStartedNodeReady(lab, node);
 }
 
+/** Lets the chats that a rule is delaying finish now. Otherwise their replies would reach the cache of the next test. */
+async function finishDelayedChats({ internals: { providerSettings } }: Lab, nodes: readonly LabNode[]): Promise<void> {
+  const ended = await providerSettings.endDelays();
+  // With a delay in the script, a chat may still be on its way to a provider.
+  if (ended === 0 && providerSettings.script.every(({ delayMs }) => delayMs === undefined)) return;
+  for (let round = 0; round < MAX_SETTLE_ROUNDS; round += 1) {
+    // The round trip makes the wait longer for a busy node.
+    await Promise.all(nodes.map(({ url }) => send(`${url}/`, { timeoutMs: ROUND_TRIP_TIMEOUT_MS }).catch(noop)));
+    await sleep(SETTLE_MS);
+    if ((await providerSettings.endDelays()) === 0) return;
+  }
+}
+
 export async function resetLab(lab: Lab, injector: FaultInjector): Promise<void> {
   const nodes = [...lab.nodes, lab.staging];
   await injector.revertAll();
+  await finishDelayedChats(lab, nodes);
   // A call to a provider that misbehaved may still be under way, and fail later.
   const providersMisbehaved = await lab.internals.providerSettings.restore();
   const hasNewFailures = (await countFailures(nodes)) !== (failuresAtLastReset.get(lab) ?? 0);

@@ -4,6 +4,7 @@ type Control = (method: 'PUT' | 'POST', path: string, body?: object) => Promise<
 
 const DEFAULTS: ReadonlyMap<string, object> = new Map([
   ['/script', []],
+  ['/expected-replies', []],
   ['/dialect', { dialect: 'plain' }],
 ]);
 
@@ -20,8 +21,9 @@ export class ProviderSettings {
     this.#control = control;
   }
 
+  /** All rules in force: the caller's, then the replies that a team's specs expect. */
   get script(): readonly ScriptRule[] {
-    return scriptSchema.parse(this.#current.get('/script'));
+    return ['/script', '/expected-replies'].flatMap((path) => scriptSchema.parse(this.#current.get(path)));
   }
 
   async put(path: string, body: object): Promise<void> {
@@ -30,7 +32,7 @@ export class ProviderSettings {
     this.#behaviourChanged ||= path.endsWith('/behaviour');
   }
 
-  /** Makes every provider respond normally. The settings at `/script` and `/dialect` stay as they are. */
+  /** Makes every provider respond normally. The rules and the dialect stay as they are. */
   async revertBehaviours(): Promise<void> {
     await this.#control('POST', '/revert');
     for (const path of this.#current.keys()) if (!DEFAULTS.has(path)) this.#current.delete(path);
@@ -38,6 +40,11 @@ export class ProviderSettings {
 
   async clearRequests(): Promise<void> {
     await this.#control('POST', '/clear-requests');
+  }
+
+  /** Sends the replies that rules are delaying, and returns their number. */
+  async endDelays(): Promise<number> {
+    return Number(await this.#control('POST', '/end-delays'));
   }
 
   save(): void {
