@@ -6,6 +6,7 @@ import type { RedisServer } from '../components/stores/redis.js';
 import type { DockerHandles } from '../engines/docker/handles.js';
 import type { LabPlan, RunningLab } from '../engines/engine.js';
 import type { LabWatchdog } from '../engines/process/warden.js';
+import { clearResponseCaches } from '../faults/helpers/delete-redis-keys.js';
 import { clusterDocument, clusterEnv, clusterText, type LabAddresses } from '../generated-files/cluster-document.js';
 import { chooseById } from '../support/choose-by-id.js';
 import { createEditableValue } from '../support/edits.js';
@@ -83,7 +84,7 @@ export function assembleLab(parts: LabParts): RunningLab {
       extraDatabases.push(second);
       return second;
     },
-    ...omitUndefined({ docker: parts.docker }),
+    ...omitUndefined({ docker: parts.docker, userClusterFile: plan.userClusterFile }),
     cluster,
     storeAddresses: createEditableValue({ mysql: addresses.mysql, redis: addresses.redis }),
     providerSettings: parts.upstreams.settings,
@@ -97,6 +98,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     inject: (fault, options) => injector.inject(fault, options),
     revert: () => injector.revertAll(),
     reset: () => resetLab(lab, injector),
+    clearCache: () => clearResponseCaches(lab),
     diagnose: (options) => diagnose(lab, options),
     token: (identity) => identityToken(lab, identity),
     clientOptions: (identity, options) => clientOptions(lab, identity, options),

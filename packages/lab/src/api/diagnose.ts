@@ -2,7 +2,7 @@ import type { Finding } from 'aisbf-check/runs';
 import { groupBy, mapValues } from 'es-toolkit';
 import { z } from 'zod';
 import { chooseById } from '../support/choose-by-id.js';
-import { LabUsageError } from '../support/errors.js';
+import { loadWithChecker } from '../support/load-with-checker.js';
 import type { DiagnoseOptions, Diagnosis, LabFinding } from './diagnosis.js';
 import type { Lab } from './lab.js';
 import { parseOptions } from './options.js';
@@ -14,17 +14,6 @@ const optionsSchema = z.strictObject({
   record: z.string().optional(),
 });
 
-/** The checker is loaded on first use, so that a lab also runs without it. */
-async function loadChecker() {
-  try {
-    const [{ allChecks }, { runChecksOnLab }] = await Promise.all([import('aisbf-check/runs'), import('../uses/shared/diagnose-lab.js')]);
-    return { allChecks, runChecksOnLab };
-  } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
-    throw new LabUsageError(`Failed to load aisbf-check: ${why}. Please install it beside the lab.`, { cause });
-  }
-}
-
 export function withSuspects(finding: Finding): LabFinding {
   const byKind = groupBy(finding.culprits, ({ factor }) => factor);
   const suspects = mapValues(byKind, (ofKind) => unordered(ofKind.map(({ level }) => level)));
@@ -33,7 +22,9 @@ export function withSuspects(finding: Finding): LabFinding {
 
 export async function diagnose(lab: Lab, options: DiagnoseOptions = {}): Promise<Diagnosis> {
   const { checks, observeMs, record } = parseOptions('diagnose', optionsSchema, options);
-  const { allChecks, runChecksOnLab } = await loadChecker();
+  const [{ allChecks }, { runChecksOnLab }] = await loadWithChecker(() =>
+    Promise.all([import('aisbf-check/runs'), import('../uses/shared/diagnose-lab.js')]),
+  );
   const selectedChecks = checks?.map((id) => chooseById('check', id, allChecks));
   // The checks run in their usual order, whatever the order of the ids. Undefined selects all.
   const orderedChecks = selectedChecks && allChecks.filter((check) => selectedChecks.includes(check));

@@ -47,6 +47,11 @@ export type LabConfig = string | readonly string[];
 
 /** The options of `startLab`. */
 export interface LabOptions {
+  /**
+   * The path of your cluster file. The lab gets its nodes, identities and routes, and the providers return what its specs expect,
+   * unless a rule of `script` decides. None of its secrets is read, and none of its addresses is contacted.
+   */
+  readonly cluster?: string;
   /** Runs your `providers.json`, `rotations.json`, `autoselect.json` and `aisbf.json`, with the lab's stores, keys and endpoints. */
   readonly config?: LabConfig;
   /** A custom cluster. By default the lab runs the cluster of `docs/reference/faults.md`, with the given `nodes`, `contract` and `release`. */
@@ -71,7 +76,7 @@ export interface LabOptions {
   readonly routes?: readonly string[];
   /** Faults that are active from the start, as `ID` or `ID:TARGET`. To add a fault later, use `lab.inject`. */
   readonly faults?: readonly (FaultRequest | FaultId | (string & {}))[];
-  /** Rules for what the fake providers return (`docs/lab-files.md`). `lab.upstreams.script` changes them later. */
+  /** Rules for what the fake providers return, and after what delay (`docs/lab-files.md`). `lab.upstreams.script` changes them later. */
   readonly script?: readonly ScriptRule[];
   /** Recorded responses that providers, nodes or the balancer return, as `aisbf-check reproduce` writes them. */
   readonly replay?: Replay;

@@ -52,8 +52,11 @@ export interface Lab extends DeprecatedNames, AsyncDisposable {
    * cooldowns, counts of failures or `upstreams.requests()`. The nodes restart only if a provider failed or was given a behaviour. Whatever you wrote to MySQL stays.
    */
   reset(): Promise<void>;
+  /** Deletes the responses that the nodes have cached in Redis, so that a repeated request reaches a provider again. */
+  clearCache(): Promise<void>;
   /**
    * Runs the checks of `aisbf-check diagnose` against the lab. A finding does not make it throw.
+   * A lab with `cluster` also runs that file's specs and custom checks, with its permissions and at least `spends`.
    *
    * ```ts
    * const { findings } = await lab.diagnose();

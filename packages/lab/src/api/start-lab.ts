@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { limitAsync } from 'es-toolkit';
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 import { parseScript, type ScriptRule } from 'fake-aisbf/upstreams';
@@ -6,6 +7,7 @@ import { fakeNodeKind } from '../components/nodes/fake-kind.js';
 import type { NodeKind } from '../components/nodes/node-kind.js';
 import { ensureStartedNodeReady } from '../components/nodes/ready.js';
 import { realNodeKind } from '../components/nodes/real-kind.js';
+import { loadExpectedReplies } from '../components/providers/expected-replies.js';
 import { warnOfRouteRules } from '../components/providers/route-rules.js';
 import { upstreamNames } from '../components/providers/upstream-hosts.js';
 import { replayFault, withReplayPaused } from '../components/replay/replay-fault.js';
@@ -16,6 +18,7 @@ import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault } fro
 import { assertFaultIsActive } from '../faults/with-faults.js';
 import { makeSecrets } from '../generated-files/secrets.js';
 import { LabNotStarted, LabUsageError, toStartError } from '../support/errors.js';
+import { loadWithChecker } from '../support/load-with-checker.js';
 import { omitUndefined } from '../support/omit-undefined.js';
 import { withProviderTypes } from '../team-files/aisbf-config/provider-types.js';
 import { withConfig, withRoutesOfConfig } from '../team-files/aisbf-config/with-config.js';
@@ -24,6 +27,7 @@ import { narrowLabSpec } from '../topology/narrow.js';
 import { randomizeNames } from '../topology/randomize-names.js';
 import type { LabSpec } from '../topology/spec.js';
 import type { PlannedVariation } from '../variations/plan-variation.js';
+import { checkLabOptions } from './check-lab-options.js';
 import type { Lab, TargetedFault } from './lab.js';
 import type { ContainerChoices, EngineName, LabOptions, NodeKindName } from './lab-options.js';
 import type { LabNode } from './lab-parts.js';
@@ -141,17 +145,28 @@ async function startNodesWithVariation(lab: RunningLab, faults: readonly Targete
  * await lab.inject('node-lacks-rotation', { on: 'aisbf-2' });
  * const { findings } = await lab.diagnose();
  *
- * @throws LabUsageError for an unknown fault, target or option value, before anything starts
+ * @throws LabUsageError for an unknown fault, target, option or option value, before anything starts
  * @throws LabNotStarted if the lab does not start or a fault does not take effect. Everything has been stopped by then.
  */
 export async function startLab(options: LabOptions = {}): Promise<Lab> {
+  checkLabOptions(options);
+  if (options.cluster !== undefined) {
+    const { planClusterOption } = await loadWithChecker(() => import('../team-files/cluster-file/user-lab.js'));
+    const { options: planned, expectedReplies } = await planClusterOption(options.cluster, options);
+    return start(planned, { expectedReplies });
+  }
   if (options.variation === undefined) return start(options);
   const { planVariation } = await import('../variations/plan-variation.js');
   const variation = planVariation(options.variation, options);
-  return start(variation.options, variation);
+  return start(variation.options, { variation });
 }
 
-async function start(options: LabOptions, variation?: PlannedVariation): Promise<Lab> {
+interface Planned {
+  readonly variation?: PlannedVariation;
+  readonly expectedReplies?: readonly ScriptRule[];
+}
+
+async function start(options: LabOptions, { variation, expectedReplies }: Planned = {}): Promise<Lab> {
   const spec = labSpecForOptions(options);
   const script = scriptFor(options, spec);
   const requestedFaults = (options.faults ?? []).map((request) => findFault(request, spec));
@@ -176,7 +191,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
     nodeKind,
     ...header,
     ...containers,
-    ...omitUndefined({ undeclared }),
+    ...omitUndefined({ undeclared, userClusterFile: options.cluster && resolve(options.cluster) }),
     ...variation?.plan,
   };
   const lab = await engine.start(plan).catch((cause: unknown) => {
@@ -184,6 +199,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
   });
   try {
     if (script.length > 0) await lab.internals.loadScript(script);
+    if (expectedReplies !== undefined) await loadExpectedReplies(lab, expectedReplies);
     // `lab.reset` returns the fake providers to the settings that are saved here.
     lab.internals.providerSettings.save();
     const faults = requestedFaults.map(({ fault, target }) => fault.on(lab, target));

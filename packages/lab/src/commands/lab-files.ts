@@ -37,7 +37,9 @@ async function writeDefaultClusterFile(lab: Lab, origin: LabOrigin): Promise<str
  * @param userFile the user's real cluster file, if the lab imitates that cluster; the lab then writes a copy with its own addresses
  */
 export async function writeLabFiles(lab: Lab, origin: LabOrigin, userFile?: UserClusterFile): Promise<LabFiles> {
-  const clusterFile = await (userFile === undefined ? writeDefaultClusterFile(lab, origin) : writeLabClusterFile(lab, userFile, origin));
+  const clusterFile = await (userFile === undefined
+    ? writeDefaultClusterFile(lab, origin)
+    : writeLabClusterFile(lab, userFile, { origin }));
   const envFile = join(labFolder(lab), 'lab.env');
   const mysqlLogin = join(labFolder(lab), 'my.cnf');
   // The variables of the user's real cluster file are emptied, so that a command cannot load that file by mistake.

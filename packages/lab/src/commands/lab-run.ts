@@ -10,7 +10,7 @@ import { startLab } from '../api/start-lab.js';
 import { omitUndefined } from '../support/omit-undefined.js';
 import { readDataFile } from '../team-files/cluster-file/read-data-file.js';
 import { ignoredSettingLines } from '../uses/reproduce/on-files/node-kind.js';
-import { planLabFromClusterFile } from './lab-cluster-option.js';
+import { loadClusterOption } from './lab-cluster-option.js';
 import { CommandNotRun, runToolOrCommand } from './lab-exec.js';
 import { defaultClusterText, type LabFiles, writeLabFiles } from './lab-files.js';
 import { planLabFrom } from './lab-from-option.js';
@@ -109,6 +109,13 @@ async function install({ release }: LabCommandOptions): Promise<void> {
   await installReal({ log, ...(release === undefined ? {} : { releases: [release] }) });
 }
 
+/** `--nodes` and `--contract` have defaults, which must not contradict a cluster file. */
+async function describeCluster(options: LabCommandOptions): Promise<LabOptions> {
+  const { cluster, config, from, nodes, contract } = options;
+  if (cluster !== undefined) return omitUndefined({ cluster, config });
+  return { ...(from === undefined ? omitUndefined({ config }) : await planLabFrom(from, options)), nodes, contract };
+}
+
 /**
  * Only the command writes to stdout.
  * @param subcommands the names of the subcommands of aisbf-check, which are valid commands too
@@ -119,18 +126,14 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     await install(options);
     return 0;
   }
-  const userLab = options.cluster === undefined ? undefined : await planLabFromClusterFile(options.cluster, options, command, log);
-  const loadFromOption = async (): Promise<LabOptions> =>
-    options.from === undefined ? omitUndefined({ config: options.config }) : planLabFrom(options.from, options);
-  const baseOptions = userLab?.options ?? (await loadFromOption());
+  const userFile = options.cluster === undefined ? undefined : await loadClusterOption(options.cluster, options, command, log);
+  const baseOptions = await describeCluster(options);
   const script = options.script === undefined ? [] : await readDataFile(options.script, 'script', scriptSchema);
   const labOptions: LabOptions = {
     ...baseOptions,
-    nodes: options.nodes,
     engine: options.engine,
     ...containersOf(options),
     nodeKind: options.nodeKind,
-    contract: options.contract,
     ...omitUndefined({ release: options.release }),
     repair: options.repair ?? false,
     faults: [...(baseOptions.faults ?? []), ...options.fault],
@@ -153,8 +156,8 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
   await using lab = labOrSignal;
   try {
     for (const line of ignoredSettingLines(lab.spec, lab.nodeKind, 'start the lab')) log(`${upperFirst(line)}.`);
-    const files = await writeLabFiles(lab, options.origin, userLab?.file);
-    if (userLab === undefined && command.length > 0) {
+    const files = await writeLabFiles(lab, options.origin, userFile);
+    if (userFile === undefined && command.length > 0) {
       log(`The command gets the lab's own cluster file, ${files.clusterFile}. To run your specs, add --cluster FILE.`);
     }
     return await runInLab(files, lab, options, command, subcommands);

@@ -13,6 +13,8 @@ export interface StoreServer {
 
 /** Describes the lab that an engine should start. */
 export interface LabPlan {
+  /** The absolute path of the cluster file that the lab imitates. */
+  readonly userClusterFile?: string;
   readonly spec: LabSpec;
   readonly secrets: LabSecrets;
   readonly nodeKind: NodeKind;

@@ -1,6 +1,7 @@
 import { expect, type TestAPI, test, vi } from 'vitest';
 import { LabUsageError } from '../../support/errors.js';
 import { logInTests } from '../../support/log-in-tests.js';
+import { checkLabOptions } from '../check-lab-options.js';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
 import { equalsInAnyOrder } from '../unordered-names.js';
@@ -39,6 +40,7 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
  * });
  */
 export function testWithLab({ timeoutMs = DEFAULT_TIMEOUT_MS, ...options }: LabTestOptions = {}): TestAPI<LabFixtures> {
+  checkLabOptions(options, ['timeoutMs']);
   // Vitest counts the setup of a fixture against the test, and its default of 5 s is too short for a lab.
   const limitMs = Math.min(timeoutMs, MAX_TIMER_MS);
   vi.setConfig({ testTimeout: limitMs, hookTimeout: limitMs });

@@ -29,7 +29,10 @@ export interface Upstreams {
   behave(name: string, behaviour: Behaviour): Promise<void>;
   /** Sets the format of every provider's successful responses. */
   speak(dialect: Dialect): Promise<void>;
-  /** Sets what providers return: a text, JSON, a tool call, an embedding or an error. Each call replaces all rules. {@link revert} keeps them. */
+  /**
+   * Sets what providers return, and after what delay. Each call replaces all your earlier rules, and {@link revert} keeps them.
+   * Nodes still return the responses that they have cached, until you call `lab.clearCache()`.
+   */
   script(rules: readonly ScriptRule[]): Promise<void>;
   /**
    * Sets the model that a provider picks when a node asks it to choose from a list of models (AISBF's "autoselect").

@@ -33,16 +33,25 @@ export function upstreamNameOf({ providers }: LabSpec, id: string): string {
   return providers.find((provider) => provider.host === host)?.id ?? id;
 }
 
+/** A spec may name a provider that the files lack. That fails the spec, not the start of the lab. */
+export const withKnownProviders = (rules: readonly ScriptRule[], spec: LabSpec): readonly ScriptRule[] =>
+  rules.filter(({ when }) => when?.provider === undefined || upstreamNames(spec).includes(when.provider));
+
+/** Makes each rule name the fake provider that serves its provider. */
+export function forSharedEndpoints(rules: readonly ScriptRule[], spec: LabSpec): readonly ScriptRule[] {
+  return parseScript(rules, upstreamNames(spec)).map((rule) =>
+    rule.when?.provider === undefined ? rule : { ...rule, when: { ...rule.when, provider: upstreamNameOf(spec, rule.when.provider) } },
+  );
+}
+
 /** Lets callers name a shared fake provider by any of its ids. */
 export function withSharedEndpoints(upstreams: Upstreams, spec: LabSpec): Upstreams {
   const shared = (id: string): string => upstreamNameOf(spec, id);
-  const sharedRule = (rule: ScriptRule): ScriptRule =>
-    rule.when?.provider === undefined ? rule : { ...rule, when: { ...rule.when, provider: shared(rule.when.provider) } };
   return {
     ...upstreams,
     endpoint: (id) => upstreams.endpoint(shared(id)),
     behave: (id, behaviour) => upstreams.behave(shared(id), behaviour),
-    script: async (rules) => upstreams.script(parseScript(rules, upstreamNames(spec)).map(sharedRule)),
+    script: async (rules) => upstreams.script(forSharedEndpoints(rules, spec)),
     select: (id, modelId) => upstreams.select(shared(id), modelId),
     count: (id) => upstreams.count(shared(id)),
     requests: (id) => upstreams.requests(shared(id)),

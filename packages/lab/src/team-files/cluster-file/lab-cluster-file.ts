@@ -24,6 +24,13 @@ export const ALL_PERMISSIONS: Cluster['allow'] = ['spends', 'mutates', 'harm'];
 const FILE_NAME = 'aisbf-check.yaml';
 const CUSTOM_CHECKS_FOLDER = 'checks';
 
+interface CopyOptions {
+  /** How `aisbf-check lab` was called, if it started the lab. */
+  readonly origin?: Cluster['lab'];
+  /** The default is every permission. */
+  readonly allow?: Cluster['allow'];
+}
+
 const userFileSchema = z.looseObject({ specs: z.unknown().optional() });
 
 /** A ticket may leave a header to the cluster file, so the lab's file keeps the names. Nodes would act on a made-up forwarding header. */
@@ -33,7 +40,8 @@ function placeholderHeaders(headers: Readonly<Record<string, string>>): Readonly
 }
 
 /** Renders the user's file with the lab's addresses and secrets. Only chosen keys are copied, so no real address can get into the result. */
-function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile, origin: Cluster['lab']): string {
+export function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile, options: CopyOptions): string {
+  const { origin, allow = ALL_PERMISSIONS } = options;
   const { specs, ...userSettings } = userFileSchema.parse(written);
   const { identities, convergence, redis, entry } = lab.internals.cluster.current();
   const unscripted = unscriptedExpectations(cluster, lab.internals.providerSettings.script);
@@ -54,7 +62,7 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile, o
       .map(({ listsIdentities, identities: callers, ...route }) => (listsIdentities ? { ...route, identities: callers } : route)),
     // The convergence check changes the cluster, so production needs `inProduction`. In a lab, the changes are harmless.
     convergence: { ...convergence, ...cluster.convergence, inProduction: true },
-    allow: ALL_PERMISSIONS,
+    allow,
     lab: origin ?? { options: { cluster: [path] } },
     copyOf: resolve(path),
     specs: specs === undefined ? undefined : [],
@@ -63,10 +71,9 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile, o
 
 /**
  * Writes the cluster file with which the user's specs and custom checks run in the lab. A symlink beside it points to the user's checks.
- * @param origin how `aisbf-check lab` was called, if it started the lab
  * @returns its path
  */
-export async function writeLabClusterFile(lab: Lab, userFile: UserClusterFile, origin?: Cluster['lab']): Promise<string> {
+export async function writeLabClusterFile(lab: Lab, userFile: UserClusterFile, options: CopyOptions = {}): Promise<string> {
   const userFolder = resolve(dirname(userFile.path));
   // The `warden` is the lab's watchdog. It owns the lab's temporary folder and removes that folder at the end.
   const labFolder = lab.internals.warden.dir;
@@ -74,6 +81,6 @@ export async function writeLabClusterFile(lab: Lab, userFile: UserClusterFile, o
   const checks = join(userFolder, CUSTOM_CHECKS_FOLDER);
   if (existsSync(checks)) await symlink(checks, join(clusterFolder, CUSTOM_CHECKS_FOLDER));
   const file = join(clusterFolder, FILE_NAME);
-  await writeFile(file, labClusterText(lab, userFile, origin), { mode: 0o600, flag: 'wx' });
+  await writeFile(file, labClusterText(lab, userFile, options), { mode: 0o600, flag: 'wx' });
   return file;
 }

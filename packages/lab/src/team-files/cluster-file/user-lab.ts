@@ -1,6 +1,9 @@
 import type { Cluster } from 'aisbf-check';
+import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
+import type { ScriptRule } from 'fake-aisbf/upstreams';
 import type { LabConfig, LabOptions, NodeKindName } from '../../api/lab-options.js';
-import { upstreamNames } from '../../components/providers/upstream-hosts.js';
+import { withKnownProviders } from '../../components/providers/upstream-hosts.js';
+import { omitUndefined } from '../../support/omit-undefined.js';
 import { withConfig } from '../aisbf-config/with-config.js';
 import { labShapeFromClusterFile } from './declared-shape.js';
 import { expectedResponses } from './expected-responses.js';
@@ -16,9 +19,22 @@ export function planLabFor(cluster: Cluster, config?: LabConfig, nodeKind?: Node
   const { undeclared, upstreamHeader, departures = [], ...shape } = labShapeFromClusterFile(cluster);
   const stores = (['mysql', 'redis'] as const).filter((store) => !undeclared.includes(store));
   const spec = config === undefined ? shape.spec : withConfig(shape.spec, config, { nodeKind, stores });
-  // A spec may name a provider that the files lack. That fails the spec, not the start of the lab.
-  const script = expectedResponses(cluster).filter(
-    ({ when }) => when?.provider === undefined || upstreamNames(spec).includes(when.provider),
-  );
+  const script = withKnownProviders(expectedResponses(cluster), spec);
   return { options: { shape: { spec, undeclared }, upstreamHeader, script }, notes: departures };
+}
+
+/** Plans the lab of the option `cluster`, and logs what it has to invent. The caller's `script` stays apart from the expected replies. */
+export async function planClusterOption(
+  path: string,
+  options: LabOptions,
+): Promise<{ readonly options: LabOptions; readonly expectedReplies: readonly ScriptRule[] }> {
+  const { config, ...others } = options;
+  const { release, nodeKind, log } = options;
+  const { cluster } = await loadClusterWithoutSecrets(path);
+  const planned = planLabFor({ ...cluster, ...omitUndefined({ release }) }, config, nodeKind);
+  const { script: expectedReplies = [], ...shape } = planned.options;
+  if (config === undefined) log?.('Providers and routes are simulated. To test your own routes, add --config DIR.');
+  for (const note of planned.notes) log?.(note);
+  if (expectedReplies.length > 0) log?.('Providers return what your specs expect, so a pass says nothing about your models.');
+  return { options: { ...others, ...shape }, expectedReplies };
 }

@@ -1,9 +1,12 @@
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Document, type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check/runs';
+import { type Document, loadClusterWithoutSecrets, type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check/runs';
+import { union } from 'es-toolkit';
 import { parseDocument } from 'yaml';
 import type { Lab } from '../../api/lab.js';
 import { startOtherClients } from '../../components/other-clients.js';
 import { writeClusterFile } from '../../generated-files/write-cluster-file.js';
+import { writeLabClusterFile } from '../../team-files/cluster-file/lab-cluster-file.js';
 
 export interface CheckLabOptions extends Omit<RunChecksOptions, 'cluster' | 'env'> {
   /** The minimum time for which nodes are observed, in milliseconds. The default comes from the cluster file. */
@@ -12,10 +15,21 @@ export interface CheckLabOptions extends Omit<RunChecksOptions, 'cluster' | 'env
   readonly completions?: number | undefined;
 }
 
+/** A test must see what the team's own runs see, so it gets the file's permissions. Without `spends`, no spec could chat. */
+async function copyUserFile(lab: Lab, path: string): Promise<{ readonly file: string; readonly text: string }> {
+  const userFile = { ...(await loadClusterWithoutSecrets(path)), path };
+  const file = await writeLabClusterFile(lab, userFile, { allow: union(userFile.cluster.allow, ['spends']) });
+  return { file, text: await readFile(file, 'utf8') };
+}
+
 /** Runs checks against a lab as a user would, with nothing but its cluster file and environment variables. */
 export async function runChecksOnLab(lab: Lab, { observeMs, completions, ...options }: CheckLabOptions = {}): Promise<RunChecksResult> {
-  const file = join(lab.internals.warden.dir, 'checks.yaml');
-  const clusterYaml = parseDocument(lab.clusterFile);
+  const { userClusterFile, warden } = lab.internals;
+  const { file, text } =
+    userClusterFile === undefined
+      ? { file: join(warden.dir, 'checks.yaml'), text: lab.clusterFile }
+      : await copyUserFile(lab, userClusterFile);
+  const clusterYaml = parseDocument(text);
   if (observeMs !== undefined) clusterYaml.setIn(['limits', 'observeMs'], observeMs);
   if (completions !== undefined) clusterYaml.setIn(['budget', 'completions'], completions);
   await writeClusterFile(file, clusterYaml.toJS());

@@ -1,0 +1,63 @@
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Lab } from 'aisbf-check-lab';
+import { testWithLab } from 'aisbf-check-lab/vitest';
+import { afterAll, expect } from 'vitest';
+import { chatAs } from './client.js';
+
+const CLUSTER = `
+nodes: [{ id: eu-1, url: "http://eu-1.invalid" }, { id: eu-2, url: "http://eu-2.invalid" }]
+identities: [{ username: helpbot, role: admin, token: { file: no-such-file } }]
+specs:
+  - { name: knows the warranty, as: helpbot, chat: { model: northwind/big, prompt: "Warranty?" }, expect: { content: { contains: 5 years } } }
+`;
+const HOUR_MS = 3_600_000;
+
+const folder = await mkdtemp(join(tmpdir(), 'cluster-option-'));
+afterAll(() => rm(folder, { recursive: true }));
+const cluster = join(folder, 'aisbf-check.yaml');
+await writeFile(cluster, CLUSTER);
+
+const test = testWithLab({ cluster, engine: 'native', script: [{ when: { contains: 'Slowly' }, text: 'Late.', delayMs: HOUR_MS }] });
+
+const ask = async (lab: Lab, prompt: string) => (await chatAs(lab, lab.node('eu-2').url, 'helpbot', 'northwind/big', prompt)).text;
+
+test("the replies that the specs expect stay behind the caller's rules", async ({ lab }) => {
+  expect(await ask(lab, 'Warranty?')).toContain('5 years');
+  await lab.upstreams.script([{ when: { contains: 'bike' }, text: '2 years' }]);
+  expect(await ask(lab, 'Warranty? Of a bike.')).toContain('2 years');
+  expect(await ask(lab, 'Warranty? Of a car.')).toContain('5 years');
+});
+
+test('script keeps the cached replies, and clearCache deletes them', async ({ lab }) => {
+  await ask(lab, 'Warranty?');
+  await lab.upstreams.script([{ text: 'None.' }]);
+  expect(await ask(lab, 'Warranty?')).toContain('5 years');
+  await lab.clearCache();
+  expect(await ask(lab, 'Warranty?')).toContain('None.');
+});
+
+test("diagnose runs the file's specs, with spends and no further permission", async ({ lab }) => {
+  await lab.upstreams.script([{ when: { contains: 'Warranty' }, text: 'None.' }]);
+  const record = join(folder, 'run.ndjson');
+  expect(await lab.diagnose({ checks: ['specs'], record })).toMatchObject({ exitCode: 1, findings: [{ specs: ['knows the warranty'] }] });
+  expect(await readFile(record, 'utf8')).toContain('"allow":["spends"]');
+});
+
+test('a reset keeps a delayed reply out of the cache, and restarts no node', async ({ lab }) => {
+  // A connection to the node's own port ends with its process.
+  const { host, port } = lab.node('eu-2').own;
+  const socket = connect(port, host).resume();
+  await once(socket, 'connect');
+  const underWay = ask(lab, 'Slowly');
+  await expect.poll(() => lab.upstreams.requests('northwind')).toContainEqual(expect.objectContaining({ model: 'big' }));
+  await lab.reset();
+  expect(await underWay).toContain('Late.');
+  expect(socket.destroyed).toBe(false);
+  socket.destroy();
+  await lab.upstreams.script([{ text: 'Next test.' }]);
+  expect(await ask(lab, 'Slowly')).toContain('Next test.');
+});
