@@ -24,7 +24,9 @@ export async function assertFaultIsActive(fault: TargetedFault, earlierFaults: r
 async function proveAbsent(faults: readonly TargetedFault[], when: string): Promise<void> {
   for (const fault of faults) {
     const { isActive, observed } = await proveWithRetries(fault, false);
-    if (isActive) throw new Error(`Failed to prove ${fault.id}: it is in force ${when} (${observed}). Please report this.`);
+    if (isActive) {
+      throw new Error(`Failed to confirm that the lab is free of ${fault.id}: it is in force ${when} (${observed}). Please report this.`);
+    }
   }
 }
 

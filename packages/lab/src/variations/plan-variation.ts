@@ -23,7 +23,7 @@ function findConflict({ fakeOnly, excludes = [] }: Variation, options: LabOption
   if (options.engine === 'docker' || options.containers !== undefined) return 'it does not work in containers. Please use --engine native';
   if (fakeOnly && options.nodeKind === 'real') return 'it works only on fake nodes. Please use --node-kind fake';
   const hasCustomCluster = options.shape !== undefined;
-  if (hasCustomCluster) return "it needs the lab's own cluster. Please omit --from";
+  if (hasCustomCluster) return "it needs the lab's own cluster. Please omit either --variation or --from";
   if ((options.nodes ?? MIN_NODES) < MIN_NODES) return 'it needs three nodes or more. Please raise --nodes';
   const isExcluded = (faultId: string) => allFaults.some((fault) => fault.id === faultId && isFaultListed(fault, excludes));
   const excludedFault = options.faults?.map(parseRequest).find(({ id }) => isExcluded(id));

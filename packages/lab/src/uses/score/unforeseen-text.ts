@@ -39,10 +39,10 @@ const isWrong = ({ named, innocent }: UnforeseenOutcome): boolean => !named || i
 function missText({ id, place, without, named, offered, innocent, found }: UnforeseenOutcome): string {
   const problems: string[] = [];
   if (!named) problems.push(offered ? 'the component is an alternative only' : 'the component is not named');
-  if (innocent.length > 0) problems.push(`innocent: ${innocent.join(', ')}`);
+  if (innocent.length > 0) problems.push(`wrongly blamed: ${innocent.join(', ')}`);
   const name = place === '' ? id : `${id}:${place}`;
   const findingTitles = found.join('; ') || 'nothing';
-  return `  ✗ ${name} without ${ROW_LABELS[without]}: ${problems.join('; ')} | found: ${findingTitles}`;
+  return `  ✗ ${name}, with ${ROW_LABELS[without]} switched off: ${problems.join('; ')} | found: ${findingTitles}`;
 }
 
 export function unforeseenText(outcomes: readonly UnforeseenOutcome[]): string {
