@@ -46,7 +46,7 @@ export async function writeLabFiles(lab: Lab, origin: LabOrigin, userFile?: User
   const emptied = Object.fromEntries((userFile?.variables ?? []).map((name) => [name, '']));
   // The second variable keeps this temporary path out of the commands that a report suggests.
   const clusterVariables = { AISBF_CHECK_CLUSTER: clusterFile, AISBF_LAB_CLUSTER: clusterFile };
-  const env = { ...emptied, ...lab.env, ...playbookVariables(lab), MYSQL_LOGIN: mysqlLogin, ...clusterVariables };
+  const env = { ...emptied, ...lab.env, ...playbookVariables(lab, userFile?.variables), MYSQL_LOGIN: mysqlLogin, ...clusterVariables };
   const lines = Object.entries(env).map(([name, value]) => `export ${name}=${shellQuote(value)}\n`);
   await writeFile(mysqlLogin, mysqlClientOptions(lab), { mode: OWNER_ONLY_MODE });
   await writeFile(envFile, lines.join(''), { mode: OWNER_ONLY_MODE });
