@@ -1,17 +1,20 @@
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
 import type { Lab } from 'aisbf-check-lab';
 import { testWithLab } from 'aisbf-check-lab/vitest';
 import { afterAll, expect } from 'vitest';
+import { followSpecs } from '../../packages/lab/src/commands/follow-specs.js';
 import { chatAs } from './client.js';
 
 const CLUSTER = `
 nodes: [{ id: eu-1, url: "http://eu-1.invalid" }, { id: eu-2, url: "http://eu-2.invalid" }]
 identities: [{ username: helpbot, role: admin, token: { file: no-such-file } }]
 specs:
+  - specs/
   - { name: knows the warranty, as: helpbot, chat: { model: northwind/big, prompt: "Warranty?" }, expect: { content: { contains: 5 years } } }
 `;
 const HOUR_MS = 3_600_000;
@@ -19,6 +22,10 @@ const HOUR_MS = 3_600_000;
 const folder = await mkdtemp(join(tmpdir(), 'cluster-option-'));
 afterAll(() => rm(folder, { recursive: true }));
 const cluster = join(folder, 'aisbf-check.yaml');
+const specOf = (prompt: string, content: string, model = 'northwind/big'): string =>
+  JSON.stringify([{ name: prompt, as: 'helpbot', chat: { model, prompt }, expect: { content } }]);
+await mkdir(join(folder, 'specs'));
+await writeFile(join(folder, 'specs/hours.yaml'), specOf('Open?', 'Monday'));
 await writeFile(cluster, CLUSTER);
 
 const test = testWithLab({ cluster, engine: 'native', script: [{ when: { contains: 'Slowly' }, text: 'Late.', delayMs: HOUR_MS }] });
@@ -60,4 +67,25 @@ test('a reset keeps a delayed reply out of the cache, and restarts no node', asy
   socket.destroy();
   await lab.upstreams.script([{ text: 'Next test.' }]);
   expect(await ask(lab, 'Slowly')).toContain('Next test.');
+});
+
+test('the command follows changed and new specs, and keeps the rules of the script', async ({ lab }) => {
+  const logged: string[] = [];
+  const save = (name: string, text: string) => writeFile(join(folder, 'specs', name), text);
+  const options = { copy: join(folder, 'copy.txt'), origin: { options: {} }, log: (line: string) => logged.push(line) };
+  await using _following = followSpecs(lab, { ...(await loadClusterWithoutSecrets(cluster)), path: cluster }, options);
+  await lab.upstreams.script([{ when: { contains: 'Warranty' }, text: 'None.' }]);
+  expect(await ask(lab, 'Open?')).toContain('Monday');
+
+  await save('hours.yaml', '- [broken');
+  expect(await ask(lab, 'Open? Today?')).toContain('Monday');
+  await save('hours.yaml', specOf('Open?', 'Friday'));
+  await expect.poll(() => ask(lab, 'Open?')).toContain('Friday');
+  await save('new.yaml', specOf('Where?', 'Vienna'));
+  await expect.poll(() => ask(lab, 'Where?')).toContain('Vienna');
+  expect(await ask(lab, 'Warranty?')).toContain('None.');
+  expect(logged).toEqual([]);
+
+  await save('new.yaml', specOf('Where?', 'Vienna', 'contoso/small'));
+  await expect.poll(() => logged).toContainEqual(expect.stringContaining('Please start the lab again.'));
 });

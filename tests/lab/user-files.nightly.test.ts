@@ -70,6 +70,7 @@ describe('aisbf-check lab --cluster FILE', () => {
   test("runs the user's specs and custom checks without using the file's secrets and addresses", async () => {
     const { stdout, stderr, exitCode } = await lab('--script script.yaml -- diagnose --check specs,route-matrix,no-server-banner --json');
     expect(stderr).toContain('Providers return what your specs expect');
+    expect(stderr).toContain('The copy allows spends, mutates and harm.');
     expect(exitCode, stderr).toBe(1);
     expect(JSON.parse(stdout)).toMatchObject({
       checks: expect.arrayContaining([expect.objectContaining({ id: 'no-server-banner' })]),
@@ -86,6 +87,7 @@ describe('aisbf-check lab --cluster FILE', () => {
 
   test.each([
     ['-- gate --cluster=./aisbf-check.yaml', 'Please remove its --cluster.'],
+    ['--variation slow-model', 'the options cluster and variation contradict each other'],
     ['--write-cluster aisbf-check.yaml', 'it would replace aisbf-check.yaml'],
   ])('refuses %s before it starts anything', async (words, message) => {
     const { stderr, exitCode } = await lab(words);

@@ -82,7 +82,7 @@ export {
 export { verifyCommandForLab } from '../run/verify-lab-command.js';
 export { type ExpectedResponse, failureOfResponse, type ResponseFailure } from '../specs/client-response.js';
 export { dryRunSpec } from '../specs/dry-run.js';
-
 export { specsOf } from '../specs/file/load-specs.js';
+export { testFilesOf } from '../specs/file/spec-entries.js';
 
 export { activeSpecNames } from '../specs/short-forms.js';

@@ -2,7 +2,7 @@ import { limitAsync } from 'es-toolkit';
 import { withReplayPaused } from '../components/replay/replay-fault.js';
 import type { Fault } from '../faults/define-fault.js';
 import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault, findTarget, parseRequest } from '../faults/find-fault.js';
-import { clearResponseCaches } from '../faults/helpers/delete-redis-keys.js';
+import { clearCachesUnlessFaulty } from '../faults/helpers/delete-redis-keys.js';
 import { assertFaultIsActive } from '../faults/with-faults.js';
 import { LabUsageError } from '../support/errors.js';
 import { omitUndefined } from '../support/omit-undefined.js';
@@ -39,10 +39,8 @@ export class FaultInjector {
       if (active.some((other) => nameOf(other) === name)) {
         throw new LabUsageError(`Failed to inject ${name}: it is already in force. Please revert it first.`);
       }
-      // Cached responses would hide the new fault, so they are cleared. That is skipped during a cache fault, which may have stopped Redis
-      // or may consist of cache entries.
-      const hasCacheFault = active.some(({ expected }) => expected.layer === 'cache');
-      if (!hasCacheFault) await clearResponseCaches(this.#lab);
+      // Cached responses would hide the new fault.
+      await clearCachesUnlessFaulty(this.#lab);
       try {
         await withReplayPaused(this.#lab, async () => {
           await fault.inject();

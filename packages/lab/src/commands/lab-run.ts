@@ -10,6 +10,7 @@ import { startLab } from '../api/start-lab.js';
 import { omitUndefined } from '../support/omit-undefined.js';
 import { readDataFile } from '../team-files/cluster-file/read-data-file.js';
 import { ignoredSettingLines } from '../uses/reproduce/on-files/node-kind.js';
+import { followSpecs } from './follow-specs.js';
 import { loadClusterOption } from './lab-cluster-option.js';
 import { CommandNotRun, runToolOrCommand } from './lab-exec.js';
 import { defaultClusterText, type LabFiles, writeLabFiles } from './lab-files.js';
@@ -160,6 +161,7 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     if (userFile === undefined && command.length > 0) {
       log(`The command gets the lab's own cluster file, ${files.clusterFile}. To run your specs, add --cluster FILE.`);
     }
+    await using _following = userFile && followSpecs(lab, userFile, { copy: files.clusterFile, origin: options.origin, log });
     return await runInLab(files, lab, options, command, subcommands);
   } catch (error) {
     if (!(error instanceof CommandNotRun)) throw error;

@@ -13,3 +13,9 @@ export async function clearResponseCaches(lab: Lab): Promise<void> {
   const prefixes = [...lab.spec.nodes, lab.spec.staging].map(({ id }) => redisPrefixes(lab.spec, id).responsePrefix);
   for (const prefix of new Set(prefixes)) await deleteRedisKeys(lab, prefix);
 }
+
+/** Does nothing during a cache fault, which may have stopped Redis or may consist of cache entries. */
+export async function clearCachesUnlessFaulty(lab: Lab): Promise<void> {
+  const hasCacheFault = [...lab.internals.activeFaults].some(({ expected }) => expected.layer === 'cache');
+  if (!hasCacheFault) await clearResponseCaches(lab);
+}
