@@ -2,9 +2,10 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { uniq } from 'es-toolkit';
 import { afterEach, expect, test, vi } from 'vitest';
+import { CaseOutcomes } from '../../../packages/aisbf-check/src/run/vitest/case-outcomes.js';
 import type { PassedTests, RunJob, SelectedFile } from '../../../packages/aisbf-check/src/run/vitest/plugin/protocol.js';
 import { runSpecs } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
-import { completion, startCluster } from '../../probe/specs/scripted-cluster.js';
+import { completion, runSpecs as runOnNodes, startCluster } from '../../probe/specs/scripted-cluster.js';
 import { type Answer, errorOf, respondWith } from '../../probe/specs/scripted-providers.js';
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -95,6 +96,18 @@ test('tests that a dead provider keeps from being sent are skipped, and its find
   expect(outcomes[1]?.[0]?.message).toMatch(/^not sent.*east.*\(finding: /);
   expect(findings).toMatchObject([{ outcome: { state: 'failed' } }]);
   expect(notices).toContainEqual(expect.stringMatching(/^\d tests skipped and not sent/));
+});
+
+test('without the plugin a filter can hide a finding, so a test that was not sent fails although its spec passed elsewhere', async () => {
+  const onN2 = respondWith(({ node }) => (node === 'n2' ? errorOf(401, 'wrong key') : undefined));
+  const specs = `defaults: { as: ops }\nspecs:\n${chat('spec-a')}${chat('spec-b')}`;
+  const result = await runOnNodes(specs, onN2, { nodeIds: ['n1', 'n2'], allow: ['spends'] });
+  const statesOfB = (showsEveryFinding: boolean) => {
+    const outcomes = new CaseOutcomes(result, { withAllure: false, showsEveryFinding });
+    return result.view.cells.filter(({ cell }) => cell.part === 'spec-b').map(({ id }) => outcomes.outcomeOf(id).state);
+  };
+  expect(statesOfB(false)).toEqual(['passed', 'broken']);
+  expect(statesOfB(true)).toEqual(['passed', 'skipped']);
 });
 
 test('different replies fail with one error, which has them and every missed expectation', async () => {

@@ -5,7 +5,6 @@ import { cooldownWarningOf, isOfEndedLab } from '../../diagnose/phrases/safe-com
 import { failsRun } from '../../diagnose/policy/exit-code.js';
 import type { Settlement, SettleOptions } from '../../diagnose/policy/settle.js';
 import { failureFact } from '../../diagnose/specs/failure-facts.js';
-import { isConclusive } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
@@ -23,7 +22,7 @@ import { reasonOf } from '../../report/specs/short-form-mismatch.js';
 import { hasSpecResult, specOrShortFormOf } from '../../report/specs/spec-cases.js';
 import { caseFailure, type FailureDetails, failureDetails } from '../../report/specs/spec-failures.js';
 import { terminalText } from '../../report/terminal-text.js';
-import { declaredSpecNameOf, specNameOf } from '../../specs/short-forms.js';
+import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { settleAssessment } from '../assess.js';
 import { caseDetails } from './allure-details.js';
 import { errorBlocks } from './error-blocks.js';
@@ -36,7 +35,7 @@ export interface OutcomeOptions extends SettleOptions {
   readonly withAllure: boolean;
   /** Adds the failed source lines to each failure. This is needed without our Vitest plugin, because Vitest prints only files that it has loaded. */
   readonly withCodeFrame?: boolean;
-  /** True if no filter can hide the test of a finding. Otherwise a spec without any result must fail by itself. */
+  /** True if no filter can hide the test of a finding. Otherwise a test that was not sent must fail by itself. */
   readonly showsEveryFinding?: boolean;
   /** Returns the command by which Vitest itself runs a spec again. Only the plugin has one. */
   readonly commandForSpec?: (file: string, line: number) => string;
@@ -82,9 +81,9 @@ export class CaseOutcomes {
   }
 
   /** Returns the finding that fails the run in place of a test that it kept from being sent. */
-  withholdingFinding({ id, cell, verdict }: JudgedCase): Finding | undefined {
+  withholdingFinding({ id, verdict }: JudgedCase): Finding | undefined {
     if (verdict.status !== 'not-evaluated' || this.#standings.get(id) !== 'noResult') return undefined;
-    if (!this.options.showsEveryFinding && !this.#specsWithResult().has(specNameOf(cell))) return undefined;
+    if (!this.options.showsEveryFinding) return undefined;
     return this.#findingsOf(id).find((finding) => failsRun(finding, this.options.failOn));
   }
 
@@ -159,7 +158,6 @@ export class CaseOutcomes {
   readonly #blocks = once(() => errorBlocks(this.assessment, this.causeOf));
   readonly #sharedReasons = once(() => sharedReasons(this.assessment.view, this.causeOf));
   readonly #chatLines = once(() => sharedChatLines(this.assessment.view, this.causeOf));
-  readonly #specsWithResult = once(() => new Set(this.assessment.view.cells.filter(isConclusive).map(({ cell }) => specNameOf(cell))));
   readonly #failureFacts = once(() => new Set(this.assessment.view.cells.filter(hasSpecResult).map(failureFact)));
 
   #specOutcome(judged: JudgedCase, result: TestResult<SpecKind>, spec: Spec | ShortForm): TestOutcome {

@@ -12,7 +12,7 @@ import { findingTests } from './finding-tests.js';
 import type { SuiteOptions } from './options.js';
 import { remarkNotices } from './remark-notices.js';
 import { createRetry } from './retries.js';
-import { nothingSentTests, skippedSpecNotices, withheldTestNotices } from './skipped-specs.js';
+import { nothingSentTests, skippedSpecNotices } from './skipped-specs.js';
 import type { SuitePlan } from './suite-plan.js';
 import { runFollowUp, type SuiteRun } from './suite-run.js';
 import { readableCaseName } from './test-names.js';
@@ -40,7 +40,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.
   if (document.verdict === 'unknown') test('every required check was evaluated', () => expectNoFindings(document));
   for (const notice of skippedSpecNotices(selected, view, 'clusterTests')) process.stderr.write(`${notice}\n`);
-  for (const notice of [...withheldTestNotices(selected, outcomes), ...remarkNotices(run.result)]) process.stderr.write(`${notice}\n`);
+  for (const notice of remarkNotices(run.result)) process.stderr.write(`${notice}\n`);
   for (const failing of nothingSentTests(outcomes, 'clusterTests')) defineFindingTest(failing, retry);
   const ordered = sortBy(selected, [({ cell }) => filters['check']?.indexOf(cell.check) ?? 0]);
   for (const { id, cell } of ordered) {
