@@ -67,6 +67,15 @@ test('a spec is unchanged only once all its tests have passed, and a skipped spe
   expect(await run({ isSaved: true })).toMatchObject({ specs: '', states: ['skipped', 'skipped'], findings: [], notices });
 });
 
+test.for([
+  ['a healthy run', chat('spec-a'), []],
+  ['a warning', chat('spec-a', `${WRONG}, severity: warning`), [expect.stringMatching(/^WARNING .*spec-a/)]],
+  ['an error that a retry may excuse', chat('spec-a', WRONG), []],
+] as const)('a run that passes ends with the headlines of its warnings: %s', async ([, specs, warnings]) => {
+  const { run } = await aSession(specs);
+  expect((await run()).warnings).toEqual(warnings);
+});
+
 test('the id of a test sends only that test, and the id of a finding its file', async () => {
   const { run } = await aSession(chat('spec-a', WRONG) + chat('spec-b'));
   expect((await run({ positions: [3] })).tests).toEqual(['b n2']);

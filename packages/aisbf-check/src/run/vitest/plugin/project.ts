@@ -34,9 +34,10 @@ function bailOf({ serializedConfig: { bail, retry } }: TestProject): number | un
   return bail && !Number(retries) ? Number(bail) : undefined;
 }
 
-function failureLines({ causes = [], closing }: RunSummary, modules: readonly TestModule[], wasInterrupted: boolean): readonly string[] {
+function linesAfterSummary(summary: RunSummary, modules: readonly TestModule[], wasInterrupted: boolean): readonly string[] {
+  const { causes = [], closing, warnings = [] } = summary;
   // A retry may have passed every test.
-  if (modules.every((module) => module.ok())) return [];
+  if (modules.every((module) => module.ok())) return warnings;
   if (!wasInterrupted) return closing;
   const errors = modules.flatMap(({ children }) => [...children.allTests('failed')]).flatMap((test) => test.result().errors ?? []);
   const shown = errors.map(({ message }) => message);
@@ -170,7 +171,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       const ownModules = modules.filter(({ moduleId }) => specFiles.all.has(moduleId));
       const lines = [
         ...display.takeLastLines(),
-        ...(summary === undefined ? [] : failureLines(summary, ownModules, reason === 'interrupted')),
+        ...(summary === undefined ? [] : linesAfterSummary(summary, ownModules, reason === 'interrupted')),
       ];
       endRun();
       selectedFiles.clear();

@@ -90,6 +90,8 @@ export interface RunSummary {
   readonly notices: readonly string[];
   /** The lines that follow Vitest's summary if a test still fails then. */
   readonly closing: readonly string[];
+  /** The lines that follow the summary if no test fails. */
+  readonly warnings?: readonly string[];
   /** The errors of the findings that name a cause. `--bail` keeps their tests from running. */
   readonly causes?: readonly string[];
   /** This field is absent if nothing was sent. */

@@ -2,6 +2,8 @@ import { isAbsolute, join, relative } from 'node:path';
 import { fileForCommands } from '../../../cluster-file/find-cluster-file.js';
 import { cooldownWarningOf } from '../../../diagnose/phrases/safe-commands.js';
 import { failsRun } from '../../../diagnose/policy/exit-code.js';
+import type { RunView } from '../../../judge/run-view.js';
+import type { Finding } from '../../../model/finding.js';
 import { runnable } from '../../../model/runnable.js';
 import { shellQuote } from '../../../model/shell-quote.js';
 import { toolCommand } from '../../../model/tool-command.js';
@@ -43,6 +45,18 @@ export function commandForFile(job: RunJob, file: string, line?: number): string
   return `${job.vitestCommand ?? 'npx vitest run'} ${shellQuote(filter)}`;
 }
 
+function headlines(findings: readonly Finding[], view: RunView): readonly string[] {
+  const causes = foldFindings(findings, view);
+  const shown = causes.slice(0, MAX_CAUSES).map((finding) => findingHeadline(finding, styleOf(USE_COLOR), TEXT_WIDTH));
+  return causes.length > shown.length ? [...shown, `... and ${plural(causes.length - shown.length, 'more finding')}`] : shown;
+}
+
+/** Returns the lines that end the output of a run that passed. Vitest's summary counts a warning only as a skipped test. */
+export function warningLines({ assessment: { document, view }, options }: CaseOutcomes): readonly string[] {
+  const warnings = document.findings.filter((finding) => finding.waived === null && !failsRun(finding, options.failOn));
+  return headlines(warnings, view).map(terminalText);
+}
+
 /** Returns the lines that end the output of a run that failed. They repeat only the titles, and the warning against another run. */
 export function closingLines(
   { assessment, options, settlement }: CaseOutcomes,
@@ -54,14 +68,10 @@ export function closingLines(
   const differences = differencesOfRun({ ...assessment, findings }, settlement);
   const style = styleOf(USE_COLOR);
   const failing = findings.filter((finding) => failsRun(finding, options.failOn));
-  const causes = foldFindings(failing, assessment.view);
-  const shown = causes.slice(0, MAX_CAUSES).map((finding) => findingHeadline(finding, style, TEXT_WIDTH));
   const warning = cooldownWarningOf(assessment.view, findings);
-  const more = causes.length > shown.length ? [`... and ${plural(causes.length - shown.length, 'more finding')}`] : [];
   const lines = [
     ...differenceLines(differencesFor({ differences }), style, TEXT_WIDTH),
-    ...shown,
-    ...more,
+    ...headlines(failing, assessment.view),
     ...(warning === undefined ? [] : [warning]),
   ].map((text) => terminalText(runnable(text)));
   if (record === null) return lines;
@@ -70,6 +80,6 @@ export function closingLines(
   const judge = runnable(toolCommand({ file }, 'judge', shellQuote(record)));
   const reproduce = runnable(reproduceRunCommand(assessment.document) ?? '');
   // The error of any other finding has this command already.
-  const canReproduce = causes.length > 0 && causes.every(restatesFailure);
+  const canReproduce = failing.length > 0 && failing.every(restatesFailure);
   return [...lines, '', `Full report:  ${judge}`, ...(canReproduce ? [`Reproduce it: ${reproduce}`] : [])];
 }

@@ -28,7 +28,7 @@ import { checkTest, deselectedCheckTest, inconclusiveTests, unshownVerdictTests 
 import { fileOfFinding } from './finding-file.js';
 import { coverageNotices, filterNotices, findingNotices, inPluginTerms } from './notices.js';
 import type { FileTests, RunJob, RunSummary, RunUpdate } from './protocol.js';
-import { closingLines, commandForFile, pathForUser, saveRecord } from './red-run.js';
+import { closingLines, commandForFile, pathForUser, saveRecord, warningLines } from './red-run.js';
 import { type RunScope, runScopeOf } from './run-scope.js';
 import { RunUpdates } from './run-updates.js';
 
@@ -212,6 +212,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal, onUpdate: (upda
     causes: runTests.flatMap(({ outcome }) => (outcome.state === 'failed' && outcome.position === undefined ? [outcome.message] : [])),
     passed: scope.memory.passedAfter(selectedSpecs, outcomes, runTests),
     closing: closingLines(outcomes, job),
+    warnings: warningLines(outcomes),
     testsOf: (file) => ({
       findings: findingsByFile[file] ?? [],
       specs: suitesOf(scope, file, outcomes),
