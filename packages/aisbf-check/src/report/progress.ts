@@ -16,6 +16,8 @@ export interface ProgressStream {
 export interface Progress {
   /** The run must report its test cases to this tally. */
   readonly tally: TestTally;
+  /** The findings that have been announced. */
+  readonly announcedFindings: readonly Finding[];
   event(event: RunEvent): void;
   /** Announces a finding that is already certain, before the run ends. */
   finding(finding: Finding): void;
@@ -125,6 +127,7 @@ export function createProgress(out: ProgressStream): Progress {
   };
   return {
     tally,
+    announcedFindings,
     note,
     finding(finding) {
       // One cause can give a finding for each spec, route or node.

@@ -1,4 +1,5 @@
 import type { Finding } from '../../../model/finding.js';
+import type { TestCase } from '../../../model/test-case.js';
 import type { RunEvent } from '../../../record/events.js';
 import { oneLine } from '../../../report/one-line.js';
 import { createProgress } from '../../../report/progress.js';
@@ -15,6 +16,19 @@ function resultLines(name: string, { planned, passed, failed }: CaseGroup): read
   const ofAll = `of ${plural(planned, 'test')}`;
   if (failed.length > 0) return [`  ${MARKS.fail} ${oneLine(name)}: ${failed.length} ${ofAll} failed`];
   return passed === 0 ? [] : [`  ${passed === planned ? MARKS.pass : ' '} ${oneLine(name)}: ${passed} ${ofAll} passed`];
+}
+
+/** A test in progress is known by these fields. A suspect of another kind, such as a store or a provider, may be behind any test. */
+const TEST_FACTORS = ['node', 'identity', 'route', 'entry'] as const;
+
+/** Only the diagnosis at the end assigns each failure to its cause. Until then, an error stands for the tests that involve its suspects. */
+function mayExplain({ severity, culprits }: Finding, testCase: TestCase): boolean {
+  if (severity === 'warning') return false;
+  return TEST_FACTORS.every((kind) => {
+    const suspects = culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
+    const name = testCase[kind];
+    return name === undefined || suspects.length === 0 || suspects.includes(name);
+  });
 }
 
 /** Follows a run in the runner process, and tells the plugin what to show. Dispose it when the run has ended. */
@@ -72,9 +86,11 @@ export class RunUpdates implements Disposable {
     if (this.#isQuiet) return;
     this.send({ kind: 'count', text: count });
     for (const [name, { failed }] of specs) {
-      if (failed[0] === undefined || this.#announcedSpecs.has(name)) continue;
+      if (this.#announcedSpecs.has(name)) continue;
+      const unexplained = failed.find((testCase) => !this.progress.announcedFindings.some((cause) => mayExplain(cause, testCase)));
+      if (unexplained === undefined) continue;
       this.#announcedSpecs.add(name);
-      this.#announcements.push(terminalText(oneLine(`so far: "${name}" failed ${targetText(failed[0])}`.trimEnd())));
+      this.#announcements.push(terminalText(oneLine(`so far: "${name}" failed ${targetText(unexplained)}`.trimEnd())));
     }
     for (const text of this.#announcements.splice(0)) this.send({ kind: 'announcement', text });
   }
