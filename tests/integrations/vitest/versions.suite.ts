@@ -174,6 +174,7 @@ export function testPluginIn(version: VitestVersion): void {
     await project.write('specs/a.yaml', `${first}- { name: b, request: GET /b }`);
     await waitFor(/1 spec skipped as unchanged.*FAIL .*b > on n2.*ERROR .*n2.*first check.*Full report/s);
     expect(count(good, '/a')).toBe(1);
+    expect(output).not.toContain('a > on n1');
   });
 
   test('--bail leaves the cause in the JUnit report', async () => {

@@ -16,9 +16,9 @@ import { RunnerProcess } from './runner-process.js';
 import { acceptNamesWithoutSeparator, SelectedFiles } from './selected-files.js';
 import { setupWarnings } from './setup-mistakes.js';
 import { shareErrors } from './shared-errors.js';
-import { listNoSpecAsSlow } from './slow-tests.js';
 import { SpecFiles } from './spec-files.js';
 import { defineTags, tagSetsToFilter } from './spec-tags.js';
+import { shortenTestListing } from './test-listing.js';
 import { vitestCommand } from './vitest-command.js';
 import { listenForWorkers } from './worker-socket.js';
 
@@ -152,7 +152,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       if (!Array.isArray(reporters)) return;
       addJUnitPositions(reporters);
       shareErrors(reporters);
-      listNoSpecAsSlow(reporters, vitest, specFiles.all);
+      shortenTestListing(reporters, vitest, specFiles.all);
       display.joinLiveSummaries(reporters);
     },
     onTestRunStart(specifications) {

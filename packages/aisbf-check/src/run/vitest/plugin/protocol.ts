@@ -14,6 +14,7 @@ declare module 'vitest' {
 
   interface TaskMeta {
     specLine?: number;
+    isUnchanged?: true;
     errorBlock?: TestOutcome['block'];
   }
 }
@@ -66,6 +67,8 @@ export interface RunJob extends FileSelection {
 export interface SpecSuite {
   readonly name: string;
   readonly location: Omit<Position, 'file'> | undefined;
+  /** True if watch mode did not send the spec again. */
+  readonly isUnchanged?: boolean;
   readonly tests: readonly CaseTest[];
 }
 

@@ -27,11 +27,13 @@ type SuiteAccess = Pick<typeof vitest.TestRunner, 'getCurrentSuite'>;
 const EARLIER_ENTRY = 'vitest/suite';
 
 /** Each test carries the name of its spec. Inside a `describe`, Vitest's default reporter would list only `on node-1`. */
-function defineSpec({ name, location, tests }: SpecSuite, fileSuite: vitest.SuiteCollector): void {
+function defineSpec({ name, location, isUnchanged, tests }: SpecSuite, fileSuite: vitest.SuiteCollector): void {
   for (const caseTest of tests) {
     defineCaseTest({ ...caseTest, name: fullTestName(name, caseTest.name) }, retry);
     const task = fileSuite.tasks.at(-1);
-    if (location === undefined || task?.type !== 'test') continue;
+    if (task?.type !== 'test') continue;
+    if (isUnchanged === true) task.meta.isUnchanged = true;
+    if (location === undefined) continue;
     task.meta.specLine = location.line;
     // Vitest would take the location from the generated code. Editors and `FILE:LINE` filters need the location in the YAML file.
     if (vitest.inject('aisbfCheck').includeTaskLocation) task.location = location;

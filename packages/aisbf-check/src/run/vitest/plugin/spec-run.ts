@@ -57,6 +57,7 @@ function suitesOf({ allSpecs, unchangedSpecs }: RunScope, file: string, outcomes
     .map(({ spec, name, at, tests }) => ({
       name,
       location: at && { line: at.line, column: at.column },
+      isUnchanged: unchanged.has(name) && spec?.skip === undefined,
       tests: tests.map((listedTest) => ({
         ...listedTest,
         tags: spec?.tags,
