@@ -15,7 +15,7 @@ const projects = projectsOf({
   offline: { folders: ['tests/diagnosis/corpus', 'tests/diagnosis/simulated', 'tests/package/compatibility/records'] },
 
   // Clusters of local processes, and all tests that no other kind names.
-  labs: { folders: ['tests', 'examples/lab'], env: WITHOUT_DOCKER, hasNightly: true },
+  labs: { folders: ['tests', 'docs/examples'], env: WITHOUT_DOCKER, hasNightly: true },
 
   // Clusters in Docker.
   containers: { folders: ['tests/lab/containers'], hasNightly: true },

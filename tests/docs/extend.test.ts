@@ -5,7 +5,7 @@ import { cacheLosesKeys } from '../../packages/aisbf-check/testing/example-findi
 const read = (name: string): string => readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8');
 
 test.each([
-  ['docs/lab-in-tests.md', 'examples/lab/tests/client.test.ts'],
+  ['docs/lab-in-tests.md', 'docs/examples/lab/default-lab.test.ts'],
   ['docs/extend.md', 'docs/examples/checks/no-server-banner.ts'],
 ])('%s shows the current %s', (guide, file) => {
   const shown = [...read(guide).matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code);
