@@ -7,7 +7,7 @@ import type { defineFault as defineLabFault, startLab as startLabItself } from '
 import { NotInstalled, resolveFrom } from '../cli/registry/not-installed.js';
 import { packageInfo } from '../model/package-info.js';
 
-// The lab has moved to the optional package `aisbf-check-lab`.
+// The lab is the optional package `aisbf-check-lab`.
 // These deprecated exports keep old imports from `aisbf-check` working. They load that package only when they are called.
 
 interface LabPackage {

@@ -7,13 +7,13 @@ export interface ExportedFinding extends OpenFinding {
   readonly fingerprint: string;
   /** The fingerprints of its episodes. A finding that joins open ones has no episode of its own, and continues theirs. */
   readonly episodes: readonly string[];
-  /** The specs that it failed. The list is empty if a built-in check showed it too. */
+  /** The specs that fail because of it. The list is empty if a built-in check fails too. */
   readonly soleSpecs: readonly string[];
   /** The balancer, stores and routes that the cluster file declared when a night last reported it. Older rows lack them. */
   readonly declared?: readonly string[];
-  /** The permissions of that night. Older rows lack them too. */
+  /** The permissions of the night that last reported it. Older rows lack them. */
   readonly allowed?: Cluster['allow'];
-  /** A waiver is compared with these fields. */
+  /** The fields that decide whether a waiver covers the finding. */
   readonly subject: Pick<Finding, 'id' | 'culprits' | 'severity' | 'unmet'>;
 }
 
@@ -29,6 +29,7 @@ CREATE TABLE IF NOT EXISTS exported_findings (cluster TEXT PRIMARY KEY, findings
 CREATE TABLE IF NOT EXISTS metric_jobs (job TEXT NOT NULL, name TEXT NOT NULL, cluster TEXT NOT NULL, scope TEXT NOT NULL,
   PRIMARY KEY (job, name));`;
 
+/** Remembers what the metrics last showed, so that the next night can keep or end each series. */
 export class MetricTables {
   readonly #file: DatabaseFile;
 

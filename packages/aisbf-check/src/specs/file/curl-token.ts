@@ -9,9 +9,10 @@ const BEARER_TOKEN = /^["']?bearer:?\s+\S+$/i;
 const TOKEN_NAME = /(api|access|subscription)[-_]?key|^key$|token$|auth|jwt/i;
 /** Browsers and Postman add these by themselves, and nodes do not read them in a chat. */
 const ADDED_BY_CLIENT = /^(authority|cookie|postman-token|proxy-authorization)$|[cx]srf/;
-/** Any other name might itself be a secret. */
+/** A warning prints only these names, because any other name might itself be a secret. */
 const PRINTABLE_NAME =
   /^(x-)?(goog-)?((api|access|auth|idempotency|session)[-_]?(key|token|id)|key|token|cookie|authorisation|authentication)$/i;
+/** Matches what people write in place of a secret, such as `***`, `<token>` or `REDACTED`. */
 export const MASK = /^(?:[\Wx_]*|[<[{(].*|&lt;.*|[\W_]*(?:redacted|removed|hidden|masked|filtered|omitted|censored|snip)[\W_]*)$/is;
 
 const isAuthorization = ({ place, name }: Credential): boolean => place === 'header' && name === 'authorization';
@@ -47,7 +48,7 @@ function mistakeInAuthorization(value: string): string | undefined {
   return 'nodes return 401 unless this header begins with exactly "Bearer" and a space';
 }
 
-/** A spec sends its identity's token in the right form, so it would pass where the form was the customer's mistake. */
+/** Warns if a curl command sends its token in a wrong form. The spec sends the token correctly, so it would hide that mistake. */
 export function warnOfCredentials(credentials: readonly Credential[], warn: WarnAt): void {
   const warnOfForm = ({ offset }: Credential, mistake: string): void =>
     warn(offset, `${mistake}. The spec does not repeat this mistake; send "Authorization: Bearer $TOKEN"`, 'token-form');
