@@ -39,7 +39,7 @@ const isWrong = ({ named, innocent }: UnforeseenOutcome): boolean => !named || i
 function missText({ id, place, without, named, offered, innocent, found }: UnforeseenOutcome): string {
   const problems: string[] = [];
   if (!named) problems.push(offered ? 'the component is an alternative only' : 'the component is not named');
-  if (innocent.length > 0) problems.push(`wrongly blamed: ${innocent.join(', ')}`);
+  if (innocent.length > 0) problems.push(`false suspects: ${innocent.join(', ')}`);
   const name = place === '' ? id : `${id}:${place}`;
   const findingTitles = found.join('; ') || 'nothing';
   return `  ✗ ${name}, with ${ROW_LABELS[without]} switched off: ${problems.join('; ')} | found: ${findingTitles}`;
