@@ -48,6 +48,8 @@ export interface RunOptions {
   readonly vantage?: string;
   /** The name of the record whose failed test cases are repeated. */
   readonly replayOf?: string;
+  /** An earlier revision of the probes to send. */
+  readonly probeRevision?: number;
   /** Set if the run is split across machines: the part that this machine runs. */
   readonly shard?: ShardOf;
   /** Ends the run early. Requests in flight are aborted, and test data is cleaned up. */
@@ -133,7 +135,7 @@ async function executeRun(
     at: begin.toISOString(),
     seed,
     salt,
-    probes: PROBE_REVISION,
+    probes: Math.min(options.probeRevision ?? PROBE_REVISION, PROBE_REVISION),
     cluster: declared,
     ...(specRoutes.length > 0 && { specRoutes }),
     checks: checkVersions,

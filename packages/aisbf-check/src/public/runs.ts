@@ -66,7 +66,7 @@ export { plainTable } from '../report/plain-table.js';
 export { wrap } from '../report/wrap.js';
 export { type EarlierFinding, findingStateIn } from '../run/repair/finding-state.js';
 export { type FindingFacts, findingFactsOf, type RunFacts, runFactsOf } from '../run/repair/run-facts.js';
-export { type RunChecksOptions, type RunChecksResult, runChecks } from '../run/run-checks.js';
+export { type RunChecksOptions, type RunChecksResult, runChecks, runChecksOfRevision } from '../run/run-checks.js';
 export { narrowedBy } from '../run/selected.js';
 export { readNamedRecord } from '../run/stored/named-record.js';
 export { runsIn } from '../run/stored/stored-runs.js';

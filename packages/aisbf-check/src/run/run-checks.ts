@@ -41,6 +41,7 @@ export interface FollowOptions extends RunChecksOptions {
   readonly tally?: TestTally | undefined;
   /** Stops the run once this many declared tests have failed. */
   readonly maxFailedTests?: number | undefined;
+  readonly probeRevision?: number | undefined;
 }
 
 /** The cluster to test, and the checks to run against it. */
@@ -168,6 +169,7 @@ async function recordRun(
       seed: options.seed,
       vantage: options.vantage,
       replayOf: options.replayOf,
+      probeRevision: options.probeRevision,
       shard: options.shard,
       selection,
     }),
@@ -212,6 +214,10 @@ async function recordRun(
 export function runChecks(options: RunChecksOptions = {}): Promise<RunChecksResult> {
   return runAndFollow(options);
 }
+
+/** Only for a lab that replays a record, because the probes of an earlier revision may lack today's protections of providers. */
+export const runChecksOfRevision = (probeRevision: number | undefined, options: RunChecksOptions): Promise<RunChecksResult> =>
+  runAndFollow({ ...options, probeRevision });
 
 export async function runAndFollow(options: FollowOptions): Promise<RunChecksResult> {
   const clusterAndChecks = await subjectOf(options);

@@ -30,6 +30,9 @@ export async function withReplayPaused(lab: Lab, work: () => Promise<void>): Pro
 /** Returns the calls that nodes have made since the last time. Only a replay with `assumptions` collects them. */
 export const takeProviderCalls = (lab: Lab): readonly AnsweredCall[] => replayers.get(lab)?.calls.splice(0) ?? [];
 
+/** Returns the revision of the probes for which the lab's replay was made, while one is injected. */
+export const replayedRevision = (lab: Lab): number | undefined => replayers.get(lab)?.probeRevision;
+
 /** The fake provider gets a copy of a call that the proxy answers, so that `lab.upstreams.requests()` lists it. */
 async function sendCopy({ host, port }: Endpoint, { url, json }: ProxiedRequest): Promise<void> {
   await send(`http://${host}:${port}${url}`, { json, timeoutMs: COPY_TIMEOUT_MS }).catch(noop);
@@ -98,7 +101,7 @@ async function startProxies(lab: Lab, replay: Replay): Promise<readonly Undo[]> 
   const removals = await Promise.all(
     places.map(({ at, choose }) => at.intercept(replayInterceptor(async (request) => (pausedLabs.has(lab) ? undefined : choose(request))))),
   );
-  return [() => lab.internals.cluster.drop(EDIT_KEY), hideNodes(lab, replay.hiddenNodes ?? []), ...removals];
+  return [() => replayers.delete(lab), () => lab.internals.cluster.drop(EDIT_KEY), hideNodes(lab, replay.hiddenNodes ?? []), ...removals];
 }
 
 /** A replay is injected and reverted like a fault. Each injection starts at the first recorded response. */

@@ -79,6 +79,8 @@ export const replaySchema = z.strictObject({
    * earlier wrote a replay, the balancer's turns have those failures already, and its requests pass the nodes' turns by.
    */
   isAtOrigin: z.literal(true).optional(),
+  /** Other probes would meet other turns, so the lab's own checks send those of this revision. The default is today's. */
+  probeRevision: z.int().optional(),
   /** The rule for each kind of request. */
   requests: z.array(turnRuleSchema.extend({ kind: requestKindSchema })).optional(),
   /** A request of any other kind takes the first scope that has it. */

@@ -71,6 +71,10 @@ export class Replayer {
     this.#specPrompts = uniq((replay.requests ?? []).flatMap(({ kind }) => kind.contains ?? []));
   }
 
+  get probeRevision(): number | undefined {
+    return this.#replay.probeRevision;
+  }
+
   #nextResponse(kind: RequestKind, entry: Entry): ReplayedResponse | undefined {
     const { requests, scopes, responses } = this.#replay;
     const rule = requests?.find((candidate) => isEqual(candidate.kind, kind)) ?? scopes?.find(({ scope }) => isInScope(kind, scope));

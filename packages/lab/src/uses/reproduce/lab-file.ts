@@ -11,6 +11,7 @@ import { labShapeFromRun } from '../../team-files/run-record/recorded-shape.js';
 import { labSpecSchema } from '../../topology/lab-spec-schema.js';
 import type { WrittenSpec } from '../../topology/spec.js';
 import { parseWithReferences } from './large-bodies.js';
+import { withProbeRevision } from './probe-revision.js';
 
 export const LAB_FILE = 'lab.json';
 
@@ -30,7 +31,7 @@ export type LabFile = z.infer<typeof labFileSchema>;
 export const optionsOf = ({ spec, undeclared, upstreamHeader, faults, script, replay }: LabFile, specs = spec.specs): LabOptions => ({
   shape: { spec: { ...spec, ...(specs && { specs }) }, undeclared },
   ...(script && { script }),
-  ...(replay && { replay }),
+  ...(replay && { replay: withProbeRevision(replay, spec.specs) }),
   upstreamHeader,
   faults,
 });

@@ -11,6 +11,7 @@ import { badMembers, blamesOnlyProviders } from './origins/bad-members.js';
 import { avoidedNodes, findOrigins } from './origins/find-origins.js';
 import { errorOf, type SentRequest } from './origins/sent-request.js';
 import { writeReplay } from './origins/write-replay.js';
+import { revisionForRecord } from './probe-revision.js';
 import type { RecordedFinding } from './recorded-findings.js';
 import { createAddressRemover, responseOfProvider, responseToClient } from './recorded-response.js';
 import { decisiveObservation, failsOnTime, type JudgedCase } from './spec-failures.js';
@@ -101,7 +102,8 @@ export function recordedReplay(view: RunView, findings: readonly RecordedFinding
   const diagnosed = depth === 'provider' ? findings.map(({ finding }) => finding) : [];
   const origins = findOrigins(sentRequests(view, findings, depth), view.record.observations, nodes, diagnosed);
   const members = depth === 'provider' ? badMembers(view, findings).map(({ rule }) => rule) : [];
-  return writeReplay(origins, specPrompts(specs), createAddressRemover(view), members);
+  const replay = writeReplay(origins, specPrompts(specs), createAddressRemover(view), members);
+  return { ...replay, probeRevision: revisionForRecord(view.record.started.probes) };
 }
 
 /** The failing nodes that failed no client of the recorded balancer. The lab's balancer would pass a fault of theirs on. */

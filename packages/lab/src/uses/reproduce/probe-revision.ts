@@ -1,0 +1,27 @@
+import { parseModel } from 'aisbf-check/runs';
+import type { Replay } from '../../components/replay/replay.js';
+import type { WrittenSpec } from '../../topology/spec.js';
+
+// A replay gives its responses to the chats that one revision of the probes sends, such as the second chat through a route.
+
+/** Version 0.1.4 sent these probes, in every lab. A member whose provider has a second model got its chats only through the route. */
+const THROUGH_ROUTES = 9;
+/** These probes give such a member a direct chat, as those before revision 9 did. */
+const DIRECTLY = 10;
+
+/** Returns the revision of the probes that a lab sends to the replay of a record. */
+export const revisionForRecord = (recorded = 1): number => (recorded < THROUGH_ROUTES ? DIRECTLY : recorded);
+
+/** Version 0.1.3 replayed the reply of a bad member to the direct chat with it. Version 0.1.4 has a rule of the provider for that. */
+function repliesToDirectChat({ requests = [], responses = [] }: Replay, specs: readonly WrittenSpec[]): boolean {
+  const isMember = (model = ''): boolean => parseModel(model)?.kind === 'provider' && !JSON.stringify(specs).includes(JSON.stringify(model));
+  return requests.some(
+    ({ kind, turns }) => kind.contains !== undefined && isMember(kind.model) && turns.some((turn) => responses[turn ?? -1]?.isFromProvider),
+  );
+}
+
+/** Adds the revision to a replay that version 0.1.4 or an earlier one wrote. */
+export function withProbeRevision(replay: Replay, specs: readonly WrittenSpec[] = []): Replay {
+  if (replay.responses === undefined || replay.probeRevision !== undefined) return replay;
+  return { ...replay, probeRevision: repliesToDirectChat(replay, specs) ? DIRECTLY : THROUGH_ROUTES };
+}
