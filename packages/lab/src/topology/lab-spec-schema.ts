@@ -9,6 +9,7 @@ const node = z.strictObject({
   environment: environmentName,
   host: z.string(),
   prefixGroup: z.int().exactOptional(),
+  isBelowCachePrefix: z.boolean().exactOptional(),
 });
 /** The name goes into SQL statements and an option file without quotes. */
 const sqlName = z.string().regex(/^\w+$/);

@@ -15,6 +15,8 @@ export interface SpecNode {
   readonly host: string;
   /** The fault `node-other-prefix` gives one prefix to the nodes with the same number, and another to those without a number. */
   readonly prefixGroup?: number;
+  /** Whether the prefix of that fault begins with the declared cache prefix. Keys outside it fail the check `prefix-isolation` too. */
+  readonly isBelowCachePrefix?: boolean;
 }
 
 export interface SpecEnvironment {

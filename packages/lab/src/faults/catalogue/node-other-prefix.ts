@@ -14,13 +14,21 @@ import {
   withResponsePrefix,
 } from '../toolkit.js';
 
-const BLUE_PREFIX = 'aisbf:blue:response:';
-const GREEN_PREFIX = 'aisbf:green:response:';
+const USUAL_START = 'aisbf:';
+
+function startOfPrefix(lab: Lab, node: string): string {
+  const { isBelowCachePrefix } = lab.node(node).spec;
+  const { cachePrefix } = redisPrefixes(lab.spec, node);
+  if (isBelowCachePrefix) return cachePrefix;
+  // The usual start is also the default cache prefix of AISBF.
+  return isBelowCachePrefix === false && USUAL_START.startsWith(cachePrefix) ? 'other:' : USUAL_START;
+}
 
 function otherPrefix(lab: Lab, node: string): string {
   const { prefixGroup } = lab.node(node).spec;
-  if (prefixGroup !== undefined) return `aisbf:other-${prefixGroup}:response:`;
-  return redisPrefixes(lab.spec, node).responsePrefix === BLUE_PREFIX ? GREEN_PREFIX : BLUE_PREFIX;
+  const named = (name: string): string => `${startOfPrefix(lab, node)}${name}:response:`;
+  if (prefixGroup !== undefined) return named(`other-${prefixGroup}`);
+  return named(redisPrefixes(lab.spec, node).responsePrefix === named('blue') ? 'green' : 'blue');
 }
 
 export const nodeOtherPrefix = defineFault({

@@ -2,11 +2,19 @@ import type { RunView } from 'aisbf-check';
 import { uniq } from 'es-toolkit';
 import type { SpecNode } from '../../topology/spec.js';
 
-/** Numbers the wrong prefixes under which nodes cached responses, if they differ. The prefixes themselves may hold host names. */
-export function withPrefixGroups({ cells }: RunView, nodes: readonly SpecNode[]): readonly SpecNode[] {
+/**
+ * Describes the wrong prefixes under which nodes cached responses: where they lie, and with a number if they differ.
+ * The prefixes themselves may hold host names.
+ */
+export function withPrefixGroups({ cells, ctx }: RunView, nodes: readonly SpecNode[]): readonly SpecNode[] {
   const misplaced = cells.filter(({ verdict }) => verdict.code === 'key-elsewhere');
   const prefixOf = new Map(misplaced.map(({ cell, verdict }) => [cell.node, verdict.data['foundUnder']]));
   const prefixes = uniq([...prefixOf.values()]);
-  if (prefixes.length < 2) return nodes;
-  return nodes.map((node) => (prefixOf.has(node.id) ? { ...node, prefixGroup: prefixes.indexOf(prefixOf.get(node.id)) + 1 } : node));
+  const cachePrefix = ctx.cluster.redis?.cachePrefix;
+  return nodes.map((node) => {
+    const prefix = prefixOf.get(node.id);
+    if (typeof prefix !== 'string') return node;
+    const isBelowCachePrefix = cachePrefix !== undefined && prefix.startsWith(cachePrefix);
+    return { ...node, isBelowCachePrefix, ...(prefixes.length > 1 && { prefixGroup: prefixes.indexOf(prefix) + 1 }) };
+  });
 }
