@@ -2,6 +2,7 @@ import { previewResponse, readCompletion, type ScriptRule } from 'fake-aisbf/ups
 import { z } from 'zod';
 import type { Assumptions, ReplayedResponse } from './replay.js';
 import { type RequestChanges, tokenLimitOf } from './request-changes.js';
+import { earlierRepliesIn, rulesForTurn } from './request-kind.js';
 
 export const CHARACTERS_PER_TOKEN = 4;
 
@@ -33,7 +34,7 @@ function scriptedText(script: readonly ScriptRule[], { sent, provider, model }: 
 }
 
 export const cutAnswerFor = ({ cutAnswers }: Assumptions, sent: object) =>
-  cutAnswers.find(({ contains }) => readCompletion(sent).text.includes(contains));
+  rulesForTurn(cutAnswers, earlierRepliesIn(sent)).find(({ contains }) => readCompletion(sent).text.includes(contains));
 
 export const choiceFor = ({ choices }: Assumptions, sent: object): string | undefined =>
   choices?.find(({ contains }) => readCompletion(sent).text.includes(contains))?.rotation;

@@ -17,6 +17,12 @@ const responseSchema = z.strictObject({
   isFromProvider: z.literal(true).optional(),
 });
 
+/**
+ * The chat has this many messages of the assistant, so it is a later turn of a conversation. A turn repeats all earlier ones, so what
+ * holds for it also holds for later turns that have no rule of their own.
+ */
+const earlierRepliesSchema = z.int().positive().optional();
+
 const requestKindSchema = z.strictObject({
   /** The balancer, if it is left out. */
   node: z.string().optional(),
@@ -29,6 +35,7 @@ const requestKindSchema = z.strictObject({
   isLarge: z.literal(true).optional(),
   /** The prompt of the spec that sends the request. */
   contains: z.string().optional(),
+  earlierReplies: earlierRepliesSchema,
 });
 
 const turnsSchema = z.array(z.int().nonnegative().nullable()).min(1);
@@ -54,6 +61,7 @@ export const providerRuleSchema = z.strictObject({
   model: z.string().optional(),
   stream: z.boolean().optional(),
   contains: z.string().optional(),
+  earlierReplies: earlierRepliesSchema,
   /** The changes that the node made to the request that got this response. Without them, the response holds for any request. */
   changes: requestChangesSchema.optional(),
   /** The record shows that the provider was passed over, but not its response. */
@@ -67,7 +75,7 @@ export const assumptionsSchema = z.strictObject({
   /** The chat models that exist, as `PROVIDER/MODEL`. The default is all. */
   models: z.array(z.string()).optional(),
   /** The answer to a prompt with `contains` needs this many `tokens`. Under a lower limit, a model returns `text`. */
-  cutAnswers: z.array(z.strictObject({ contains: z.string(), tokens: z.number(), text: z.string() })),
+  cutAnswers: z.array(z.strictObject({ contains: z.string(), earlierReplies: earlierRepliesSchema, tokens: z.number(), text: z.string() })),
   /** For a prompt with `contains`, a selection model takes this rotation if the autoselect offers it. Otherwise it takes the first. */
   choices: z.array(z.strictObject({ contains: z.string(), rotation: z.string() })).optional(),
 });

@@ -1,4 +1,4 @@
-import { isEqual, uniq } from 'es-toolkit';
+import { uniq } from 'es-toolkit';
 import {
   createProviderFetchHandler,
   firstModelOfferedInPrompt,
@@ -12,7 +12,7 @@ import { type AssumedAnswer, assumedAnswer, choiceFor, cutAnswerFor, type Provid
 import type { ProviderRule, Replay, ReplayedResponse, RequestKind, TurnRule } from './replay.js';
 import type { ProxiedRequest } from './replay-proxy.js';
 import { isChat, requestChanges, tokenLimitOf } from './request-changes.js';
-import { isInScope, requestKindOf } from './request-kind.js';
+import { differOnlyInTurn, earlierRepliesIn, isInScope, requestKindOf, rulesForTurn } from './request-kind.js';
 import { fieldsWithoutLimit, responseHolds } from './response-holds.js';
 
 /** The way by which a request reaches a node. */
@@ -76,8 +76,10 @@ export class Replayer {
   }
 
   #nextResponse(kind: RequestKind, entry: Entry): ReplayedResponse | undefined {
-    const { requests, scopes, responses } = this.#replay;
-    const rule = requests?.find((candidate) => isEqual(candidate.kind, kind)) ?? scopes?.find(({ scope }) => isInScope(kind, scope));
+    const { requests = [], scopes, responses } = this.#replay;
+    const kinds = requests.map((candidate) => candidate.kind).filter((other) => differOnlyInTurn(other, kind));
+    const [closest] = rulesForTurn(kinds, kind.earlierReplies);
+    const rule = requests.find((candidate) => candidate.kind === closest) ?? scopes?.find(({ scope }) => isInScope(kind, scope));
     if (rule === undefined) return undefined;
     const { turns, laterTurns = turns, throughBalancer } = rule;
     const count = this.#counts[entry].get(rule) ?? 0;
@@ -121,7 +123,8 @@ export class Replayer {
     const open = [...this.#openChats].filter(
       (chat) => (chat.node ?? node) === node && chat.lines.every((line) => text.includes(line.trim())),
     );
-    const rules = (this.#replay.providers ?? []).filter(
+    // The node may have joined or dropped messages, so the client's chat shows the turn.
+    const rules = rulesForTurn(this.#replay.providers ?? [], earlierRepliesIn(sent)).filter(
       (rule) =>
         providers.some(({ id }) => id === rule.provider) &&
         (rule.nodes?.includes(node) ?? true) &&

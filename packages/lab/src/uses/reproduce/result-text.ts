@@ -58,7 +58,8 @@ function replayLines({ requests = [], responses = [], providers = [] }: Replay):
       .flatMap((turn) => responses[turn ?? -1] ?? [])
       .map((response) => {
         const author = response.isFromProvider ? `the provider of ${kind.model}` : (kind.node ?? 'the balancer');
-        return { line: `${author} ${describeResponse(response)}`, isPartial: [...turns, ...laterTurns].includes(null) };
+        const turn = kind.earlierReplies === undefined ? '' : ` from turn ${kind.earlierReplies + 1} of the conversation on`;
+        return { line: `${author} ${describeResponse(response)}${turn}`, isPartial: [...turns, ...laterTurns].includes(null) };
       }),
   );
   const outages = providers.map(({ provider, nodes, response }) => {

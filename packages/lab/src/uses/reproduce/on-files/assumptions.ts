@@ -31,8 +31,8 @@ export function modelsInUse(files: LabSpec, calls: readonly ProviderCall[]): str
 }
 
 /** The first entry that fits a chat decides, and one prompt may contain another. */
-export const longestPromptFirst = <Entry extends { readonly contains: string }>(entries: readonly Entry[]): Entry[] =>
-  uniqBy(orderBy(entries, [({ contains }) => contains.length], ['desc']), ({ contains }) => contains);
+export const longestPromptFirst = <Entry extends { readonly contains: string; readonly earlierReplies?: number | undefined }>(entries: readonly Entry[]): Entry[] =>
+  uniqBy(orderBy(entries, [({ contains }) => contains.length], ['desc']), ({ contains, earlierReplies }) => `${earlierReplies} ${contains}`);
 
 /** Returns the failed answers that ended at a token limit. Nobody knows their whole length, so it is taken to be twice the recorded one. */
 export function cutAnswersIn(view: RunView, failed: readonly JudgedCase[], calls: readonly ProviderCall[]): Assumptions['cutAnswers'] {
@@ -40,7 +40,7 @@ export function cutAnswersIn(view: RunView, failed: readonly JudgedCase[], calls
   const removeAddresses = createAddressRemover(view);
   const answers = failed.flatMap((testCase) => {
     const observation = decisiveObservation(view, testCase);
-    const contains = observation && kindOf(observation, prompts)?.contains;
+    const { contains, earlierReplies } = (observation && kindOf(observation, prompts)) ?? {};
     if (observation === undefined || contains === undefined || readingOf(observation).meaning.code !== 'completed') return [];
     const body = httpResponseOf(observation)?.body ?? '';
     const { text = '' } = removeAddresses({ text: readingOf(observation).meaning.text });
@@ -48,7 +48,7 @@ export function cutAnswersIn(view: RunView, failed: readonly JudgedCase[], calls
     const counted = Number(/"completion_tokens": ?(\d+)/.exec(body)?.[1]);
     // For some provider types, a node reports `stop` whatever ended the answer.
     const isCut = /"finish_reason": ?"length"/.test(body) || limits.includes(counted);
-    return isCut ? [{ contains, text, tokens: 2 * (counted || Math.ceil(text.length / CHARACTERS_PER_TOKEN)) }] : [];
+    return isCut ? [{ contains, earlierReplies, text, tokens: 2 * (counted || Math.ceil(text.length / CHARACTERS_PER_TOKEN)) }] : [];
   });
   return longestPromptFirst(orderBy(answers, ['tokens'], ['desc']));
 }

@@ -15,7 +15,7 @@ export type Member = Pick<RecordedProvider, 'provider' | 'endpoint'> & { readonl
 export interface RecordedChat {
   readonly observation: Observation;
   readonly node: string;
-  readonly condition: Pick<RecordedProvider, 'contains' | 'stream'>;
+  readonly condition: Pick<RecordedProvider, 'contains' | 'earlierReplies' | 'stream'>;
   /** The members that the node could have called, in tiers of equal weight, the highest first. */
   readonly tiers: readonly (readonly Member[])[];
   /** The rotation that an autoselect took, unless it is the first, which a selection model in the lab takes anyway. */
@@ -82,7 +82,7 @@ export function recordedChats(view: RunView, files: LabSpec): readonly RecordedC
     if (node === undefined || kind?.model === undefined || readingOf(observation).author !== 'provider') return [];
     const key = `${node} ${kind.model}`;
     if (!rotations.has(key)) rotations.set(key, possibleRotations(view, files, node, kind.model));
-    const condition = { contains: kind.contains, stream: kind.stream === true };
+    const condition = { contains: kind.contains, earlierReplies: kind.earlierReplies, stream: kind.stream === true };
     return [{ observation, node, condition, ...rotationOf(observation, rotations.get(key) ?? []) }];
   });
 }

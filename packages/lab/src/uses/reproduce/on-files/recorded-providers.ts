@@ -3,6 +3,7 @@ import { difference, groupBy, isEqual, omit, pick, uniqWith } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import type { ReplayedResponse } from '../../../components/replay/replay.js';
 import type { AnsweredCall } from '../../../components/replay/replayer.js';
+import { earlierRepliesIn, rulesForTurn } from '../../../components/replay/request-kind.js';
 import { dependsOnRequest, responseHolds } from '../../../components/replay/response-holds.js';
 import type { LabSpec } from '../../../topology/spec.js';
 import { specPrompts } from '../recorded-replay.js';
@@ -99,10 +100,12 @@ export function recordedProviders(
   const promptsOfOpen = specPrompts((view.ctx.cluster.specs ?? []).filter(({ name }) => openSpecs.includes(name)));
   const explained = difference(promptsOfShown, promptsOfOpen);
   const failures = failuresIn(chats.filter(({ condition }) => !explained.includes(condition.contains ?? '')));
-  const changesOf = ({ node, condition: { contains = '' } }: RecordedChat) =>
-    calls.findLast((call) => call.node === node && readCompletion(call.sent).text.includes(contains))?.changes;
+  const changesOf = ({ node, condition: { contains = '', earlierReplies } }: RecordedChat) =>
+    calls.findLast(
+      (call) => call.node === node && earlierRepliesIn(call.sent) === earlierReplies && readCompletion(call.sent).text.includes(contains),
+    )?.changes;
   function servingMember(chat: RecordedChat): Member | undefined {
-    const down = failures.filter(({ contains }) => contains === undefined || contains === chat.condition.contains);
+    const down = rulesForTurn(failures, chat.condition.earlierReplies).filter(({ contains }) => contains === undefined || contains === chat.condition.contains);
     const isUp = (member: Member): boolean => !down.some((rule) => isEqual(pick(rule, ['provider', 'model', 'endpoint']), member));
     const [tier = []] = chat.tiers.map((members) => members.filter(isUp)).filter(({ length }) => length > 0);
     return namedMember(chat) ?? (tier.length === 1 ? tier[0] : undefined);
@@ -118,7 +121,7 @@ export function recordedProviders(
         const response = withoutNodesPart(responseOfProvider(chat.observation));
         if (member === undefined || response === undefined) return [];
         const rule = { ...member, ...chat.condition, response };
-        const controls = passingChats.filter((other) => isEqual(servingMember(other), member)).map(changesOf);
+        const controls = passingChats.filter((other) => other.condition.earlierReplies === chat.condition.earlierReplies && isEqual(servingMember(other), member)).map(changesOf);
         if (controls.length === 0) return [rule];
         // The same member passed elsewhere, so only a difference between the nodes' requests can explain its response.
         const changes = changesOf(chat);
@@ -133,7 +136,7 @@ export function recordedProviders(
 /** Ties each response to the requests that got it in the lab, so that a repair which changes them gets another. */
 export function forRequestsAsReceived(rules: readonly RecordedProvider[], calls: readonly AnsweredCall[]): readonly RecordedProvider[] {
   const keyOf = (rule: RecordedProvider | undefined): string =>
-    JSON.stringify([rule?.provider, rule?.model, rule?.endpoint, rule?.contains, rule?.stream]);
+    JSON.stringify([rule?.provider, rule?.model, rule?.endpoint, rule?.contains, rule?.earlierReplies, rule?.stream]);
   return rules.flatMap((rule) => {
     const received = calls.filter((call) => keyOf(call.rule) === keyOf(rule)).map(({ changes }) => changes);
     // If the lab's nodes pass a member over without a call, nothing suggests that it failed.

@@ -32,10 +32,13 @@ function withheldAtProviders(observations: readonly Observation[], direct: reado
     const { node } = question.factors;
     const isHeldBack = outcome.kind === 'withheld' ? outcome.because === 'would-trip-cooldown' : metOwnCooldown(observations, withheld);
     if (!isHeldBack || node === undefined || callOf(withheld) === undefined) return [];
-    const sent = direct.filter(({ observation }) => callOf(observation) === callOf(withheld));
-    const example = sent.filter(isProviderError).find(({ observation }) => isEqual(providersOf(observation), providersOf(withheld)));
-    const isUntried = sent.every((request) => hasFailed(request) && request.kind.node !== node);
-    return example !== undefined && isUntried ? [{ ...example, kind: { ...example.kind, node } }] : [];
+    const ofSpec = direct.filter(({ observation }) => callOf(observation) === callOf(withheld));
+    const example = ofSpec.filter(isProviderError).find(({ observation }) => isEqual(providersOf(observation), providersOf(withheld)));
+    if (example === undefined) return [];
+    // The earlier steps of the spec have passed.
+    const ofStep = ofSpec.filter(({ kind }) => kind.contains === example.kind.contains && kind.earlierReplies === example.kind.earlierReplies);
+    const isUntried = ofStep.every((request) => hasFailed(request) && request.kind.node !== node);
+    return isUntried ? [{ ...example, kind: { ...example.kind, node } }] : [];
   });
 }
 

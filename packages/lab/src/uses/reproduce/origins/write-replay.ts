@@ -1,5 +1,6 @@
-import { groupBy, isEqual, omit, uniq } from 'es-toolkit';
+import { difference, groupBy, isEqual, omit, uniq } from 'es-toolkit';
 import type { ProviderRule, Replay, ReplayedResponse, Scope, TurnRule } from '../../../components/replay/replay.js';
+import { differOnlyInTurn } from '../../../components/replay/request-kind.js';
 import { omitUndefined } from '../../../support/omit-undefined.js';
 import type { Origins } from './find-origins.js';
 import { cycleWithRate, intermittentCycle } from './intermittent.js';
@@ -80,6 +81,10 @@ export function writeReplay(
   const passing = labPrompts
     .filter((prompt) => !replayed.some(({ kind }) => kind.contains === prompt))
     .flatMap((prompt) => requests.find(({ kind }) => kind.contains === prompt) ?? []);
+  // Without a rule of its own, a turn that passed would get the responses of an earlier one.
+  const passingTurns = difference(requests, replayed).filter(({ kind }) =>
+    replayed.some((other) => differOnlyInTurn(other.kind, kind) && (other.kind.earlierReplies ?? 0) < (kind.earlierReplies ?? 0)),
+  );
   const steadyScopes = origins.scopes
     .map(({ scope, control }) => ({ scope, ...ruleOf([control]) }))
     .filter((rule, index, all) => !isRedundant(rule, all.slice(index + 1)));
@@ -94,7 +99,7 @@ export function writeReplay(
   return {
     isAtOrigin: true,
     responses,
-    requests: [...replayed, ...passing],
+    requests: [...replayed, ...passing, ...passingTurns],
     ...(scopes.length > 0 && { scopes }),
     ...(providers.length > 0 && { providers }),
   };
