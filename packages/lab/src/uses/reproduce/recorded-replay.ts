@@ -10,11 +10,12 @@ import { metOwnCooldown } from './cooldowns.js';
 import { badMembers, blamesOnlyProviders } from './origins/bad-members.js';
 import { avoidedNodes, findOrigins } from './origins/find-origins.js';
 import { errorOf, type SentRequest } from './origins/sent-request.js';
+import { withOtherWrongReplies } from './origins/varying-replies.js';
 import { writeReplay } from './origins/write-replay.js';
 import { revisionForRecord } from './probe-revision.js';
 import type { RecordedFinding } from './recorded-findings.js';
 import { createAddressRemover, responseOfProvider, responseToClient } from './recorded-response.js';
-import { decisiveObservation, failsOnTime, type JudgedCase } from './spec-failures.js';
+import { decisiveObservation, failsOnTime, type JudgedCase, withFailedRepeats } from './spec-failures.js';
 
 /** Who returns a response that a provider made: the provider, or the node that passed it on. */
 export type ReplayDepth = 'provider' | 'node';
@@ -69,17 +70,20 @@ function sentRequests(
   unreplayable?: ReplayedResponse,
 ): readonly SentRequest[] {
   const ofMembers = depth === 'provider' ? badMembers(view, findings).flatMap(({ cases }) => cases) : [];
-  const failed = findings.flatMap(({ cases }) => difference(cases, ofMembers));
+  const failed = findings.flatMap(({ cases }) => difference(cases, ofMembers)).flatMap(withFailedRepeats);
   const [late, others] = partition(failed, (testCase) => failsOnTime(view, testCase));
   const delayOf = delays(view, late);
   const wrong = wrongResponses(view, others);
-  function failureOf(observation: Observation): ReplayedResponse | undefined {
-    if (!wrong.has(observation)) return delayOf.has(observation) ? { delayMs: delayOf.get(observation) } : undefined;
+  function replayed(observation: Observation): ReplayedResponse | undefined {
     const ofProvider = depth === 'provider' ? responseOfProvider(observation) : undefined;
     return ofProvider === undefined ? (responseToClient(observation) ?? unreplayable) : { ...ofProvider, isFromProvider: true };
   }
+  function failureOf(observation: Observation): ReplayedResponse | undefined {
+    if (wrong.has(observation)) return replayed(observation);
+    return delayOf.has(observation) ? { delayMs: delayOf.get(observation) } : undefined;
+  }
   const prompts = specPrompts(view.ctx.cluster.specs ?? []);
-  return sortBy(view.record.observations, ['atMs']).flatMap((observation) => {
+  const sent = sortBy(view.record.observations, ['atMs']).flatMap((observation) => {
     const kind = kindOf(observation, prompts);
     // The lab starts its own cooldown. Only a replay at the nodes returns the recorded one, for a finding that has nothing else.
     const isSideEffect = metOwnCooldown(view.record.observations, observation) && (depth === 'provider' || !wrong.has(observation));
@@ -90,6 +94,7 @@ function sentRequests(
     const isControl = step === undefined && kind.contains === undefined && kind.isLarge === undefined && !hasUsersPrompt;
     return [{ observation, kind, failure: failureOf(observation), isControl }];
   });
+  return withOtherWrongReplies(view, others, sent, replayed);
 }
 
 /**

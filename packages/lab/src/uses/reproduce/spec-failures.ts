@@ -28,6 +28,16 @@ export function specFailureOf({ ctx }: RunView, testCase: JudgedCase): SpecFailu
   return { testCase, spec, step, assertion: step?.expect.find(hasFailed) };
 }
 
+/** Returns the test, and each of its failed repeats as a test of its own. */
+export const withFailedRepeats = (testCase: JudgedCase): readonly JudgedCase[] => [
+  testCase,
+  ...(testCase.repeats ?? []).filter(({ status }) => status === 'fail').map((verdict) => ({ ...testCase, verdict })),
+];
+
+/** Whether the same request to the same place both passed and failed. */
+export const failsSometimes = ({ attempts, verdict }: JudgedCase): boolean =>
+  verdict.flaky === true || (attempts !== undefined && attempts.failed > 0 && attempts.failed < attempts.of);
+
 /** Whether the node delivered a completion, and the spec rejected what the model had written. */
 export const failsOnWords = ({ testCase, assertion }: SpecFailure): boolean =>
   testCase.verdict.code === 'unmet-expectation' && assertion !== undefined && hasTrait(assertion, 'model-output');
@@ -35,6 +45,14 @@ export const failsOnWords = ({ testCase, assertion }: SpecFailure): boolean =>
 /** Whether the spec rejected a part of a response that may depend on the cluster's data. */
 export const failsOnData = ({ testCase, assertion }: SpecFailure): boolean =>
   testCase.verdict.code === 'unmet-expectation' && ['json', 'body', 'header', 'schema'].includes(assertion?.kind ?? '');
+
+const VARIABLE = /\{\{(?!\s*lbraces\s*\}\})\s*[A-Za-z_]\w*\s*\}\}/;
+
+export const hasVariable = (value: unknown): boolean => VARIABLE.test(JSON.stringify(value));
+
+/** One response cannot decide an expectation that compares nodes, or that needs the schemas or variables of the run. */
+export const needsRun = ({ at: _at, ...expected }: Assertion): boolean =>
+  ['sameOnAllNodes', 'sameAsRows', 'shippedSchema'].includes(expected.kind) || hasVariable(expected);
 
 export function failsOnTime(view: RunView, testCase: JudgedCase): boolean {
   const assertion = specFailureOf(view, testCase)?.assertion;

@@ -8,7 +8,7 @@ import { expectedResponses, promptOf } from '../../../team-files/cluster-file/ex
 import { type Assertion, modelCallsInSpecs, type Spec } from '../../../team-files/cluster-file/spec-calls.js';
 import { unscriptedExpectations } from '../../../team-files/cluster-file/unscripted.js';
 import { httpResponseOf } from '../recorded-response.js';
-import { isSpecCase, type JudgedCase, specFailureOf } from '../spec-failures.js';
+import { isSpecCase, failsSometimes, type JudgedCase, needsRun, specFailureOf } from '../spec-failures.js';
 import { whyNotRunnable } from '../written-spec.js';
 import { cacheBypass } from './plain-client.js';
 
@@ -25,7 +25,7 @@ export interface ApplicationRequest {
   readonly text?: string | undefined;
   readonly expected: ExpectedResponse;
   readonly timeoutMs: number;
-  /** After this many requests through one node, each member of the route has had its turn. */
+  /** After this many requests through one node, each member of the route and each recorded attempt has had its turn. */
   readonly chatsPerRound?: number;
   /** The status with which the spec failed, if it got a response. */
   readonly recordedStatus?: number | undefined;
@@ -34,7 +34,6 @@ export interface ApplicationRequest {
 type HttpRequest = Extract<Observation['question'], { kind: 'http' }>;
 
 const MIN_TIMEOUT_MS = 10_000;
-const VARIABLE = /\{\{(?!\s*lbraces\s*\}\})\s*[A-Za-z_]\w*\s*\}\}/;
 
 const hasFailed = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail';
 
@@ -43,10 +42,6 @@ const wasWithheld = ({ verdict }: JudgedCase): boolean => verdict.code === 'with
 
 const isOneRequest = (spec: Spec): boolean =>
   spec.steps.length === 1 && ['chat', 'request'].includes(spec.steps[0]?.action.kind ?? '') && whyNotRunnable(spec) === undefined;
-
-/** One response cannot decide an expectation that compares nodes, or that needs the schemas or variables of the run. */
-const needsRun = ({ at: _at, ...expected }: Assertion): boolean =>
-  ['sameOnAllNodes', 'sameAsRows', 'shippedSchema'].includes(expected.kind) || VARIABLE.test(JSON.stringify(expected));
 
 /** Leaves out what any lab may fail, because it has no model and none of the cluster's data, unless the record failed on it. */
 function expectationsOf(view: RunView, spec: Spec, failed: readonly Assertion[]): ExpectedResponse['expect'] {
@@ -133,6 +128,7 @@ function requestOf(view: RunView, spec: Spec, tests: readonly JudgedCase[], uses
     ...contentOf(sent, usesCache),
     expected: { chat: chatKindOf(sent), expect: expectationsOf(view, spec, failed) },
     timeoutMs: spec.steps[0]?.timeoutMs ?? Math.max(MIN_TIMEOUT_MS, response ? Math.round(2 * observation.durationMs) : 0),
+    chatsPerRound: Math.max(1, ...tests.filter(failsSometimes).map(({ attempts }) => attempts?.of ?? 1)),
     recordedStatus: hasFailed(test) ? response?.status : undefined,
   };
 }

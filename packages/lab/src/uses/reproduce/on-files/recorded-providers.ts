@@ -12,6 +12,7 @@ import {
   decisiveObservation,
   failsOnData,
   failsOnWords,
+  failsSometimes,
   isFailedChat,
   isSpecCase,
   type JudgedCase,
@@ -111,6 +112,12 @@ export function recordedProviders(
     return namedMember(chat) ?? (tier.length === 1 ? tier[0] : undefined);
   }
   const chatOf = (key: string | undefined) => chats.filter(({ observation }) => observation.question.key === key);
+  function variesOnOneNode(spec: string | undefined, member: Member): boolean {
+    const isOfMember = ({ evidence }: JudgedCase['verdict']): boolean => evidence.flatMap(chatOf).some((chat) => isEqual(servingMember(chat), member));
+    return view.cells
+      .filter((test) => test.cell.part === spec && test.cell.node !== undefined && failsSometimes(test))
+      .some(({ verdict, repeats = [] }) => [verdict, ...repeats].every(isOfMember));
+  }
   const replies = failed
     .filter((testCase) => failsOnResponse(view, testCase))
     .flatMap(({ cell, verdict }) => {
@@ -122,7 +129,8 @@ export function recordedProviders(
         if (member === undefined || response === undefined) return [];
         const rule = { ...member, ...chat.condition, response };
         const controls = passingChats.filter((other) => other.condition.earlierReplies === chat.condition.earlierReplies && isEqual(servingMember(other), member)).map(changesOf);
-        if (controls.length === 0) return [rule];
+        // A member that was right and wrong for the same node owes neither to that node's files.
+        if (controls.length === 0 || variesOnOneNode(cell.part, member)) return [rule];
         // The same member passed elsewhere, so only a difference between the nodes' requests can explain its response.
         const changes = changesOf(chat);
         return changes && controls.every((other) => other && !responseHolds(response, changes, other)) ? [{ ...rule, changes }] : [];

@@ -8,7 +8,7 @@ import { failsOnOwnCooldown } from '../cooldowns.js';
 import { failureOf } from '../likeness.js';
 import type { ReproductionPlan } from '../plan-reproduction.js';
 import type { RecordedFinding, RecordedResults } from '../recorded-findings.js';
-import { isSpecCase, isUnsent, type JudgedCase, SPECS_CHECK, specFailureOf } from '../spec-failures.js';
+import { failsSometimes, isSpecCase, isUnsent, type JudgedCase, SPECS_CHECK, specFailureOf } from '../spec-failures.js';
 import { type Attempt, type Outcome, type ReproductionTrial, runTrial } from '../trial.js';
 import { cutAnswersIn, modelsInUse } from './assumptions.js';
 import { createEndpointFinder, type RecordedCluster, type RecordedProvider } from './lab-on-files.js';
@@ -38,6 +38,9 @@ export interface SpecsOnFiles {
   readonly behaviour: ProviderBehaviour;
 }
 
+const variesInRecord = ({ cells }: RunView, { cell }: JudgedCase): boolean =>
+  cells.some((other) => other.cell.part === cell.part && other.cell.identity === cell.identity && other.cell.node !== undefined && failsSometimes(other));
+
 export function failuresOfSpecs(view: RunView, { recorded, failedSpecs }: ReproductionPlan): RecordedResults {
   const isRun = (testCase: JudgedCase): boolean =>
     isSpecCase(testCase) &&
@@ -51,14 +54,17 @@ export function failuresOfSpecs(view: RunView, { recorded, failedSpecs }: Reprod
     const ids = ([answered, inCooldown].find(({ length }) => length > 0) ?? unsent).map(({ id }) => id);
     return cases.length === 0 ? [] : [{ ...all, finding, isMain: true, cases, failures: failures.filter(({ id }) => ids.includes(id)) }];
   });
-  return { findings, passed: recorded.passed, checks: [SPECS_CHECK], failingChecks: [SPECS_CHECK] };
+  // A provider of this lab is wrong every time, so it also fails the tests that passed by chance.
+  const lucky = view.cells.filter((one) => isSpecCase(one) && variesInRecord(view, one)).map(({ id }) => id);
+  return { findings, passed: new Set(difference([...recorded.passed], lucky)), checks: [SPECS_CHECK], failingChecks: [SPECS_CHECK] };
 }
 
 /** Says what it means for the files that a test case fails once the providers behave as recorded. */
 export function outcomeWithProviders(view: RunView, testCase: JudgedCase): Outcome {
   if (failsOnOwnCooldown(view, testCase)) return 'replayed';
   // The lab's nodes differ in nothing but their files.
-  if (view.cells.some(({ cell, verdict }) => cell.part === testCase.cell.part && verdict.status === 'pass')) return 'reproduced';
+  const passesElsewhere = view.cells.some(({ cell, verdict }) => cell.part === testCase.cell.part && verdict.status === 'pass');
+  if (passesElsewhere && !variesInRecord(view, testCase)) return 'reproduced';
   // A rotation whose members are in cooldown quotes no response of theirs.
   if (failureOf(view, testCase).members !== undefined) return 'replayed';
   const restsOnProvider =

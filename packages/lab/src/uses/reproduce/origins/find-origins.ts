@@ -8,7 +8,8 @@ import { type FailedScope, failedScopes } from './failed-scopes.js';
 import { createFailureFinder } from './node-failures.js';
 import { type Outage, providerOutages } from './provider-outages.js';
 import { type Diagnosed, randomFailures, withRandomFailure } from './random-failures.js';
-import { hasFailed, providersOf, type RandomFailure, type SentRequest } from './sent-request.js';
+import { callOf, hasFailed, providersOf, type RandomFailure, type SentRequest } from './sent-request.js';
+import { withVaryingReplies } from './varying-replies.js';
 
 /** The failures of a record, sorted by where they arose. */
 export interface Origins {
@@ -21,7 +22,6 @@ export interface Origins {
 
 /** If providers failed a spec on every node that sent it, they would have failed it on the nodes where it was withheld or met their cooldown. */
 function withheldAtProviders(observations: readonly Observation[], direct: readonly SentRequest[]): readonly SentRequest[] {
-  const callOf = ({ question }: Observation) => (question.kind === 'http' ? question.chat?.declared?.call : undefined);
   const isProviderError = (request: SentRequest): boolean =>
     hasFailed(request) &&
     request.random === undefined &&
@@ -53,7 +53,8 @@ export function findOrigins(
   findings: readonly Diagnosed[] = [],
 ): Origins {
   const random = randomFailures(findings, requests, observations, nodes);
-  const sent = requests.map((request) => withRandomFailure(request, random));
+  const marked = requests.map((request) => withRandomFailure(request, random));
+  const sent = withVaryingReplies(marked, nodes);
   const [toBalancer, toNodes] = partition(sent, ({ kind }) => kind.node === undefined);
   const direct = [...toNodes, ...withheldAtProviders(observations, toNodes)];
   const outages = providerOutages(sent, nodes);

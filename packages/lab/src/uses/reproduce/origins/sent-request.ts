@@ -14,11 +14,11 @@ export interface SentRequest {
   readonly random?: RandomFailure;
 }
 
-/** A provider fails a share of its chats, whatever they say. */
+/** A provider fails a share of its chats. */
 export interface RandomFailure {
   /** The nodes whose chats meet it. */
   readonly nodes: readonly string[];
-  /** The models, as a client names them, that have no other provider. */
+  /** The models, as a client names them, that have no other provider. It is empty if only the chat of one spec fails. */
   readonly models: readonly string[];
   readonly rate: number;
   /** A chat that failed. */
@@ -32,6 +32,9 @@ export const isLate = ({ failure }: SentRequest): boolean => failure?.delayMs !=
 /** Returns the providers that a chat may reach. The list is empty if they are unknown, and for any other request. */
 export const providersOf = ({ question }: Observation): readonly string[] =>
   (question.kind === 'http' ? question.chat?.providers : undefined) ?? [];
+
+/** Names the test that sent a chat. The name is the same on all targets. */
+export const callOf = ({ question }: Observation): string | undefined => (question.kind === 'http' ? question.chat?.declared?.call : undefined);
 
 /** Returns the node that got the request, directly or as the balancer's header says. */
 export const nodeOf = ({ kind, observation }: SentRequest): string | undefined => kind.node ?? httpResponseOf(observation)?.servedBy?.node;
