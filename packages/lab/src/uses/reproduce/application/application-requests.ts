@@ -1,20 +1,22 @@
 import type { Observation, RunView } from 'aisbf-check';
-import { type ExpectedResponse, MARKER_IN_JSON, parseModel } from 'aisbf-check/runs';
-import { mapValues, sortBy } from 'es-toolkit';
+import { dryRunSpec, type ExpectedResponse, MARKER_IN_JSON, parseModel } from 'aisbf-check/runs';
+import { isEqual, mapValues, omit, pick, pickBy, sortBy } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
 import { hasTrait } from '../../../team-files/cluster-file/assertion-traits.js';
-import { expectedResponses, promptOf } from '../../../team-files/cluster-file/expected-responses.js';
-import { type Assertion, modelCallsInSpecs, type Spec } from '../../../team-files/cluster-file/spec-calls.js';
+import { expectedResponses, previewOf, promptOf } from '../../../team-files/cluster-file/expected-responses.js';
+import { type Assertion, modelCallsInSpecs, type Spec, type Step } from '../../../team-files/cluster-file/spec-calls.js';
 import { unscriptedExpectations } from '../../../team-files/cluster-file/unscripted.js';
 import { httpResponseOf } from '../recorded-response.js';
-import { isSpecCase, failsSometimes, type JudgedCase, needsRun, specFailureOf } from '../spec-failures.js';
+import { isSpecCase, failsSometimes, hasVariable, type JudgedCase, needsRun, specFailureOf } from '../spec-failures.js';
 import { whyNotRunnable } from '../written-spec.js';
 import { cacheBypass } from './plain-client.js';
 
-/** The one request of a spec, as the record has it. It stands for the user's application. */
+/** The request at which a spec failed, as the record has it. It stands for the user's application. */
 export interface ApplicationRequest {
   readonly spec: string;
+  /** The number of the step, if the spec has several. */
+  readonly step?: number;
   /** A request without a token has no identity. */
   readonly identity: string | undefined;
   readonly method: string;
@@ -35,28 +37,61 @@ type HttpRequest = Extract<Observation['question'], { kind: 'http' }>;
 
 const MIN_TIMEOUT_MS = 10_000;
 
+const chatSchema = z.looseObject({ messages: z.array(z.looseObject({ role: z.unknown(), content: z.unknown().optional() })) });
+const fieldsSchema = z.looseObject({}).catch({});
+
 const hasFailed = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail';
 
 /** A spec that the user did not permit says nothing about the cluster. */
 const wasWithheld = ({ verdict }: JudgedCase): boolean => verdict.code === 'withheld' && verdict.data.because !== 'effect-not-allowed';
 
-const isOneRequest = (spec: Spec): boolean =>
-  spec.steps.length === 1 && ['chat', 'request'].includes(spec.steps[0]?.action.kind ?? '') && whyNotRunnable(spec) === undefined;
+/** Returns the step at which a test ended. Steps share the expectations of their file's defaults, so the request may have to decide. */
+function lastStepOf({ steps }: Spec, { verdict: { data } }: JudgedCase, sent: HttpRequest): Step | undefined {
+  if (steps.length === 1) return steps[0];
+  const located = steps.filter((step) =>
+    [step, ...step.expect, ...step.captures].some(({ at }) => at.line === data.line && at.column === data.column),
+  );
+  const hasSent = ({ action }: Step): boolean => {
+    if (action.kind !== 'chat') return action.kind === 'request' && action.method === sent.method && action.path === sent.path;
+    const messages = [action.fields['messages']].flat();
+    const { messages: sentMessages = [] } = chatSchema.safeParse(sent.body).data ?? {};
+    return messages.length === sentMessages.length && readCompletion(sent.body).text.includes(promptOf(messages));
+  };
+  return located.length > 1 ? located.find(hasSent) : located[0];
+}
+
+/** A chat carries its whole conversation. Another request may need what an earlier step has created or captured. */
+function standsAlone({ steps }: Spec, step: Step): boolean {
+  const earlier = steps.slice(0, steps.indexOf(step));
+  if (earlier.some(({ effect }) => effect === 'mutates')) return false;
+  const { action } = step;
+  const captured = earlier.flatMap(({ captures }) => captures);
+  return captured.length === 0 || !hasVariable(action.kind === 'chat' ? omit(action, ['fields']) : action);
+}
+
+/** Fills the lab's replies into a later step. The recorded ones are the cluster's data, and the lab's providers do not expect them. */
+function withLabReplies(view: RunView, spec: Spec, step: Step, sent: HttpRequest): { readonly step: Step; readonly sent: HttpRequest } {
+  const index = spec.steps.indexOf(step);
+  if (index === 0 || step.action.kind !== 'chat' || !hasVariable(step.action.fields)) return { step, sent };
+  const script = expectedResponses({ ...view.ctx.cluster, routes: [], specs: [spec] });
+  const filled = dryRunSpec(spec, (body) => previewOf(script, body))[index];
+  const [recorded, made] = [sent.body, filled?.body].map((body) => fieldsSchema.parse(body));
+  const withVariables = Object.keys(pickBy(step.action.fields, hasVariable));
+  return { step: filled?.step ?? step, sent: { ...sent, body: { ...recorded, ...pick(made ?? {}, withVariables) } } };
+}
 
 /** Leaves out what any lab may fail, because it has no model and none of the cluster's data, unless the record failed on it. */
-function expectationsOf(view: RunView, spec: Spec, failed: readonly Assertion[]): ExpectedResponse['expect'] {
+function expectationsOf(view: RunView, spec: Spec, step: Step, failed: readonly Assertion[]): ExpectedResponse['expect'] {
   const cluster = { ...view.ctx.cluster, routes: [], specs: [spec] };
   const unscripted = unscriptedExpectations(cluster, expectedResponses(cluster));
   const mayFailInAnyLab = (assertion: Assertion): boolean =>
     hasTrait(assertion, 'model-output')
       ? unscripted.some(({ line, column }) => line === assertion.at.line && column === assertion.at.column)
       : ['json', 'body', 'header', 'schema'].includes(assertion.kind);
-  return (spec.steps[0]?.expect ?? [])
+  return step.expect
     .filter((assertion) => !needsRun(assertion) && (failed.includes(assertion) || !mayFailInAnyLab(assertion)))
     .map(({ at: _at, ...expected }) => expected);
 }
-
-const chatSchema = z.looseObject({ messages: z.array(z.looseObject({ role: z.unknown(), content: z.unknown() })) });
 
 /** The record has no cache marker for a spec with `cache: allow`. */
 function withCacheMarker(body: unknown): unknown {
@@ -110,24 +145,33 @@ function requestOf(view: RunView, spec: Spec, tests: readonly JudgedCase[], uses
   if (test === undefined) return undefined;
   // The runner tries several names for a model, so a withheld request may not be the one that nodes accept.
   const passed = tests.find(({ cell, verdict }) => verdict.status === 'pass' && cell.identity === test.cell.identity);
-  const observation = observationOf(hasFailed(test) ? test : (passed ?? test));
+  // The evidence of a test that passed begins with its first step.
+  const isFirstStep = observationOf(test)?.question.step?.isFollowUp !== true;
+  const observation = observationOf(hasFailed(test) || !isFirstStep ? test : (passed ?? test));
   const decisive = observation?.question;
-  const sent = decisive?.kind === 'http' && decisive.testsMember ? chatThroughRoute(view, spec, test) : decisive;
+  // Only a spec of one step goes directly to members.
+  const mayBeDirect = spec.steps.length === 1 && decisive?.kind === 'http' && decisive.testsMember;
+  const recorded = mayBeDirect ? chatThroughRoute(view, spec, test) : decisive;
   const failed = tests.flatMap((one) => specFailureOf(view, one)?.assertion ?? []);
   // A dashboard's session needs a login first.
-  if (observation === undefined || sent?.kind !== 'http' || sent.jar !== undefined) return undefined;
+  if (observation === undefined || recorded?.kind !== 'http' || recorded.jar !== undefined) return undefined;
   // The path is appended to the lab's address, and with another first character it could name another host.
-  if (!sent.path.startsWith('/')) return undefined;
-  if (failed.length > 0 && failed.every(needsRun)) return undefined;
+  if (!recorded.path.startsWith('/')) return undefined;
+  const written = lastStepOf(spec, test, recorded);
+  if (written === undefined || !standsAlone(spec, written)) return undefined;
+  const { step, sent } = withLabReplies(view, spec, written, recorded);
+  const missed = step.expect.filter(({ at }) => failed.some((assertion) => isEqual(assertion.at, at)));
+  if (missed.length > 0 && missed.every(needsRun)) return undefined;
   const response = httpResponseOf(observation);
   return {
     spec: spec.name,
+    ...(spec.steps.length > 1 && { step: spec.steps.indexOf(written) + 1 }),
     identity: sent.bearer.kind === 'identity' ? sent.bearer.id : undefined,
     method: sent.method,
     path: sent.path,
     ...contentOf(sent, usesCache),
-    expected: { chat: chatKindOf(sent), expect: expectationsOf(view, spec, failed) },
-    timeoutMs: spec.steps[0]?.timeoutMs ?? Math.max(MIN_TIMEOUT_MS, response ? Math.round(2 * observation.durationMs) : 0),
+    expected: { chat: chatKindOf(sent), expect: expectationsOf(view, spec, step, missed) },
+    timeoutMs: step.timeoutMs ?? Math.max(MIN_TIMEOUT_MS, response ? Math.round(2 * observation.durationMs) : 0),
     chatsPerRound: Math.max(1, ...tests.filter(failsSometimes).map(({ attempts }) => attempts?.of ?? 1)),
     recordedStatus: hasFailed(test) ? response?.status : undefined,
   };
@@ -140,11 +184,11 @@ export interface RequestChoices {
   readonly omitsPassed: boolean;
 }
 
-/** Returns the request of each spec that has only one and that failed or was withheld. Those that failed come first. */
+/** Returns the request of each spec that failed or was withheld. Those that failed come first. */
 export function applicationRequests(view: RunView, { failedOnCache, omitsPassed }: RequestChoices): readonly ApplicationRequest[] {
   const specCases = view.cells.filter(isSpecCase);
   const candidates = (view.ctx.cluster.specs ?? [])
-    .filter(isOneRequest)
+    .filter((spec) => whyNotRunnable(spec) === undefined)
     .map((spec) => ({ spec, tests: specCases.filter(({ cell }) => cell.part === spec.name) }))
     .filter(({ tests }) => tests.some(hasFailed) || !(omitsPassed && tests.some(({ verdict }) => verdict.status === 'pass')));
   return sortBy(candidates, [({ tests }) => Number(!tests.some(hasFailed))]).flatMap(

@@ -18,16 +18,18 @@ export const describeResult = ({ status, failure }: ApplicationResult): string =
 export function applicationLine({ request, results, error }: ApplicationRun): string {
   if (error !== undefined) return `the request of "${request.spec}" was not sent. ${error.replaceAll(/\s*\n\s*/g, ' ')}`;
   const failures = failuresIn({ results });
+  const source = `spec "${request.spec}"${request.step === undefined ? '' : `, step ${request.step}`}`;
   const sent = `${plural(results.length, 'request')} to the balancer`;
   if (failures.length === 0)
-    return `none of ${sent} failed, so your application may not see the failure in this lab (spec "${request.spec}")`;
+    return `none of ${sent} failed, so your application may not see the failure in this lab (${source})`;
   const counts = Object.entries(countBy(failures, describeResult)).map(([text, count]) => `${count} got ${text}`);
-  return `${failures.length} of ${sent} failed: ${counts.join(', ')} (spec "${request.spec}")`;
+  return `${failures.length} of ${sent} failed: ${counts.join(', ')} (${source})`;
 }
 
 /** Returns the item of `application` in the output of `--json`. */
 export const applicationJson = (run: ApplicationRun) => ({
   spec: run.request.spec,
+  ...(run.request.step !== undefined && { step: run.request.step }),
   sent: run.results.length,
   failed: failuresIn(run).length,
   results: run.results,
