@@ -64,6 +64,8 @@ export const providerRuleSchema = z.strictObject({
   earlierReplies: earlierRepliesSchema,
   /** The changes that the node made to the request that got this response. Without them, the response holds for any request. */
   changes: requestChangesSchema.optional(),
+  /** The model has accepted another request with the same token limit, so that limit is not too low. */
+  acceptsLimit: z.literal(true).optional(),
   /** The record shows that the provider was passed over, but not its response. */
   isInferred: z.literal(true).optional(),
   /** The balancer hides this failure, so the calls for its chats are spared. */

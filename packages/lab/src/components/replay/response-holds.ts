@@ -1,5 +1,5 @@
 import { attempt, isEqual, omit, union } from 'es-toolkit';
-import type { ReplayedResponse } from './replay.js';
+import type { ProviderRule, ReplayedResponse } from './replay.js';
 import { LIMIT_FIELDS, type RequestChanges } from './request-changes.js';
 import { explainsValue, meetsOtherNumbers, statedLimit } from './stated-limit.js';
 
@@ -26,6 +26,14 @@ function fieldsOf(recorded: RequestChanges, now: RequestChanges): readonly Field
 }
 
 const hasChanged = ({ before, after }: Field): boolean => before !== after;
+
+const isRaisedLimit = ({ name, before, after }: Field): boolean =>
+  LIMIT_FIELDS.includes(name) && typeof before === 'number' && typeof after === 'number' && after > before;
+
+interface LimitFacts extends Pick<ProviderRule, 'acceptsLimit'> {
+  /** Whether a token limit is the reason why the recorded answer is wrong. */
+  readonly isCut?: boolean;
+}
 
 function sentencesIn(value: unknown, key = ''): readonly string[] {
   // FastAPI echoes the request under this key.
@@ -58,9 +66,8 @@ function removesError(error: string, { before, after }: Field): boolean {
 
 /**
  * Decides whether a recorded response also stands for a request that the node now passes on differently.
- * @param isCut whether the recorded answer ended at a token limit
  */
-export function responseHolds(response: ReplayedResponse, recorded: RequestChanges, now: RequestChanges, isCut = false): boolean {
+export function responseHolds(response: ReplayedResponse, recorded: RequestChanges, now: RequestChanges, { isCut = false, acceptsLimit }: LimitFacts = {}): boolean {
   if (!isEqual(omit(recorded, ['fields']), omit(now, ['fields']))) return false;
   const fields = fieldsOf(recorded, now);
   const error = response.body ?? '';
@@ -68,7 +75,7 @@ export function responseHolds(response: ReplayedResponse, recorded: RequestChang
   function changesResponse(field: Field): boolean {
     // A limit changes only an answer that reaches it.
     if (response.status === 200) return LIMIT_FIELDS.includes(field.name) ? isCut : field.isNodesWork;
-    if (named.length === 0) return field.isNodesWork;
+    if (named.length === 0) return field.isNodesWork && !(acceptsLimit && isRaisedLimit(field));
     return named.includes(field) && removesError(error, field);
   }
   return !fields.filter(hasChanged).some(changesResponse);
@@ -89,6 +96,6 @@ export function fieldsWithoutLimit(
     .map(({ name }) => name);
 }
 
-/** Whether a recorded error names none of the fields that the node changed. {@link responseHolds} then takes any change for a repair. */
+/** Whether a recorded error names none of the fields that the node changed. {@link responseHolds} then takes a change of any of them for a repair. */
 export const namesNoChangedField = (response: ReplayedResponse, recorded: RequestChanges): boolean =>
   response.status !== 200 && dependsOnRequest(response) && namedIn(response.body ?? '', fieldsOf(recorded, recorded)).length === 0;

@@ -141,14 +141,26 @@ export function recordedProviders(
   return rules.map((rule) => ({ ...rule, response: removeAddresses(rule.response) }));
 }
 
+const isEarlierTurn = (call: AnsweredCall, later: AnsweredCall): boolean =>
+  call.assumed?.kind === 'expected' &&
+  call.provider === later.provider &&
+  call.model === later.model &&
+  (earlierRepliesIn(call.sent) ?? 0) < (earlierRepliesIn(later.sent) ?? 0);
+
 /** Ties each response to the requests that got it in the lab, so that a repair which changes them gets another. */
 export function forRequestsAsReceived(rules: readonly RecordedProvider[], calls: readonly AnsweredCall[]): readonly RecordedProvider[] {
   const keyOf = (rule: RecordedProvider | undefined): string =>
     JSON.stringify([rule?.provider, rule?.model, rule?.endpoint, rule?.contains, rule?.earlierReplies, rule?.stream]);
   return rules.flatMap((rule) => {
-    const received = calls.filter((call) => keyOf(call.rule) === keyOf(rule)).map(({ changes }) => changes);
+    const received = calls.filter((call) => keyOf(call.rule) === keyOf(rule));
     // If the lab's nodes pass a member over without a call, nothing suggests that it failed.
     if (received.length === 0) return rule.isInferred ? [] : [rule];
-    return dependsOnRequest(rule.response) ? uniqWith(received, isEqual).map((changes) => ({ ...rule, changes })) : [rule];
+    if (!dependsOnRequest(rule.response)) return [rule];
+    const tied = received.map((call) => {
+      // Only the earlier turns of a conversation are known to have passed in the record too.
+      const acceptsLimit = call.limit !== undefined && calls.some((other) => isEarlierTurn(other, call) && other.limit === call.limit);
+      return { ...rule, changes: call.changes, ...(acceptsLimit && { acceptsLimit }) };
+    });
+    return uniqWith(tied, isEqual);
   });
 }
