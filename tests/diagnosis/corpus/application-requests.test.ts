@@ -22,11 +22,17 @@ test.each([
   expect(planReproduction(assessed(record)).requests).toMatchObject(requests);
 });
 
-test('the application sends no spec of several steps', () => {
+test.each([
+  ['the failed step of a spec', 'read', [{ ...CHAT, step: 2 }]],
+  ['no step that may need what an earlier one has changed', 'mutates', []],
+] as const)('the application sends %s', (_name, effect, requests) => {
   const { view } = assessed('node-errors-with-readme');
-  const specs = (view.ctx.cluster.specs ?? []).map((spec) => ({ ...spec, steps: [...spec.steps, ...spec.steps] }));
+  const specs = (view.ctx.cluster.specs ?? []).map((spec) => {
+    const earlier = spec.steps.map((step) => ({ ...step, effect, expect: [], at: { ...step.at, line: 0 } }));
+    return { ...spec, steps: [...earlier, ...spec.steps] };
+  });
   const ctx = { ...view.ctx, cluster: { ...view.ctx.cluster, specs } };
-  expect(applicationRequests({ ...view, ctx }, { failedOnCache: [], omitsPassed: false })).toEqual([]);
+  expect(applicationRequests({ ...view, ctx }, { failedOnCache: [], omitsPassed: false })).toMatchObject(requests);
 });
 
 test('an anonymised request has the names of its lab, and still bypasses the cache', () => {

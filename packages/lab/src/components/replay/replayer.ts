@@ -150,7 +150,10 @@ export class Replayer {
     }
     const call = { sent, node, provider, model, limit: tokenLimitOf(request.json), changes: requestChanges(sent, path, request.json) };
     const isCut = cutAnswerFor(assumptions, sent) !== undefined;
-    const rule = rules.find(({ response, changes, acceptsLimit }) => changes === undefined || responseHolds(response, changes, call.changes, { isCut, acceptsLimit }));
+    const rule = rules.find(
+      ({ response, changes, acceptsLimit }) =>
+        changes === undefined || responseHolds(response, changes, call.changes, { isCut, acceptsLimit }),
+    );
     const assumed = rule === undefined ? assumedAnswer(call, assumptions, this.#script()) : undefined;
     const withoutLimit = rules.flatMap(({ response, changes }) => (changes ? fieldsWithoutLimit(response, changes, call.changes) : []));
     this.calls.push({ ...call, provider: rule?.provider ?? provider, rule, assumed, choice, withoutLimit });

@@ -67,7 +67,12 @@ function removesError(error: string, { before, after }: Field): boolean {
 /**
  * Decides whether a recorded response also stands for a request that the node now passes on differently.
  */
-export function responseHolds(response: ReplayedResponse, recorded: RequestChanges, now: RequestChanges, { isCut = false, acceptsLimit }: LimitFacts = {}): boolean {
+export function responseHolds(
+  response: ReplayedResponse,
+  recorded: RequestChanges,
+  now: RequestChanges,
+  { isCut = false, acceptsLimit }: LimitFacts = {},
+): boolean {
   if (!isEqual(omit(recorded, ['fields']), omit(now, ['fields']))) return false;
   const fields = fieldsOf(recorded, now);
   const error = response.body ?? '';

@@ -9,6 +9,7 @@ import { type Edit, http, taking } from '../../../../aisbf-check/testing/stored/
 import { replacing } from '../../../../aisbf-check/testing/stored/incidents.js';
 import { routeFiles } from '../../generated-files/build-setup.js';
 import { anonymise } from './anonymise.js';
+import { cutAnswersIn } from './on-files/assumptions.js';
 import { failuresOfSpecs } from './on-files/specs-on-files.js';
 import { planReproduction, type ReproductionPlan } from './plan-reproduction.js';
 
@@ -54,6 +55,11 @@ test('the rotation keeps its members and their token limits', () => {
 test('a member that is late for one node fails only for that node', () => {
   const isElsewhere = taking((request, stored) => http({ chat: true })(request, stored) && request.factors.node !== 'aisbf-2', 100);
   expect(replayOf(planReproduction(gate('late-member', isElsewhere))).providers).toMatchObject([{ provider: 'gamma', nodes: ['aisbf-2'] }]);
+});
+
+test('a member that is cut off beside others needs a higher token limit with --config', () => {
+  const failed = cut.recorded.findings.flatMap(({ cases }) => cases);
+  expect(cutAnswersIn(gate('cut-member').view, failed, [])).toMatchObject([{ contains: PROMPT }]);
 });
 
 describe('a node whose old files name a replaced model', () => {

@@ -155,7 +155,10 @@ export function planReproduction(assessment: Assessment, { sendsAllSpecs = false
   return {
     recorded,
     failedSpecs,
-    requests: requests.map((request) => ({ ...request, chatsPerRound: Math.max(request.chatsPerRound ?? 1, chatsPerRound(lab, specsNamed(request.spec))) })),
+    requests: requests.map((request) => ({
+      ...request,
+      chatsPerRound: Math.max(request.chatsPerRound ?? 1, chatsPerRound(lab, specsNamed(request.spec))),
+    })),
     isDueToMembers: main.every((one) => blamesOnlyProviders(one.finding) && badMembers(view, [one]).length > 0),
     shape: {
       ...healthy,

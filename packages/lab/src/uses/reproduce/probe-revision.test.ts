@@ -1,10 +1,7 @@
 import { fileURLToPath } from 'node:url';
-import { allChecks, assessOnItsDay } from 'aisbf-check';
 import { expect, test } from 'vitest';
-import { stored } from '../../../../aisbf-check/testing/stored/records.js';
 import { labFrom } from './lab-file.js';
-import { planReproduction } from './plan-reproduction.js';
-import { withProbeRevision } from './probe-revision.js';
+import { revisionForRecord, withProbeRevision } from './probe-revision.js';
 
 test.each([
   ['a wrong reply for the second chat through a route', '01f04a9c/written/equal-names', 9],
@@ -22,13 +19,6 @@ test('a model that a spec calls itself is no member, and a stated revision stays
   expect(withProbeRevision({ ...replay, probeRevision: 12 }).probeRevision).toBe(12);
 });
 
-test.each([
-  [8, 10],
-  [9, 9],
-  [10, 10],
-])('the replay of a record with the probes %d is for the probes %d', (probes, revision) => {
-  const run = assessOnItsDay(stored('balancer-drops-authorization'), allChecks);
-  const record = { ...run.view.record, started: { ...run.view.record.started, probes } };
-  const { recorded, replayOf } = planReproduction({ ...run, view: { ...run.view, record } });
-  expect(replayOf(recorded.findings, 'node').probeRevision).toBe(revision);
+test('a record gets its own probes, unless they are older than those of version 0.1.4', () => {
+  expect([undefined, 8, 9, 10, 11].map(revisionForRecord)).toEqual([10, 10, 9, 10, 11]);
 });

@@ -14,7 +14,8 @@ export const revisionForRecord = (recorded = 1): number => (recorded < THROUGH_R
 
 /** Version 0.1.3 replayed the reply of a bad member to the direct chat with it. Version 0.1.4 has a rule of the provider for that. */
 function repliesToDirectChat({ requests = [], responses = [] }: Replay, specs: readonly WrittenSpec[]): boolean {
-  const isMember = (model = ''): boolean => parseModel(model)?.kind === 'provider' && !JSON.stringify(specs).includes(JSON.stringify(model));
+  const isMember = (model = ''): boolean =>
+    parseModel(model)?.kind === 'provider' && !JSON.stringify(specs).includes(JSON.stringify(model));
   return requests.some(
     ({ kind, turns }) => kind.contains !== undefined && isMember(kind.model) && turns.some((turn) => responses[turn ?? -1]?.isFromProvider),
   );

@@ -8,7 +8,7 @@ import { expectedResponses, previewOf, promptOf } from '../../../team-files/clus
 import { type Assertion, modelCallsInSpecs, type Spec, type Step } from '../../../team-files/cluster-file/spec-calls.js';
 import { unscriptedExpectations } from '../../../team-files/cluster-file/unscripted.js';
 import { httpResponseOf } from '../recorded-response.js';
-import { isSpecCase, failsSometimes, hasVariable, type JudgedCase, needsRun, specFailureOf } from '../spec-failures.js';
+import { failsSometimes, hasVariable, isSpecCase, type JudgedCase, needsRun, specFailureOf } from '../spec-failures.js';
 import { whyNotRunnable } from '../written-spec.js';
 import { cacheBypass } from './plain-client.js';
 

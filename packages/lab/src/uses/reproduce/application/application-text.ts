@@ -20,8 +20,7 @@ export function applicationLine({ request, results, error }: ApplicationRun): st
   const failures = failuresIn({ results });
   const source = `spec "${request.spec}"${request.step === undefined ? '' : `, step ${request.step}`}`;
   const sent = `${plural(results.length, 'request')} to the balancer`;
-  if (failures.length === 0)
-    return `none of ${sent} failed, so your application may not see the failure in this lab (${source})`;
+  if (failures.length === 0) return `none of ${sent} failed, so your application may not see the failure in this lab (${source})`;
   const counts = Object.entries(countBy(failures, describeResult)).map(([text, count]) => `${count} got ${text}`);
   return `${failures.length} of ${sent} failed: ${counts.join(', ')} (${source})`;
 }

@@ -31,8 +31,13 @@ export function modelsInUse(files: LabSpec, calls: readonly ProviderCall[]): str
 }
 
 /** The first entry that fits a chat decides, and one prompt may contain another. */
-export const longestPromptFirst = <Entry extends { readonly contains: string; readonly earlierReplies?: number | undefined }>(entries: readonly Entry[]): Entry[] =>
-  uniqBy(orderBy(entries, [({ contains }) => contains.length], ['desc']), ({ contains, earlierReplies }) => `${earlierReplies} ${contains}`);
+export const longestPromptFirst = <Entry extends { readonly contains: string; readonly earlierReplies?: number | undefined }>(
+  entries: readonly Entry[],
+): Entry[] =>
+  uniqBy(
+    orderBy(entries, [({ contains }) => contains.length], ['desc']),
+    ({ contains, earlierReplies }) => `${earlierReplies} ${contains}`,
+  );
 
 /** Returns the failed answers that ended at a token limit. Nobody knows their whole length, so it is taken to be twice the recorded one. */
 export function cutAnswersIn(view: RunView, failed: readonly JudgedCase[], calls: readonly ProviderCall[]): Assumptions['cutAnswers'] {

@@ -106,14 +106,17 @@ export function recordedProviders(
       (call) => call.node === node && earlierRepliesIn(call.sent) === earlierReplies && readCompletion(call.sent).text.includes(contains),
     )?.changes;
   function servingMember(chat: RecordedChat): Member | undefined {
-    const down = rulesForTurn(failures, chat.condition.earlierReplies).filter(({ contains }) => contains === undefined || contains === chat.condition.contains);
+    const down = rulesForTurn(failures, chat.condition.earlierReplies).filter(
+      ({ contains }) => contains === undefined || contains === chat.condition.contains,
+    );
     const isUp = (member: Member): boolean => !down.some((rule) => isEqual(pick(rule, ['provider', 'model', 'endpoint']), member));
     const [tier = []] = chat.tiers.map((members) => members.filter(isUp)).filter(({ length }) => length > 0);
     return namedMember(chat) ?? (tier.length === 1 ? tier[0] : undefined);
   }
   const chatOf = (key: string | undefined) => chats.filter(({ observation }) => observation.question.key === key);
   function variesOnOneNode(spec: string | undefined, member: Member): boolean {
-    const isOfMember = ({ evidence }: JudgedCase['verdict']): boolean => evidence.flatMap(chatOf).some((chat) => isEqual(servingMember(chat), member));
+    const isOfMember = ({ evidence }: JudgedCase['verdict']): boolean =>
+      evidence.flatMap(chatOf).some((chat) => isEqual(servingMember(chat), member));
     return view.cells
       .filter((test) => test.cell.part === spec && test.cell.node !== undefined && failsSometimes(test))
       .some(({ verdict, repeats = [] }) => [verdict, ...repeats].every(isOfMember));
@@ -128,7 +131,9 @@ export function recordedProviders(
         const response = withoutNodesPart(responseOfProvider(chat.observation));
         if (member === undefined || response === undefined) return [];
         const rule = { ...member, ...chat.condition, response };
-        const controls = passingChats.filter((other) => other.condition.earlierReplies === chat.condition.earlierReplies && isEqual(servingMember(other), member)).map(changesOf);
+        const controls = passingChats
+          .filter((other) => other.condition.earlierReplies === chat.condition.earlierReplies && isEqual(servingMember(other), member))
+          .map(changesOf);
         // A member that was right and wrong for the same node owes neither to that node's files.
         if (controls.length === 0 || variesOnOneNode(cell.part, member)) return [rule];
         // The same member passed elsewhere, so only a difference between the nodes' requests can explain its response.

@@ -39,7 +39,10 @@ export interface SpecsOnFiles {
 }
 
 const variesInRecord = ({ cells }: RunView, { cell }: JudgedCase): boolean =>
-  cells.some((other) => other.cell.part === cell.part && other.cell.identity === cell.identity && other.cell.node !== undefined && failsSometimes(other));
+  cells.some(
+    (other) =>
+      other.cell.part === cell.part && other.cell.identity === cell.identity && other.cell.node !== undefined && failsSometimes(other),
+  );
 
 export function failuresOfSpecs(view: RunView, { recorded, failedSpecs }: ReproductionPlan): RecordedResults {
   const isRun = (testCase: JudgedCase): boolean =>

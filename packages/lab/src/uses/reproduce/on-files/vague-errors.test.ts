@@ -36,7 +36,17 @@ test("an error that quotes the application's own limit keeps its warning", () =>
   expect(vagueErrors([{ ...rule(error('You asked for 100000 tokens, and the maximum is 16384')), changes }])).toHaveLength(1);
 });
 
+test('a higher limit does not end a vague error of a model that has accepted the recorded one', () => {
+  const withLimit = (to: number) => ({ ...changesWith(1), fields: { ...changesWith(1).fields, max_tokens: { to } } });
+  const holds = (to: number, facts = {}) => responseHolds(error('Bad request'), changesWith(1), withLimit(to), facts);
+  expect([holds(200_000, { acceptsLimit: true }), holds(100, { acceptsLimit: true }), holds(200_000)]).toEqual([true, false, false]);
+  expect(vagueErrors([{ ...rule(error('Bad request')), acceptsLimit: true }])).toEqual([
+    expect.stringContaining('so a lower max_tokens or any change of temperature turns the test green'),
+  ]);
+});
+
 test.each([
+  ['an error for a request that the node passed on unchanged', { ...rule({ status: 400 }), changes: { ...changesWith(1), fields: {} } }],
   ['an outage', rule(error('Unavailable', 503))],
   ['a rejected key', rule(error('Unauthorized', 401))],
   ['a wrong answer', rule({ status: 200, text: 'No idea.' })],

@@ -6,7 +6,9 @@ import type { RecordedProvider } from './lab-on-files.js';
 function warningFor({ provider, model, response, changes, isInferred, acceptsLimit }: RecordedProvider): string | undefined {
   // An inferred failure has no recorded error.
   if (isInferred || changes === undefined || !namesNoChangedField(response, changes)) return undefined;
-  const repairs = Object.keys(changes.fields).map((name) => (acceptsLimit && LIMIT_FIELDS.includes(name) ? `a lower ${name}` : `any change of ${name}`));
+  const repairs = Object.keys(changes.fields).map((name) =>
+    acceptsLimit && LIMIT_FIELDS.includes(name) ? `a lower ${name}` : `any change of ${name}`,
+  );
   if (repairs.length === 0) return undefined;
   return `the recorded ${response.status} of "${provider}/${model}" does not say which setting is wrong, so ${repairs.join(' or ')} turns the test green. Please verify the repair on the cluster`;
 }

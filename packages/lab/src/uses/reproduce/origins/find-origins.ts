@@ -36,7 +36,9 @@ function withheldAtProviders(observations: readonly Observation[], direct: reado
     const example = ofSpec.filter(isProviderError).find(({ observation }) => isEqual(providersOf(observation), providersOf(withheld)));
     if (example === undefined) return [];
     // The earlier steps of the spec have passed.
-    const ofStep = ofSpec.filter(({ kind }) => kind.contains === example.kind.contains && kind.earlierReplies === example.kind.earlierReplies);
+    const ofStep = ofSpec.filter(
+      ({ kind }) => kind.contains === example.kind.contains && kind.earlierReplies === example.kind.earlierReplies,
+    );
     const isUntried = ofStep.every((request) => hasFailed(request) && request.kind.node !== node);
     return isUntried ? [{ ...example, kind: { ...example.kind, node } }] : [];
   });

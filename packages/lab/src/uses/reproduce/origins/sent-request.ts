@@ -34,7 +34,8 @@ export const providersOf = ({ question }: Observation): readonly string[] =>
   (question.kind === 'http' ? question.chat?.providers : undefined) ?? [];
 
 /** Names the test that sent a chat. The name is the same on all targets. */
-export const callOf = ({ question }: Observation): string | undefined => (question.kind === 'http' ? question.chat?.declared?.call : undefined);
+export const callOf = ({ question }: Observation): string | undefined =>
+  question.kind === 'http' ? question.chat?.declared?.call : undefined;
 
 /** Returns the node that got the request, directly or as the balancer's header says. */
 export const nodeOf = ({ kind, observation }: SentRequest): string | undefined => kind.node ?? httpResponseOf(observation)?.servedBy?.node;

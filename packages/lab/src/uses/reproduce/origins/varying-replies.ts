@@ -40,7 +40,9 @@ export function withOtherWrongReplies(
     const expected = { chat: kind.stream ? 'stream' : 'plain', expect: [assertion] } as const;
     return failureOfResponse(expected, { ...response, durationMs: observation.durationMs }) !== undefined;
   }
-  return sent.map((request) => (!hasFailed(request) && isWrong(request) ? { ...request, failure: failureOf(request.observation) } : request));
+  return sent.map((request) =>
+    !hasFailed(request) && isWrong(request) ? { ...request, failure: failureOf(request.observation) } : request,
+  );
 }
 
 /**
@@ -54,7 +56,9 @@ export function withVaryingReplies(sent: readonly SentRequest[], nodes: readonly
     const failed = alike.filter(hasFailed);
     const [example] = failed;
     const failingNodes = uniq(failed.flatMap((request) => nodeOf(request) ?? []));
-    const varies = failed.some(({ kind }) => kind.node !== undefined && alike.some((one) => one.kind.node === kind.node && !hasFailed(one)));
+    const varies = failed.some(
+      ({ kind }) => kind.node !== undefined && alike.some((one) => one.kind.node === kind.node && !hasFailed(one)),
+    );
     if (example === undefined || failingNodes.length < 2 || !varies) continue;
     const random = { nodes, models: [], rate: failed.length / alike.length, example };
     for (const request of alike) failures.set(request, random);
