@@ -28,26 +28,29 @@ export interface Search {
   /** The lab into which the faults of `best` are injected. */
   readonly spec: LabSpec;
   readonly trials: readonly ReproductionTrial[];
-  /** This many trials were left when the time ran out. */
+  /** The number of trials that were left when the time ran out. */
   readonly untried: number;
 }
 
-/** This many likely faults are tried for each finding before its responses are replayed, and all that give the finding itself. */
+/** The number of likely faults that a finding gets before its replay. Faults that give the finding itself are tried beyond that number. */
 const FAULTS_BEFORE_REPLAY = 3;
 
 const LISTINGS_CHECK = 'same-inventory';
 
+/** Describes a recorded finding in the terms by which faults are chosen: its suspects, and its failed checks. */
 function symptomsOf({ finding, failures }: RecordedFinding, spec: LabSpec, byFinding: boolean): RecordedSymptoms {
   const { culprits, rivals, specs } = finding;
-  // The finding of a spec may name the spec or its route beside the component that is at fault, or in its place.
-  const nodes = uniq(failures.map(({ id }) => decodeURIComponent(id.split('/')[1] ?? '-'))).filter((id) => id !== '-');
-  const place: readonly Suspect[] =
-    nodes.length === 0 ? [{ factor: 'entry', level: 'balancer' }] : nodes.map((level) => ({ factor: 'node', level }));
-  const failsEverywhere = nodes.length > 1 && nodes.length >= spec.nodes.length;
-  const atPlace = failsEverywhere ? [] : [place, ...culprits.map((one) => [one, ...place])];
+  // The second field of a test's id is its node, or `-` for the balancer.
+  const failingNodes = uniq(failures.map(({ id }) => decodeURIComponent(id.split('/')[1] ?? '-'))).filter((id) => id !== '-');
+  const failingTargets: readonly Suspect[] =
+    failingNodes.length === 0 ? [{ factor: 'entry', level: 'balancer' }] : failingNodes.map((level) => ({ factor: 'node', level }));
+  const failsEverywhere = failingNodes.length > 1 && failingNodes.length >= spec.nodes.length;
+  const withTargets = failsEverywhere ? [] : [failingTargets, ...culprits.map((culprit) => [culprit, ...failingTargets])];
+  // The finding of a spec may name the spec or its route beside the component that is at fault, or instead of that component.
+  const suspectsOfSpec = specs === undefined ? [] : [...culprits.map((culprit) => [culprit]), ...withTargets];
   return {
     finding: byFinding ? finding : undefined,
-    suspects: [culprits, ...rivals, ...(specs === undefined ? [] : [...culprits.map((one) => [one]), ...atPlace])],
+    suspects: [culprits, ...rivals, ...suspectsOfSpec],
     failures: failures.map(({ id, code, httpStatus }) => ({ check: id.split('/')[0] ?? '', code, httpStatus })),
   };
 }
@@ -69,24 +72,27 @@ function bestMatch(attempts: readonly Attempt[], kept: Attempt | undefined): Att
   )[0];
 }
 
-/** The fault that gives the nodes their recorded routes was tried for every finding, so one of them is enough to name it. */
+/**
+ * Credits the trial without faults to the fault that gives the nodes their recorded routes. That trial stood for every finding, so the
+ * fault is a cause if one finding has the same id and variant.
+ */
 async function withFaultBehindRoutes(
   lab: SearchLab,
-  plain: Attempt,
+  withoutFaults: Attempt,
   fault: string,
   recorded: RecordedResults,
   signal: AbortSignal,
 ): Promise<Attempt> {
   const hasSameFinding = ({ states }: Attempt): boolean => states.some(({ isMain, match }) => isMain && match === 'same');
   // The variant may need the checks that pass, or a listing that the recorded run read only to detect the release.
-  const withListings = { ...recorded, failingChecks: union(recorded.checks, [LISTINGS_CHECK]) };
-  const isCause = hasSameFinding(plain) || hasSameFinding(await lab.runTrial(plain.setup, withListings, signal));
-  return { ...plain, trial: { ...plain.trial, faults: [fault], causes: isCause ? [fault] : [] } };
+  const withAllChecks = { ...recorded, failingChecks: union(recorded.checks, [LISTINGS_CHECK]) };
+  const isCause = hasSameFinding(withoutFaults) || hasSameFinding(await lab.runTrial(withoutFaults.setup, withAllChecks, signal));
+  return { ...withoutFaults, trial: { ...withoutFaults.trial, faults: [fault], causes: isCause ? [fault] : [] } };
 }
 
 /**
- * A fault may also break the balancer's way to a node that failed only directly. The balancer then has to avoid that node,
- * unless the lab is further from the record without it.
+ * Some recorded nodes failed direct requests, but served the balancer. A fault may break both links, so this takes those nodes out of the
+ * lab's balancer. It keeps the earlier trial if that one matches the record better.
  */
 async function withoutServingNodes(
   lab: SearchLab,
@@ -96,9 +102,9 @@ async function withoutServingNodes(
 ): Promise<Attempt> {
   const { setup, states, trial } = best;
   if (servingNodes.length === 0 || setup.faults.length === 0 || !isShown(trial) || signal.aborted) return best;
-  const other = await lab.runTrial({ ...setup, hiddenNodes: union(setup.hiddenNodes ?? [], servingNodes) }, recorded, signal);
-  const isAsClose = isEqual(other.states, states) && other.trial.likeness.more <= trial.likeness.more;
-  return isAsClose ? { ...other, trial: { ...other.trial, causes: trial.causes ?? [] } } : best;
+  const withHidden = await lab.runTrial({ ...setup, hiddenNodes: union(setup.hiddenNodes ?? [], servingNodes) }, recorded, signal);
+  const isAsClose = isEqual(withHidden.states, states) && withHidden.trial.likeness.more <= trial.likeness.more;
+  return isAsClose ? { ...withHidden, trial: { ...withHidden.trial, causes: trial.causes ?? [] } } : best;
 }
 
 interface SearchSetup extends TrialSetup {
@@ -119,15 +125,15 @@ export async function searchFaults(
   const { recorded, shape } = plan;
   const endsAt = performance.now() + options.withinMs;
   const signal = abortAfter(options.withinMs);
-  async function searchShape(tried: RecordedShape): Promise<Search> {
-    await using lab = createLab(tried);
-    return await searchInLab(lab, { ...plan, shape: tried }, { ...options, endsAt, signal }, onTrial);
+  async function searchShape(labShape: RecordedShape): Promise<Search> {
+    await using lab = createLab(labShape);
+    return await searchInLab(lab, { ...plan, shape: labShape }, { ...options, endsAt, signal }, onTrial);
   }
   const search = await searchShape(shape);
-  const isRejected = search.trials.some(({ faults, replays, failed }) => faults.length === 0 && !replays && failed !== undefined);
+  const wereSpecsRejected = search.trials.some(({ faults, replays, failed }) => faults.length === 0 && !replays && failed !== undefined);
   const hasFailedCheck = recorded.findings.some(({ cases }) => !cases.every(isSpecCase));
-  // The lab rejects a spec, such as one that names a drained node. The checks can still lead to the fault.
-  return isRejected && !signal.aborted && shape.spec.specs !== undefined && hasFailedCheck
+  // The lab may reject a spec, such as one that names a drained node. The failed checks can still lead to the fault.
+  return wereSpecsRejected && !signal.aborted && shape.spec.specs !== undefined && hasFailedCheck
     ? searchShape({ ...shape, spec: omit(shape.spec, ['specs']) })
     : search;
 }
@@ -142,16 +148,21 @@ async function searchInLab(
   const { spec } = plan.shape;
   const { withinMs, endsAt, signal, byFinding = true } = options;
   const attempts: Attempt[] = [];
-  // A likely fault comes up again among all faults, and for each finding that it fits.
+  // This is a set, because one fault comes up for each finding that it fits, and again when all faults are tried.
   const untried = new Set<string>();
+  // The search adds each further fault or replay to those that it has kept.
   let kept: SearchSetup = { faults: [] };
   let keptAttempt: Attempt | undefined;
-  const states = () => keptAttempt?.states ?? nothingShown(recorded);
-  const openFindings = () => recorded.findings.filter((_, index) => states()[index]?.match === 'missing');
+  const keptStates = () => keptAttempt?.states ?? nothingShown(recorded);
+  const openFindings = () => recorded.findings.filter((_, index) => keptStates()[index]?.match === 'missing');
+  // A finding is open while the lab does not show it. A main finding is one that decides the result.
   const hasOpenMain = (): boolean => openFindings().some(({ isMain }) => isMain);
 
-  /** A fault may be a candidate for several findings. Its trial runs once, and is judged again for each. */
-  async function attempt(setup: SearchSetup, triedFor?: number): Promise<void> {
+  /**
+   * Runs a trial, and keeps its setup if it shows more of the record. A fault that fits several findings runs once, and is judged for each.
+   * @param triedFor the index of the finding for which a fault was added
+   */
+  async function trySetup(setup: SearchSetup, triedFor?: number): Promise<void> {
     const earlier = attempts.find(({ trial }) => triedFor !== undefined && isEqual(trial.faults, setup.faults.map(faultName)));
     if (earlier !== undefined && earlier.setup.replay !== setup.replay) return;
     const key = JSON.stringify([setup.faults.map(faultName), setup.replay]);
@@ -161,21 +172,25 @@ async function searchInLab(
     }
     // A replay hides its own failures. Faults and routes break the node itself, so the balancer has to avoid it.
     const hiddenNodes = setup.faults.length > 0 || spec.nodeRoutes !== undefined ? plan.hiddenNodes : [];
-    const ran = earlier ?? (await lab.runTrial({ ...setup, hiddenNodes }, recorded, signal));
-    if (earlier === undefined && signal.aborted && ran.trial.failed !== undefined) untried.add(key);
-    const isKept = isProgress(states(), ran.states, triedFor);
+    const attempt = earlier ?? (await lab.runTrial({ ...setup, hiddenNodes }, recorded, signal));
+    if (earlier === undefined && signal.aborted && attempt.trial.failed !== undefined) untried.add(key);
+    const isKept = isProgress(keptStates(), attempt.states, triedFor);
     if (earlier !== undefined && !isKept) return;
     const control = attempts.find((one) => one.setup.faults.length === 0 && one.setup.replay === undefined)?.states;
-    const faults = narrowAddedFaults({ faults: kept.faults, states: states() }, { faults: setup.faults, states: ran.states });
-    const result = { ...ran, trial: { ...ran.trial, causes: causesAmong(faults, ran.states, control) } };
+    const faults = narrowAddedFaults({ faults: kept.faults, states: keptStates() }, { faults: setup.faults, states: attempt.states });
+    const result = { ...attempt, trial: { ...attempt.trial, causes: causesAmong(faults, attempt.states, control) } };
     attempts[earlier === undefined ? attempts.length : attempts.indexOf(earlier)] = result;
     if (earlier === undefined) onTrial(result.trial);
     if (isKept) [kept, keptAttempt] = [{ ...setup, faults }, result];
   }
 
   /** Returns the kept faults that a candidate replaces, or undefined if the candidate is not needed. */
-  function replacedBy({ faults: [first], givesFinding }: Candidate, triedFor: number, hasTime: boolean): readonly TriedFault[] | undefined {
-    const match = states()[triedFor]?.match;
+  function faultsReplacedBy(
+    { faults: [first], givesFinding }: Candidate,
+    triedFor: number,
+    hasTime: boolean,
+  ): readonly TriedFault[] | undefined {
+    const match = keptStates()[triedFor]?.match;
     if (match === 'missing') return [];
     // The same fault with another provider may also give the findings that are still open.
     const withOtherProvider = kept.faults.filter(({ fault }) => fault.at === 'node/provider' && fault === first?.fault);
@@ -186,21 +201,23 @@ async function searchInLab(
   }
 
   async function tryFaults(findings: readonly RecordedFinding[], which: 'likely' | 'all'): Promise<void> {
-    const lists = findings.map((finding) => ({
+    const candidateLists = findings.map((finding) => ({
       triedFor: recorded.findings.indexOf(finding),
-      all: listCandidateFaults(symptomsOf(finding, spec, byFinding), spec, options),
+      candidates: listCandidateFaults(symptomsOf(finding, spec, byFinding), spec, options),
     }));
     const findingsWith = (fault: string): readonly number[] =>
-      lists.filter(({ all }) => all.some(({ faults }) => faults.map(faultName).includes(fault))).map(({ triedFor }) => triedFor);
-    for (const { triedFor, all } of lists) {
-      for (const [index, candidate] of all.filter(({ isLikely }) => isLikely || which === 'all').entries()) {
+      candidateLists
+        .filter(({ candidates }) => candidates.some(({ faults }) => faults.map(faultName).includes(fault)))
+        .map(({ triedFor }) => triedFor);
+    for (const { triedFor, candidates } of candidateLists) {
+      for (const [index, candidate] of candidates.filter(({ isLikely }) => isLikely || which === 'all').entries()) {
         // Half of the time is kept for the replay.
         const hasTime = performance.now() < endsAt - withinMs / 2;
         if (which === 'likely' && index >= FAULTS_BEFORE_REPLAY && !(candidate.givesFinding && hasTime)) break;
-        const replaced = replacedBy(candidate, triedFor, hasTime);
+        const replaced = faultsReplacedBy(candidate, triedFor, hasTime);
         if (replaced === undefined) continue;
         const added = candidate.faults.map((fault) => ({ ...fault, triedFor, candidateFor: findingsWith(faultName(fault)) }));
-        await attempt({ ...kept, faults: uniqBy([...difference(kept.faults, replaced), ...added], faultName) }, triedFor);
+        await trySetup({ ...kept, faults: uniqBy([...difference(kept.faults, replaced), ...added], faultName) }, triedFor);
       }
     }
   }
@@ -210,20 +227,20 @@ async function searchInLab(
     const replays = depths.map((depth) => plan.replayOf(replayed, depth));
     for (const replay of replays.filter(({ responses = [], providers = [] }) => responses.length + providers.length > 0)) {
       const wasTried = attempts.some(({ setup }) => isEqual(setup.replay, replay) && isEqual(setup.faults, kept.faults));
-      if (hasOpenMain() && !wasTried) await attempt({ faults: kept.faults, replay, replayed });
+      if (hasOpenMain() && !wasTried) await trySetup({ faults: kept.faults, replay, replayed });
     }
   }
 
-  if (spec.specs !== undefined || spec.nodeRoutes !== undefined) await attempt(kept);
-  const [plain] = attempts;
-  if (plain?.trial.failed !== undefined) return { best: undefined, spec, trials: [plain.trial], untried: untried.size };
+  if (spec.specs !== undefined || spec.nodeRoutes !== undefined) await trySetup(kept);
+  const [withoutFaults] = attempts;
+  if (withoutFaults?.trial.failed !== undefined) return { best: undefined, spec, trials: [withoutFaults.trial], untried: untried.size };
   const fault = openFindings().length === 0 ? await lab.faultBehindRoutes() : undefined;
-  if (plain !== undefined && fault !== undefined) {
-    const best = await withFaultBehindRoutes(lab, plain, fault, recorded, signal);
+  if (withoutFaults !== undefined && fault !== undefined) {
+    const best = await withFaultBehindRoutes(lab, withoutFaults, fault, recorded, signal);
     return { best, spec: omit(spec, ['nodeRoutes']), trials: [best.trial], untried: 0 };
   }
 
-  // A fault would break all models and prompts of the provider, and with another delay than the recorded one.
+  // For bad members the replay comes first. A fault would break every model and prompt of the provider, and has a delay of its own.
   if (plan.isDueToMembers) await tryReplay(['provider']);
   await tryFaults(openFindings(), 'likely');
   await tryReplay(['provider', 'node']);
