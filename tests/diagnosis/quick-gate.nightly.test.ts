@@ -21,7 +21,9 @@ async function quickGate(lab: Pick<Lab, 'clusterFile' | 'env'>, settings: object
   const { started, planned, observations } = await readRecord(join(place.folder, 'run.ndjson'));
   // `spent` also counts the side probe of each slow chat, and so depends on the speed of the machine.
   const requests = new Set(observations.flatMap(({ question }) => (question.kind === 'http' ? [question.key] : []))).size;
-  const laterChecks = [...new Set(planned?.cells.filter((cell) => !isInQuickRun(started.cluster, cell)).map(({ check }) => check))];
+  const laterChecks = [
+    ...new Set(planned?.cells.filter((cell) => !isInQuickRun(started.cluster, cell, stageOf)).map(({ check }) => check)),
+  ];
   return { ...document, requests, stderr, text: judged.stdout.replace(/\s+/g, ' '), laterChecks };
 }
 

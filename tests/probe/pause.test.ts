@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { clockSkew } from '../../packages/aisbf-check/src/checks/verify/clock-skew/check.js';
 import type { Responses } from '../../packages/aisbf-check/src/engine/judging.js';
 import type { HttpRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
-import { run } from '../../packages/aisbf-check/src/probe/run.js';
+import { run } from '../../packages/aisbf-check/src/run/probe-cluster.js';
 import { judged } from '../../packages/aisbf-check/testing/checks/judged.js';
 import { CONTRACT, checkSending, clusterOf, eventsOf, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';

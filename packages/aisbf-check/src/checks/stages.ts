@@ -1,7 +1,5 @@
+import type { Stage } from '../engine/catalogue.js';
 import type { TestCase } from '../model/test-case.js';
-
-/** `verify` asks whether the applications work, `audit` whether anything is open or leaks, and `watch` whether it stays so. */
-export type Stage = 'verify' | 'audit' | 'watch';
 
 const AUDITED = new Set([
   'auth-matrix',

@@ -1,4 +1,5 @@
 import { partition } from 'es-toolkit';
+import type { CheckCatalogue } from '../engine/catalogue.js';
 import type { Check, CheckContext, Cost } from '../engine/check.js';
 import { sumOfCosts } from '../engine/cost-parts.js';
 import { specCalls } from '../engine/spec-calls.js';
@@ -17,7 +18,12 @@ function goesFirst({ cluster }: CheckContext, testCase: TestCase): boolean {
 }
 
 /** Returns what a run usually spends after its declared tests, if no check calls a spec's route. Those calls must leave that much. */
-export function budgetReserve(checks: readonly Check[], ctx: CheckContext, { selection, shard, quick }: RunStarted): Cost {
+export function budgetReserve(
+  checks: readonly Check[],
+  catalogue: CheckCatalogue,
+  ctx: CheckContext,
+  { selection, shard, quick }: RunStarted,
+): Cost {
   const withoutSpecRoutes: CheckContext = { ...ctx, specRoutes: [] };
   const plan = planRun(checks, withoutSpecRoutes, selection, () => undefined, shard);
   // A request that several test cases share is counted for the first one.
@@ -25,5 +31,5 @@ export function budgetReserve(checks: readonly Check[], ctx: CheckContext, { sel
   const [early, late] = partition(order, ({ one }) => goesFirst(ctx, one.cell));
   const sorted = [...early, ...late];
   const sortedPlan = { ...plan, cells: sorted.map(({ one }) => one), costs: sorted.map(({ cost }) => cost) };
-  return sumOfCosts(usualCostOfPlan(sortedPlan, withoutSpecRoutes, quick).costs.slice(early.length));
+  return sumOfCosts(usualCostOfPlan(sortedPlan, withoutSpecRoutes, { catalogue, isQuick: quick }).costs.slice(early.length));
 }

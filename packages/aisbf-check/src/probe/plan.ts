@@ -1,6 +1,6 @@
 import { pick } from 'es-toolkit';
-import { stageOf } from '../checks/stages.js';
 import type { Cluster } from '../cluster-file/cluster.js';
+import type { StageOf } from '../engine/catalogue.js';
 import type { Check, CheckContext, Cost } from '../engine/check.js';
 import { costCounter } from '../engine/cost-parts.js';
 import { testsSpecStreams } from '../engine/streaming-specs.js';
@@ -46,7 +46,7 @@ export function isCaseSelected(selection: Selection | undefined, testCase: TestC
 }
 
 /** A quick run never leaves out what the cluster file expects or requires. */
-export const isInQuickRun = (cluster: Cluster, testCase: TestCase): boolean =>
+export const isInQuickRun = (cluster: Cluster, testCase: TestCase, stageOf: StageOf): boolean =>
   stageOf(testCase) === 'verify' ||
   testsSpecStreams(testCase) ||
   declaredSpecNameOf(cluster, testCase) !== undefined ||

@@ -1,6 +1,7 @@
 import { partition } from 'es-toolkit';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { DEFAULT_TIMEOUTS_MS } from '../cluster-file/timeouts.js';
+import type { StageOf } from '../engine/catalogue.js';
 import type { CaseId } from '../model/case-id.js';
 import type { TestResult } from '../model/test-result.js';
 import { isExpensive } from '../patterns/standstills.js';
@@ -50,6 +51,7 @@ export const recordedPartsOf = ({ cases, leftOut, sharesChats }: QuickPlan): Pic
 });
 
 interface QuickRunner {
+  readonly stageOf: StageOf;
   /** Returns false if the run has ended early. */
   send(plan: QuickPlan): Promise<boolean>;
   findDoubt(): Doubt | undefined;
@@ -64,7 +66,8 @@ export async function runQuickly(cluster: Cluster, all: readonly PlannedCase[], 
   const currentPlan = (): QuickPlan => {
     const [cases, leftOut] = partition(
       all,
-      ({ cell }) => isInQuickRun(cluster, cell) || addedTests.has(cell.check) || addedTests.has(`${cell.check}/${cell.part}`),
+      ({ cell }) =>
+        isInQuickRun(cluster, cell, runner.stageOf) || addedTests.has(cell.check) || addedTests.has(`${cell.check}/${cell.part}`),
     );
     return { cases, leftOut, sharesChats };
   };

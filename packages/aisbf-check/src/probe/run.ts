@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { omit, once, pick } from 'es-toolkit';
-import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
+import type { CheckCatalogue } from '../engine/catalogue.js';
 import type { Check, CheckContext } from '../engine/check.js';
 import { specRoutesOf } from '../engine/declared-routes.js';
 import type { FailedCall } from '../engine/guard/provider-guard.js';
@@ -39,9 +39,10 @@ import { doAllNodesHang } from './targets/hanging-chats.js';
 import { inFlight, inFlightForAtLeast, waitingStateOf } from './targets/in-flight.js';
 import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-waiting.js';
 import { describeThrown } from './transports/error-codes.js';
-import { costsAfterControls } from './usual-cost.js';
+import { usualCostsAfterControls } from './usual-cost.js';
 
 export interface RunOptions {
+  readonly catalogue: CheckCatalogue;
   /** Row names are derived from it. The default is random. */
   readonly seed?: string;
   /** The name of the location that the probes are sent from. */
@@ -97,7 +98,7 @@ export interface RunOptions {
  *
  * Events hold no secret. Leaving the iteration early interrupts the run and waits for the clean-up.
  */
-export async function* run(cluster: Cluster, checks: readonly Check[], options: RunOptions = {}): AsyncGenerator<RunEvent> {
+export async function* run(cluster: Cluster, checks: readonly Check[], options: RunOptions): AsyncGenerator<RunEvent> {
   const stop = new AbortController();
   const signal = options.signal ? AbortSignal.any([options.signal, stop.signal]) : stop.signal;
   const channel = new Channel<RunEvent>();
@@ -120,14 +121,14 @@ async function executeRun(
   signal: AbortSignal,
   emit: (event: RunEvent) => void,
 ): Promise<void> {
-  const { selection, vantage, replayOf, shard, findDoubt } = options;
+  const { catalogue, selection, vantage, replayOf, shard, findDoubt } = options;
   const begin = options.now ?? new Date();
   const toolVersion = packageInfo().version;
   const baseSeed = options.seed ?? randomBytes(8).toString('hex');
   // Runs on other machines get other seeds, so that their prompts and test rows differ from those of this run.
   const seed = [baseSeed, vantage, shard?.index].filter((part) => part !== undefined).join('-');
   const salt = randomBytes(10).toString('hex');
-  const userChecks = new Set(checks.filter((check) => !allChecks.includes(check)));
+  const userChecks = new Set(checks.filter((check) => !catalogue.builtInChecks.includes(check)));
   const checkVersions = checks.map(({ id, version }) => ({ id, version }));
   const specRoutes = specRoutesOf(declared);
   const started = {
@@ -157,6 +158,7 @@ async function executeRun(
   );
   const cluster = declared.specs === undefined ? declared : { ...declared, specs: session.observationRedactor.redactSpecs(declared.specs) };
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started, cluster: omit(cluster, ['notify']) };
+  session.stageOf = catalogue.stageOf;
   session.onTestData = options.onTestData;
   for (const call of options.failedProviders ?? []) session.providerGuard.failedEarlier(call);
   emit(runStarted);
@@ -169,7 +171,8 @@ async function executeRun(
     emit(contractDecided);
     const planningContext: CheckContext = { cluster, contract: decided.contract, seed, salt };
     session.context = planningContext;
-    const isRequired = (cell: TestCase): boolean => isInQuickRun(cluster, cell) || options.namedChecks?.includes(cell.check) === true;
+    const isRequired = (cell: TestCase): boolean =>
+      isInQuickRun(cluster, cell, catalogue.stageOf) || options.namedChecks?.includes(cell.check) === true;
     session.depth = new OptionalDepth(session.ledgers, session.signal, options.timeoutMs, isRequired);
     const plan = planRun(
       checks,
@@ -179,7 +182,7 @@ async function executeRun(
       shard,
     );
     if (specRoutes.length > 0 && cluster.budget !== undefined)
-      session.budget.reserve(budgetReserve(checks, planningContext, runStarted), session.ledgers.specProbes);
+      session.budget.reserve(budgetReserve(checks, catalogue, planningContext, runStarted), session.ledgers.specProbes);
     if (findDoubt !== undefined) session.budget.reserveForClosing(maxSpotCheckRequests(planningContext));
     const { cells, notApplicable, worstCase, share } = plan;
     const planned: Planned = {
@@ -192,7 +195,7 @@ async function executeRun(
     };
     output.plan(cluster, planned.cells);
     const results = new Map<CaseId, TestResult>();
-    const usualCosts = once(() => costsAfterControls(plan, planningContext, findDoubt !== undefined));
+    const usualCosts = once(() => usualCostsAfterControls(plan, planningContext, { catalogue, isQuick: findDoubt !== undefined }));
     session.roomForMembers = new RoomForMembers({
       budget: session.budget,
       nodeCount: cluster.nodes.length,
@@ -237,6 +240,7 @@ async function executeRun(
       findDoubt === undefined
         ? await sendPlan(planned, cells)
         : await runQuickly(cluster, cells, {
+            stageOf: catalogue.stageOf,
             send: (quickPlan) => sendPlan({ ...planned, ...recordedPartsOf(quickPlan) }, quickPlan.cases),
             findDoubt() {
               const ended = endedEvent(session, begin, session.loadMonitor.health(), undefined);

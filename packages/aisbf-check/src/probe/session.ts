@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { performance } from 'node:perf_hooks';
 import { escapeRegExp, memoize } from 'es-toolkit';
 import type { Cluster } from '../cluster-file/cluster.js';
+import type { StageOf } from '../engine/catalogue.js';
 import type { CheckContext } from '../engine/check.js';
 import { ProviderGuard } from '../engine/guard/provider-guard.js';
 import { asNobody, getRequest, toNode } from '../engine/probes/http.js';
@@ -73,6 +74,8 @@ export interface SentProbe {
 
 export class Session {
   readonly seen = new LiveResponses();
+  /** A run sets this. A session that only sends single requests has one stage. */
+  stageOf: StageOf = () => 'verify';
   readonly memory = new MemoryGuard();
   readonly locks = new Locks();
   readonly providerGuard: ProviderGuard;

@@ -1,4 +1,4 @@
-import { usualCostOf } from '../checks/usual-cost.js';
+import type { CheckCatalogue } from '../engine/catalogue.js';
 import { usualControlChatsCost } from '../engine/chat/chat-cases.js';
 import type { CheckContext, Cost, CostPart } from '../engine/check.js';
 import { costCounter, sumOfCosts } from '../engine/cost-parts.js';
@@ -7,50 +7,74 @@ import { PROBE_REVISION, recordedChoices } from '../engine/recorded-choices.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import { isInQuickRun, type Plan } from './plan.js';
 
-export interface UsualCost {
+// The usual cost is what a run sends to a healthy cluster. It is far below the plan's worst case, in which every request fails.
+
+interface UsualCost {
   readonly total: Cost;
+  /** The cost of each test case, in the order of the plan. A request that several share is counted for the first. */
   readonly costs: readonly Cost[];
+  /** What the chats are for, beginning with the purpose that has the most. */
   readonly purposes: readonly { readonly purpose: string; readonly completions: number }[];
 }
 
-/**
- * Estimates the cost of a plan on a healthy cluster. The estimate never exceeds the plan's worst case.
- * @param alreadySent the shared parts that no test case is charged for
- */
-export function usualCostOfPlan(
-  { cells, costs, worstCase }: Plan,
-  planningContext: CheckContext,
-  isQuick = false,
-  alreadySent: readonly CostPart[] = [],
-): UsualCost {
-  const planned = { cells: cells.map(({ cell }) => cell), sharesChats: isQuick };
-  const ctx = { ...planningContext, ...recordedChoices({ probes: PROBE_REVISION, quick: isQuick }, planned) };
-  const countCost = costCounter();
-  countCost(alreadySent);
-  const purposes = new Map<string, number>();
-  const usualCosts = planned.cells.map((cell, index) => {
-    if (isQuick && !isInQuickRun(ctx.cluster, cell)) return countCost([]);
-    const costParts: readonly CostPart[] = usualCostOf(cell, ctx) ?? costs.slice(index, index + 1);
-    const counted = costParts.map((part) => ({ purpose: part.purpose ?? `the check ${cell.check}`, ...countCost([part]) }));
-    for (const { purpose, completions } of counted) if (completions > 0) purposes.set(purpose, (purposes.get(purpose) ?? 0) + completions);
-    return sumOfCosts(counted);
+interface EstimateOptions {
+  readonly catalogue: CheckCatalogue;
+  readonly isQuick?: boolean | undefined;
+  /** Shared requests that the run has sent before, so that no test case is charged for them. */
+  readonly alreadySent?: readonly CostPart[];
+}
+
+const NO_COST: Cost = { requests: 0, completions: 0 };
+
+type ChargedPart = CostPart & { readonly purpose: string };
+
+/** Returns, for each test case, the parts of its cost that no earlier test case has paid for. */
+function chargedPartsOf(plan: Plan, planningContext: CheckContext, options: EstimateOptions): readonly (readonly ChargedPart[])[] {
+  const { catalogue, isQuick = false, alreadySent = [] } = options;
+  const testCases = plan.cells.map(({ cell }) => cell);
+  // The estimates need the choices that a run would record, such as sharing chats between specs and routes.
+  const choices = recordedChoices({ probes: PROBE_REVISION, quick: isQuick }, { cells: testCases, sharesChats: isQuick });
+  const ctx = { ...planningContext, ...choices };
+  const charge = costCounter();
+  charge(alreadySent);
+  return testCases.map((testCase, index) => {
+    // A quick run reaches the later stages only after a failure.
+    if (isQuick && !isInQuickRun(ctx.cluster, testCase, catalogue.stageOf)) return [];
+    const parts: readonly CostPart[] = catalogue.usualCostOf(testCase, ctx) ?? [plan.costs[index] ?? NO_COST];
+    return parts.map((part) => ({ ...part, ...charge([part]), purpose: part.purpose ?? `the check ${testCase.check}` }));
   });
+}
+
+function chatsByPurpose(parts: readonly ChargedPart[]): UsualCost['purposes'] {
+  const chats = new Map<string, number>();
+  for (const { purpose, completions } of parts) if (completions > 0) chats.set(purpose, (chats.get(purpose) ?? 0) + completions);
+  return [...chats].map(([purpose, completions]) => ({ purpose, completions })).toSorted((a, b) => b.completions - a.completions);
+}
+
+/** Estimates the cost of a plan on a healthy cluster. The total never exceeds the plan's worst case. */
+export function usualCostOfPlan(plan: Plan, ctx: CheckContext, options: EstimateOptions): UsualCost {
+  const { worstCase } = plan;
+  const partsByCase = chargedPartsOf(plan, ctx, options);
   // The worst case includes the requests that detect the AISBF release. They belong to no test case, and every run sends them.
-  const detectionRequests = worstCase.requests - sumOfCosts(costs).requests;
-  const { requests, completions } = sumOfCosts(usualCosts);
+  const detectionRequests = worstCase.requests - sumOfCosts(plan.costs).requests;
+  const { requests, completions } = sumOfCosts(partsByCase.flat());
   return {
     total: {
       requests: Math.min(worstCase.requests, detectionRequests + requests),
       completions: Math.min(worstCase.completions, completions),
     },
-    costs: usualCosts,
-    purposes: [...purposes].map(([purpose, count]) => ({ purpose, completions: count })).toSorted((a, b) => b.completions - a.completions),
+    costs: partsByCase.map(sumOfCosts),
+    purposes: chatsByPurpose(partsByCase.flat()),
   };
 }
 
-/** Returns the usual cost of each test case, without the control chats, which a run sends first. */
-export function costsAfterControls(plan: Plan, ctx: CheckContext, isQuick: boolean): readonly (Cost & { readonly id: CaseId })[] {
-  const controls = probedNodes(ctx.cluster).flatMap(({ id }) => usualControlChatsCost(ctx, id));
-  const { costs } = usualCostOfPlan(plan, ctx, isQuick, controls);
-  return plan.cells.map(({ cell }, index) => ({ id: caseId(cell), ...sumOfCosts(costs.slice(index, index + 1)) }));
+/** Returns the usual cost of each test case without the control chats, because a run has sent those before any other chat. */
+export function usualCostsAfterControls(
+  plan: Plan,
+  ctx: CheckContext,
+  options: EstimateOptions,
+): readonly (Cost & { readonly id: CaseId })[] {
+  const controlChats = probedNodes(ctx.cluster).flatMap(({ id }) => usualControlChatsCost(ctx, id));
+  const { costs } = usualCostOfPlan(plan, ctx, { ...options, alreadySent: controlChats });
+  return plan.cells.map(({ cell }, index) => ({ id: caseId(cell), ...(costs[index] ?? NO_COST) }));
 }

@@ -11,7 +11,7 @@ import { timerMs } from '../model/duration.js';
 import { failureText } from '../model/failure-text.js';
 import type { Observation } from '../model/observation.js';
 import type { HttpRequest } from '../model/probe-request.js';
-import { run } from '../probe/run.js';
+import { run } from './probe-cluster.js';
 
 export interface NodeState {
   readonly node: ClusterNode;

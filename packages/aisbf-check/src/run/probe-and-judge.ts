@@ -7,10 +7,10 @@ import type { ChooseRepeats } from '../probe/scheduler/repeat-cases.js';
 
 /** `runChecks` loads this module lazily, when a run begins. */
 
-export { run } from '../probe/run.js';
 export { assessWith } from './assess.js';
 export { EarlyFindings } from './early/early-findings.js';
 export { SpecBail } from './early/spec-bail.js';
+export { run } from './probe-cluster.js';
 export { createDoubtFinder } from './quick.js';
 
 /** Creates the callback that picks which test cases to repeat after a failure: those whose result would best distinguish the possible causes. */

@@ -5,8 +5,8 @@ import { type Judging, observeAll } from '../../src/engine/judging.js';
 import type { Observation, Outcome } from '../../src/model/observation.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
 import { Secret } from '../../src/model/secret.js';
-import { type RunOptions, run } from '../../src/probe/run.js';
 import type { RunEvent } from '../../src/record/events.js';
+import { type RunOptions, run } from '../../src/run/probe-cluster.js';
 
 /** The time-outs are generous, for a busy machine. A test of a time-out sets a shorter one. */
 export const LIMITS: Limits = {

@@ -38,7 +38,7 @@ export async function sendAll(
   inspector?: Inspector,
   bail?: Inspector,
 ): Promise<string | undefined> {
-  const stages = new StageOrder(session.cluster, session.ledgers.specProbes);
+  const stages = new StageOrder(session.cluster, session.stageOf, session.ledgers.specProbes);
   const specs = new SpecOrder(session.cluster);
   const collect = startTestCases(session, planned, (one) => {
     const generator = stages.track(one.cell, specs.track(one.cell, createGenerator(one)));

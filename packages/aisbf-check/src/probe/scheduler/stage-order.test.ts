@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { context } from '../../../testing/checks/context.js';
+import { stageOf } from '../../checks/stages.js';
 import { afterAll, observe, observeAll } from '../../engine/judging.js';
 import { bracketRequest } from '../../engine/probes/bracket.js';
 import { asNobody, getRequest, toNode } from '../../engine/probes/http.js';
@@ -13,7 +14,7 @@ const chat = (path: string): HttpRequest => ({ ...read(path), effect: 'spends', 
 const [spec, proof, audit, sample] = [chat('/spec'), chat('/proof'), read('/audit'), read('/sample')];
 
 function orderOf(probeByCheck: Readonly<Record<string, ProbeRequest>>): StageOrder {
-  const order = new StageOrder(ctx.cluster);
+  const order = new StageOrder(ctx.cluster, stageOf);
   for (const [check, probe] of Object.entries(probeByCheck)) order.track({ check }, observe(probe)).next();
   return order;
 }

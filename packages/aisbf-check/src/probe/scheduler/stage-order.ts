@@ -1,5 +1,5 @@
-import { stageOf } from '../../checks/stages.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import type { StageOf } from '../../engine/catalogue.js';
 import type { Judging } from '../../engine/judging.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
@@ -37,11 +37,12 @@ export class StageOrder {
   /** @param specProbes receives the keys of the probes that specs need */
   constructor(
     readonly cluster: Cluster,
+    readonly stageOf: StageOf,
     readonly specProbes = new Set<string>(),
   ) {}
 
   *track<T>(testCase: TestCase, generator: Judging<T>): Judging<T> {
-    const caseTurn = declaredSpecNameOf(this.cluster, testCase) === undefined ? TURN[stageOf(testCase)] : TURN.specs;
+    const caseTurn = declaredSpecNameOf(this.cluster, testCase) === undefined ? TURN[this.stageOf(testCase)] : TURN.specs;
     let isAfterLoad = false;
     let step = generator.next();
     while (step.done !== true) {

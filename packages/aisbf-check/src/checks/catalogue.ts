@@ -1,0 +1,6 @@
+import type { CheckCatalogue } from '../engine/catalogue.js';
+import { allChecks } from './registry.js';
+import { stageOf } from './stages.js';
+import { usualCostOf } from './usual-cost.js';
+
+export const catalogue: CheckCatalogue = { builtInChecks: allChecks, stageOf, usualCostOf };

@@ -1,0 +1,15 @@
+import type { TestCase } from '../model/test-case.js';
+import type { Check, CheckContext, CostPart } from './check.js';
+
+/** `verify` asks whether the applications work, `audit` whether anything is open or leaks, and `watch` whether it stays so. */
+export type Stage = 'verify' | 'audit' | 'watch';
+
+export type StageOf = (testCase: TestCase) => Stage;
+
+/** What the runner needs to know about the built-in checks. Its caller passes this in, so that the runner imports none of them. */
+export interface CheckCatalogue {
+  readonly builtInChecks: readonly Check[];
+  readonly stageOf: StageOf;
+  /** Returns what a test case sends to a healthy cluster, or undefined if that is its upper bound. */
+  readonly usualCostOf: (testCase: TestCase, ctx: CheckContext) => readonly CostPart[] | undefined;
+}
