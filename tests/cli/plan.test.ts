@@ -24,8 +24,8 @@ test.each(['diagnose', 'gate'])('%s --plan sends no request, writes no file and 
   await place.write('aisbf-check.yaml', fileFor(server.url, price));
   const ran = await place.run(command, '--plan');
   expect(ran).toMatchObject({ exitCode: 0, stderr: '' });
-  expect(ran.stdout).toMatch(/route-matrix +1 test case +at most \d+ requests, 1 completion/);
-  expect(ran.stdout).toMatch(/healthy run +about \d+ requests, 1 completion\n +upper bound +at most \d+ requests/);
+  expect(ran.stdout).toMatch(/route-matrix +1 test +at most \d+ requests, 1 chat/);
+  expect(ran.stdout).toMatch(/healthy run +about \d+ requests, 1 chat\n +upper bound +at most \d+ requests/);
   expect(ran.stdout).toContain('The run adds no max_tokens to chats');
   expect(ran.stdout).toContain('is detected when the run starts');
   expect(ran.stdout).toContain('budget: 0 completions, 2 cost; the plan may need more completions');
@@ -33,6 +33,19 @@ test.each(['diagnose', 'gate'])('%s --plan sends no request, writes no file and 
   expect((await place.run(command, '--plan', '--all')).stdout).toContain('route-matrix/n1/ops/r/direct/-');
   expect(server.requests).toHaveLength(0);
   expect(existsSync(join(place.folder, 'reports'))).toBe(false);
+});
+
+test('without a budget, the plan gives a range, and leaves the upper bound and the checks that do not apply to --all', async () => {
+  await using place = await aWorkspace();
+  const specs = 'specs:\n  - { name: greets, as: ops, chat: { model: rotation/shop, prompt: Hi }, expect: { content: Hello } }\n';
+  await place.write('aisbf-check.yaml', fileFor('http://127.0.0.1:9', specs).replace(/routes:\n.*\n/, ''));
+  const plan = async (...options: string[]) => (await place.run('gate', '--quick', '--allow', 'spends', '--plan', ...options)).stdout;
+  const [short, long] = [await plan(), await plan('--all')];
+  // The spec and a control chat for each of two providers; or three providers, each of which gets the spec too.
+  expect(short).toMatch(/healthy run +about \d+ to \d+ requests, 3 to 7 chats/);
+  expect(short).toMatch(/0 to 3 {2}each member that takes turns/);
+  for (const text of ['upper bound  at most', 'not applicable']) expect([short.includes(text), long.includes(text)]).toEqual([false, true]);
+  expect(JSON.parse(await plan('--json'))).toMatchObject({ fewest: { completions: 3 }, usual: { completions: 7 } });
 });
 
 test('the plan has completions only with --allow spends', async () => {

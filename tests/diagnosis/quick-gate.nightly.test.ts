@@ -65,9 +65,9 @@ test('three routes cost 13 completions beside their own, as the plan says', asyn
   await place.write('aisbf-check.yaml', stringify({ ...parse(lab.clusterFile), routes, allow: ['spends'] }));
   const plan = await place.runWith(lab.env, 'gate', '--quick', '--plan');
   expect({ exitCode, completions: spent.completions }).toEqual({ exitCode: 0, completions: 3 * 4 + 13 });
-  expect(plan.stdout.match(/^ +\d+ {2}[a-z].*/gm)).toEqual([
+  expect(plan.stdout.match(/^ +(\d+ to )?\d+ {2}[a-z].*/gm)).toEqual([
     expect.stringMatching(/12 {2}the declared routes/),
-    expect.stringMatching(/9 {2}a control chat/),
+    expect.stringMatching(/6 to 9 {2}a control chat/),
     expect.stringMatching(/3 {2}each node reads the cached response/),
     expect.stringMatching(/1 {2}each neighbour/),
   ]);

@@ -68,6 +68,8 @@ export interface CostPart extends Cost {
   readonly sharedAs?: string | undefined;
   /** The purpose of the completions, as `--plan` says it. */
   readonly purpose?: string;
+  /** Set if fewer chats are enough where each rotation has one preferred member and a spare. */
+  readonly fewestChats?: number;
 }
 
 /**

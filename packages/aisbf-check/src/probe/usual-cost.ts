@@ -1,7 +1,7 @@
 import type { CheckCatalogue } from '../engine/catalogue.js';
 import { usualControlChatsCost } from '../engine/chat/chat-cases.js';
 import type { CheckContext, Cost, CostPart } from '../engine/check.js';
-import { costCounter, sumOfCosts } from '../engine/cost-parts.js';
+import { costCounter, costOfChats, sumOfCosts } from '../engine/cost-parts.js';
 import { probedNodes } from '../engine/nodes.js';
 import { PROBE_REVISION, recordedChoices } from '../engine/recorded-choices.js';
 import { type CaseId, caseId } from '../model/case-id.js';
@@ -22,15 +22,20 @@ interface EstimateOptions {
   readonly isQuick?: boolean | undefined;
   /** Shared requests that the run has sent before, so that no test case is charged for them. */
   readonly alreadySent?: readonly CostPart[];
+  /** True assumes that each rotation has one preferred member and a spare, which costs less than members that take turns. */
+  readonly prefersOneMember?: boolean;
 }
 
 const NO_COST: Cost = { requests: 0, completions: 0 };
 
 type ChargedPart = CostPart & { readonly purpose: string };
 
+const withFewestChats = (part: CostPart): CostPart =>
+  part.fewestChats === undefined ? part : { ...part, ...costOfChats(part.fewestChats, part.sharedAs) };
+
 /** Returns, for each test case, the parts of its cost that no earlier test case has paid for. */
 function chargedPartsOf(plan: Plan, planningContext: CheckContext, options: EstimateOptions): readonly (readonly ChargedPart[])[] {
-  const { catalogue, isQuick = false, alreadySent = [] } = options;
+  const { catalogue, isQuick = false, alreadySent = [], prefersOneMember = false } = options;
   const testCases = plan.cells.map(({ cell }) => cell);
   // The estimates need the choices that a run would record, such as sharing chats between specs and routes.
   const choices = recordedChoices({ probes: PROBE_REVISION, quick: isQuick }, { cells: testCases, sharesChats: isQuick });
@@ -41,7 +46,11 @@ function chargedPartsOf(plan: Plan, planningContext: CheckContext, options: Esti
     // A quick run reaches the later stages only after a failure.
     if (isQuick && !isInQuickRun(ctx.cluster, testCase, catalogue.stageOf)) return [];
     const parts: readonly CostPart[] = catalogue.usualCostOf(testCase, ctx) ?? [plan.costs[index] ?? NO_COST];
-    return parts.map((part) => ({ ...part, ...charge([part]), purpose: part.purpose ?? `the check ${testCase.check}` }));
+    return (prefersOneMember ? parts.map(withFewestChats) : parts).map((part) => ({
+      ...part,
+      ...charge([part]),
+      purpose: part.purpose ?? `the check ${testCase.check}`,
+    }));
   });
 }
 

@@ -19,13 +19,17 @@ export interface PlanDocument {
     readonly completions: number;
     /** This test case's share of the top-level `usual` estimate. If several test cases share a request, only the first one counts it. */
     readonly usual: { readonly requests: number; readonly completions: number };
+    /** Its share of the top-level `fewest` estimate. */
+    readonly fewest: { readonly requests: number; readonly completions: number };
   }[];
   readonly notApplicable: readonly { readonly check: string; readonly why: string }[];
   readonly worstCase: { readonly requests: number; readonly completions: number; readonly tokens: number; readonly cost?: number };
   /** An estimate of what the run sends to nodes and balancer if the cluster is healthy and no budget ends it. */
   readonly usual: { readonly requests: number; readonly completions: number };
-  /** What the completions of that estimate are for. */
-  readonly purposes: readonly { readonly purpose: string; readonly completions: number }[];
+  /** The same estimate if each rotation has one preferred member and a spare. `usual` assumes that three members take turns. */
+  readonly fewest: { readonly requests: number; readonly completions: number };
+  /** What the chats are for: `completions` is their number in `usual`, and `fewest` their number in `fewest`. */
+  readonly purposes: readonly { readonly purpose: string; readonly completions: number; readonly fewest: number }[];
   /** If a failure has several explanations, the run repeats requests to find the cause. This is the upper bound of those requests. */
   readonly repeats: { readonly requests: number };
   readonly budget: Budget | null;

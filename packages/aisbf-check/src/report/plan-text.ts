@@ -12,7 +12,7 @@ import { wrap } from './wrap.js';
 const MIN_WIDTH = 60;
 const DEFAULT_WIDTH = 100;
 const MAX_WIDTH = 120;
-const CASE_COUNT_WIDTH = 14;
+const CASE_COUNT_WIDTH = 9;
 /** Aligns the wrapped lines of a problem with the text after `  ! `. */
 const PROBLEM_INDENT = 4;
 
@@ -27,31 +27,39 @@ type PlannedCases = PlanDocument['cells'];
 
 const MAX_LISTED_SPECS = 50;
 
-/** Formats what the test cases usually send, when the cluster is healthy: `12` for 12 requests, or `12 and 3` if there are also 3 completions. */
-function usualText(cases: PlannedCases): string {
-  const completions = sum(cases.map(({ usual }) => usual.completions));
-  return `${sum(cases.map(({ usual }) => usual.requests))}${completions === 0 ? '' : ` and ${completions}`}`;
+type Estimates = Pick<PlanDocument, 'fewest' | 'usual'>;
+
+const rangeStart = (low: number, high: number): string => (low < high ? `${low} to ` : '');
+
+/** Formats what a healthy cluster is sent, such as `12 to 18 requests, 3 to 9 chats`. */
+function rangeText(estimates: readonly Estimates[], showsZeroChats = false): string {
+  const rangeOf = (key: 'requests' | 'completions', noun: string): string => {
+    const high = sum(estimates.map(({ usual }) => usual[key]));
+    return `${rangeStart(sum(estimates.map(({ fewest }) => fewest[key])), high)}${plural(high, noun)}`;
+  };
+  const showsChats = showsZeroChats || estimates.some(({ usual }) => usual.completions > 0);
+  return `${rangeOf('requests', 'request')}${showsChats ? `, ${rangeOf('completions', 'chat')}` : ''}`;
 }
 
-function costText(cases: PlannedCases): string {
+function costText(cases: PlannedCases, showsBound: boolean): string {
   const requests = sum(cases.map((testCase) => testCase.requests));
   const completions = sum(cases.map((testCase) => testCase.completions));
-  const completionsText = completions === 0 ? '' : `, ${plural(completions, 'completion')}`;
-  const boundText =
-    requests === 0 ? 'no extra requests' : `at most ${plural(requests, 'request')}${completionsText}; usually ${usualText(cases)}`;
-  return `${plural(cases.length, 'test case').padEnd(CASE_COUNT_WIDTH)} ${boundText}`;
+  const chatsText = completions === 0 ? '' : `, ${plural(completions, 'chat')}`;
+  const count = plural(cases.length, 'test').padEnd(CASE_COUNT_WIDTH);
+  if (showsBound && requests > 0) return `${count} at most ${plural(requests, 'request')}${chatsText}; usually ${rangeText(cases)}`;
+  return `${count} ${cases.some(({ usual }) => usual.requests > 0) ? rangeText(cases) : 'no extra requests'}`;
 }
 
-function checkLines({ cells }: PlanDocument): readonly string[] {
+function checkLines({ cells }: PlanDocument, showsBound: boolean): readonly string[] {
   const byCheck = [...groupedBy(cells, ({ check }) => check)];
   const width = Math.max(0, ...byCheck.map(([id]) => id.length));
-  return byCheck.map(([id, cases]) => `  ${id.padEnd(width)}  ${costText(cases)}`);
+  return byCheck.map(([id, cases]) => `  ${id.padEnd(width)}  ${costText(cases, showsBound)}`);
 }
 
 /** The name comes last in each line, because it may be long. */
-function specLines({ cells }: PlanDocument, showAll: boolean): readonly string[] {
+function specLines({ cells }: PlanDocument, showAll: boolean, showsBound: boolean): readonly string[] {
   const specCases = cells.filter(({ spec }) => spec !== undefined);
-  const specs = [...groupedBy(specCases, ({ spec = '' }) => spec)].map(([name, cases]) => ({ name, cost: costText(cases) }));
+  const specs = [...groupedBy(specCases, ({ spec = '' }) => spec)].map(([name, cases]) => ({ name, cost: costText(cases, showsBound) }));
   if (specs.length === 0) return [];
   const shown = showAll ? specs : specs.slice(0, MAX_LISTED_SPECS);
   const width = shown.reduce((widest, { cost }) => Math.max(widest, cost.length), 0);
@@ -64,14 +72,15 @@ function specLines({ cells }: PlanDocument, showAll: boolean): readonly string[]
 }
 
 function purposeLines({ purposes }: PlanDocument): readonly string[] {
-  const width = Math.max(0, ...purposes.map(({ completions }) => String(completions).length));
-  const lines = purposes.map(({ purpose, completions }) => `  ${String(completions).padStart(width)}  ${oneLine(purpose)}`);
-  return lines.length === 0 ? [] : ['Completions of a healthy run:', ...lines];
+  const rows = purposes.map(({ purpose, fewest, completions }) => ({ purpose, range: `${rangeStart(fewest, completions)}${completions}` }));
+  const width = Math.max(0, ...rows.map(({ range }) => range.length));
+  const lines = rows.map(({ purpose, range }) => `  ${range.padStart(width)}  ${oneLine(purpose)}`);
+  return lines.length === 0 ? [] : ['Chats of a healthy run:', ...lines];
 }
 
 const caseLines = ({ cells }: PlanDocument): readonly string[] =>
   cells.map(({ id, requests, completions }) => {
-    const completionsText = completions === 0 ? '' : ` + ${plural(completions, 'completion')}`;
+    const completionsText = completions === 0 ? '' : ` + ${plural(completions, 'chat')}`;
     return `  ${readableCaseId(id)}  ${plural(requests, 'request')}${completionsText}  (test id ${id})`;
   });
 
@@ -103,8 +112,9 @@ function budgetLine({ budget, worstCase }: PlanDocument): string {
   return `budget: ${limitsText}; ${fitText}`;
 }
 
-function answerLimitLine({ worstCase, maxAnswerTokens }: PlanDocument): readonly string[] {
-  if (worstCase.completions === 0) return [];
+function answerLimitLine({ worstCase, maxAnswerTokens }: PlanDocument, showsBound: boolean): readonly string[] {
+  // Only the upper bound has a number of tokens.
+  if (worstCase.completions === 0 || (maxAnswerTokens === undefined && !showsBound)) return [];
   return maxAnswerTokens === undefined
     ? [
         'The run adds no max_tokens to chats, so the number of tokens is an estimate. If all your models accept that field, you can set limits.maxAnswerTokens.',
@@ -117,14 +127,26 @@ const identityBudgetLine = ({ completionsForAll }: PlanDocument): readonly strin
     ? []
     : [`On each node only one identity calls each route: for all identities, set budget: { completions: ${completionsForAll} } or more.`];
 
+const rangeLine = ({ fewest, usual }: PlanDocument): readonly string[] =>
+  fewest.completions < usual.completions
+    ? [
+        'The lower figures assume that each rotation has one preferred member and a spare, and the higher ones that three members take turns.',
+      ]
+    : [];
+
+const BOUND_LINE = 'The upper bound includes store commands, every retry after a failure, and 16 members in each rotation.';
+const ALL_LINE = '--all lists each test with its upper bound, and the checks that do not apply.';
+
 export function renderPlan(document: PlanDocument, options: TerminalOptions): string {
   const style = styleOf(options.color);
   const width = Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, options.width ?? DEFAULT_WIDTH));
   const { worstCase, cells } = document;
   const cost = worstCase.cost === undefined ? '' : `, cost ${formatMoney(worstCase.cost)}`;
-  const usual = `about ${plural(document.usual.requests, 'request')}, ${plural(document.usual.completions, 'completion')}`;
-  const bound = `at most ${plural(worstCase.requests, 'request')}, ${plural(worstCase.completions, 'completion')}, ${plural(worstCase.tokens, 'token')}${cost}`;
-  const total = `${plural(cells.length, 'test case')}\n  healthy run  ${usual}\n  upper bound  ${bound}`;
+  const showAll = options.all === true;
+  // The upper bound is far above any real run, so it matters only for a budget.
+  const showsBound = showAll || document.budget !== null;
+  const bound = `at most ${plural(worstCase.requests, 'request')}, ${plural(worstCase.completions, 'chat')}, ${plural(worstCase.tokens, 'token')}${cost}`;
+  const total = `${plural(cells.length, 'test')}\n  healthy run  about ${rangeText([document], true)}${showsBound ? `\n  upper bound  ${bound}` : ''}`;
   const contractLine = document.assumed
     ? `The AISBF release is detected when the run starts; planned as ${document.contract}.`
     : `contract ${document.contract}`;
@@ -132,21 +154,24 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
   const blocks = [
     `${style.bold(document.cluster)}  ${total}`,
     purposeLines(document).join('\n'),
-    (options.all ? caseLines(document) : checkLines(document)).join('\n'),
-    specLines(document, options.all === true).join('\n'),
-    document.notApplicable.map(({ check, why }) => `  ${style.dim(`not applicable ${check}: ${why}`)}`).join('\n'),
+    (showAll ? caseLines(document) : checkLines(document, showsBound)).join('\n'),
+    specLines(document, showAll, showsBound).join('\n'),
+    (showAll ? document.notApplicable : []).map(({ check, why }) => `  ${style.dim(`not applicable ${check}: ${why}`)}`).join('\n'),
     document.problems.map((problem) => `  ${style.yellow('!')} ${wrap(problem, width, PROBLEM_INDENT)}`).join('\n'),
     [
       contractLine,
       `allowed: ${allowed}`,
       budgetLine(document),
-      ...answerLimitLine(document),
+      ...answerLimitLine(document, showsBound),
       ...identityBudgetLine(document),
       ...(document.proxy === undefined ? [] : [`proxy: ${proxyText(document.proxy)}`]),
       ...unknownProvidersLine(document),
       ...repeatsLine(document),
       ...(document.fetchesProviderKeys ? [PROVIDER_KEYS_LINE] : []),
-      'The upper bound includes store commands, every retry after a failure, and 16 members in each rotation. Nothing was sent.',
+      ...rangeLine(document),
+      ...(showsBound ? [BOUND_LINE] : []),
+      ...(showAll ? [] : [ALL_LINE]),
+      'Nothing was sent.',
     ]
       .map((line) => wrap(line, width))
       .join('\n'),

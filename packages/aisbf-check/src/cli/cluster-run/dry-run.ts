@@ -37,11 +37,12 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   const ctx = { cluster, contract, seed: '', namedChecks: selected.namedChecks };
   const plan = planRun(selected.checks, ctx, selectionOf(selected), (text) => problems.push(text), shard);
   const usual = usualCostOfPlan(plan, ctx, { catalogue, isQuick: selected.quick });
+  const fewest = usualCostOfPlan(plan, ctx, { catalogue, isQuick: selected.quick, prefersOneMember: true });
   const testCases = plan.cells.map(({ cell }, index) => {
     const specField = cell.check === SPECS_CHECK && cell.part !== undefined ? { spec: cell.part } : {};
     const maxCost = plan.costs[index] ?? { requests: 0, completions: 0 };
     const usualCost = usual.costs[index] ?? { requests: 0, completions: 0 };
-    return { id: caseId(cell), check: cell.check, ...specField, ...maxCost, usual: usualCost };
+    return { id: caseId(cell), check: cell.check, ...specField, ...maxCost, usual: usualCost, fewest: fewest.costs[index] ?? usualCost };
   });
   const comparesSettings = plan.cells.some(({ cell }) => cell.check === 'same-inventory' && cell.part === SETTINGS);
   const mayReadSettings = globalIdentities(cluster).length > 0 || isAuthenticationOff(cluster);
@@ -65,7 +66,11 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
       ...omitUndefined({ cost: priceOfTokens }),
     },
     usual: usual.total,
-    purposes: usual.purposes,
+    fewest: fewest.total,
+    purposes: usual.purposes.map((one) => ({
+      ...one,
+      fewest: fewest.purposes.find(({ purpose }) => purpose === one.purpose)?.completions ?? 0,
+    })),
     repeats: { requests: mayRepeatRequests ? MAX_REPEATED_REQUESTS : 0 },
     budget: cluster.budget ?? null,
     ...pick(cluster.limits, ['maxAnswerTokens']),

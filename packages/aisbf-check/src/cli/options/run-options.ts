@@ -113,7 +113,7 @@ export function withRunOptions(command: Command): Command {
     .option('--vantage <name>', 'name of this location, to merge the run with those from other locations', parseVantageName)
     .option('--disambiguate', 'if a failure has several explanations, repeat requests to find the cause, also those that --allow permits')
     .option('--no-disambiguate', 'never repeat requests (default: at most 48 reads and chats of specs)')
-    .option('--plan', 'dry run: print the test cases, the usual and the maximum cost, send nothing')
+    .option('--plan', 'dry run: print the tests and what they usually cost, send nothing')
     .option(
       '--timeout <duration>',
       'end the run after a time such as 90s or 5m, and skip the rest (default: estimated, at least 5m)',

@@ -62,6 +62,8 @@ export function splitOffSharedReadCost({ requests, completions }: Cost, { node }
 
 /** An estimate cannot know the members of a rotation. It assumes this many providers in the cluster. */
 export const USUAL_PROVIDERS = 3;
+/** A preferred member and a spare. */
+const FEWEST_PROVIDERS = 2;
 
 const CONTROL_PURPOSE = 'a control chat shows that each provider of a route works';
 
@@ -80,6 +82,13 @@ export function usualControlChatsCost({ cluster, contract }: CheckContext, node:
   return [
     ...['rotations', 'autoselects'].map((listing) => costOfReads(1, `${listing} ${node}`)),
     ...singleProviderRoutes.map(({ id, identities: [identity = ''] }) => usualRouteChatCost({ node, identity, route: id })),
-    chatsFor(`${CONTROL_PURPOSE} on each node (${USUAL_PROVIDERS} providers assumed)`, otherProviders, `controls ${node}`),
+    {
+      ...chatsFor(
+        `${CONTROL_PURPOSE} on each node (${FEWEST_PROVIDERS} to ${USUAL_PROVIDERS} providers assumed)`,
+        otherProviders,
+        `controls ${node}`,
+      ),
+      fewestChats: Math.max(0, FEWEST_PROVIDERS - singleProviderRoutes.length),
+    },
   ];
 }

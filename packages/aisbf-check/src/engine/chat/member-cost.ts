@@ -9,6 +9,8 @@ import { MAX_MEMBERS, USUAL_PROVIDERS } from './chat-cases.js';
 const PURPOSE = `each member that takes turns (${USUAL_PROVIDERS} assumed; none if a rotation prefers one)`;
 const RESETS = 'resets of members that may have rejected a chat (fewer if responses name the member)';
 
+const chatsForTurns = (...args: Parameters<typeof chatsFor>): CostPart => ({ ...chatsFor(...args), fewestChats: 0 });
+
 /**
  * Returns the most that the members of a route cost one test. After a wrong reply, each node calls that member.
  * @param test names the spec or route with its identity
@@ -21,7 +23,7 @@ export const maxMemberCost = (ctx: CheckContext, test: string, to: Destination, 
 ];
 
 export const usualMemberCost = (test: string, attempts: number): readonly CostPart[] => [
-  chatsFor(PURPOSE, USUAL_PROVIDERS * attempts, `members of ${test}`),
+  chatsForTurns(PURPOSE, USUAL_PROVIDERS * attempts, `members of ${test}`),
 ];
 
 interface RouteChat {
@@ -34,8 +36,8 @@ interface RouteChat {
 /** Returns the resets after a chat through a route, if no response tells its members apart. */
 export function usualResetCost(ctx: CheckContext, targets: readonly Destination[], { attempts, isStream, position }: RouteChat): CostPart {
   const reachedNodes = targets.flatMap((to) => nodesReachedThrough(ctx, to)).length;
-  if (position === undefined) return chatsFor(RESETS, Math.ceil(reachedNodes * USUAL_PROVIDERS * attempts * (isStream ? 1 : 0.5)));
+  if (position === undefined) return chatsForTurns(RESETS, Math.ceil(reachedNodes * USUAL_PROVIDERS * attempts * (isStream ? 1 : 0.5)));
   // Each spec proves each member on one more node. Until then, a node resets the member about once for each spec.
   const unprovenShare = Math.max(0, 1 - (position + 1) / probedNodes(ctx.cluster).length);
-  return chatsFor(RESETS, targets.some(({ kind }) => kind === 'node') ? Math.round(USUAL_PROVIDERS * attempts * unprovenShare) : 0);
+  return chatsForTurns(RESETS, targets.some(({ kind }) => kind === 'node') ? Math.round(USUAL_PROVIDERS * attempts * unprovenShare) : 0);
 }
