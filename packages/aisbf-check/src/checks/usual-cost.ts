@@ -28,6 +28,7 @@ import { cacheWritingChats, mayUseControlChats } from './verify/shared-cache/cac
 import { mayInsertCanary } from './verify/shared-database/canary-row.js';
 import { mayRequestDashboard } from './verify/shared-database/dashboard-log.js';
 import { balancerRequestCount } from './verify/shared-database/entry-dashboard.js';
+import { neighbourOfPart } from './verify/shared-database/neighbour.js';
 import { usageProbe } from './verify/shared-database/usage-probe.js';
 import { usualSpecCost } from './verify/specs/check.js';
 import { specsByPart } from './verify/specs/own-text.js';
@@ -103,7 +104,7 @@ const routeTest: Estimate = (testCase, ctx) => [...routeChat(testCase, ctx), ...
 
 const sharedDatabase: Estimate = ({ node, part }, ctx) => {
   if (part === 'dashboard') return [costOfReads(balancerRequestCount(ctx))];
-  if (node === undefined) return [];
+  if (node === undefined) return neighbourOfPart(ctx, part) === undefined ? [] : [costOfReads(2)];
   const needsChat = !mayInsertCanary(ctx) && usageProbe(ctx, node) !== undefined;
   if (needsChat)
     return [chatsFor('a usage row shows that each node uses the shared database', 1), costOfReads(mayRequestDashboard(ctx) ? 1 : 0)];

@@ -293,7 +293,7 @@ export function clusterSchema(sources: ValueSources) {
               identity: identity.describe('An identity of that environment.'),
               model: modelNameSchema.describe('A model that this identity can call there.'),
             }),
-          ).describe('How to send a chat through that environment, to see where it caches.'),
+          ).describe('How to reach that environment, to see where it caches and which database it uses.'),
         }),
       )
       .default([])

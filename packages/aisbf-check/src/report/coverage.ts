@@ -2,6 +2,7 @@ import { upperFirst } from 'es-toolkit';
 import { needsSpecRoute } from '../checks/spec-route-cases.js';
 import { stageOf } from '../checks/stages.js';
 import { settingMissingForCanary } from '../checks/verify/shared-database/canary-row.js';
+import { partOfNeighbour, predatesNeighbourTest } from '../checks/verify/shared-database/neighbour.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { CheckContext } from '../engine/check.js';
 import { declaresSeveralWorkers, isAuthenticationOff, isResponseCacheInMysql } from '../engine/choices.js';
@@ -52,6 +53,18 @@ function databaseCoverage(ctx: CheckContext): readonly NotCovered[] {
   const missingSetting = settingMissingForCanary(ctx);
   if (missingSetting !== undefined) return [needsSetting('database writes', missingSetting)];
   return allow.includes('mutates') ? [] : [needsPermission(ctx.cluster, 'database writes', 'mutates')];
+}
+
+function neighbourDatabaseCoverage(ctx: CheckContext, cases: readonly JudgedCase[]): readonly NotCovered[] {
+  const { mysql, neighbours, allow } = ctx.cluster;
+  if (mysql === undefined || predatesNeighbourTest(ctx)) return [];
+  return neighbours.flatMap(({ name, probe }) => {
+    const area = `the database of ${name}`;
+    if (probe === undefined) return untestable(area, 'its entry under neighbours has no probe', 'shared-database');
+    if (!allow.includes('spends')) return needsPermission(ctx.cluster, area, 'spends');
+    const testCase = cases.find(({ cell }) => cell.part === partOfNeighbour(name));
+    return testCase === undefined || hasResult(testCase) ? [] : untestable(area, testCase.verdict.reason, 'shared-database');
+  });
 }
 
 function cacheCoverage(cluster: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
@@ -165,6 +178,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
     notCovered: [
       ...stageCoverage(view),
       ...withUntestedStore(view, 'shared-database', databaseCoverage(view.ctx)),
+      ...neighbourDatabaseCoverage(view.ctx, casesOfCheck('shared-database')),
       ...withUntestedStore(view, 'shared-cache', cacheCoverage(cluster, casesOfCheck('shared-cache'))),
       ...cachedAnswerCoverage(casesOfCheck('shared-cache')),
       ...redisCoverage(casesOfCheck('redis-health')),

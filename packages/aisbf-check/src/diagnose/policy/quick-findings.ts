@@ -12,6 +12,7 @@ export const QUICK_FINDINGS: ReadonlySet<string> = new Set([
   'clock-skew',
   'configuration-empty',
   'database-read-only',
+  'database-shared-with-environment',
   'database-unreachable',
   'identity-differs-from-database',
   'no-node-reaches-database',

@@ -1,5 +1,5 @@
 import type { Waiver } from '../../cluster-file/cluster.js';
-import { dataString } from '../../judge/result-queries.js';
+import { casesOfCheck, dataString, isConclusive } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { isFilteredOrShard, missingShardsIn } from '../../record/gaps.js';
 import { casesBySpec } from '../facts/spec-cases.js';
@@ -21,6 +21,11 @@ function lacksResult(view: RunView, spec: string): boolean {
   return tests.some(({ verdict: { status } }) => status !== 'pass' && status !== 'fail');
 }
 
+const hasTestedDatabaseOf = (view: RunView, waiver: Waiver): boolean =>
+  casesOfCheck(view, 'shared-database').some(
+    (testCase) => isConclusive(testCase) && names(waiver, 'environment', testCase.factors.environment),
+  );
+
 /** Whether the run left out tests that could have shown the finding of a waiver. It cannot tell then that the waiver is unused. */
 export function isUntested(view: RunView, waiver: Waiver): boolean {
   const { record } = view;
@@ -30,6 +35,8 @@ export function isUntested(view: RunView, waiver: Waiver): boolean {
   const skippedLaterStages = (record.planned?.leftOut ?? record.ended?.cutShort) !== undefined;
   if (skippedLaterStages && !QUICK_FINDINGS.has(definition.id)) return true;
   if (view.ctx.cluster.specs?.some(({ name }) => concernsSpec(waiver, name) && lacksResult(view, name))) return true;
+  const isAboutNeighbour = view.ctx.cluster.neighbours.some(({ name }) => names(waiver, 'environment', name));
+  if (definition.id === 'database-shared-with-environment' && isAboutNeighbour) return !hasTestedDatabaseOf(view, waiver);
 
   // Only chats show that a provider or a route fails.
   if (view.ctx.cluster.allow.includes('spends')) return false;

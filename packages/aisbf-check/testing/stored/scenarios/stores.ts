@@ -1,6 +1,7 @@
 import type { ErrorClass, Outcome, Row } from '../../../src/model/observation.js';
 import type { SqlRequest } from '../../../src/model/probe-request.js';
 import { type Edit, http, instead, sql, taking, type Where } from '../edits.js';
+import { neighbourRows, neighbourServesPage } from './neighbour-log.js';
 import { both, lost, responding, servedFromCache, toCluster, toNodes } from './parts.js';
 import { edited, type Scenario } from './scenario.js';
 
@@ -23,6 +24,10 @@ const DATABASE = ['node-health', 'identities', 'shared-database', 'database-stat
 const writesFail = (outcome: Outcome): Edit => instead(({ kind }) => kind === 'bracket' || kind === 'convergence', outcome);
 
 const mysql: readonly Scenario[] = [
+  edited('staging uses our database', 'database-shared-with-environment: environment staging', {
+    checks: DATABASE,
+    edits: [neighbourServesPage, neighbourRows(1)],
+  }),
   edited('no node reaches the database', 'no-node-reaches-database: store mysql', {
     record: 'nodes-account-rejected',
     checks: [...DATABASE, 'route-matrix'],

@@ -9,17 +9,19 @@ import { judgeDisabledProviders } from './disabled-providers.js';
 import { judgeEntryDashboard, testsEntryDashboard } from './entry-dashboard.js';
 import { judgeNode, permissionsForProof } from './judge-node.js';
 import type { SharedDatabaseKind } from './kind.js';
+import { judgeNeighbour, neighbourOfPart, partOfNeighbour, testedNeighbours } from './neighbour.js';
 import { judgeSchema } from './schema.js';
 import { judgeVisibleSchemas } from './visible-schemas.js';
 
 const CHECK = 'shared-database';
 
 /**
- * Lists one test case for each node, and up to four for the cluster, which are named by their `part`:
+ * Lists one test case for each node, and some for the cluster, which are named by their `part`:
  * - `schema`: the database has the columns that the release needs.
  * - `visible`: the nodes' MySQL account sees only one AISBF schema.
  * - `disabled-providers`: no node calls a provider that MySQL lists as disabled.
  * - `dashboard`: the dashboard behind the balancer writes to the same database.
+ * - `neighbour-NAME`: that environment does not write to the database.
  */
 function listTestCases(ctx: CheckContext): readonly TestCase[] {
   const testCases: TestCase[] = probedNodes(ctx.cluster).map((node) => ({ check: CHECK, node: node.id }));
@@ -28,7 +30,7 @@ function listTestCases(ctx: CheckContext): readonly TestCase[] {
   // `legacyStores` is set while replaying a run of an older version of this tool, which lacked this test case.
   if (!ctx.legacyStores) testCases.push({ check: CHECK, part: 'disabled-providers' });
   if (testsEntryDashboard(ctx)) testCases.push({ check: CHECK, entry: 'balancer', part: 'dashboard' });
-  return testCases;
+  return [...testCases, ...testedNeighbours(ctx).map((name) => ({ check: CHECK, part: partOfNeighbour(name) }))];
 }
 
 /**
@@ -53,8 +55,8 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
   version: 2,
   notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? missingSettingReason('mysql') : undefined),
   needs: neededPermissions,
-  // A report shows the check as skipped if a test case has no result. This exempts the two that only help the diagnosis.
-  isBeyondTitle: ({ part }) => part === 'dashboard' || part === 'disabled-providers',
+  // A report shows the check as skipped if a test case has no result. This exempts those that are not about the nodes' database.
+  isBeyondTitle: ({ part }) => part === 'dashboard' || part === 'disabled-providers' || part?.startsWith(partOfNeighbour('')) === true,
   cells: listTestCases,
   // These two give the most requests that a test case can send, for the run's budget.
   worstCase,
@@ -64,6 +66,7 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
     if (part === 'disabled-providers') return yield* judgeDisabledProviders(ctx);
     if (part === 'dashboard') return yield* judgeEntryDashboard(ctx);
     if (part === 'visible') return yield* judgeVisibleSchemas(ctx);
-    return yield* judgeSchema(ctx);
+    const neighbour = neighbourOfPart(ctx, part);
+    return yield* neighbour === undefined ? judgeSchema(ctx) : judgeNeighbour(ctx, neighbour);
   },
 });

@@ -104,7 +104,7 @@ export const findLoggingNode = oncePerRun(function* (ctx): Judging<string | unde
 });
 
 /** Requests a dashboard page, and polls the declared database for its log row. Ends the test case if MySQL does not respond. */
-function* requestAndWaitForRow(ctx: CheckContext, to: Destination, label: number | string): Judging<DashboardRequest> {
+export function* requestAndWaitForRow(ctx: CheckContext, to: Destination, label: number | string): Judging<DashboardRequest> {
   const marker = markerOf(ctx, to, label);
   const request = pageRequest(ctx, to, marker);
   const page = yield* attempt(answered(request));
@@ -135,10 +135,10 @@ const pollUntilRowExists = (ctx: CheckContext, query: SqlRequest, { to, factors 
   });
 
 /** Returns a hash that is unique to this run, destination and label. */
-const markerOf = (ctx: CheckContext, to: Destination, label: number | string): string =>
+export const markerOf = (ctx: CheckContext, to: Destination, label: number | string): string =>
   digest([saltedSeed(ctx), 'visit', destinationName(to), label]);
 
-function pageRequest(ctx: CheckContext, to: Destination, marker: string): HttpRequest {
+export function pageRequest(ctx: CheckContext, to: Destination, marker: string): HttpRequest {
   const path = `${ctx.contract.dashboard.openPage}?aisbf-check=${marker}`;
   // On a new connection, the balancer may choose another upstream.
   const connection = to.kind === 'balancer' ? { fresh: true } : {};
@@ -146,7 +146,7 @@ function pageRequest(ctx: CheckContext, to: Destination, marker: string): HttpRe
 }
 
 /** Equal queries are sent only once, so a repetition needs another label (`nth`). */
-const logRowQuery = (marker: string, nth: number | string = 0): SqlRequest =>
+export const logRowQuery = (marker: string, nth: number | string = 0): SqlRequest =>
   sqlRequest({
     title: 'log row of a dashboard request',
     sql: `SELECT id FROM (SELECT id, metadata FROM dashboard_events ORDER BY id DESC LIMIT ${SEARCHED_ROWS}) newest WHERE metadata LIKE ?`,

@@ -30,6 +30,7 @@ export interface SharedDatabaseKind {
     | 'row-vanished' // Something else deleted the canary row.
     | 'usage-not-written' // A chat or a dashboard request left no row.
     | 'dashboard-elsewhere' // The dashboard behind the balancer writes to another database.
+    | 'neighbour-writes-here' // Another environment writes to the declared database.
     | 'disabled-ignored' // A node would call a disabled provider.
     | 'schema-incomplete'
     | 'schema-visible-twice'
@@ -41,6 +42,8 @@ export interface SharedDatabaseKind {
     readonly visit: 'unreadable' | 'unserved';
     /** For each undeclared upstream of the balancer, how many dashboard requests left no row. It is empty if no header names upstreams. */
     readonly upstreams: Readonly<Record<string, number>>;
+    /** The neighbour that writes to the declared database. */
+    readonly environment: string;
     /** The nodes that would call any disabled provider. */
     readonly faultyNodes: readonly string[];
     /** For each disabled provider, the nodes that would still call it. */

@@ -13,6 +13,7 @@ import {
   tokenAcceptanceCases,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { utcDateOf } from '../../../model/reprieve.js';
 import { hasNode, isTokenProbe, userTokenProbes } from '../../facts/case-kinds.js';
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { passesOnMostNodes } from '../../facts/node-comparisons.js';
@@ -212,5 +213,31 @@ export const dashboardOnAnotherDatabase = {
       'the same request to a node leaves its row there',
       factIfDefined`the nodes do not know the token of ${identityNames(view.cells.filter((testCase) => isRejectedUserToken(view, testCase)))}, as if it was created in that dashboard`,
     ],
+  },
+} as const satisfies FindingDefinition;
+
+const WAIVER_DAYS = 365;
+
+export const databaseSharedWithEnvironment = {
+  id: 'database-shared-with-environment',
+  title: 'Environment {suspect} writes to our database',
+  severity: 'warning',
+  layer: 'database',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    "Compare `database` in the aisbf.json of {suspect}'s nodes with ours, and give them a database of their own. If both share it on purpose, as blue and green do, add this under `waivers` in the cluster file: {waiver}",
+  detect: {
+    component: 'environment',
+    codes: ['neighbour-writes-here'],
+    facts: ({ failures }) => [...reasonsOf(failures), 'environments on one database share users, tokens, usage and disabled providers'],
+  },
+  values: {
+    waiver({ view, suspects }) {
+      const expires = new Date(view.record.started.at);
+      expires.setUTCDate(expires.getUTCDate() + WAIVER_DAYS);
+      const names = JSON.stringify(suspects.map(({ level }) => level));
+      return `{ finding: database-shared-with-environment, culprits: ${names}, reason: shared on purpose, expires: ${utcDateOf(expires)} }`;
+    },
   },
 } as const satisfies FindingDefinition;
