@@ -2,7 +2,7 @@ import type { Contract } from '../../contracts/contract.js';
 import { emptyAutoselects, hasNoProviders, rotationPath, rotationsListedEmpty } from '../../contracts/empty-routes.js';
 import { responseView } from '../../contracts/http-response.js';
 import { rootSchema } from '../../contracts/schemas.js';
-import { directChatsOn, failedWith, isPassedCase, probedNodesOf } from '../../judge/result-queries.js';
+import { directChatsOn, failedWith, groupedBy, isPassedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { exchangesWith } from './exchanges.js';
@@ -58,6 +58,18 @@ export function jsonFrom(view: RunView, node: string, path: string): unknown {
   const exchange = exchangesWith(view, node).find(({ request, http }) => request.path === path && http.status === 200);
   return exchange === undefined ? undefined : responseView(exchange.http).json;
 }
+
+/** Maps each provider to its type. A provider is left out if the nodes disagree about its type. */
+export const providerTypes = memoizePerObject((view: RunView): ReadonlyMap<string, string> => {
+  const { contract } = view.ctx;
+  const listed = probedNodesOf(view).flatMap((node) => [...contract.providersOf(jsonFrom(view, node, contract.endpoints.providers.path))]);
+  const types = new Map<string, string>();
+  for (const [provider, entries] of groupedBy(listed, ([id]) => id)) {
+    const [type, otherType] = unique(entries.map(([, entry]) => entry.type));
+    if (type !== undefined && otherType === undefined) types.set(provider, type);
+  }
+  return types;
+});
 
 /** Reads the configuration of each probed node from the recorded responses. */
 export const nodeListings = memoizePerObject((view: RunView): readonly NodeListings[] =>

@@ -4,7 +4,6 @@ import {
   casesOfCheck,
   dataString,
   failedWith,
-  groupedBy,
   isFailedCase,
   isPassedCase,
   plural,
@@ -17,7 +16,7 @@ import { routesReachingProviders } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { decisiveExchange, exchangesWith } from '../facts/exchanges.js';
-import { jsonFrom } from '../facts/node-listings.js';
+import { providerTypes } from '../facts/node-listings.js';
 import { directCallsToProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
@@ -29,18 +28,6 @@ const RULE = 'release-defects';
 
 /** The Python error in the code that streams from Ollama (docs/internals/aisbf 12.B 10). */
 const OLLAMA_STREAM_ERROR = "name 'logging' is not defined";
-
-/** Maps each provider to its type. A provider is left out if the nodes disagree about its type. */
-function providerTypes(view: RunView): ReadonlyMap<string, string> {
-  const { contract } = view.ctx;
-  const listed = probedNodesOf(view).flatMap((node) => [...contract.providersOf(jsonFrom(view, node, contract.endpoints.providers.path))]);
-  const types = new Map<string, string>();
-  for (const [provider, entries] of groupedBy(listed, ([id]) => id)) {
-    const [type, otherType] = unique(entries.map(([, entry]) => entry.type));
-    if (type !== undefined && otherType === undefined) types.set(provider, type);
-  }
-  return types;
-}
 
 function claimsForProviderTypes(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
   const { contract } = view.ctx;
