@@ -1,4 +1,4 @@
-import { isEqual } from 'es-toolkit';
+import { isEqual, uniq } from 'es-toolkit';
 import { z } from 'zod';
 import type { ChatMeaning, Contract } from './contract.js';
 import { AS_DESIGNED } from './quirks.js';
@@ -32,6 +32,17 @@ const FIELDS_PASSED_ON: readonly string[] = ['model', 'messages', 'max_tokens', 
 export function droppedFields({ release }: Release, body: unknown): readonly string[] {
   const fields = release === AS_DESIGNED ? [] : Object.keys(chatBody.safeParse(body).data ?? {});
   return fields.filter((field) => !FIELDS_PASSED_ON.includes(field));
+}
+
+/** Nodes may set `cache_control` themselves, so a provider can get that field too. */
+const MESSAGE_FIELDS_PASSED_ON: readonly string[] = ['role', 'content', 'tool_calls', 'tool_call_id', 'name', 'cache_control'];
+const TYPES_WITH_WHOLE_MESSAGES: readonly string[] = ['qwen', 'runpod'];
+
+/** Returns the fields with a value that nodes leave out when they build each message anew (aisbf/providers/openai.py and others). */
+export function droppedMessageFields({ release }: Release, body: unknown, providerTypes: readonly string[]): readonly string[] {
+  if (release === AS_DESIGNED || providerTypes.some((type) => TYPES_WITH_WHOLE_MESSAGES.includes(type))) return [];
+  const entries = chatBody.safeParse(body).data?.messages.flatMap((message) => Object.entries(message)) ?? [];
+  return uniq(entries.flatMap(([field, value]) => (value === null || MESSAGE_FIELDS_PASSED_ON.includes(field) ? [] : field)));
 }
 
 /** Returns the parts of a chat that not every provider takes. */

@@ -52,10 +52,11 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
   const ownView = isSpecClaim(claim) ? view : ruleView;
   const { title, ...ownAdvice } = textsOf(withObservedExtent(view, claim));
   const ownFacts = [...factsOf(claim), ...valueFacts(view, claim), ...storeFacts(view, claim)];
-  const { quote = claim.quote, advice } = quotedErrorOf(ownView, claim, ownFacts) ?? {};
+  const { quote = claim.quote, explanation, advice } = quotedErrorOf(ownView, claim, ownFacts) ?? {};
   const { pattern, fact: patternFact } = isSpecClaim(claim) ? {} : patternOfClaim(ruleView, claim);
   const facts = [
     quote,
+    explanation,
     ...ownLoadFacts(view, claim.finding.culprits, casesWithIds(view, claim.explains)),
     ...ownFacts,
     patternFact,

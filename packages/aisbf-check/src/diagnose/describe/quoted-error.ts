@@ -7,13 +7,14 @@ import type { RunView } from '../../judge/run-view.js';
 import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
 import type { FactorName, Fix } from '../../model/finding.js';
 import { reachableProvidersOf } from '../facts/chats.js';
+import { droppedFieldsNamedIn } from '../facts/dropped-fields.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 import { configuredNames } from '../facts/node-listings.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
 import { isWrongSettingRuledOut } from '../facts/responding-providers.js';
 import { hasError } from '../facts/spec-cases.js';
 import { errorFieldsOf, errorTextOf, majorityErrorClass, unsentFieldOf } from '../facts/stated-error.js';
-import { ERROR_ADVICE, type Parties } from '../phrases/error-advice.js';
+import { droppedFieldAdvice, droppedFieldFact, ERROR_ADVICE, type Parties } from '../phrases/error-advice.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import { suspectsOf } from '../resolve/claim-helpers.js';
@@ -30,6 +31,8 @@ interface QuotedError {
   readonly parties: Parties;
   readonly isRelayed: boolean;
   readonly isRuledOut?: boolean;
+  /** The fields that the error names, and that nodes drop from the request. */
+  readonly droppedFields?: readonly string[];
   /** True if most responses give no reason, so that they change no advice. */
   readonly isVague?: boolean;
 }
@@ -137,6 +140,7 @@ function errorOfResponses(view: RunView, claim: Claim): QuotedError | undefined 
     fact: `responses: ${quoteResponses(majority === undefined ? errors : responses)}`,
     parties: partiesOf(view, id, errors, suspectsOf(claim, 'node')[0]),
     isRelayed: areRelayed(id, errors),
+    droppedFields: droppedFieldsNamedIn(view, errors),
     isRuledOut: finding.culprits.every(({ factor }) => factor === 'provider') && isWrongSettingRuledOut(view, errors),
   };
 }
@@ -160,7 +164,7 @@ function errorOfStore(view: RunView, { finding, restsOn, explains }: Claim): Quo
 }
 
 function adviceFor(
-  { errorClass, parties, isRelayed, isRuledOut }: QuotedError,
+  { errorClass, parties, isRelayed, isRuledOut, droppedFields = [] }: QuotedError,
   fix: Fix | null,
 ): Pick<Claim['finding'], 'firstCheck' | 'likely' | 'fix'> {
   // That the infrastructure needs the fix follows from where requests fail. Every other fix is a statement about why.
@@ -170,6 +174,7 @@ function adviceFor(
       firstCheck: `Send the chat to each server behind ${parties.target}, and compare their models, keys and versions. Identical chats succeeded, so one server may differ.`,
       fix: fixByPlace,
     };
+  if (droppedFields.length > 0) return { firstCheck: droppedFieldAdvice(joinAllNames(droppedFields)), fix: fixByPlace };
   if (errorClass === 'unknown')
     return { firstCheck: `Look for the quoted error in the log of ${isRelayed ? parties.caller : parties.reporter}.`, fix: fixByPlace };
   const { firstCheck, likely, isInfrastructure, isAboutRequest } = ERROR_ADVICE[errorClass];
@@ -183,12 +188,16 @@ export function quotedErrorOf(view: RunView, claim: Claim, facts: readonly strin
   const error = errorOfStore(view, claim) ?? errorOfResponses(view, claim);
   if (error === undefined) return undefined;
   const { finding, adviceFits = 'any' } = claim;
-  const isFitting = error.isVague || adviceFits === 'any' || adviceFits.some((errorClass) => errorClass === error.errorClass);
+  const dropped = joinAllNames(error.droppedFields ?? []);
+  // No advice for a class of errors knows about a dropped field.
+  const isFitting =
+    error.isVague || adviceFits === 'any' || (dropped === '' && adviceFits.some((errorClass) => errorClass === error.errorClass));
   const advice = adviceFor(error, finding.fix);
   const [first, ...others] = suspectsOf(claim, 'node');
   const rest = others.length > 0 && error.parties.caller === first ? ` The same goes for ${joinAllNames(others)}.` : '';
   return {
     quote: facts.find((fact) => fact.includes(error.words)) ?? error.fact,
+    explanation: dropped === '' ? undefined : droppedFieldFact(dropped),
     advice: isFitting ? undefined : { ...advice, firstCheck: advice.firstCheck + rest },
   };
 }

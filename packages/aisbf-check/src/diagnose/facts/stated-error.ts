@@ -117,7 +117,7 @@ export const isBareServerError = ({ http }: Exchange): boolean => http?.status =
 /** Matches what looks like a field of a chat request: a name with an underscore, such as `max_tokens`, or `temperature`. */
 const REQUEST_FIELD = /\b[a-z]+(?:_[a-z]+)+\b|\btemperature\b/g;
 
-const URL_IN_TEXT = /https?:\/\/\S+/g;
+export const URL_IN_TEXT = /https?:\/\/\S+/g;
 
 const fieldsIn = (text: string): readonly string[] => text.match(REQUEST_FIELD) ?? [];
 

@@ -31,7 +31,13 @@ interface Advice {
 }
 
 const NODES_SHAPE_REQUEST =
-  'Then check the model and its settings in rotations.json and providers.json, because nodes choose the model and may add fields.';
+  'Then check the model and its settings in rotations.json and providers.json, because nodes choose the model and may add or drop fields.';
+
+export const droppedFieldFact = (fields: string): string =>
+  `the error names ${fields}, which the request has and nodes of this release drop`;
+
+export const droppedFieldAdvice = (fields: string): string =>
+  `Nodes drop ${fields} before they call the provider, so the application cannot supply it. Give the route a model or mode that works without it, or call the provider directly.`;
 
 export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   tokenizer: {

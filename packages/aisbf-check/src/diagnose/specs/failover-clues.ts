@@ -1,12 +1,14 @@
 import type { Member } from '../../contracts/contract.js';
 import { optionalPartsOf } from '../../contracts/release-limits.js';
-import { dataString, isPassedCase } from '../../judge/result-queries.js';
+import { dataString, isPassedCase, unique } from '../../judge/result-queries.js';
 import { memberName } from '../../model/member-result.js';
 import { passedOverMembers } from '../facts/chat-members.js';
 import { chatsOf, modelOfChat } from '../facts/chats.js';
+import { droppedFieldsNamedBy } from '../facts/dropped-fields.js';
 import { nodeListings } from '../facts/node-listings.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { casesBySpec } from '../facts/spec-cases.js';
+import { droppedFieldFact } from '../phrases/error-advice.js';
 import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import { type Clue, type FailedChat, missedOneOf, TEXT_EXPECTATIONS } from './clue.js';
 import { droppedForOllamaClue } from './dropped-clues.js';
@@ -48,9 +50,15 @@ export function replyFromFallbackClue(failed: FailedChat): Clue | undefined {
   const preferredMembers = passedOverMembers(view, chat, mayHaveReplied);
   const [firstPreferred] = preferredMembers;
   if (firstPreferred === undefined) return undefined;
+  // The error of a member is known only as a text here, and the chat that got it had the same request.
+  const errors = preferredMembers.flatMap((member) => memberErrors.get(memberName(member)) ?? []);
+  const dropped = joinAllNames(unique(errors.flatMap((error) => droppedFieldsNamedBy(view, chat, error))));
   return {
     variant: preferredMembers.every(rejectsThisRequest) ? 'spare-after-error' : 'spare',
-    facts: preferredMembers.map((member) => describePassedOverMember(failed, member)),
+    facts: [
+      ...preferredMembers.map((member) => describePassedOverMember(failed, member)),
+      ...(dropped === '' ? [] : [droppedFieldFact(dropped)]),
+    ],
     // The advice names all preferred members, and the title only the provider of the first.
     values: { preferred: joinNamesShort(preferredMembers.map(memberName)), provider: firstPreferred.provider },
   };

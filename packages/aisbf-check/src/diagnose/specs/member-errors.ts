@@ -1,3 +1,4 @@
+import type { Exchange } from '../../contracts/exchange.js';
 import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
@@ -7,10 +8,12 @@ import { specOf } from '../../specs/spec-of.js';
 import { describeFinding } from '../claims/describe-finding.js';
 import { chatsOf, modelOfChat } from '../facts/chats.js';
 import { countedFailuresOf } from '../facts/cooldown-risk.js';
+import { droppedFieldsNamedIn } from '../facts/dropped-fields.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { failuresAt, isOnlyOfMemberTests } from '../facts/provider-failures.js';
 import { providerSuspect } from '../facts/suspects.js';
 import { type MemberError, memberErrorsOf } from '../facts/tested-members.js';
+import { droppedFieldAdvice } from '../phrases/error-advice.js';
 import { ownLoadFacts } from '../phrases/own-load.js';
 import { safeRerunCommand } from '../phrases/safe-commands.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
@@ -20,12 +23,14 @@ import { joinAllNames } from '../phrases/suspect-names.js';
 const ID = 'provider-rejects-calls';
 const MAX_QUOTED_ERRORS = 3;
 
-/** A result also holds the error of the built-in chat before a member's test. The test's own chat is then never sent. */
-function isOfTestChat(view: RunView, { member, error }: MemberError): boolean {
+function chatsWith(view: RunView, { member, error }: MemberError): readonly Exchange[] {
   const failed = chatsOf(view).filter((chat) => !isCompleted(chat) && modelOfChat(chat) === member);
-  const withError = failed.filter(({ http, reading }) => http === undefined || reading.meaning.detail === error);
-  return withError.some(({ request }) => request.step !== undefined || request.chat?.controlModel !== undefined);
+  return failed.filter(({ http, reading }) => http === undefined || reading.meaning.detail === error);
 }
+
+/** A result also holds the error of the built-in chat before a member's test. The test's own chat is then never sent. */
+const isOfTestChat = (view: RunView, error: MemberError): boolean =>
+  chatsWith(view, error).some(({ request }) => request.step !== undefined || request.chat?.controlModel !== undefined);
 
 function errorFacts(view: RunView, errors: readonly MemberError[]): readonly string[] {
   const testName = ({ cell }: JudgedCase): string => (cell.route === undefined ? `spec "${cell.part}"` : `route ${cell.route}`);
@@ -48,8 +53,13 @@ function findingOf(view: RunView, provider: string, errors: readonly MemberError
   const [spec] = specs;
   const variant = errors.some((error) => isOfTestChat(view, error)) ? 'member' : 'before-member';
   const none = { failed: 0, of: 0 };
+  const dropped = droppedFieldsNamedIn(
+    view,
+    errors.flatMap((error) => chatsWith(view, error)),
+  );
   return {
     ...describeFinding({ id: ID, variant }, suspects),
+    ...(dropped.length > 0 && { firstCheck: droppedFieldAdvice(joinAllNames(dropped)) }),
     culprits: suspects,
     // A rejected key has the same id and suspect, and its repair must not wait for this warning to end.
     about: `${suspectsName(suspects)},chats of members`,
