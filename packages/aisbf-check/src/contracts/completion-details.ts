@@ -109,3 +109,8 @@ export function endedAtTokenLimit(http: HttpResponse, limit: unknown): boolean {
   const usedWholeLimit = limit !== undefined && reportedUsage(http).completionTokens === limit;
   return usedWholeLimit || FINISH_REASONS_AT_LIMIT.includes(completionDetails(http).finishReason?.toLowerCase() ?? '');
 }
+
+const THOUGHTS_IN_JSON = /"(?:reasoning|reasoning_content)": ?"[^"]|"reasoning_tokens": ?[1-9]/;
+
+/** True if a completion or its stream shows that the model thought before it replied. */
+export const hasThoughts = (http: HttpResponse): boolean => THOUGHTS_IN_JSON.test(responseView(http).body);

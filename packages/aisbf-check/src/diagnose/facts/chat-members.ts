@@ -47,7 +47,7 @@ export function passedOverMembers(view: RunView, chat: Exchange, mayHaveResponde
 }
 
 /** Keeps the members whose model the completion names. If it names none of them, all are kept. */
-function narrowByReportedModel(members: readonly RankedMember[], { http }: Exchange): readonly RankedMember[] {
+export function narrowByReportedModel(members: readonly RankedMember[], { http }: Exchange): readonly RankedMember[] {
   const reportedModel = http && reportedUsage(http).model;
   const exactMatches = members.filter(({ model }) => model === reportedModel);
   if (exactMatches.length > 0) return exactMatches;

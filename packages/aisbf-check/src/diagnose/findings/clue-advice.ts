@@ -82,6 +82,23 @@ export const CLUE_ADVICE = {
     firstCheck:
       "Raise max_tokens of the request. If the application sends none, look for max_tokens and default_max_tokens in the nodes' providers.json, rotations.json and autoselect.json.",
   },
+  overlong: {
+    layer: null,
+    likely: [
+      { cause: 'One of several servers behind that endpoint is broken', check: 'check whether the wrong replies all come from one' },
+      { cause: 'The model sometimes repeats itself or thinks for too long', check: 'check whether that ends with a lower temperature' },
+    ],
+    firstCheck:
+      'Send the request several times to the endpoint of {answerers}, and read the long replies. The right ones end far below the token limit, so find out why the model does not stop.',
+  },
+  'same-text': {
+    likely: [
+      { cause: 'One of several servers behind that endpoint is stuck', check: 'check whether the text comes from only one' },
+      { cause: 'A filter or gateway of the provider replaces some replies', check: 'check whether its log or settings have that text' },
+    ],
+    firstCheck:
+      "Send a short chat several times to each server behind the endpoint of {suspects}, and restart one that returns this text. Then clear the nodes' response cache, which may hold it.",
+  },
   'still-streaming': {
     layer: null,
     fix: null,

@@ -30,6 +30,7 @@ export const specFails = {
     split: { ...CLUE_ADVICE.split, title: failsWith('after nodes split its request') },
     'cut-off': { ...CLUE_ADVICE['cut-off'], title: failsWith('with a cut-off reply') },
     'cut-off-with-limit': { ...CLUE_ADVICE['cut-off-with-limit'], title: failsWith('with a cut-off reply') },
+    overlong: { ...CLUE_ADVICE.overlong, title: failsWith('with an overlong reply') },
     'still-streaming': { ...CLUE_ADVICE['still-streaming'], title: failsWith('with a stream that was still running') },
     filtered: { ...CLUE_ADVICE.filtered, title: failsWith('with a filtered reply') },
     spare: { ...CLUE_ADVICE.spare, title: failsWith('after a failover from "{provider}"') },
@@ -93,6 +94,7 @@ export const specFailsOnComponent = {
   variants: {
     ...CLUE_ADVICE,
     'not-called': { ...CLUE_ADVICE['not-called'], title: '{specsFailWhere} without a call to a provider' },
+    'same-text': { ...CLUE_ADVICE['same-text'], title: '{specsFail}: provider {suspects} sometimes returns a fixed text' },
     cache: {
       title: '{specsFailWhere} with a cached response',
       layer: 'cache',

@@ -7,6 +7,7 @@ import { cachedResponseOf } from './cached-responses.js';
 import { providersAtFault } from './compare-providers.js';
 import { type FailureScope, type ScopedFailures, scopesOf } from './failure-scope.js';
 import { nodesWithOtherMembers } from './route-drift.js';
+import { sameTextOf } from './same-text.js';
 
 // The scope of a spec's failures is the component that they depend on, such as one node. `scopesOf` finds it from the tests of that spec
 // alone. This file adds what the rest of the run shows: cached responses, and the replies that other specs got to the same request.
@@ -51,13 +52,27 @@ function regroupByProvider(view: RunView, { failures, scope }: ScopedFailures): 
 // Such a node has the scope `may-vary`, until sending the spec several more times confirms it.
 const mayHideBadProvider = ({ kind }: FailureScope): boolean => kind === 'balancer' || kind === 'may-vary';
 
+/** Returns the provider that gave this wrong text to different prompts, unless the text stays within what the scope blames. */
+function providerOfSameText(view: RunView, failure: JudgedCase, scope: FailureScope | undefined): string | undefined {
+  const sameText = sameTextOf(view, failure);
+  if (sameText === undefined || scope?.kind === 'identity') return undefined;
+  const isBlamed = (node: string): boolean => scope?.suspects.some(({ factor, level }) => factor === 'node' && level === node) === true;
+  return sameText.nodes.every(isBlamed) ? undefined : sameText.provider;
+}
+
+const NO_PROVIDER = '';
+
 /** Replaces a scope if the rest of the run shows a better one: nodes whose route differs from the others, or else a provider. */
-function refineScope(view: RunView, scoped: ScopedFailures, tests: readonly JudgedCase[]): readonly ScopedFailures[] {
-  const { failures, scope } = scoped;
+function refineScope(view: RunView, { failures, scope }: ScopedFailures, tests: readonly JudgedCase[]): readonly ScopedFailures[] {
   // If the route has other providers on the failing nodes than elsewhere, the configuration of those nodes is at fault, and no provider.
   const driftedNodes = nodesWithOtherMembers(view, failures, tests);
   if (driftedNodes.length > 0) return [{ failures, scope: { kind: 'node', suspects: driftedNodes.map(nodeSuspect) } }];
-  return scope === undefined || mayHideBadProvider(scope) ? regroupByProvider(view, scoped) : [scoped];
+  const groups = groupedBy(failures, (failure) => providerOfSameText(view, failure, scope) ?? NO_PROVIDER);
+  return [...groups].flatMap(([provider, group]): readonly ScopedFailures[] => {
+    if (provider !== NO_PROVIDER) return [{ failures: group, scope: { kind: 'provider', suspects: [providerSuspect(provider)] } }];
+    const others = { failures: group, scope };
+    return scope === undefined || mayHideBadProvider(scope) ? regroupByProvider(view, others) : [others];
+  });
 }
 
 /**

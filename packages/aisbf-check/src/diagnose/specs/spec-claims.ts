@@ -13,11 +13,12 @@ import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 import { cachedResponseOf } from './cached-responses.js';
 import type { Clue } from './clue.js';
-import { cacheFacts, expectationFacts, providerFacts, repeatFacts } from './failure-facts.js';
+import { cacheFacts, expectationFacts, providerFacts, repeatFacts, replyFacts } from './failure-facts.js';
 import type { FailureScope } from './failure-scope.js';
 import { nextCommand } from './next-command.js';
 import { failsSometimes } from './repeat-counts.js';
 import { cluesInResponse, cluesInResponseOrRequest } from './response-clues.js';
+import { sameTextClue, sameTextOf } from './same-text.js';
 import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
 
 // This file builds the two kinds of claim about specs:
@@ -60,7 +61,14 @@ function servingProvidersText(view: RunView, failures: readonly JudgedCase[]): s
 function commonParts(view: RunView, failures: readonly JudgedCase[], clues: readonly Clue[], sourceFacts: readonly string[]) {
   const clueFacts = clues.flatMap(({ facts }) => facts);
   return {
-    facts: [...clueFacts, ...wrongMemberFacts(failures), ...repeatFacts(view, failures), ...sourceFacts, ...expectationFacts(failures)],
+    facts: [
+      ...clueFacts,
+      ...wrongMemberFacts(failures),
+      ...repeatFacts(view, failures),
+      ...sourceFacts,
+      ...replyFacts(view, failures),
+      ...expectationFacts(failures),
+    ],
     next: nextCommand(view, failures),
     explains: failures,
     // The finding is only a warning if the user gave all its specs `severity: warning`.
@@ -136,9 +144,13 @@ function lateness(failures: readonly JudgedCase[]): Readonly<Record<string, numb
 function evidenceOfScope(view: RunView, failures: readonly JudgedCase[], { kind }: FailureScope) {
   // A response from the cache of the nodes or of the balancer was written for another request, so it holds no clue about this one.
   if (kind === 'cache' || kind === 'balancer-cache') return { clues: [], sourceFacts: cacheFacts(view, failures) };
+  // A text that does not depend on the prompt has no cause in the request.
+  const sameText = kind === 'provider' ? cluesInResponse(view, failures, [sameTextClue]) : [];
+  if (sameText.some(({ variant }) => variant === 'same-text')) return { clues: sameText, sourceFacts: [] };
   // Whether AISBF drops a part of a request, such as its tools, can depend on the provider, but not on a node or a token.
   if (kind === 'provider') return { clues: cluesInResponseOrRequest(view, failures), sourceFacts: providerFacts(view, failures) };
-  return { clues: cluesInResponse(view, failures), sourceFacts: [] };
+  // The advice for an overlong reply points to the provider, but these failures follow another component.
+  return { clues: cluesInResponse(view, failures).filter(({ variant }) => variant !== 'overlong'), sourceFacts: [] };
 }
 
 /**
@@ -168,8 +180,9 @@ export function claimWithScope(view: RunView, failures: readonly JudgedCase[], s
     // Rivals are other components that fit the failures equally well. `aliased` says that the run cannot tell them from the suspects.
     attribution: rivals.length > 0 ? 'aliased' : 'attributed',
   });
-  // If it took repeats to single out the node, a run without them may have reported only `Spec "a" fails`. The user may have waived that
-  // finding. Listing it under `replaced` makes the waiver apply to this claim too.
+  // If it took repeats to single out the node, or several prompts to name the provider, a run without them may have reported
+  // only `Spec "a" fails`. The user may have waived that finding. Listing it under `replaced` makes the waiver apply here too.
   const wasRepeated = failures.some(({ repeats }) => repeats !== undefined);
-  return kind === 'node' && wasRepeated ? { ...claim, replaced: claimsWithoutScope(view, failures) } : claim;
+  const hasSameText = kind === 'provider' && failures.some((failure) => sameTextOf(view, failure) !== undefined);
+  return (kind === 'node' && wasRepeated) || hasSameText ? { ...claim, replaced: claimsWithoutScope(view, failures) } : claim;
 }

@@ -1,22 +1,23 @@
 import { sumBy } from 'es-toolkit';
-import { z } from 'zod';
 import { completionDetails, endedAtTokenLimit, reportedUsage } from '../../contracts/completion-details.js';
-import { contentSchema } from '../../contracts/schemas.js';
 import { textOf } from '../../contracts/useful-completion.js';
 import { plural } from '../../judge/result-queries.js';
 import { specOfCase } from '../facts/spec-cases.js';
 import { type Clue, type FailedChat, missedOneOf, TEXT_EXPECTATIONS, TOOL_EXPECTATIONS } from './clue.js';
+import { areOfSameModel, decisiveReply, isFarShorter, type Reply, requestSchema, rightRepliesFor } from './replies.js';
+import { sameTextOf } from './same-text.js';
 
 // A reply can be wrong because it, or its prompt, was cut short. Each function here returns a clue: a hint for the finding about a
 // failed chat, with the `variant` that selects the advice.
 
-const requestSchema = z.looseObject({
-  max_tokens: z.number().nullish(),
-  messages: z.array(z.looseObject({ content: contentSchema })).catch([]),
-});
-
 /** Truncation can explain wrong text or wrong tool calls, but not, for example, a wrong header or a high latency. */
-const hasWrongContent = (failed: FailedChat): boolean => missedOneOf(failed, [...TEXT_EXPECTATIONS, ...TOOL_EXPECTATIONS]);
+const mayBeTruncated = (failed: FailedChat): boolean => missedOneOf(failed, [...TEXT_EXPECTATIONS, ...TOOL_EXPECTATIONS]);
+
+/** Returns a right reply of the same model to the same request, if one compares with the wrong reply in this way. */
+function findControl({ view, test }: FailedChat, fits: (right: Reply, wrong: Reply) => boolean): Reply | undefined {
+  const wrong = decisiveReply(view, test);
+  return wrong && rightRepliesFor(view, test).find((right) => areOfSameModel(right, wrong) && fits(right, wrong));
+}
 
 /** A chat that goes directly to a member gets that member's limit from the rotation, unless the spec or the cluster file sets one. */
 function isLimitOfRotation({ view, test, chat }: FailedChat, limit: number): boolean {
@@ -34,20 +35,26 @@ function isLimitOfRotation({ view, test, chat }: FailedChat, limit: number): boo
  * Recognizes a reply that a content filter or a token limit ended early.
  *
  * @example A spec expects "heron" and gets "her". With `finish_reason: "length"` and no `max_tokens` in the request, that gives `cut-off`.
- * With 20 tokens in the reply and `max_tokens: 20`, it gives `cut-off-with-limit`, even if the reason is "stop".
+ * With 20 tokens in the reply and `max_tokens: 20`, it gives `cut-off-with-limit`, even if the reason is "stop". If the same model was right
+ * with a third of those tokens, the limit only ended a reply that had gone wrong before. That gives `overlong`.
  */
 export function earlyEndClue(failed: FailedChat): Clue | undefined {
-  if (!hasWrongContent(failed)) return undefined;
+  if (!mayBeTruncated(failed)) return undefined;
   const { http, request } = failed.chat;
   const reason = completionDetails(http).finishReason?.toLowerCase() ?? '';
   if (reason === 'content_filter') return { variant: 'filtered', facts: ['the reply ended with finish_reason "content_filter"'] };
 
   const tokens = reportedUsage(http).completionTokens;
   const limit = requestSchema.safeParse(request.body).data?.max_tokens ?? undefined;
-  if (!endedAtTokenLimit(http, limit)) return undefined;
+  if (!endedAtTokenLimit(http, limit) || sameTextOf(failed.view, failed.test) !== undefined) return undefined;
 
   const afterTokens = tokens === undefined ? '' : ` after ${plural(tokens, 'token')}`;
   const end = `the reply ended with finish_reason "${reason}"${afterTokens}`;
+  const control = findControl(failed, isFarShorter);
+  if (control !== undefined) {
+    const size = control.tokens === undefined ? plural(control.text.length, 'character') : plural(control.tokens, 'token');
+    return { variant: 'overlong', facts: [`${end}, but a right reply of the same model took only ${size}`] };
+  }
   if (limit === undefined) return { variant: 'cut-off', facts: [`${end}, and the request had no max_tokens`] };
   if (isLimitOfRotation(failed, limit))
     return { variant: 'cut-off', facts: [`${end}, and the rotation gives this member max_tokens ${limit}`] };
@@ -67,12 +74,14 @@ const WORD = /\S+/g;
 export function shortPromptClue(failed: FailedChat): Clue | undefined {
   const { http, request, reading } = failed.chat;
   const tokens = reportedUsage(http).promptTokens;
-  if (tokens === undefined || !hasWrongContent(failed)) return undefined;
+  if (tokens === undefined || !mayBeTruncated(failed)) return undefined;
   // If the node split the request into several calls, the usage is the node's and not the provider's. `splitRequestClue` reports that.
   const wasSplitByNode = reading.meaning.joinedParts !== undefined;
   if (wasSplitByNode) return undefined;
   const messages = requestSchema.safeParse(request.body).data?.messages ?? [];
   const words = sumBy(messages, ({ content }) => textOf(content).match(WORD)?.length ?? 0);
   if (words - tokens < MIN_MISSING_WORDS) return undefined;
+  // A model that is right with as few tokens has got all that it needs.
+  if (findControl(failed, ({ promptTokens = Number.POSITIVE_INFINITY }) => promptTokens <= tokens) !== undefined) return undefined;
   return { variant: 'short-prompt', facts: [`the request had ${words} words, but the response counts ${plural(tokens, 'prompt token')}`] };
 }

@@ -7,6 +7,7 @@ import { decisiveChat } from '../facts/chats.js';
 import { possibleRespondersOf } from '../facts/responding-providers.js';
 import { specOfCase } from '../facts/spec-cases.js';
 import { wrongMembersOf } from '../facts/tested-members.js';
+import { TEXT_EXPECTATIONS, TOOL_EXPECTATIONS } from './clue.js';
 
 export const assertionsOf = ({ steps }: Spec): readonly Assertion[] => steps.flatMap(({ expect }) => expect);
 
@@ -36,6 +37,16 @@ export function hasWrongReply(view: RunView, test: JudgedCase): boolean {
   if (missed !== undefined && EXPECTATIONS_OF_NODE.includes(missed.kind)) return false;
   // A test without any provider, such as `GET /health`, got no provider's reply.
   return possibleServingProviders(view, test).length > 0;
+}
+
+const EXPECTATIONS_OF_CONTENT: readonly Expected['kind'][] = [...TEXT_EXPECTATIONS, ...TOOL_EXPECTATIONS, 'maxTokens'];
+
+/** Like {@link hasWrongReply}, but only for what the model wrote. A reply that was late, or lacked a header, does not count. */
+export function hasWrongContent(view: RunView, test: JudgedCase): boolean {
+  if (!failedWith(test, 'unmet-expectation') || !hasWrongReply(view, test)) return false;
+  // An export has no expectations.
+  const missed = failedAssertionOf(view, test);
+  return missed === undefined || EXPECTATIONS_OF_CONTENT.includes(missed.kind);
 }
 
 /**

@@ -50,13 +50,15 @@ export const isUserProviderName = (provider: string): boolean => provider.starts
 
 export { modelName };
 
+export const ONE_WORD_PROMPT = 'please answer with the one word ok.';
+
 /** Returns a prompt that is unique to this run. The same destination, identity, model and `nth` always give the same prompt. */
 export function promptFor(ctx: CheckContext, options: Pick<ChatOptions, 'to' | 'identity' | 'model' | 'nth'>): string {
   const nonce = digest(
     [saltedSeed(ctx), destinationName(options.to), options.identity.id, modelName(options.model), options.nth ?? 0],
     NONCE_LENGTH,
   );
-  return `aisbf-check ${nonce}: please answer with the one word ok.`;
+  return `aisbf-check ${nonce}: ${ONE_WORD_PROMPT}`;
 }
 
 /** Streams need a longer response: a single word arrives in one chunk whether or not a proxy buffers it. */
