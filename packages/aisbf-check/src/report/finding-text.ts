@@ -1,3 +1,4 @@
+import { compact } from 'es-toolkit';
 import { COMPARISON_FINDINGS } from '../changes/against/comparison.js';
 import type { Difference } from '../differences/difference.js';
 import { changeLines } from '../model/change-lines.js';
@@ -110,8 +111,8 @@ export interface FindingTextOptions extends RecordedRun {
 }
 
 /** Shows only the title, the deciding response and the first check. */
-export function renderEssentials(finding: Finding, { style, width, differences = [] }: FindingTextOptions): string {
-  const evidence = differences.length > 0 ? [] : decidingEvidence(finding);
+export function renderEssentials(finding: Finding, { style, width, differences = [] }: FindingTextOptions, wrongReply?: string): string {
+  const evidence = differences.length > 0 ? compact([wrongReply]) : decidingEvidence(finding);
   return [
     findingHeadline(finding, style, width),
     ...differenceLines(differences, style, width),

@@ -1,6 +1,7 @@
 import { uniq, uniqBy } from 'es-toolkit';
 import { failsRun } from '../diagnose/policy/exit-code.js';
-import { failureFact } from '../diagnose/specs/failure-facts.js';
+import { failureFact, replyFact } from '../diagnose/specs/failure-facts.js';
+import { hasWrongContent } from '../diagnose/specs/wrong-replies.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { memoizePerObject } from '../model/once.js';
@@ -21,12 +22,23 @@ export function leadingErrors<Shown extends Finding>(findings: readonly Shown[],
   return uniq([...distinct, ...errors]).slice(0, MAX_LEADING_ERRORS);
 }
 
-const failureFactsOf = memoizePerObject((view: RunView) => new Set(specFailures(view).flatMap(({ cases }) => cases.map(failureFact))));
+const failedTestsOf = (view: RunView) => specFailures(view).flatMap(({ cases }) => cases);
 
-/** Wrong content shows in no comparison. The line that has it becomes the quote, so that it stays when the evidence is cut. */
+const failureFactsOf = memoizePerObject((view: RunView) => new Set(failedTestsOf(view).map(failureFact)));
+
+const replyFactsOf = memoizePerObject(
+  (view: RunView) => new Set(failedTestsOf(view).flatMap((test) => (hasWrongContent(view, test) ? replyFact(view, test) : []))),
+);
+
+/** Returns the line of evidence that shows a wrong reply. No comparison shows one, because it holds no text of a reply. */
+export const wrongReplyIn = ({ evidence }: Finding, view: RunView): string | undefined =>
+  evidence.facts.find((fact) => replyFactsOf(view).has(fact));
+
+/** The line with a wrong reply, or with a response that no comparison shows, becomes the quote. So it stays when the evidence is cut. */
 export function withResponseQuoted(finding: Finding, view: RunView, document: Document): Finding {
   const { evidence } = finding;
-  if (evidence.quote !== undefined || differencesFor(document, finding).length > 0) return finding;
-  const quote = evidence.facts.find((fact) => failureFactsOf(view).has(fact));
+  if (evidence.quote !== undefined) return finding;
+  const isCompared = differencesFor(document, finding).length > 0;
+  const quote = wrongReplyIn(finding, view) ?? evidence.facts.find((fact) => !isCompared && failureFactsOf(view).has(fact));
   return quote === undefined ? finding : { ...finding, evidence: { ...evidence, quote } };
 }

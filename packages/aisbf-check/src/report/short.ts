@@ -10,7 +10,7 @@ import type { Document } from './document.js';
 import { decidingEvidence, evidenceLines, explainedSpecLines, reproduceCommand, standaloneTitle, waivedText } from './finding-text.js';
 import { causesFirst, foldFindings } from './folded-findings.js';
 import { headlineOf } from './headline.js';
-import { leadingErrors, withResponseQuoted } from './leading-errors.js';
+import { leadingErrors, withResponseQuoted, wrongReplyIn } from './leading-errors.js';
 import { oneLine } from './one-line.js';
 import { proxyText } from './proxy-text.js';
 import type { Reporter } from './reporter.js';
@@ -45,20 +45,25 @@ const evidenceInOneLine = (finding: Finding): readonly string[] => {
   return evidence === '' ? [] : [`evidence: ${evidence}`];
 };
 
-function firstFindingLines(finding: Finding, compared: readonly string[], isOnlyError: boolean): readonly Line[] {
+/** A comparison does not show a wrong reply, so the quote after it is needed too. */
+const countRequired = (finding: Finding, compared: readonly string[], view: RunView): number =>
+  compared.length > 0 && wrongReplyIn(finding, view) !== undefined ? 2 : 1;
+
+function firstFindingLines(finding: Finding, compared: readonly string[], isOnlyError: boolean, view: RunView): readonly Line[] {
   const { severity, title, specs, changes, changesCommand, likely, firstCheck, next } = finding;
   const evidence = isOnlyError
     ? evidenceLines(finding).map((line, index) => (index === 0 ? `evidence: ${line}` : line))
     : evidenceInOneLine(finding);
   const observed = [...compared, ...evidence];
+  const required = countRequired(finding, compared, view);
   const details = [
-    ...observed.slice(1, MAX_EVIDENCE_LINES),
+    ...observed.slice(required, MAX_EVIDENCE_LINES),
     ...(specs === undefined ? [] : [`specs: ${explainedSpecLines(finding).join('; ')}`]),
     ...(changes === undefined ? [] : [`changed: ${changeLines(changes, changesCommand).join('; ')}`]),
     ...(likely === undefined ? [] : [`likely: ${likely.map(({ cause }) => cause).join('; ')}`]),
   ];
   return [
-    ...ranked('required', `${severity.toUpperCase()}  ${title}`, ...observed.slice(0, 1)),
+    ...ranked('required', `${severity.toUpperCase()}  ${title}`, ...observed.slice(0, required)),
     ...ranked('detail', ...details),
     ...ranked('required', `first check: ${firstCheck}`),
     ...(next === '' ? [] : ranked('command', `next: ${next}`)),
@@ -67,10 +72,11 @@ function firstFindingLines(finding: Finding, compared: readonly string[], isOnly
 
 const titleLine = (finding: Finding): string => `also ${finding.severity}: ${standaloneTitle(finding)}`;
 
-function furtherErrorLines(error: Finding, document: Document): readonly Line[] {
-  const observed = [...differencesFor(document, error).map(differenceLine), ...evidenceInOneLine(error)];
+function furtherErrorLines(error: Finding, view: RunView, document: Document): readonly Line[] {
+  const compared = differencesFor(document, error).slice(0, 1).map(differenceLine);
+  const observed = [...compared, ...evidenceInOneLine(error)].slice(0, countRequired(error, compared, view));
   // The response shares the line of the title, so that three errors leave room for the first one's command.
-  return ranked('required', [titleLine(error), ...observed.slice(0, 1)].join(' | '), `first check: ${error.firstCheck}`);
+  return ranked('required', [titleLine(error), ...observed].join(' | '), `first check: ${error.firstCheck}`);
 }
 
 function detailLines(findings: readonly Finding[], view: RunView, document: Document): readonly Line[] {
@@ -78,8 +84,8 @@ function detailLines(findings: readonly Finding[], view: RunView, document: Docu
   const differences = [...differencesFor(document), ...(first === undefined ? [] : differencesFor(document, first))];
   const compared = differences.slice(0, 1).map(differenceLine);
   const lines = [
-    ...(first === undefined ? ranked('required', ...compared) : firstFindingLines(first, compared, further.length === 0)),
-    ...further.flatMap((error) => furtherErrorLines(error, document)),
+    ...(first === undefined ? ranked('required', ...compared) : firstFindingLines(first, compared, further.length === 0, view)),
+    ...further.flatMap((error) => furtherErrorLines(error, view, document)),
   ];
   // The finding that holds the warning may be waived.
   const warning = cooldownWarningOf(view, document.findings);

@@ -17,7 +17,7 @@ import { findingHeadline, renderEssentials, renderFinding, reproduceCommand, sta
 import { causesFirst, type FoldedFinding, foldFindings, restatesFailure } from './folded-findings.js';
 import { renderFoldedGrid, renderGrid } from './grid.js';
 import { headlineOf } from './headline.js';
-import { leadingErrors, withResponseQuoted } from './leading-errors.js';
+import { leadingErrors, withResponseQuoted, wrongReplyIn } from './leading-errors.js';
 import type { Reporter } from './reporter.js';
 import { singleNodeWarningOf } from './single-node.js';
 import type { AlikeFailures } from './specs/alike-failures.js';
@@ -208,7 +208,7 @@ function renderResult(report: Report, shownFindings: readonly Finding[], detail:
         differences: shownDifferences(document, finding, detail),
       };
       const shown = options.brief ? withResponseQuoted(finding, view, document) : finding;
-      return index < essentialsFrom ? renderFinding(shown, options) : renderEssentials(shown, options);
+      return index < essentialsFrom ? renderFinding(shown, options) : renderEssentials(shown, options, wrongReplyIn(shown, view));
     }),
     renderTitles(report, findings, detail),
   );
