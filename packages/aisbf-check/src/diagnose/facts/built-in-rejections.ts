@@ -10,10 +10,10 @@ import { commonPermanentCause, isCompleted } from './provider-calls.js';
 import { failuresAt } from './provider-failures.js';
 import { modelAt, provenResponderOf } from './provider-models.js';
 
-// A provider may accept only the requests of the application, for example behind a gateway that enforces a topic or a system prompt.
+// A provider may reject the run's built-in chats and still serve the application, for example behind a gateway that enforces a topic.
 
-/** A chat is the user's if a spec or an entry of `routes` sends it. */
-const isUsersChat = ({ request: { step, chat } }: Exchange): boolean => step !== undefined || chat?.declared !== undefined;
+/** True if a spec or an entry of `routes` sends the chat. Every other chat is a built-in one. */
+const isDeclaredChat = ({ request: { step, chat } }: Exchange): boolean => step !== undefined || chat?.declared !== undefined;
 
 /** True if every rotation of the chat prefers other members, so that the provider is called only when they fail. */
 function isSpareIn(view: RunView, provider: string, chat: Exchange): boolean {
@@ -21,44 +21,48 @@ function isSpareIn(view: RunView, provider: string, chat: Exchange): boolean {
   return rotations.length > 0 && !rotations.flat().some((member) => member.provider === provider && isFirstChoice(member));
 }
 
-/** Returns the provider's completions of the user's chats, if it provably completed each test that calls it. Otherwise it returns none. */
-function completionsOfEveryTest(view: RunView, provider: string): readonly Exchange[] {
-  // The record also has the chats that the rules do not see: those that were not sent, or that a provider rejected for their content.
+/** Returns the declared chats that the provider completed. Returns none unless it provably served each test in which it is more than a spare. */
+function completionsIfAllTestsServed(view: RunView, provider: string): readonly Exchange[] {
+  // This reads the record itself, because `chatsOf` omits the chats that were not sent, or that a provider rejected for their content.
   const chats = view.record.observations.flatMap((observation) => {
     const { question } = observation;
     const chat = question.kind === 'http' && question.chat !== undefined ? exchangeOf(question, observation) : undefined;
     const callsProvider = chat !== undefined && reachableProvidersOf(chat).includes(provider);
-    return callsProvider && isUsersChat(chat) && question.step?.mayFailProvider !== true ? chat : [];
+    return callsProvider && isDeclaredChat(chat) && question.step?.mayFailProvider !== true ? chat : [];
   });
   const [withheld, sent] = partition(chats, ({ http, lost }) => http === undefined && lost === undefined);
   if (sent.some(mayHaveFailedAtProvider)) return [];
-  const isItsCompletion = (chat: Exchange): boolean => isCompleted(chat) && provenResponderOf(view, chat) === provider;
-  const tests = groupedBy([...sent.filter(isCompleted), ...withheld], (chat) => chat.request.chat?.declared?.call ?? modelOfChat(chat));
-  const isServed = (ofTest: readonly Exchange[]): boolean =>
-    ofTest.some(isItsCompletion) || ofTest.every((chat) => isSpareIn(view, provider, chat));
-  return [...tests.values()].every(isServed) ? chats.filter(isItsCompletion) : [];
+  const isCompletedByProvider = (chat: Exchange): boolean => isCompleted(chat) && provenResponderOf(view, chat) === provider;
+  const chatsByTest = groupedBy(
+    [...sent.filter(isCompleted), ...withheld],
+    (chat) => chat.request.chat?.declared?.call ?? modelOfChat(chat),
+  );
+  const isServedOrNotNeeded = (chatsOfTest: readonly Exchange[]): boolean =>
+    chatsOfTest.some(isCompletedByProvider) || chatsOfTest.every((chat) => isSpareIn(view, provider, chat));
+  return [...chatsByTest.values()].every(isServedOrNotNeeded) ? chats.filter(isCompletedByProvider) : [];
 }
 
 export interface BuiltInRejections {
+  /** The built-in chats that the provider rejected. */
   readonly calls: readonly Exchange[];
-  /** False if the rejected model may be the cause: the error names it, or another model may have completed the user's chats. */
+  /** False if the rejected model may be the cause: the error names it, or another model may have completed the declared chats. */
   readonly isAboutRequest: boolean;
 }
 
-const CAUSES_IN_REQUEST: readonly unknown[] = ['bad-request', 'content-policy', 'too-large', 'forbidden'];
-const CAUSES_IN_MODEL: readonly unknown[] = ['model', 'not-found'];
+const REQUEST_ERROR_CAUSES: readonly unknown[] = ['bad-request', 'content-policy', 'too-large', 'forbidden'];
+const MODEL_ERROR_CAUSES: readonly unknown[] = ['model', 'not-found'];
 
 /** Returns undefined unless the provider rejected built-in chats only, and provably completed every spec and route that calls it. */
 export function builtInRejectionsOf(view: RunView, provider: string): BuiltInRejections | undefined {
   const failures = failuresAt(view, provider);
   const calls = failures.map(({ chat }) => chat);
   const cause = commonPermanentCause(calls);
-  if (![...CAUSES_IN_REQUEST, ...CAUSES_IN_MODEL].includes(cause)) return undefined;
-  if (calls.some((call) => isUsersChat(call) || asksForStream(call.reading.meaning))) return undefined;
-  const completions = completionsOfEveryTest(view, provider);
+  if (![...REQUEST_ERROR_CAUSES, ...MODEL_ERROR_CAUSES].includes(cause)) return undefined;
+  if (calls.some((call) => isDeclaredChat(call) || asksForStream(call.reading.meaning))) return undefined;
+  const completions = completionsIfAllTestsServed(view, provider);
   if (completions.length === 0) return undefined;
   const completedModels = completions.flatMap((chat) => modelAt(view, provider, chat) ?? []);
-  // The run may also have tried a model that no test calls. All errors have one cause, so one model that completes the tests is enough.
-  const hasModelCompleted = failures.some(({ model }) => model !== undefined && completedModels.includes(model));
-  return { calls, isAboutRequest: hasModelCompleted && CAUSES_IN_REQUEST.includes(cause) };
+  // All rejections have the same cause. So if any rejected model completes a declared chat, that cause lies in the built-in request.
+  const rejectedModelServesTests = failures.some(({ model }) => model !== undefined && completedModels.includes(model));
+  return { calls, isAboutRequest: rejectedModelServesTests && REQUEST_ERROR_CAUSES.includes(cause) };
 }

@@ -14,16 +14,18 @@ import { sentExchanges } from './exchanges.js';
 import { isFailureAt, ownCooldownsOf } from './own-cooldowns.js';
 import { isCompleted } from './provider-calls.js';
 
-// A node keeps its count of a provider's failures after the run, and no endpoint shows it. So only this run can tell what is safe next.
+// A node keeps its count of a provider's failures after the run, and no endpoint shows it.
+// So only this run's record can tell whether a further chat, by hand or by the next run, could start a cooldown.
 
-const possibleTargets = ({ ctx }: RunView, { to }: HttpRequest): readonly string[] =>
+const nodesThatMayServe = ({ ctx }: RunView, { to }: HttpRequest): readonly string[] =>
   to.kind === 'balancer' ? nodesReachedThrough(ctx, to) : [destinationName(to)];
 
-function servingTargets(view: RunView, { request, http }: Exchange): readonly string[] {
+function nodesThatMayHaveServed(view: RunView, { request, http }: Exchange): readonly string[] {
   const node = http?.servedBy?.node;
-  return node === undefined ? possibleTargets(view, request) : [node];
+  return node === undefined ? nodesThatMayServe(view, request) : [node];
 }
 
+/** Replays the recorded chats, so that the guard has the counts with which the run ended. */
 const guardAfterRun = memoizePerObject((view: RunView): ProviderGuard => {
   const guard = new ProviderGuard(view.ctx.cluster.allow.includes('harm'));
   for (const exchange of sortBy(sentExchanges(view), ['toMs'])) {
@@ -33,19 +35,19 @@ const guardAfterRun = memoizePerObject((view: RunView): ProviderGuard => {
     if (request.chat === undefined || outcome === undefined) continue;
     const isLate = tookMs > (request.chat.lateAfterMs ?? Number.POSITIVE_INFINITY);
     const result = chatResultOf(request, outcome, isLate);
-    if (result !== undefined) guard.record(request, servingTargets(view, exchange), result);
+    if (result !== undefined) guard.record(request, nodesThatMayHaveServed(view, exchange), result);
   }
   return guard;
 });
 
-/** False for a chat that the run withheld, or that its guard would withhold now. */
+/** True if a report may offer the request as a command. That excludes a chat that the run withheld, or would withhold now. */
 export function isSafeToSendByHand(view: RunView, request: HttpRequest): boolean {
   if (request.chat === undefined) return true;
   if (view.seen.get(request.key)?.outcome.kind === 'withheld') return false;
-  return guardAfterRun(view).allowsByHand(request, possibleTargets(view, request));
+  return guardAfterRun(view).allowsByHand(request, nodesThatMayServe(view, request));
 }
 
-/** A failed chat that a node still counts against a provider. Another run would start at 0, and repeat it. */
+/** A failed chat that a node still counts against a provider. The next run assumes a count of 0, so it would repeat that chat. */
 export interface CountedFailure {
   readonly node: string;
   /** The provider is undefined if the members of the chat's route are unknown. */
@@ -55,40 +57,43 @@ export interface CountedFailure {
 
 const isDirect = ({ request }: Exchange): boolean => request.chat?.kind === 'direct';
 
-const directSuccessesOf = memoizePerObject((view: RunView) => chatsOf(view).filter(isDirect).filter(isCompleted));
+const completedDirectChatsOf = memoizePerObject((view: RunView) => chatsOf(view).filter(isDirect).filter(isCompleted));
 
-const hasTimedOut = (chat: Exchange): boolean => isDirect(chat) && chat.request.to.kind === 'node' && isTimeout(chat.lost ?? '');
+const isDirectTimeoutOnNode = (chat: Exchange): boolean => isDirect(chat) && chat.request.to.kind === 'node' && isTimeout(chat.lost ?? '');
 
-/** On other nodes, a chat may have timed out before it reached its provider. */
-const nodesWithRespondingProvider = memoizePerObject((view: RunView) => {
+/** Returns the nodes on which some provider completed a direct chat and never timed out. Any other node may hang before it calls a provider. */
+const nodesThatCompleteChats = memoizePerObject((view: RunView) => {
   const linkOf = (chat: Exchange): string => JSON.stringify([nodeOfChat(chat), reachableProvidersOf(chat)]);
-  const hangingLinks = new Set(chatsOf(view).filter(hasTimedOut).map(linkOf));
-  const chatsInTime = directSuccessesOf(view).filter((chat) => !hangingLinks.has(linkOf(chat)));
+  const hangingLinks = new Set(chatsOf(view).filter(isDirectTimeoutOnNode).map(linkOf));
+  const chatsInTime = completedDirectChatsOf(view).filter((chat) => !hangingLinks.has(linkOf(chat)));
   return new Set(chatsInTime.map(nodeOfChat));
 });
 
-/** The guard assumes the worst of any error. Advice to restart a node needs a sign that the provider failed. */
+/**
+ * Returns the providers that provably failed in this chat, or `[undefined]` for an unknown member of a route.
+ * The guard assumes the worst of any error, but a warning to the user needs evidence.
+ */
 function failedProvidersOf(view: RunView, chat: Exchange): readonly (string | undefined)[] {
   if (isCompleted(chat)) return [];
   if (chat.request.chat?.sentinel !== undefined && isProviderError(chat)) return [undefined];
   // A node starts the count of a user's own provider at 0 on each request.
   const providers = (chat.request.chat?.providers ?? []).filter((provider) => !isUserProviderName(provider));
-  if (hasTimedOut(chat)) return nodesWithRespondingProvider(view).has(nodeOfChat(chat)) ? providers : [];
+  if (isDirectTimeoutOnNode(chat)) return nodesThatCompleteChats(view).has(nodeOfChat(chat)) ? providers : [];
   return providers.filter((provider) => isFailureAt(provider, chat));
 }
 
-function isAtRisk(view: RunView, { node, provider, chat }: CountedFailure): boolean {
+function canLeadToCooldown(view: RunView, { node, provider, chat }: CountedFailure): boolean {
   if (provider === undefined) return true;
-  const successes = directSuccessesOf(view).filter((other) => reachableProvidersOf(other).includes(provider));
-  // A provider that works nowhere and is in cooldown already has nothing to lose.
-  if (successes.length === 0) return !ownCooldownsOf(view).some((cooldown) => cooldown.provider === provider);
-  const wasCountReset = successes.some((success) => nodeOfChat(success) === node && success.toMs > chat.toMs);
+  const completions = completedDirectChatsOf(view).filter((other) => reachableProvidersOf(other).includes(provider));
+  // A further failure does no harm if the provider works on no node and is already in cooldown.
+  if (completions.length === 0) return !ownCooldownsOf(view).some((cooldown) => cooldown.provider === provider);
+  const wasCountReset = completions.some((completion) => nodeOfChat(completion) === node && completion.toMs > chat.toMs);
   return !wasCountReset;
 }
 
 export const countedFailuresOf = memoizePerObject((view: RunView): readonly CountedFailure[] => {
   const failures = chatsOf(view).flatMap((chat) =>
-    failedProvidersOf(view, chat).flatMap((provider) => servingTargets(view, chat).map((node) => ({ node, provider, chat }))),
+    failedProvidersOf(view, chat).flatMap((provider) => nodesThatMayHaveServed(view, chat).map((node) => ({ node, provider, chat }))),
   );
-  return failures.filter((failure) => isAtRisk(view, failure));
+  return failures.filter((failure) => canLeadToCooldown(view, failure));
 });
