@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { startLab } from 'aisbf-check-lab';
 import { afterAll, expect, test, vi } from 'vitest';
+import { endCooldownTests } from '../support/end-cooldown.js';
 import { chatText } from '../support/openai-client.js';
 import { resetIsolatesTests } from '../support/reset-isolates.js';
 
@@ -52,3 +53,4 @@ test('a reset that restarts the nodes leaves no requests, and providers go on co
 });
 
 resetIsolatesTests(() => lab);
+endCooldownTests(() => lab);

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Lab, startLab } from 'aisbf-check-lab';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { endCooldownTests } from '../../support/end-cooldown.js';
 import { resetIsolatesTests } from '../../support/reset-isolates.js';
 
 const SYSTEM_LOG_FOLDER = '/var/log/aisbf';
@@ -31,3 +32,4 @@ describe('a new lab of released nodes', () => {
 });
 
 resetIsolatesTests(() => lab);
+endCooldownTests(() => lab);

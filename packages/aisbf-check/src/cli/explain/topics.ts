@@ -10,6 +10,7 @@ export const TOPICS: Topics = {
   contracts: ['compatibility#AISBF releases'],
   drill: ['drill', 'lab-keys#How a drill runs'],
   'early-findings': ['incident#During an incident'],
+  'end-a-cooldown': ['incident#End a cooldown', 'limits#Enabling a provider'],
   engines: ['lab#Engines', 'lab-keys#Containers'],
   faq: [
     'troubleshooting#Exit code 2',
