@@ -1,5 +1,6 @@
 import { type Assessment, renderTerminal } from 'aisbf-check';
 import { sumBy } from 'es-toolkit';
+import { runnable } from '../../packages/aisbf-check/src/model/runnable.js';
 
 const COLUMNS = 100;
 /** A screen has 50 rows, of which the progress lines of a gate take 5. */
@@ -19,7 +20,7 @@ export function screenProblems({ view, document }: Assessment, faultCount: numbe
   const screen = renderTerminal(view, { ...document, record: 'run.ndjson' }, { color: false, width: COLUMNS });
   const rows = screenRowsOf(screen);
   const errors = document.findings.filter(({ severity, waived }) => severity !== 'warning' && waived === null);
-  const withAdvice = errors.filter(({ firstCheck }) => withoutSpaces(screen).includes(withoutSpaces(firstCheck)));
+  const withAdvice = errors.filter(({ firstCheck }) => withoutSpaces(screen).includes(withoutSpaces(runnable(firstCheck))));
   return [
     ...(faultCount === 1 && rows > MAX_ROWS ? [`the report takes ${rows} rows`] : []),
     ...(withAdvice.length < Math.min(errors.length, MAX_ERRORS_WITH_ADVICE) ? ['the report lacks the first check of an error'] : []),

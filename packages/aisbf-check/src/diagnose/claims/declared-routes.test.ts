@@ -25,8 +25,7 @@ it.each([
   [
     503,
     "Provider 'alpha' is manually disabled from the dashboard (re-enable it there)",
-    // The MySQL of that run has no such switch.
-    'Nodes refuse provider alpha, which no store disables',
+    'Provider alpha is manually disabled on every node',
   ],
   [503, "Provider 'alpha' is in failure cooldown for another 200s", 'Provider alpha is in cooldown on every node'],
   [500, "Client error '404 Not Found' for url 'http://alpha'", 'Calls to provider alpha fail with HTTP 404'],
@@ -79,6 +78,6 @@ it('says nothing about what Redis holds if the cluster file has none', () => {
   const edits = [saying(overAlpha(), 503, "Provider 'alpha' is manually disabled")];
   const { findings } = diagnosedWith({ checks: ['node-health', 'same-inventory', 'route-matrix'], edits, undeclared: ['redis'] });
   const facts = findings.flatMap(({ evidence }) => evidence.facts);
-  expect(facts).toContain('MySQL has no disable flag for alpha');
-  expect(facts.join()).not.toContain('nor Redis');
+  expect(facts).toContain('MySQL has no manual switch for alpha');
+  expect(facts.join()).not.toContain('Redis has');
 });

@@ -2,7 +2,7 @@ import { mapValues } from 'es-toolkit';
 import { expect, it } from 'vitest';
 import { answered } from '../../../testing/checks/outcomes.js';
 import { diagnosed, diagnosedRerun } from '../../../testing/stored/diagnosed.js';
-import { type Edit, http, instead, sql, taking, type Where } from '../../../testing/stored/edits.js';
+import { type Edit, http, instead, taking, type Where } from '../../../testing/stored/edits.js';
 import { at, type Cases, failing, skipped } from '../../../testing/stored/given-results.js';
 import { healthy, stored } from '../../../testing/stored/records.js';
 import { both, lost, toNodes } from '../../../testing/stored/scenarios/parts.js';
@@ -87,11 +87,6 @@ function betaWaitsBehindAlpha(): RunView {
     atSecond(60, both(toNodes, isDirectChat, mayReach('alpha')), lost('headers-timeout')),
     atSecond(61, both(toNodes, isDirectChat, mayReach('beta')), lost('headers-timeout')),
   );
-}
-
-function switchIsMissingInMysql(): RunView {
-  const noRows = instead(sql(/provider_manual_disabled/), { kind: 'answered', answer: { kind: 'sql', rows: [] } });
-  return diagnosedWith({ record: 'provider-switched-off', edits: [noRows] }).view;
 }
 
 function brokenNodeStartsCooldown(): RunView {
@@ -179,11 +174,6 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
   ),
   'queued-chats': { run: betaWaitsBehindAlpha, fact: 'other chats timed out on a node that had not responded since one of these calls' },
   'stale-nodes': recorded('user-provider-renamed'),
-  'stale-refusals': {
-    run: switchIsMissingInMysql,
-    fact: 'neither MySQL nor Redis has a disable flag, usage limit or cooldown for alpha',
-    keepsFindings: true,
-  },
   'provider-effects': recorded('error-in-every-second-200'),
   'own-cooldowns': { run: brokenNodeStartsCooldown, fact: 'later chats ran into the cooldown that this failure started' },
   'neighbour-cooldowns': recorded('t03-staging-starts-cooldown'),

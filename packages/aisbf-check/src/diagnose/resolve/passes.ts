@@ -22,7 +22,6 @@ import { locatedClaims } from './located-claims.js';
 import { mergeBySource } from './merge-by-source.js';
 import { mergeEquallySlowChats } from './slow-chats.js';
 import { blameNodesIfMysqlHasRoute } from './stale-nodes.js';
-import { markStaleRefusals } from './stale-refusals.js';
 import { blameSilentNodesBehindBalancer } from './timeouts/balancer-timeouts.js';
 import { mergeTimeoutsIfAllChatsAreSlow } from './timeouts/near-timeouts.js';
 import { decideNodeTimeouts } from './timeouts/node-timeouts.js';
@@ -117,7 +116,6 @@ export const PASSES: Passes = {
     { name: 'node-timeouts', run: decideNodeTimeouts },
     { name: 'queued-chats', run: groupQueuedChatsUnderProvider },
     { name: 'stale-nodes', run: blameNodesIfMysqlHasRoute },
-    { name: 'stale-refusals', run: markStaleRefusals },
 
     // These report one cause as one finding, together with its effects.
     { name: 'provider-effects', run: groupSymptomsUnderProvider },

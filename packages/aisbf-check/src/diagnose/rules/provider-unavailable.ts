@@ -24,6 +24,7 @@ import { ownCooldownsOf } from '../facts/own-cooldowns.js';
 import { directCallsToProvider, failedCallsTo, isCompleted } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { type ProviderStatus, providerStatuses } from '../facts/provider-status.js';
+import { remainingCauses } from '../facts/refusal-causes.js';
 import { possibleRespondersOf } from '../facts/responding-providers.js';
 import { routesNamingProvider, routesSurviveWithout } from '../facts/rotations.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
@@ -61,18 +62,20 @@ function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: 
   const refusals = directCallsToProvider(view, provider).filter(({ reading }) => saysDisabled(reading.meaning));
   const [first] = refusals;
   if (first === undefined) return [];
-  const { by, facts } = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
+  const disabled = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
+  const { by, facts } = disabled;
+  const remaining = remainingCauses(view, provider, disabled);
   const routes = routesNamingProvider(view, provider);
   // A chat that completed on another node was not skipped because of this provider, since this provider is disabled on every node.
   const wasSkippedForOtherProvider = (testCase: JudgedCase): boolean =>
     dataString(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(isPassedCase);
   const affectedCases = casesExplainedByProvider(view, provider).filter((testCase) => !wasSkippedForOtherProvider(testCase));
-  const failover = by === undefined || by === 'cooldown' ? failoverBeforeRefusals(view, provider, refusals) : undefined;
+  const failover = remaining.mayBeCooldown ? failoverBeforeRefusals(view, provider, refusals) : undefined;
   const neighbour = by === 'hand' || by === 'usage-limit' ? undefined : neighbourThatMayShareState(view);
   const claim = makeClaim('provider-unavailable', {
     finding: {
       id: 'provider-unavailable',
-      variants: [by, neighbour === undefined ? undefined : 'neighbour', failover?.variant],
+      variants: [by, remaining.variant, neighbour === undefined ? undefined : 'neighbour', failover?.variant],
       values: { ...failover?.values, neighbour: neighbour ?? '' },
     },
     isHarmless: routesSurviveWithout(view, provider, broken),
@@ -81,6 +84,7 @@ function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: 
       ...(failover === undefined ? [] : [failover.fact]),
       `${plural(cooling.length, 'node')} refused ${provider} without calling it: ${quoteResponses(refusals)}`,
       ...facts,
+      ...remaining.facts,
       ...listFact('declared routes that call it directly', routes),
     ],
     next: uncachedChatCommand(view, first.request),

@@ -19,12 +19,13 @@ export interface DisabledProvider {
   readonly facts: readonly string[];
   /** How long the cooldown still lasts, if Redis holds it. */
   readonly secondsLeft?: number;
-  /** Set if the stores were read, and do not hold what the nodes give as the reason. */
-  readonly isAbsentFromStores?: boolean;
+  /** Each is true only if the run has read that place, and found no entry for the provider. */
+  readonly absent: { readonly switchInMysql: boolean; readonly usageLimit: boolean; readonly cooldownInRedis: boolean };
 }
 
 /** The Redis key of a cooldown expires this much later than the cooldown itself. */
 const KEY_OUTLIVES_SECONDS = 60;
+const TTL_OF_MISSING_KEY = -2;
 
 export function disabledByHandRequest({ cluster, contract }: CheckContext, nth?: string): SqlRequest | undefined {
   const inventory = cluster.mysql && contract.inventoryQueries.find(({ id }) => id === 'disabled-providers');
@@ -66,29 +67,33 @@ export function whyDisabled(
     // The row of a global provider has no user.
     return rows.find((row) => row['provider_id'] === provider && (row['user_id'] === null) === isGlobal);
   };
-  const { switches, limits, cooldown } = readsFor(ctx, provider);
-  if (providerRowIn(switches) !== undefined)
-    return {
-      by: 'hand',
-      facts: [`MySQL: provider_manual_disabled has a row for ${provider}, ${isGlobal ? 'for all users' : 'for its owner'}`],
-    };
   // A user may have switched a global provider off for that user alone.
   const lacksProvider = (read: ReadRequest | undefined): boolean => {
     const response = responseToRead(read);
     return response?.kind === 'sql' && !response.rows.some((row) => row['provider_id'] === provider);
   };
-  if (code === 'manually-disabled') return { by: 'hand', facts: [], isAbsentFromStores: lacksProvider(switches) };
+  const { switches, limits, cooldown } = readsFor(ctx, provider);
+  const cooldownResponse = responseToRead(cooldown);
+  const ttl = cooldownResponse?.kind === 'redis' ? (cooldownResponse.ttl ?? 0) : 0;
+  const absent = {
+    switchInMysql: lacksProvider(switches),
+    usageLimit: lacksProvider(limits),
+    // The cooldown of a user's provider has another key, which the run does not read.
+    cooldownInRedis: isGlobal && ttl === TTL_OF_MISSING_KEY,
+  };
+  if (providerRowIn(switches) !== undefined) {
+    const scope = isGlobal ? 'for all users' : 'for its owner';
+    return { by: 'hand', facts: [`MySQL: provider_manual_disabled has a row for ${provider}, ${scope}`], absent };
+  }
+  if (code === 'manually-disabled') return { by: 'hand', facts: [], absent };
   // The date is invalid if no row of a usage limit exists.
   const until = new Date(1000 * Number(providerRowIn(limits)?.['disabled_until']));
   if (!Number.isNaN(until.getTime()))
-    return { by: 'usage-limit', facts: [`MySQL: provider_disabled_state disables ${provider} until ${until.toISOString()}`] };
-  if (detail.includes('usage limit')) return { by: 'usage-limit', facts: [] };
-  const cooldownResponse = responseToRead(cooldown);
-  const ttl = cooldownResponse?.kind === 'redis' ? (cooldownResponse.ttl ?? 0) : 0;
+    return { by: 'usage-limit', facts: [`MySQL: provider_disabled_state disables ${provider} until ${until.toISOString()}`], absent };
+  if (detail.includes('usage limit')) return { by: 'usage-limit', facts: [], absent };
   const secondsLeft = Math.max(0, ttl - KEY_OUTLIVES_SECONDS);
-  if (ttl > 0) return { by: 'cooldown', facts: [`Redis: the cooldown ends in ${secondsLeft} s`], secondsLeft };
-  const isAbsentFromStores = isGlobal && lacksProvider(switches) && lacksProvider(limits) && cooldownResponse !== undefined;
-  return { by: detail.includes('cooldown') ? 'cooldown' : undefined, facts: [], isAbsentFromStores };
+  if (ttl > 0) return { by: 'cooldown', facts: [`Redis: the cooldown ends in ${secondsLeft} s`], secondsLeft, absent };
+  return { by: detail.includes('cooldown') ? 'cooldown' : undefined, facts: [], absent };
 }
 
 export const saysDisabled = ({ code }: ChatMeaning): boolean => code === 'in-cooldown' || code === 'manually-disabled';

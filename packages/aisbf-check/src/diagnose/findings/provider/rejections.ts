@@ -1,3 +1,4 @@
+import { EXPLAIN_ENABLING } from '../../phrases/end-cooldown.js';
 import type { FindingDefinition } from '../definition.js';
 import { providerCallsTitle } from './wording.js';
 
@@ -118,6 +119,8 @@ export const providerRejectsCalls = {
   },
 } as const satisfies FindingDefinition;
 
+const END_COOLDOWN = `After the repair, you can end a cooldown at once (${EXPLAIN_ENABLING}).` as const;
+
 const AFTER_SPEC = {
   likely: [
     { cause: '{suspect} rejects {request}, which started a cooldown', check: 'check whether the log of {node} has its error' },
@@ -127,9 +130,31 @@ const AFTER_SPEC = {
       check: "read the dashboard's providers page if that log has no call to it",
     },
   ],
-  firstCheck:
-    'Check the log of {node} to see why {suspect} did not serve {request}, or send that request directly to the endpoint of {suspect}.',
+  firstCheck: `Check the log of {node} to see why {suspect} did not serve {request}, or send that request directly to the endpoint of {suspect}. ${END_COOLDOWN}`,
 } as const;
+
+const IN_COOLDOWN = {
+  cause: 'calls that {suspect} rejected or failed have started a cooldown',
+  check: "look in a node's log for its error, and for the requests that got it",
+} as const;
+const SWITCHED_OFF = { cause: '{suspect} is switched off', check: 'check whether the dashboard says so' } as const;
+const SWITCHED_OFF_IN_REDIS = {
+  cause: '{suspect} is still switched off in Redis, which nodes read before MySQL',
+  check: 'check whether the dashboard shows it as disabled',
+} as const;
+const IN_MEMORY = {
+  cause: 'the nodes keep a cooldown in their memory',
+  check: 'check whether the refusals end by themselves, by default within 5 minutes',
+} as const;
+const OVER_USAGE_LIMIT = {
+  cause: '{suspect} is over a usage limit, which this run could not rule out',
+  check: 'look for it in the table provider_disabled_state',
+} as const;
+
+const ENABLE_FIRST =
+  `If {suspect} should be on, enable it on every node (${EXPLAIN_ENABLING}). Restart a node only if it still refuses {suspect} then.` as const;
+
+const STALE_STATE = { layer: 'node', symptom: 'change-not-visible', fix: 'infrastructure', firstCheck: ENABLE_FIRST } as const;
 
 export const providerUnavailable = {
   id: 'provider-unavailable',
@@ -138,14 +163,8 @@ export const providerUnavailable = {
   layer: 'provider',
   symptom: null,
   fix: 'route-policy',
-  likely: [
-    {
-      cause: 'calls that {suspect} rejected or failed have started a cooldown',
-      check: "look in a node's log for its error, and for the requests that got it",
-    },
-    { cause: '{suspect} is switched off, or over a usage limit', check: 'check whether the dashboard says so' },
-  ],
-  firstCheck: 'Open the providers page of the dashboard: is {suspect} switched off, over a usage limit, or in cooldown?',
+  likely: [IN_COOLDOWN, { cause: '{suspect} is switched off, or over a usage limit', check: 'check whether the dashboard says so' }],
+  firstCheck: `Open the providers page of the dashboard: is {suspect} switched off, over a usage limit, or in cooldown? ${END_COOLDOWN}`,
   variants: {
     hand: {
       title: 'Provider {suspect} is manually disabled on every node',
@@ -155,23 +174,45 @@ export const providerUnavailable = {
       title: 'Provider {suspect} has reached its usage limit',
       firstCheck: 'Raise the quota of the account at {suspect}, or give its routes another provider until the limit is reset.',
     },
-    'not-in-stores': {
-      title: 'Nodes refuse provider {suspect}, which no store disables',
-      layer: 'node',
-      symptom: 'change-not-visible',
-      fix: 'infrastructure',
-      firstCheck:
-        'Restart one node. If it calls {suspect} again, the nodes had stale state. If not, their MySQL, Redis or key prefix differs from the declared one.',
+    'switch-not-in-mysql': {
+      ...STALE_STATE,
+      likely: [
+        {
+          cause: "the switch of {suspect} is still off in the nodes' cache, which they read before MySQL",
+          check: 'check whether enabling it helps',
+        },
+        {
+          cause: 'the nodes use another MySQL than the declared one',
+          check: 'compare the section database of their aisbf.json with mysql.url',
+        },
+      ],
+      firstCheck: `If {suspect} should be on, enable it on every node (${EXPLAIN_ENABLING}).`,
+    },
+    'stale-state': { ...STALE_STATE, likely: [SWITCHED_OFF_IN_REDIS, IN_MEMORY] },
+    'stale-state-or-limit': {
+      ...STALE_STATE,
+      likely: [SWITCHED_OFF_IN_REDIS, IN_MEMORY, OVER_USAGE_LIMIT],
+      firstCheck: `If {suspect} should be on, enable it on every node (${EXPLAIN_ENABLING}). If a node still refuses it, look for a usage limit before you restart that node.`,
+    },
+    'no-cooldown': {
+      fix: null,
+      likely: [SWITCHED_OFF, OVER_USAGE_LIMIT, IN_MEMORY],
+      firstCheck: `Open the providers page of the dashboard: is {suspect} switched off, or over a usage limit? ${ENABLE_FIRST}`,
+    },
+    'no-cooldown-or-limit': { fix: null, likely: [SWITCHED_OFF, IN_MEMORY], firstCheck: ENABLE_FIRST },
+    'no-limit': {
+      likely: [IN_COOLDOWN, SWITCHED_OFF],
+      firstCheck: `Open the providers page of the dashboard: is {suspect} switched off, or in cooldown? ${END_COOLDOWN}`,
     },
     cooldown: {
       title: 'Provider {suspect} is in cooldown on every node',
       fix: null,
-      firstCheck: "Search the nodes' logs for what started the cooldown of {suspect}, such as failed calls or a token limit.",
+      firstCheck: `Search the nodes' logs for what started the cooldown of {suspect}, such as failed calls or a token limit. ${END_COOLDOWN}`,
     },
     neighbour: {
       fix: null,
       firstCheck:
-        'Compare cache.redis_key_prefix in the aisbf.json of {neighbour} with ours: it keeps no provider state under a prefix of its own, so its failures may disable {suspect} here.',
+        'Compare cache.redis_key_prefix in the aisbf.json of {neighbour} with ours: it keeps no provider state under a prefix of its own, so it may have disabled {suspect} here.',
     },
     'after-spec': AFTER_SPEC,
     'after-optional-parts': { ...AFTER_SPEC, title: 'Provider {suspect} did not serve {request}' },
