@@ -49,7 +49,7 @@ test('in a terminal, replay sends nothing until the node of a cooldown warning w
   await workspace.write('aisbf-check.yaml', fileOf([node], 'allow: [spends]'));
   await workspace.write('red.ndjson', storedText('node-old-provider-key@current'));
   const terminal = inTerminal(workspace.folder, { TINY_TOKEN }, ['replay', 'red.ndjson', '--other-cluster'], '/dev/tty');
-  await terminal.until('repair or restart');
+  await terminal.until('so repair');
   await terminal.until('Have you done that?');
   terminal.press('\r');
   expect(await terminal.ended).toBe(1);

@@ -34,8 +34,8 @@ export function brokenAdviceRules({ view, document: { findings, remarks = [] } }
   const repeats = view.cells.flatMap((testCase) => (testCase.verdict.status === 'pass' ? [] : (repeatCommand(testCase, view) ?? [])));
   const commands = [...findings.map(({ next }) => next), ...repeats];
   const nodesIn = (sentence: RegExp) => sentence.exec(findings[0]?.firstCheck ?? remarks.join('\n'))?.[1]?.split(/, | and /) ?? [];
-  const nodesToRepair = nodesIn(/repair or restart (.+?) first/);
-  const warnedNodes = [...nodesToRepair, ...nodesIn(/has completed a chat on (.+?), or (that node|those nodes)/)];
+  const nodesToRepair = nodesIn(/, so repair (.+?) first/);
+  const warnedNodes = [...nodesToRepair, ...nodesIn(/has completed a chat on (.+?)\. To end the risk/)];
   const suspects = findings.flatMap(({ culprits }) => culprits).map(({ level }) => level);
   const needlessRepairs = nodesToRepair
     .filter((node) => !suspects.includes(node))

@@ -8,11 +8,13 @@ const COMMAND = /^ +(?:[a-z][a-z ]*? {2,})?((?:npx|aisbf-check(?= [a-z])|curl|fo
 export const commandsIn = (report: string): readonly string[] => uniq([...report.matchAll(COMMAND)].map(([, command = '']) => command));
 
 /**
- * Returns the nodes whose restart ends the risk of a cooldown. They stand in "repair or restart NODE first", which earlier versions end
- * with "before the next run", and in "has completed a chat on NODE, or that node has restarted".
+ * Returns the nodes whose restart ends the risk of a cooldown. They stand in "so repair NODE first" and in "has completed a chat on NODE",
+ * if the warning ends with "or restart that node". Earlier versions say "repair or restart NODE" and "or that node has restarted".
  */
 export function nodesToRestart(report: string): readonly string[] {
-  const sentences = report.replace(/\s+/g, ' ').match(/repair or restart .+? (first|before)|has completed a chat on .+? restarted/gi) ?? [];
+  const warning =
+    /(so repair|has completed a chat on) [^()]+\([^()]+\), or restart|repair or restart .+? (first|before)|has completed a chat on [^.]+ restarted/gi;
+  const sentences = report.replace(/\s+/g, ' ').match(warning) ?? [];
   return uniq(sentences.join().match(/aisbf-\d+/g) ?? []);
 }
 

@@ -112,7 +112,7 @@ test.each([
     expect(called.map(({ node }) => node)).not.toContain(sick);
     expect(called).toHaveLength(spec === SPEC ? 2 : 0);
     expect(run).toMatchObject({ exitCode: 1, findings: [{ suspects: expect.arrayContaining([model.split('/')[0]]) }] });
-    const warning = run.findings[0]?.suspects.includes(sick) ? `repair or restart ${sick} first` : `has completed a chat on ${sick}, or`;
+    const warning = run.findings[0]?.suspects.includes(sick) ? `so repair ${sick} first` : `has completed a chat on ${sick}. To end`;
     expect(document.findings).toMatchObject([{ firstCheck: expect.stringContaining(warning), next: '' }]);
   }
 });
@@ -182,7 +182,10 @@ test('a cooldown that the run starts is reported once, with its end, and accuses
   expect(document.exitCode).toBe(1);
   const refusal = view.record.observations.find(({ question }) => question.step !== undefined && question.factors.node !== 'n2');
   const [remark, ...others] = (document.remarks ?? []).filter((text) => text.includes('cooldown'));
-  const [, time] = /^this run's chats through n2 put alpha and beta into cooldown on all nodes until (\S+) UTC$/.exec(remark ?? '') ?? [];
+  const [, time] =
+    /^this run's chats through n2 put alpha and beta into cooldown on all nodes until (\S+) UTC; you can end it earlier \(aisbf-check explain end-a-cooldown\)$/.exec(
+      remark ?? '',
+    ) ?? [];
   const endMs = Date.parse(view.record.started.at) + (refusal?.atMs ?? 0) + 120_000;
   expect([-1000, 0, 1000].map((ms) => new Date(endMs + ms).toISOString().slice(11, 19))).toContain(time);
   expect(others).toEqual([]);

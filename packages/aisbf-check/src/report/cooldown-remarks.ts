@@ -1,6 +1,7 @@
 import { DEFAULT_COOLDOWN_SECONDS } from '../contracts/failure-counts.js';
 import { interpretResponse } from '../contracts/reading.js';
 import { ownCooldownsOf } from '../diagnose/facts/own-cooldowns.js';
+import { EXPLAIN_ENABLING } from '../diagnose/phrases/end-cooldown.js';
 import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import { joinAllNames } from '../diagnose/phrases/suspect-names.js';
 import { globalIdentities } from '../engine/nodes.js';
@@ -19,7 +20,7 @@ function remarkOnOwnCooldowns(view: RunView): readonly string[] {
   const end = new Date(Date.parse(view.record.started.at) + Math.max(...cooldowns.map(({ endMs }) => endMs)));
   const assumption = cooldowns.every(({ isEndStated }) => isEndStated) ? '' : `, if default_error_cooldown is ${DEFAULT_COOLDOWN_SECONDS}`;
   return [
-    `this run's chats through ${nodes} put ${providers} into cooldown on all nodes until ${end.toISOString().slice(11, 19)} UTC${assumption}`,
+    `this run's chats through ${nodes} put ${providers} into cooldown on all nodes until ${end.toISOString().slice(11, 19)} UTC${assumption}; you can end it earlier (${EXPLAIN_ENABLING})`,
   ];
 }
 

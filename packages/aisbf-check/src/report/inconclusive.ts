@@ -2,6 +2,7 @@ import { countBy, maxBy } from 'es-toolkit';
 import { didYouMean } from '../cluster-file/did-you-mean.js';
 import { readLegacyReason } from '../compat/legacy-reasons.js';
 import { testsDeclaredRoute } from '../diagnose/claims/declared-routes.js';
+import { EXPLAIN_ENABLING } from '../diagnose/phrases/end-cooldown.js';
 import { requiredChecks, type UnmetCheck, unmetChecks } from '../diagnose/policy/required-checks.js';
 import type { Check } from '../engine/check.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';
@@ -88,7 +89,8 @@ function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]):
   if ((because === 'endpoint-may-harm' || because === 'would-trip-cooldown') && isExported(cluster)) return `${HARMLESS_HINTS[because]}.`;
   const hint = typeof because === 'string' ? HINTS[because] : undefined;
   if (hint !== undefined) return hint;
-  if (verdict.code === 'in-cooldown') return 'Run it again when the cooldown of the provider has ended.';
+  if (verdict.code === 'in-cooldown')
+    return `Run it again when the cooldown of the provider has ended, or end it earlier (${EXPLAIN_ENABLING}).`;
   if (verdict.code === 'observer-failed') return RETRY_HINT;
   return `aisbf-check explain ${cell.check} says what the check needs; --skip ${cell.check} skips it.`;
 }

@@ -8,7 +8,7 @@ import type { Io } from '../process/io.js';
 const isAttended = ({ stdout, stderr, env }: Io): boolean =>
   stdout.isTTY === true && stderr.isTTY === true && process.stdin.isTTY && !env['CI'];
 
-/** Repeats the record's warning of a cooldown, because no request shows whether a node was restarted. Returns false if the user says it was not. */
+/** Repeats the record's warning of a cooldown, because no request shows a node's count of failures. Returns false if the user says that the risk remains. */
 export async function confirmRestart({ view, document }: Assessment, { allow }: Cluster, io: Io): Promise<boolean> {
   const warning = cooldownWarningOf(view, document.findings);
   if (warning === undefined || !allow.includes('spends')) return true;

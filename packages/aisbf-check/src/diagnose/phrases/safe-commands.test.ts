@@ -17,7 +17,7 @@ describe('after alpha has rejected the key of one node', () => {
   const assessment = assessed('node-old-provider-key@aisbf-3+alpha');
   const { view, document } = assessment;
   const notPassed = view.cells.filter(({ verdict }) => verdict.status === 'fail' || verdict.data['because'] === 'would-trip-cooldown');
-  const WARNING = 'repair or restart vawesowe first';
+  const WARNING = 'repair vawesowe first';
 
   it.each([
     ['the terminal', () => renderTerminal(view, document, { color: false, width: 100 })],
@@ -65,16 +65,14 @@ it.each(['stored-keys-are-rejected', 'mysql-table-locked@users', 'provider-switc
 describe('after gamma has failed a chat on two nodes', () => {
   const { view, document } = assessed('provider-fails-every-sixth');
   const RISK = 'Another failing run can put gamma into cooldown on all nodes';
-  const ON_BOTH = `${RISK}. That risk lasts until the provider has completed a chat on aisbf-2 and aisbf-3, or those nodes have restarted.`;
+  const END = 'To end the risk at once, enable the provider on those nodes (aisbf-check explain end-a-cooldown), or restart those nodes.';
+  const ON_BOTH = `${RISK}. That risk lasts until the provider has completed a chat on aisbf-2 and aisbf-3. ${END}`;
 
   it.each([
     [[], ON_BOTH],
     [['aisbf-1'], ON_BOTH],
-    [['aisbf-2', 'aisbf-3'], `${RISK}, so repair or restart aisbf-2 and aisbf-3 first.`],
-    [
-      ['aisbf-3'],
-      `${RISK}, so repair or restart aisbf-3 first. That risk also lasts until the provider has completed a chat on aisbf-2, or that node has restarted.`,
-    ],
+    [['aisbf-2', 'aisbf-3'], `${RISK}, so repair aisbf-2 and aisbf-3 first. ${END}`],
+    [['aisbf-3'], `${RISK}, so repair aisbf-3 first. That risk also lasts until the provider has completed a chat on aisbf-2. ${END}`],
   ])('the warning asks to repair only the suspects among them (%j)', (nodes, warning) => {
     const findings = nodes.map((level) => aFinding({ culprits: [{ factor: 'node', level }] }));
     expect(cooldownWarningOf(view, findings)).toBe(warning);

@@ -7,6 +7,7 @@ import { countedFailuresOf, isSafeToSendByHand } from '../facts/cooldown-risk.js
 import { commentOnFirstFailure } from '../facts/expected-status.js';
 import { strayErrorsOf } from '../facts/stray-errors.js';
 import { type CurlOptions, curlCommandFor } from './curl.js';
+import { EXPLAIN_ENABLING } from './end-cooldown.js';
 import { rerunDiagnoseCommand, type Selection } from './follow-up.js';
 import { joinAllNames } from './suspect-names.js';
 
@@ -35,14 +36,14 @@ const riskText = (view: RunView): string =>
 export function cooldownWarningOf(view: RunView, findings: Suspecting): string | undefined {
   const { suspected, others } = nodesWithCountedFailures(view, findings);
   if (suspected.length + others.length === 0) return undefined;
-  const risk = suspected.length === 0 ? `${riskText(view)}.` : `${riskText(view)}, so repair or restart ${joinAllNames(suspected)} first.`;
-  if (others.length === 0) return risk;
+  const risk = suspected.length === 0 ? `${riskText(view)}.` : `${riskText(view)}, so repair ${joinAllNames(suspected)} first.`;
   const provider = providersAtRisk(view).length > 1 ? 'each provider' : 'the provider';
-  const restart = others.length > 1 ? 'those nodes have restarted' : 'that node has restarted';
   const lasts = suspected.length === 0 ? 'lasts' : 'also lasts';
+  const duration = others.length === 0 ? [] : [`That risk ${lasts} until ${provider} has completed a chat on ${joinAllNames(others)}.`];
+  const nodes = suspected.length + others.length > 1 ? 'those nodes' : 'that node';
   const areAllStray = countedFailuresOf(view).every(({ chat }) => strayErrorsOf(view).some((error) => error.chat === chat));
-  const orRestart = areAllStray ? '' : `, or ${restart}`;
-  return `${risk} That risk ${lasts} until ${provider} has completed a chat on ${joinAllNames(others)}${orRestart}.`;
+  const orRestart = areAllStray ? '' : `, or restart ${nodes}`;
+  return [risk, ...duration, `To end the risk at once, enable ${provider} on ${nodes} (${EXPLAIN_ENABLING})${orRestart}.`].join(' ');
 }
 
 /** The warning stands at the end of a first check. */

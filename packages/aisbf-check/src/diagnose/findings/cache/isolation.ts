@@ -1,4 +1,5 @@
 import { dataFlag, dataObject, dataString, failsWith } from '../../../judge/result-queries.js';
+import { EXPLAIN_ENABLING } from '../../phrases/end-cooldown.js';
 import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures } from '../../phrases/fact-text.js';
 import { scanKeysCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
@@ -30,8 +31,7 @@ export const prefixSharedWithEnvironment = {
   variants: {
     'provider-state': {
       title: 'Environment {suspect} keeps provider state under our key prefix',
-      firstCheck:
-        "Give {suspect} its own cache.redis_key_prefix in its nodes' aisbf.json, and restart them. Then enable the refused providers in our dashboard. Do not change any route.",
+      firstCheck: `Give {suspect} its own cache.redis_key_prefix in its nodes' aisbf.json, and restart them. Then enable the refused providers on each of our nodes (${EXPLAIN_ENABLING}). Do not change any route.`,
       detect: {
         component: 'environment',
         codes: ['state-in-ours'],

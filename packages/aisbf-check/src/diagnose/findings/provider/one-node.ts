@@ -1,3 +1,4 @@
+import { EXPLAIN_ENABLING } from '../../phrases/end-cooldown.js';
 import type { FindingDefinition } from '../definition.js';
 
 export const nodeCannotReachProvider = {
@@ -30,15 +31,13 @@ export const nodeDisabledProvider = {
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
-  firstCheck:
-    "Compare GET /api/v1/providers/health of {node} with another node's; restart {node} if nothing in MySQL or Redis disables {provider}.",
+  firstCheck: `Compare GET /api/v1/providers/health of {node} with another node's. If {provider} should be on, enable it on {node} (${EXPLAIN_ENABLING}). Restart {node} only if that does not help.`,
   variants: {
     'routes-survive': {
       severity: 'warning',
       symptom: null,
       fix: null,
-      firstCheck:
-        "A cooldown ends by itself, and each declared route has another member on {node}. Search that node's log for the failed calls to {provider}. If the warning stays, compare the cache section of its aisbf.json with another node's.",
+      firstCheck: `A cooldown ends by itself, and each declared route has another member on {node}. Search that node's log for the failed calls to {provider}. After the repair, you can end the cooldown at once (${EXPLAIN_ENABLING}). If the warning stays, compare the cache section of that node's aisbf.json with another node's.`,
     },
     unconfirmed: {
       title: '{node} reported {provider} as disabled, but other nodes used it',
