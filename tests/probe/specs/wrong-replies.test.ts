@@ -64,7 +64,7 @@ describe('the same wrong text', () => {
   ])('%s is one finding about the provider', async (_, file, answer) => {
     const { document } = await run(file, answer);
     expect(document.findings).toMatchObject([
-      { title: '2 specs fail: provider east sometimes returns a fixed text', firstCheck: expect.stringContaining('each server behind') },
+      { title: '2 specs fail: provider east repeats one wrong text', firstCheck: expect.stringContaining('each server behind') },
     ]);
   });
 
@@ -87,7 +87,7 @@ describe('the same wrong text', () => {
       checks: [specs, routeMatrix],
       clusterKeys: 'routes: [{ id: main, model: east/big, identities: [ops] }]',
     });
-    expect(findings).toMatchObject([{ title: 'Spec "a" fails: provider east sometimes returns a fixed text' }]);
+    expect(findings).toMatchObject([{ title: 'Spec "a" fails: provider east repeats one wrong text' }]);
   });
 
   test.each([[['n2']], [['n2', 'n3']]])('that only %s return names the nodes', async (nodes) => {

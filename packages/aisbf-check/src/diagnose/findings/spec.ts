@@ -94,7 +94,7 @@ export const specFailsOnComponent = {
   variants: {
     ...CLUE_ADVICE,
     'not-called': { ...CLUE_ADVICE['not-called'], title: '{specsFailWhere} without a call to a provider' },
-    'same-text': { ...CLUE_ADVICE['same-text'], title: '{specsFail}: provider {suspects} sometimes returns a fixed text' },
+    'same-text': { ...CLUE_ADVICE['same-text'], title: '{specsFail}: provider {suspects} repeats one wrong text' },
     cache: {
       title: '{specsFailWhere} with a cached response',
       layer: 'cache',
