@@ -1,10 +1,13 @@
 import { uniq, uniqBy } from 'es-toolkit';
 import { failsRun } from '../diagnose/policy/exit-code.js';
-import { failureFact, replyFact } from '../diagnose/specs/failure-facts.js';
-import { hasWrongContent } from '../diagnose/specs/wrong-replies.js';
-import type { RunView } from '../judge/run-view.js';
+import { failureFact } from '../diagnose/specs/failure-facts.js';
+import { decisiveReply } from '../diagnose/specs/replies.js';
+import { failedAssertionOf, hasWrongContent } from '../diagnose/specs/wrong-replies.js';
+import { groupedBy } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { memoizePerObject } from '../model/once.js';
+import { quote } from '../specs/expect/values.js';
 import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { adviceOf, restatesFailure } from './folded-findings.js';
@@ -26,19 +29,33 @@ const failedTestsOf = (view: RunView) => specFailures(view).flatMap(({ cases }) 
 
 const failureFactsOf = memoizePerObject((view: RunView) => new Set(failedTestsOf(view).map(failureFact)));
 
-const replyFactsOf = memoizePerObject(
-  (view: RunView) => new Set(failedTestsOf(view).flatMap((test) => (hasWrongContent(view, test) ? replyFact(view, test) : []))),
+/** The reasons of these expectations hold nothing of what the model wrote. */
+const EXPECTATIONS_WITHOUT_TEXT: readonly string[] = ['finishReason', 'maxTokens'];
+
+function lineWithReply(view: RunView, test: JudgedCase): string {
+  const lacksText = EXPECTATIONS_WITHOUT_TEXT.includes(failedAssertionOf(view, test)?.kind ?? '');
+  const text = lacksText ? decisiveReply(view, test)?.text : undefined;
+  return text === undefined ? failureFact(test) : `${failureFact(test)}; the reply was ${quote(text)}`;
+}
+
+const wrongRepliesByFact = memoizePerObject((view: RunView) =>
+  groupedBy(
+    failedTestsOf(view).filter((test) => hasWrongContent(view, test)),
+    failureFact,
+  ),
 );
 
-/** Returns the line of evidence that shows a wrong reply. No comparison shows one, because it holds no text of a reply. */
-export const wrongReplyIn = ({ evidence }: Finding, view: RunView): string | undefined =>
-  evidence.facts.find((fact) => replyFactsOf(view).has(fact));
+/** Returns a line of evidence that shows a wrong reply. No comparison shows one, because it holds no text of a reply. */
+export function wrongReplyIn({ evidence }: Finding, view: RunView): string | undefined {
+  const [test] = evidence.facts.flatMap((fact) => wrongRepliesByFact(view).get(fact) ?? []);
+  return test && lineWithReply(view, test);
+}
 
 /** The line with a wrong reply, or with a response that no comparison shows, becomes the quote. So it stays when the evidence is cut. */
 export function withResponseQuoted(finding: Finding, view: RunView, document: Document): Finding {
   const { evidence } = finding;
   if (evidence.quote !== undefined) return finding;
   const isCompared = differencesFor(document, finding).length > 0;
-  const quote = wrongReplyIn(finding, view) ?? evidence.facts.find((fact) => !isCompared && failureFactsOf(view).has(fact));
-  return quote === undefined ? finding : { ...finding, evidence: { ...evidence, quote } };
+  const line = wrongReplyIn(finding, view) ?? evidence.facts.find((fact) => !isCompared && failureFactsOf(view).has(fact));
+  return line === undefined ? finding : { ...finding, evidence: { ...evidence, quote: line } };
 }

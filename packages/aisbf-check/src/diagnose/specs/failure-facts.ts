@@ -1,7 +1,6 @@
 import { intersection, uniqBy } from 'es-toolkit';
 import { dataNumber, dataString, dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { quote } from '../../specs/expect/values.js';
 import { casesBySpec, isResponseWrittenByNode, specOfCase } from '../facts/spec-cases.js';
 import { wrongMembersOf } from '../facts/tested-members.js';
 import { ageText } from '../phrases/cache-text.js';
@@ -10,8 +9,7 @@ import { cachedResponseOf } from './cached-responses.js';
 import { type PossibleProviders, repliesToSameRequest } from './compare-providers.js';
 import { areFromSameTemplate } from './equal-requests.js';
 import { rateOfRepeats } from './repeat-counts.js';
-import { decisiveReply } from './replies.js';
-import { failedAssertionOf, hasWrongContent, hasWrongReply, possibleServingProviders } from './wrong-replies.js';
+import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
 
 // This file writes the evidence about the failed tests of specs.
 // In such a test, `cell.part` is the name of the spec.
@@ -30,24 +28,6 @@ export function expectationFacts(failures: readonly JudgedCase[]): readonly stri
   const facts = uniqBy(examples, ({ verdict }) => verdict.reason).map(failureFact);
   if (facts.length <= MAX_EXPECTATION_FACTS) return facts;
   return [...facts.slice(0, MAX_EXPECTATION_FACTS), `${facts.length} expectations fail in total`];
-}
-
-const RECOGNIZABLE_LENGTH = 20;
-
-/** Returns the line that shows the wrong reply of a test. The reason of an expectation such as `finishReason` does not quote it. */
-export function replyFact(view: RunView, test: JudgedCase): string {
-  const text = decisiveReply(view, test)?.text ?? '';
-  const beginning = quote(text).slice(1, -1).slice(0, RECOGNIZABLE_LENGTH);
-  const { kind = 'content' } = failedAssertionOf(view, test) ?? {};
-  const isInReason = kind === 'content' || test.verdict.reason.includes(beginning);
-  return isInReason ? failureFact(test) : `the reply was ${quote(text)}`;
-}
-
-/** Quotes one wrong reply, unless the facts about the expectations do so. */
-export function replyFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
-  const example = failures.find((failure) => hasWrongContent(view, failure));
-  const fact = example && replyFact(view, example);
-  return fact === undefined || failures.some((failure) => failureFact(failure) === fact) ? [] : [fact];
 }
 
 /**

@@ -13,7 +13,7 @@ import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 import { cachedResponseOf } from './cached-responses.js';
 import type { Clue } from './clue.js';
-import { cacheFacts, expectationFacts, providerFacts, repeatFacts, replyFacts } from './failure-facts.js';
+import { cacheFacts, expectationFacts, providerFacts, repeatFacts } from './failure-facts.js';
 import type { FailureScope } from './failure-scope.js';
 import { nextCommand } from './next-command.js';
 import { failsSometimes } from './repeat-counts.js';
@@ -61,14 +61,7 @@ function servingProvidersText(view: RunView, failures: readonly JudgedCase[]): s
 function commonParts(view: RunView, failures: readonly JudgedCase[], clues: readonly Clue[], sourceFacts: readonly string[]) {
   const clueFacts = clues.flatMap(({ facts }) => facts);
   return {
-    facts: [
-      ...clueFacts,
-      ...wrongMemberFacts(failures),
-      ...repeatFacts(view, failures),
-      ...sourceFacts,
-      ...replyFacts(view, failures),
-      ...expectationFacts(failures),
-    ],
+    facts: [...clueFacts, ...wrongMemberFacts(failures), ...repeatFacts(view, failures), ...sourceFacts, ...expectationFacts(failures)],
     next: nextCommand(view, failures),
     explains: failures,
     // The finding is only a warning if the user gave all its specs `severity: warning`.
