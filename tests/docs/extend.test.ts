@@ -5,11 +5,19 @@ import { cacheLosesKeys } from '../../packages/aisbf-check/testing/example-findi
 const read = (name: string): string => readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8');
 
 test.each([
-  ['docs/lab-in-tests.md', 'docs/examples/lab/default-lab.test.ts'],
+  ['docs/lab-in-tests.md', 'examples/lab/tests/bot.test.ts'],
   ['docs/extend.md', 'docs/examples/checks/no-server-banner.ts'],
 ])('%s shows the current %s', (guide, file) => {
   const shown = [...read(guide).matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code);
   expect(shown).toContain(read(file));
+});
+
+test.each([
+  ['docs/lab-in-tests.md', 'defineFault({', 'docs/examples/lab/default-lab.test.ts'],
+  ['README.md', 'lab.inject(', 'examples/lab/tests/bot.test.ts'],
+])('what %s shows around %s ends with a part of %s', (guide, text, file) => {
+  const shown = [...read(guide).matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code = '']) => code).find((code) => code.includes(text));
+  expect(read(file)).toContain(shown?.split('\n\n').at(-1));
 });
 
 test('the example of a finding definition is a file that the compiler checks', () => {
