@@ -28,6 +28,7 @@ export { checksThatShow } from '../diagnose/diagnose.js';
 export { locate } from '../diagnose/locate/locate.js';
 export { isWaivedIn } from '../diagnose/policy/waivers.js';
 export { droppedPartOf } from '../diagnose/specs/response-clues.js';
+export { isLimitRuledOut } from '../diagnose/specs/truncation-clues.js';
 export { routesOf } from '../engine/declared-routes.js';
 export { cacheMarker, MARKER_IN_JSON, selectionMarker } from '../model/cache-marker.js';
 export { classifyError } from '../model/error-classes.js';

@@ -2,6 +2,7 @@ import { sumBy } from 'es-toolkit';
 import { completionDetails, endedAtTokenLimit, reportedUsage } from '../../contracts/completion-details.js';
 import { textOf } from '../../contracts/useful-completion.js';
 import { plural } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { specOfCase } from '../facts/spec-cases.js';
 import { type Clue, type FailedChat, missedOneOf, TEXT_EXPECTATIONS, TOOL_EXPECTATIONS } from './clue.js';
 import { areOfSameModel, decisiveReply, isFarShorter, type Reply, requestSchema, rightRepliesFor } from './replies.js';
@@ -14,10 +15,14 @@ import { sameTextOf } from './same-text.js';
 const mayBeTruncated = (failed: FailedChat): boolean => missedOneOf(failed, [...TEXT_EXPECTATIONS, ...TOOL_EXPECTATIONS]);
 
 /** Returns a right reply of the same model to the same request, if one compares with the wrong reply in this way. */
-function findControl({ view, test }: FailedChat, fits: (right: Reply, wrong: Reply) => boolean): Reply | undefined {
+function findControl({ view, test }: Pick<FailedChat, 'view' | 'test'>, fits: (right: Reply, wrong: Reply) => boolean): Reply | undefined {
   const wrong = decisiveReply(view, test);
   return wrong && rightRepliesFor(view, test).find((right) => areOfSameModel(right, wrong) && fits(right, wrong));
 }
+
+/** True if a token limit only ended a reply that had gone wrong before. */
+export const isLimitRuledOut = (view: RunView, test: JudgedCase): boolean =>
+  sameTextOf(view, test) !== undefined || findControl({ view, test }, isFarShorter) !== undefined;
 
 /** A chat that goes directly to a member gets that member's limit from the rotation, unless the spec or the cluster file sets one. */
 function isLimitOfRotation({ view, test, chat }: FailedChat, limit: number): boolean {

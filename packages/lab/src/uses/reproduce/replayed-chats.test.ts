@@ -105,6 +105,10 @@ describe('a provider that is wrong for about half of the chats', () => {
     expect(rules).toContainEqual(expect.objectContaining({ provider: 'beta', contains: PROMPT }));
   });
 
+  test('needs no higher token limit, because its right replies are far below the limit', () => {
+    expect(cutAnswersIn(run.view, failed, [])).toEqual([]);
+  });
+
   test('needs a higher limit if its right replies nearly reach the limit', () => {
     const long = gate(
       'stuck-replica',

@@ -1,4 +1,5 @@
 import type { RunView } from 'aisbf-check';
+import { isLimitRuledOut } from 'aisbf-check/runs';
 import { orderBy, uniq, uniqBy } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
@@ -39,7 +40,7 @@ export const longestPromptFirst = <Entry extends { readonly contains: string; re
     ({ contains, earlierReplies }) => `${earlierReplies} ${contains}`,
   );
 
-/** Returns the failed answers that ended at a token limit. Nobody knows their whole length, so it is taken to be twice the recorded one. */
+/** Returns the failed answers that a token limit spoilt. Nobody knows their whole length, so it is taken to be twice the recorded one. */
 export function cutAnswersIn(view: RunView, failed: readonly JudgedCase[], calls: readonly ProviderCall[]): Assumptions['cutAnswers'] {
   const prompts = specPrompts(view.ctx.cluster.specs ?? []);
   const removeAddresses = createAddressRemover(view);
@@ -53,7 +54,9 @@ export function cutAnswersIn(view: RunView, failed: readonly JudgedCase[], calls
     const counted = Number(/"completion_tokens": ?(\d+)/.exec(body)?.[1]);
     // For some provider types, a node reports `stop` whatever ended the answer.
     const isCut = /"finish_reason": ?"length"/.test(body) || limits.includes(counted);
-    return isCut ? [{ contains, earlierReplies, text, tokens: 2 * (counted || Math.ceil(text.length / CHARACTERS_PER_TOKEN)) }] : [];
+    return isCut && !isLimitRuledOut(view, testCase)
+      ? [{ contains, earlierReplies, text, tokens: 2 * (counted || Math.ceil(text.length / CHARACTERS_PER_TOKEN)) }]
+      : [];
   });
   return longestPromptFirst(orderBy(answers, ['tokens'], ['desc']));
 }
