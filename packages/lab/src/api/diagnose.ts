@@ -1,6 +1,7 @@
 import type { Finding } from 'aisbf-check/runs';
 import { groupBy, mapValues } from 'es-toolkit';
 import { z } from 'zod';
+import { injectedReplay } from '../components/replay/replay-fault.js';
 import { chooseById } from '../support/choose-by-id.js';
 import { loadWithChecker } from '../support/load-with-checker.js';
 import type { DiagnoseOptions, Diagnosis, LabFinding } from './diagnosis.js';
@@ -22,12 +23,13 @@ export function withSuspects(finding: Finding): LabFinding {
 
 export async function diagnose(lab: Lab, options: DiagnoseOptions = {}): Promise<Diagnosis> {
   const { checks, observeMs, record } = parseOptions('diagnose', optionsSchema, options);
-  const [{ allChecks }, { runChecksOnLab }] = await loadWithChecker(() =>
-    Promise.all([import('aisbf-check/runs'), import('../uses/shared/diagnose-lab.js')]),
+  const [{ allChecks }, { runChecksOnLab }, { replacedSpecFindings }] = await loadWithChecker(() =>
+    Promise.all([import('aisbf-check/runs'), import('../uses/shared/diagnose-lab.js'), import('../uses/shared/replaced-findings.js')]),
   );
   const selectedChecks = checks?.map((id) => chooseById('check', id, allChecks));
   // The checks run in their usual order, whatever the order of the ids. Undefined selects all.
   const orderedChecks = selectedChecks && allChecks.filter((check) => selectedChecks.includes(check));
   const { document } = await runChecksOnLab(lab, { checks: orderedChecks, observeMs, record });
-  return { ...document, findings: document.findings.map(withSuspects) };
+  const replaced = injectedReplay(lab)?.listsReplacedFindings ? document.findings.flatMap(replacedSpecFindings) : [];
+  return { ...document, findings: [...document.findings, ...replaced].map(withSuspects) };
 }

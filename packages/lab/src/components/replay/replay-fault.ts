@@ -30,8 +30,7 @@ export async function withReplayPaused(lab: Lab, work: () => Promise<void>): Pro
 /** Returns the calls that nodes have made since the last time. Only a replay with `assumptions` collects them. */
 export const takeProviderCalls = (lab: Lab): readonly AnsweredCall[] => replayers.get(lab)?.calls.splice(0) ?? [];
 
-/** Returns the revision of the probes for which the lab's replay was made, while one is injected. */
-export const replayedRevision = (lab: Lab): number | undefined => replayers.get(lab)?.probeRevision;
+export const injectedReplay = (lab: Lab): Replay | undefined => replayers.get(lab)?.replay;
 
 /** The fake provider gets a copy of a call that the proxy answers, so that `lab.upstreams.requests()` lists it. */
 async function sendCopy({ host, port }: Endpoint, { url, json }: ProxiedRequest): Promise<void> {

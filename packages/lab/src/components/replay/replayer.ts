@@ -71,8 +71,8 @@ export class Replayer {
     this.#specPrompts = uniq((replay.requests ?? []).flatMap(({ kind }) => kind.contains ?? []));
   }
 
-  get probeRevision(): number | undefined {
-    return this.#replay.probeRevision;
+  get replay(): Replay {
+    return this.#replay;
   }
 
   #nextResponse(kind: RequestKind, entry: Entry): ReplayedResponse | undefined {

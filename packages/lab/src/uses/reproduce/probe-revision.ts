@@ -21,8 +21,9 @@ function repliesToDirectChat({ requests = [], responses = [] }: Replay, specs: r
   );
 }
 
-/** Adds the revision to a replay that version 0.1.4 or an earlier one wrote. */
+/** Adds what its test needs today to a replay that version 0.1.4 or an earlier one wrote. */
 export function withProbeRevision(replay: Replay, specs: readonly WrittenSpec[] = []): Replay {
   if (replay.responses === undefined || replay.probeRevision !== undefined) return replay;
-  return { ...replay, probeRevision: repliesToDirectChat(replay, specs) ? DIRECTLY : THROUGH_ROUTES };
+  const probeRevision = repliesToDirectChat(replay, specs) ? DIRECTLY : THROUGH_ROUTES;
+  return { ...replay, probeRevision, listsReplacedFindings: true };
 }

@@ -10,6 +10,7 @@ import { type Edit, httpOf, instead, patched, type Where } from '../../../../ais
 import type { Replay } from '../../components/replay/replay.js';
 import { Replayer } from '../../components/replay/replayer.js';
 import { earlierRepliesIn } from '../../components/replay/request-kind.js';
+import { replacedSpecFindings } from '../shared/replaced-findings.js';
 import { applicationLine } from './application/application-text.js';
 import { cutAnswersIn } from './on-files/assumptions.js';
 import { recordedProviders } from './on-files/recorded-providers.js';
@@ -57,6 +58,13 @@ describe('a provider that is wrong for about half of the chats', () => {
   test('fails the lab at the recorded share, also in the long run', async () => {
     expect(await countFailures(replay, policy, 12)).toBe(7);
     expect(await countFailures(replay, policy, 12 + 36)).toBe(7 + 18);
+  });
+
+  test('keeps the findings about its specs for a test that an earlier version wrote', () => {
+    expect(run.document.findings.flatMap(replacedSpecFindings)).toMatchObject([
+      { id: 'spec-fails', culprits: [{ factor: 'spec', level: 'the bot knows the return policy' }] },
+      { id: 'spec-fails', culprits: [{ factor: 'spec', level: 'the status comes as JSON' }] },
+    ]);
   });
 
   test('is replayed for the probes of its record', () => {

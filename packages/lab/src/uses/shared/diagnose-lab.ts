@@ -11,7 +11,7 @@ import { union } from 'es-toolkit';
 import { parseDocument } from 'yaml';
 import type { Lab } from '../../api/lab.js';
 import { startOtherClients } from '../../components/other-clients.js';
-import { replayedRevision } from '../../components/replay/replay-fault.js';
+import { injectedReplay } from '../../components/replay/replay-fault.js';
 import { writeClusterFile } from '../../generated-files/write-cluster-file.js';
 import { writeLabClusterFile } from '../../team-files/cluster-file/lab-cluster-file.js';
 
@@ -40,7 +40,7 @@ export async function runChecksOnLab(lab: Lab, { observeMs, completions, ...opti
   if (observeMs !== undefined) clusterYaml.setIn(['limits', 'observeMs'], observeMs);
   if (completions !== undefined) clusterYaml.setIn(['budget', 'completions'], completions);
   await writeClusterFile(file, clusterYaml.toJS());
-  return await runChecksOfRevision(replayedRevision(lab), { ...options, cluster: file, env: lab.env });
+  return await runChecksOfRevision(injectedReplay(lab)?.probeRevision, { ...options, cluster: file, env: lab.env });
 }
 
 export interface DiagnoseOptions {

@@ -1,0 +1,10 @@
+import { type Finding, fingerprintOf } from 'aisbf-check';
+
+/** Returns the findings about single specs that a finding about a provider has replaced. */
+export function replacedSpecFindings(finding: Finding): readonly Finding[] {
+  const { specs = [], replaces = [], culprits } = finding;
+  if (!culprits.some(({ factor }) => factor === 'provider')) return [];
+  return specs
+    .map((spec): Finding => ({ ...finding, id: 'spec-fails', culprits: [{ factor: 'spec', level: spec }], specs: [spec], replaces: [] }))
+    .filter((former) => replaces.includes(fingerprintOf(former)));
+}
