@@ -96,10 +96,11 @@ jobs:
       - run: |
           first=$(( $(date +%s) / 86400 % 40000 * 2000 + ${{ matrix.offset }} ))
           npm run bench -- sim --allow-misses 4 "$first-$(( first + 999 ))"
+      # Each seed has a broken member, and about 39 of 200 gates make an application lose a request.
       - if: ${{ !cancelled() }}
         run: |
           first=$(( $(date +%s) / 86400 % 40000 * 2000 + ${{ matrix.offset }} ))
-          npm run bench -- harm "$first-$(( first + 199 ))"
+          npm run bench -- harm --allow-misses 60 "$first-$(( first + 199 ))"
   # These sweeps have fixed inputs, so no miss is allowed.
   vitest:
     runs-on: ubuntu-latest

@@ -1,9 +1,11 @@
+import { range } from 'es-toolkit';
 import { afterAll, describe, expect, test } from 'vitest';
 import { describeOutcome } from '../../../tools/sim/harm/describe.js';
 import { drawScenario } from '../../../tools/sim/harm/draw.js';
 import { judge } from '../../../tools/sim/harm/oracle.js';
-import { QUESTION, type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
+import { providerOf, QUESTION, type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
 import { startSimulator } from '../../../tools/sim/harm/simulator.js';
+import { summaryOf } from '../../../tools/sim/harm/summary.js';
 
 const simulator = await startSimulator();
 afterAll(simulator.stop);
@@ -45,9 +47,38 @@ describe('a simulated node counts failures as a release does', () => {
   });
 });
 
+test.each<[string, (scenario: Scenario) => boolean]>([
+  ['one node', ({ nodes }) => nodes === 1],
+  ['four nodes', ({ nodes }) => nodes === 4],
+  [
+    'models of a provider in different rotations',
+    ({ rotations }) => 'oak/large' in (rotations['shop'] ?? {}) && 'oak/mini' in (rotations['fast'] ?? {}),
+  ],
+  ['specs on two routes', ({ specs }) => [SHOP, 'rotation/fast'].every((route) => JSON.stringify(specs).includes(route))],
+  ['streams', ({ specs }) => JSON.stringify(specs).includes('"stream":true')],
+  [
+    'a provider that fails as a whole',
+    ({ behaviours = [] }) => behaviours.some(({ member, nodes }) => member === providerOf(member) && !nodes),
+  ],
+  ['a second fault', ({ behaviours }) => behaviours?.length === 2],
+])('at least one seed in twenty draws %s', (_, isDrawn) => {
+  expect(range(400).filter((seed) => isDrawn(drawScenario(seed))).length).toBeGreaterThanOrEqual(20);
+});
+
 describe('the oracle', () => {
   const idleRoute = { rotations: { shop: TWO_MODELS }, specs: specsOn(SHOP, 3), applications: [{ model: 'oak/large' }] };
   const behaviours = [{ member: 'oak/small', gives: 500, ifPromptHas: QUESTION }];
+
+  test('first says how many gates made an application lose a request, of whatever kind', () => {
+    const [first] = summaryOf([
+      { seed: 1, judgement: 'harmless', lostRequests: 0 },
+      { seed: 2, judgement: 'first direct chat', lostRequests: 12 },
+      { seed: 3, judgement: 'cooldown without the gate', lostRequests: 1 },
+      { seed: 4, judgement: 'fails without the gate', lostRequests: 0 },
+      { seed: 5, judgement: 'harm', lostRequests: 3 },
+    ]);
+    expect(first).toBe('3 of 5 gates made an application lose a request');
+  });
 
   test('counts the first 500 of a second model on an idle route apart', async () => {
     const { judgement, text } = await judged({ ...idleRoute, behaviours });
@@ -55,7 +86,7 @@ describe('the oracle', () => {
   });
 
   test('counts a control chat apart whose model only one node rejects', async () => {
-    const { judgement, text } = await judged(drawScenario(59));
+    const { judgement, text } = await judged(drawScenario(59, {}));
     expect(judgement, text).toBe('first direct chat');
   });
 
@@ -65,7 +96,7 @@ describe('the oracle', () => {
   });
 
   test('does not blame the gate for a cooldown that its resets only postponed', async () => {
-    const { judgement, text } = await judged(drawScenario(8283));
+    const { judgement, text } = await judged(drawScenario(8283, {}));
     expect(judgement, text).toBe('cooldown without the gate');
   });
 
@@ -107,11 +138,11 @@ describe('no request of an application fails because of the gate', () => {
     expect(judgement, text).toBe('harmless');
   });
 
-  /** The gate of each of these seeds once did harm. */
+  /** The gate of each of these seeds once did harm, when seeds drew one route and one fault. */
   const ONCE_HARMFUL = [10, 14, 15, 34, 39, 54, 85];
 
   test.each(ONCE_HARMFUL)('with seed %i, apart from the risk of a first call', async (seed) => {
-    const { judgement, text } = await judged(drawScenario(seed));
+    const { judgement, text } = await judged(drawScenario(seed, {}));
     expect(judgement, text).not.toBe('harm');
   });
 });

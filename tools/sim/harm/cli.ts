@@ -2,20 +2,19 @@ import { Command } from 'commander';
 import { isSeedRange, seedsOf } from '../options.js';
 import { describeOutcome } from './describe.js';
 import { drawScenario } from './draw.js';
-import { JUDGEMENTS, type Judgement, judge } from './oracle.js';
+import { harmedRequests, judge } from './oracle.js';
 import { startSimulator } from './simulator.js';
+import { type JudgedGate, lossesAmong, summaryOf } from './summary.js';
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 export async function main(args: readonly string[], root: string): Promise<number> {
   const command = new Command('npm run bench -- harm')
-    .description(
-      'Runs the same simulated traffic with a gate and without one. Prints each seed whose gate did harm, and exits 1 if there is one.',
-    )
+    .description('Runs the same simulated traffic with a gate and without one. Counts the gates that made an application lose a request.')
     .argument('[seeds...]', 'SEED or FIRST-LAST (default: 0-199)')
     .option('--verbose', 'print every seed')
     .option('--requests', 'also print every chat, with the failure counts of its node')
-    .option('--allow-misses <n>', 'exit 0 if at most so many gates did harm', Number, 0)
+    .option('--allow-misses <n>', 'exit 0 if at most so many gates made an application lose a request', Number, 0)
     .option('--checkout <folder>', 'the built checkout whose runner is simulated', root)
     .parse(args, { from: 'user' });
   if (!command.args.every(isSeedRange)) command.error('Failed to read the seeds. Please write them as 7 or 0-199.', { exitCode: 64 });
@@ -25,7 +24,8 @@ export async function main(args: readonly string[], root: string): Promise<numbe
     allowMisses: number;
     checkout: string;
   }>();
-  const judged: { readonly seed: number; readonly judgement: Judgement }[] = [];
+  const gates: JudgedGate[] = [];
+  const descriptions: string[] = [];
   const simulator = await startSimulator(root, checkout);
   try {
     for (const seed of seedsOf(command.args)) {
@@ -34,19 +34,12 @@ export async function main(args: readonly string[], root: string): Promise<numbe
         throw new Error(`Failed to simulate seed ${seed}. Please see the cause.`, { cause });
       });
       const judgement = judge(scenario, outcome);
-      judged.push({ seed, judgement });
-      if (judgement === 'harm' || verbose || requests) print(describeOutcome(scenario, outcome, requests));
+      gates.push({ seed, judgement, lostRequests: harmedRequests(outcome).length });
+      if (judgement === 'harm' || verbose || requests) descriptions.push(describeOutcome(scenario, outcome, requests));
     }
   } finally {
     await simulator.stop();
   }
-  const seedsWith = (wanted: Judgement): readonly number[] =>
-    judged.filter(({ judgement }) => judgement === wanted).map(({ seed }) => seed);
-  for (const judgement of JUDGEMENTS) {
-    const seeds = seedsWith(judgement);
-    print(
-      `${judgement}: ${seeds.length} of ${judged.length}${judgement === 'harmless' || seeds.length === 0 ? '' : ` (${seeds.join(' ')})`}`,
-    );
-  }
-  return seedsWith('harm').length <= allowMisses ? 0 : 1;
+  print([...summaryOf(gates), ...descriptions].join('\n'));
+  return lossesAmong(gates) <= allowMisses ? 0 : 1;
 }

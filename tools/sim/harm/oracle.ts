@@ -66,7 +66,8 @@ function firstCooldownOf(scenario: Scenario, chats: readonly Chat[]): Cooldown |
   const start = chats.find(({ cooldowns }) => cooldowns.length > 0);
   if (start === undefined) return undefined;
   const isOfProvider = (member: string): boolean => start.cooldowns.includes(providerOf(member));
-  const works = (model: string): boolean => !scenario.behaviours?.some((behaviour) => appliesTo(behaviour, model, start.node, ''));
+  const faults = (scenario.behaviours ?? []).filter(({ member }) => isOfProvider(member));
+  const works = (model: string): boolean => !faults.some((behaviour) => appliesTo(behaviour, model, start.node, ''));
   const broken = start.calls.find(isError)?.member;
   const controls = uniqBy(
     chats.filter(({ from, model }) => from === 'gate' && model === broken),
@@ -80,7 +81,7 @@ function firstCooldownOf(scenario: Scenario, chats: readonly Chat[]): Cooldown |
       .slice(0, chats.indexOf(start) + 1)
       .filter(({ from, calls }) => from === 'gate' && calls.some(({ member }) => isOfProvider(member))),
     hasWorkingModel: modelsOf(scenario).filter(isOfProvider).some(works),
-    isOnlyOnNode: scenario.behaviours?.every(({ nodes }) => nodes?.length === 1 && nodeIdsOf(scenario).length > 1) === true,
+    isOnlyOnNode: faults.every(({ nodes }) => nodes?.length === 1 && nodeIdsOf(scenario).length > 1),
   };
 }
 
