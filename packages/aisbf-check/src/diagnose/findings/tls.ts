@@ -6,6 +6,12 @@ import type { FindingDefinition, Match } from './definition.js';
 const REISSUE_CHECK =
   'Reissue the certificate: OpenSSL rejects it ({problem}). The whole chain needs SHA-256 or better, and RSA keys of 2048 bits or more.';
 
+/** A client that rejects a certificate gets no response, so these findings match the same failures. */
+const LOST_CONNECTIONS = ['node-unreachable', 'node-comes-and-goes', 'balancer-unreachable'] as const;
+
+const COMPARE_INSTANCES =
+  'The instances behind the address of {place} may differ, unless the certificate was replaced during the run. Repeat the command below, or run it against each instance, and give all of them the certificate that works.';
+
 function offeredVersions({ failures }: Match): readonly string[] {
   const descriptions = failures.map((testCase) => factIfDefined`${testCase.cell.node} offers ${joinDistinct(testCase, 'value')}`);
   return unique(descriptions.filter((description) => description !== undefined));
@@ -22,10 +28,12 @@ export const certificateExpired = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   firstCheck: 'Renew {subject} on {places}, reload the server that uses it, and find out why its renewal did not run.',
+  outranks: LOST_CONNECTIONS,
   variants: {
     'every-node': { symptom: null },
     balancer: { layer: 'balancer', symptom: null },
     'several-places': { layer: 'network', symptom: null },
+    'some-connections': { title: 'Some connections to {place} get an expired certificate', firstCheck: COMPARE_INSTANCES },
   },
 } as const satisfies FindingDefinition;
 
@@ -52,10 +60,12 @@ export const certificateUntrusted = {
   fix: 'infrastructure',
   firstCheck:
     'Check whether {issuer} is your own authority: if so, declare it (tls.ca). If not, the server lacks an intermediate certificate or uses a self-signed one.',
+  outranks: LOST_CONNECTIONS,
   variants: {
     'every-node': { symptom: null },
     balancer: { layer: 'balancer', symptom: null },
     'several-places': { layer: 'network', symptom: null },
+    'some-connections': { title: 'Some connections to {place} get an untrusted certificate', firstCheck: COMPARE_INSTANCES },
     defect: { firstCheck: REISSUE_CHECK },
     'every-node-defect': { symptom: null, firstCheck: REISSUE_CHECK },
     'balancer-defect': { layer: 'balancer', symptom: null, firstCheck: REISSUE_CHECK },
@@ -77,10 +87,12 @@ export const certificateWrongName = {
   fix: 'infrastructure',
   firstCheck:
     'Compare the names in the certificate with the address of {places} in the cluster file; declare another name as tls.serverName.',
+  outranks: LOST_CONNECTIONS,
   variants: {
     'every-node': { symptom: null },
     balancer: { layer: 'balancer', symptom: null },
     'several-places': { layer: 'network', symptom: null },
+    'some-connections': { title: 'Some connections to {place} get a certificate for another name', firstCheck: COMPARE_INSTANCES },
   },
 } as const satisfies FindingDefinition;
 

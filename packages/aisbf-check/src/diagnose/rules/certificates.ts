@@ -1,9 +1,11 @@
+import { isEqual } from 'es-toolkit';
 import {
   casesOfCheck,
   dataNumber,
   dataString,
   didNotPass,
   failedWith,
+  groupedBy,
   isFailedCase,
   isOfCheck,
   plural,
@@ -13,6 +15,7 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
+import type { Destination } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
 import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
@@ -23,6 +26,7 @@ import {
   casesAffectedByNode,
   isBlockedByOtherFailure,
 } from '../facts/consequences.js';
+import { type MixedAddress, mixedAddresses } from '../facts/mixed-certificates.js';
 import { balancerSuspect, nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { showCertificateCommand } from '../phrases/follow-up.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
@@ -85,13 +89,16 @@ const CERTIFICATE_PROBLEMS: readonly CertificateProblem[] = [
   },
 ];
 
+/** The test of an address's certificate. The run need not have included it. */
+type Place = Pick<JudgedCase, 'cell'>;
+
 /** Returns who presents the certificate: a node, the balancer, or another environment (whose name is in `cell.part`). */
-const suspectOf = ({ cell }: JudgedCase): Suspect => {
+const suspectOf = ({ cell }: Place): Suspect => {
   if (cell.node !== undefined) return nodeSuspect(cell.node);
   return cell.entry === 'balancer' ? balancerSuspect : { factor: 'environment', level: cell.part ?? '' };
 };
 
-function variantFor(view: RunView, cases: readonly JudgedCase[]): Variant {
+function variantFor(view: RunView, cases: readonly Place[]): Variant {
   if (cases.every(({ cell }) => cell.node !== undefined)) return cases.length === probedNodesOf(view).length ? 'every-node' : undefined;
   return cases.every(({ cell }) => cell.entry === 'balancer') ? 'balancer' : 'several-places';
 }
@@ -102,7 +109,7 @@ const comparesHandshakes = (testCase: TestCase): boolean => testCase.node !== un
 const failedToConnect = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'no-answer', 'gateway-error', 'unexpected-status', 'balancer-failed');
 
-function effectsOfRejection(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] {
+function effectsOfRejection(view: RunView, cases: readonly Place[]): readonly JudgedCase[] {
   const nodes = cases.flatMap(({ cell }) => cell.node ?? []);
   const includesBalancer = cases.some(({ cell }) => cell.entry === 'balancer');
   const environmentCases = cases.filter(({ cell }) => cell.node === undefined && cell.entry === undefined);
@@ -143,9 +150,9 @@ function claimsFor(view: RunView, kind: CertificateProblem, cases: readonly Judg
 }
 
 /** The same certificate on several nodes makes one claim. If every HTTPS address presents it, the suspect is the whole cluster. */
-function claimsOfKind(view: RunView, kind: CertificateProblem): readonly Claim[] {
+function claimsOfKind(view: RunView, kind: CertificateProblem, explained: readonly string[]): readonly Claim[] {
   const certificateCases = casesOfCheck(view, 'tls').filter(({ cell }) => !comparesHandshakes(cell));
-  const failures = certificateCases.filter((testCase) => failedWith(testCase, kind.code));
+  const failures = certificateCases.filter((testCase) => failedWith(testCase, kind.code) && !explained.includes(testCase.id));
   const causes = unique(failures.map(kind.causeKeyOf));
   return causes.flatMap((cause) => {
     const cases = failures.filter((testCase) => kind.causeKeyOf(testCase) === cause);
@@ -158,7 +165,54 @@ function claimsOfKind(view: RunView, kind: CertificateProblem): readonly Claim[]
   });
 }
 
+function placeOf(to: Destination): Place {
+  if (to.kind === 'node') return { cell: { check: 'tls', node: to.id } };
+  return { cell: to.kind === 'balancer' ? { check: 'tls', entry: 'balancer' } : { check: 'tls', part: to.name } };
+}
+
+/** Returns the failures of the check `tls` at these addresses that make clients refuse to connect. */
+const rejectedCertificatesAt = (view: RunView, places: readonly Place[]): readonly JudgedCase[] =>
+  casesOfCheck(view, 'tls')
+    .filter((testCase) => failedWith(testCase, 'certificate-expired', 'certificate-wrong-name', 'certificate-untrusted'))
+    .filter((testCase) => places.some((place) => isEqual(suspectOf(place), suspectOf(testCase))));
+
+function claimsOfMixed(view: RunView, addresses: readonly MixedAddress[]): readonly Claim[] {
+  const [first] = addresses;
+  if (first === undefined) return [];
+  const places = addresses.map(({ to }) => placeOf(to));
+  const inspected = rejectedCertificatesAt(view, places);
+  const keys = new Set(addresses.flatMap(({ rejections }) => rejections.map(({ key }) => key)));
+  const wasRejected = ({ verdict }: JudgedCase): boolean => verdict.evidence.some((key) => keys.has(key));
+  // Other connections to the address work, so a failure without a rejected request has a cause of its own.
+  const effects = effectsOfRejection(view, places).filter(
+    (testCase) => !isFailedCase(testCase) || wasRejected(testCase) || isOfCheck(testCase, 'balancer-parity'),
+  );
+  if (inspected.length === 0 && !effects.some(wasRejected)) return [];
+  const suspects = places.map(suspectOf);
+  const place = joinNamesShort(suspects.map(({ level }) => level));
+  return [
+    makeClaim('certificates', {
+      finding: { id: first.rejections[0].id, variant: 'some-connections', refinement: variantFor(view, places), values: { place } },
+      suspects,
+      facts: [...addresses.flatMap(describeRejections), ...inspected.map(describeCertificate)],
+      next: showCertificateCommand(view, placeOf(first.to).cell),
+      explains: [...inspected, ...effects],
+    }),
+  ];
+}
+
+const describeRejections = ({ to, rejections }: MixedAddress): readonly string[] =>
+  [...groupedBy(rejections, ({ message }) => message)].map(
+    ([message, { length }]) => `${plural(length, 'request')} to ${suspectOf(placeOf(to)).level} failed with "${message}", and other TLS handshakes with it worked`,
+  );
+
 export const certificates: Rule = {
   id: 'certificates',
-  propose: (view) => CERTIFICATE_PROBLEMS.flatMap((kind) => claimsOfKind(view, kind)),
+  propose(view) {
+    const groups = groupedBy(mixedAddresses(view), ({ to, rejections }) => `${to.kind} ${rejections[0].id}`);
+    const ofMixed = [...groups.values()].flatMap((addresses) => claimsOfMixed(view, addresses));
+    const explained = ofMixed.flatMap(({ explains }) => explains);
+    const ofOthers = CERTIFICATE_PROBLEMS.flatMap((kind) => claimsOfKind(view, kind, kind.code === 'certificate-expires-soon' ? [] : explained));
+    return [...ofMixed, ...ofOthers];
+  },
 };
