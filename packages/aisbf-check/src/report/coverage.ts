@@ -60,7 +60,7 @@ function neighbourDatabaseCoverage(ctx: CheckContext, cases: readonly JudgedCase
   if (mysql === undefined || predatesNeighbourTest(ctx)) return [];
   return neighbours.flatMap(({ name, probe }) => {
     const area = `the database of ${name}`;
-    if (probe === undefined) return untestable(area, 'its entry under neighbours has no probe', 'shared-database');
+    if (probe === undefined) return untestable(area, 'that needs its probe under neighbours', 'shared-database');
     if (!allow.includes('spends')) return needsPermission(ctx.cluster, area, 'spends');
     const testCase = cases.find(({ cell }) => cell.part === partOfNeighbour(name));
     return testCase === undefined || hasResult(testCase) ? [] : untestable(area, testCase.verdict.reason, 'shared-database');

@@ -81,7 +81,7 @@ test.each<[string, readonly Edit[], string]>([
 test.each<[Partial<Cluster>, string]>([
   [{ allow: [] }, '--allow spends'],
   [{ allow: ['mutates'] }, '--allow spends'],
-  [{ neighbours: neighbours.map((neighbour) => omit(neighbour, ['probe'])) }, 'its entry under neighbours has no probe'],
+  [{ neighbours: neighbours.map((neighbour) => omit(neighbour, ['probe'])) }, 'that needs its probe under neighbours'],
 ])('a neighbour that may get no request is a gap: %j', (cluster, gap) => {
   expect(run(SHARED, cluster)).toEqual({ findings: [], status: undefined, gap, exitCode: 0 });
   expect(rerun({ checks, cluster }).sent.filter(({ factors }) => factors.environment !== undefined)).toEqual([]);
