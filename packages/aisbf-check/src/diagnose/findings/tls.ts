@@ -92,7 +92,7 @@ export const certificateWrongName = {
     'every-node': { symptom: null },
     balancer: { layer: 'balancer', symptom: null },
     'several-places': { layer: 'network', symptom: null },
-    'some-connections': { title: 'Some connections to {place} get a certificate for another name', firstCheck: COMPARE_INSTANCES },
+    'some-connections': { title: 'Some connections to {place} get the wrong certificate', firstCheck: COMPARE_INSTANCES },
   },
 } as const satisfies FindingDefinition;
 
