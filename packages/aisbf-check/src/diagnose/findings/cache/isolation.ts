@@ -37,7 +37,7 @@ export const prefixSharedWithEnvironment = {
         codes: ['state-in-ours'],
         explains: ({ cases }) => cases.filter(failsWith('prefixes-overlap')),
         facts: ({ failures }) => [
-          factIfDefined`two requests to ${joinDistinct(failures, 'environment')} each read a previously idle key under ${joinDistinct(failures, 'prefix')}`,
+          factIfDefined`in 2 of 2 tries, a request made ${joinDistinct(failures, 'environment')} read an otherwise unused key under ${joinDistinct(failures, 'prefix')}`,
           'nodes read cooldowns and disabled providers from such keys',
         ],
         next: ({ view, failures }) => scanKeysCommand(view, `${joinDistinct(failures, 'prefix') ?? ''}*provider*disabled*`),

@@ -144,7 +144,7 @@ export const nodeUsesAnotherCache = {
         where: (testCase) => hasDataField(testCase, 'faultyNode'),
         suspects: faultyNode,
         facts: ({ failures }) => [
-          factIfDefined`two requests to ${joinDistinct(failures, 'faultyNode')} each read a previously idle key under ${joinDistinct(failures, 'prefix')}`,
+          factIfDefined`in 2 of 2 tries, a request made ${joinDistinct(failures, 'faultyNode')} read an otherwise unused key under ${joinDistinct(failures, 'prefix')}`,
           reasonsOf(failures).join(', '),
         ],
         next: ({ view, failures }) => scanKeysCommand(view, factIfDefined`${joinDistinct(failures, 'prefix')}*` ?? ''),
