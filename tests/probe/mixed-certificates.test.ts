@@ -1,8 +1,8 @@
 import { once } from 'node:events';
+import { request } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { createServer as createHttpsServer } from 'node:https';
-import { request } from 'node:http';
 import { startFakeAisbf } from 'fake-aisbf';
 import { portOf } from 'fake-aisbf/net';
 import { afterAll, expect, onTestFinished, test } from 'vitest';

@@ -11,8 +11,10 @@ export const DENIAL_ADVICE: Readonly<Record<Denial, string>> = {
   'global-token-on-user-path':
     "The token is in auth.tokens of aisbf.json, so it counts as global and may not use a user's path. Call /api/v1, or remove a user's token from that list and restart.",
   'another-users-path': "Compare the name in the path with users.username of the token's owner. Case must match, also for an admin.",
-  'scope-lacks-api': 'This token may call only MCP, because its scope in user_api_tokens is `mcp`. Use a token whose scope is `api` or `both`.',
-  'scope-lacks-mcp': 'This token may not call MCP, because its scope in user_api_tokens is `api`, the default. Use a token whose scope is `mcp` or `both`.',
+  'scope-lacks-api':
+    'This token may call only MCP, because its scope in user_api_tokens is `mcp`. Use a token whose scope is `api` or `both`.',
+  'scope-lacks-mcp':
+    'This token may not call MCP, because its scope in user_api_tokens is `api`, the default. Use a token whose scope is `mcp` or `both`.',
   'authentication-off':
     "The node knows no user for this request. Check that auth.enabled is true in aisbf.json, and that the token is a user's.",
   'owner-missing': 'The token is in user_api_tokens, but its user_id has no row in users. Look for a deleted user, or a replica that lags.',

@@ -203,7 +203,8 @@ function claimsOfMixed(view: RunView, addresses: readonly MixedAddress[]): reado
 
 const describeRejections = ({ to, rejections }: MixedAddress): readonly string[] =>
   [...groupedBy(rejections, ({ message }) => message)].map(
-    ([message, { length }]) => `${plural(length, 'request')} to ${suspectOf(placeOf(to)).level} failed with "${message}", and other TLS handshakes with it worked`,
+    ([message, { length }]) =>
+      `${plural(length, 'request')} to ${suspectOf(placeOf(to)).level} failed with "${message}", and other TLS handshakes with it worked`,
   );
 
 export const certificates: Rule = {
@@ -212,7 +213,9 @@ export const certificates: Rule = {
     const groups = groupedBy(mixedAddresses(view), ({ to, rejections }) => `${to.kind} ${rejections[0].id}`);
     const ofMixed = [...groups.values()].flatMap((addresses) => claimsOfMixed(view, addresses));
     const explained = ofMixed.flatMap(({ explains }) => explains);
-    const ofOthers = CERTIFICATE_PROBLEMS.flatMap((kind) => claimsOfKind(view, kind, kind.code === 'certificate-expires-soon' ? [] : explained));
+    const ofOthers = CERTIFICATE_PROBLEMS.flatMap((kind) =>
+      claimsOfKind(view, kind, kind.code === 'certificate-expires-soon' ? [] : explained),
+    );
     return [...ofMixed, ...ofOthers];
   },
 };
