@@ -97,7 +97,7 @@ describe('the option config', () => {
     }
     lines.push(await get(node, undefined, '/api/rotations'), await get(node, undefined, 'providers'));
     node.behave({ kind: 'refuse' });
-    lines.push(await chatText(node.clientOptions('helpbot'), 'rotation/helpdesk').catch(inspect));
+    lines.push(await chatText(node.clientOptions('helpbot'), 'rotation/helpdesk').then(String, inspect));
     expect(lines.join('\n')).toContain('https://provider-1.invalid/v1');
     expect(inspect([lines, node.requests()], { depth: null, maxStringLength: null })).not.toMatch(/PRIVATE/i);
   });
