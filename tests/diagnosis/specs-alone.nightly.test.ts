@@ -6,6 +6,7 @@ import { omit, pick } from 'es-toolkit';
 import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
+import { sharedDatabase } from '../../packages/aisbf-check/src/checks/verify/shared-database/check.js';
 import { headlineOf } from '../../packages/aisbf-check/src/report/headline.js';
 import type { RunChecksOptions } from '../../packages/aisbf-check/src/run/run-checks.js';
 import { runSpecs } from '../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
@@ -212,6 +213,18 @@ describe('a dashboard change', () => {
     const run = await gate(withNeighbour({ entry, identities, require: ['specs', 'dashboard-session'] }));
     expect(summaryOf(run)).toEqual(['error: The dashboard behind the balancer does not use the shared database']);
     expect(run.view.cells.find(({ cell }) => cell.part === 'browser')?.verdict.status).toBe('fail');
+  });
+
+  test("is shared with a neighbour whose probe leads to a node on our database, and not with staging's on the same server", async () => {
+    const [staging] = parse(lab.clusterFile).neighbours;
+    const neighbours = [
+      staging,
+      { name: 'green', probe: { ...staging.probe, url: lab.nodes[0]?.url, identity: { ...staging.probe.identity, id: 'green' } } },
+    ];
+    const run = await gate(readmeFile({ neighbours }), { checks: [sharedDatabase] });
+    expect(summaryOf(run)).toEqual(['warning: Environment green writes to our database']);
+    expect(run.view.cells.find(({ cell }) => cell.part === 'neighbour-staging')?.verdict.status).toBe('pass');
+    expect(run.document.exitCode).toBe(0);
   });
 
   test('is proven by a usage row if the account may not read the request log', async () => {

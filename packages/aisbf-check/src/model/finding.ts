@@ -117,7 +117,7 @@ export interface Finding {
   readonly likely?: readonly LikelyCause[];
   /** What an operator should inspect first. */
   readonly firstCheck: string;
-  /** For differences between nodes that failed no request: the lines for the cluster file that accept exactly these. */
+  /** The lines for the cluster file that accept exactly this finding: a shared database, or differences between nodes that failed no request. */
   readonly acceptLines?: readonly string[];
   /** The command to run next. It is empty if no safe command shows the problem. */
   readonly next: string;

@@ -74,7 +74,7 @@ const finding = z.looseObject({
     .exactOptional()
     .describe('Up to three causes that the run could not distinguish, the most likely first.'),
   firstCheck: z.string(),
-  acceptLines: z.array(z.string()).exactOptional().describe('Lines for the cluster file that accept these differences between nodes.'),
+  acceptLines: z.array(z.string()).exactOptional().describe('Lines for the cluster file that accept this finding, if it may be intended.'),
   next: z.string().describe('The command to run next.'),
   checks: z.array(z.string()).describe('Checks with test cases that it explains.'),
   specs: z.array(z.string()).exactOptional().describe('Names of the specs that it explains.'),

@@ -98,7 +98,10 @@ export function reproduceCommand({ id }: Finding, run: RecordedRun): string | un
   return id === 'spec-unclear' || COMPARISON_FINDINGS.includes(id) ? undefined : reproduceRunCommand(run);
 }
 
-export const ACCEPT_ADVICE = 'If this difference is intended, add these acceptedDifferences to the cluster file:';
+export const acceptAdviceOf = ({ id }: Finding): string =>
+  id === 'database-shared-with-environment'
+    ? 'If this is intended, add this line under `waivers:` in the cluster file:'
+    : 'If this difference is intended, add these acceptedDifferences to the cluster file:';
 
 export const acceptTextOf = ({ acceptLines = [], waived }: Finding): string => (waived === null ? acceptLines.join('\n') : '');
 
@@ -145,7 +148,7 @@ export function renderFinding(finding: Finding, { style, width, brief = false, d
   if (reproduce !== undefined) addCommand('reproduce', reproduce);
   if (finding.waived !== null) add('waived', waivedText(finding.waived));
   if (acceptTextOf(finding) !== '') {
-    add('accept', ACCEPT_ADVICE);
+    add('accept', acceptAdviceOf(finding));
     // The lines are neither indented nor wrapped, so that they can be pasted.
     lines.push(acceptTextOf(finding));
   }

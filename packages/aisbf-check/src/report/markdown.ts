@@ -9,7 +9,7 @@ import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
 import { groupSimilarCases } from './failing-cases.js';
 import {
-  ACCEPT_ADVICE,
+  acceptAdviceOf,
   acceptTextOf,
   evidenceLines,
   explainedSpecLines,
@@ -61,7 +61,7 @@ function renderFinding(finding: Finding, document: Document): string {
     ...differencesMarkdown(differencesFor(document, finding)),
     [markdownRow(['', '']), markdownRow(['---', '---']), ...rows].join('\n'),
     ...(next === '' ? [] : ['Next:', markdownCode(next, 'sh')]),
-    ...(acceptTextOf(finding) === '' ? [] : [ACCEPT_ADVICE, markdownCode(acceptTextOf(finding), 'yaml')]),
+    ...(acceptTextOf(finding) === '' ? [] : [acceptAdviceOf(finding), markdownCode(acceptTextOf(finding), 'yaml')]),
   ].join('\n\n');
 }
 

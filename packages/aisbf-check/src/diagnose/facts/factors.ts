@@ -66,7 +66,9 @@ const PARTS_ABOUT_ALL_ENVIRONMENTS: readonly (string | undefined)[] = ['declared
 function environmentOf(testCase: JudgedCase): string | undefined {
   const namedByResult = dataString(testCase, 'environment');
   if (namedByResult !== undefined) return namedByResult;
-  const { part } = testCase.cell;
+  const { check, part } = testCase.cell;
+  // Most parts of this check are about our own database.
+  if (check === 'shared-database') return testCase.factors.environment;
   return PARTS_ABOUT_ALL_ENVIRONMENTS.includes(part) ? undefined : part;
 }
 

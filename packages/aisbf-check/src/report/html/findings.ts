@@ -7,7 +7,7 @@ import { fingerprintOf } from '../../model/fingerprint.js';
 import type { Assessment } from '../assessment.js';
 import { differenceTables } from '../differences/difference-html.js';
 import {
-  ACCEPT_ADVICE,
+  acceptAdviceOf,
   acceptTextOf,
   evidenceLines,
   explainedSpecLines,
@@ -66,7 +66,7 @@ function fieldsOf(finding: Finding, run: RecordedRun): readonly Field[] {
     next === '' ? undefined : ['next', command(next)],
     ['explain', command(`aisbf-check explain ${id}`)],
     reproduce === undefined ? undefined : ['reproduce', command(reproduce)],
-    acceptTextOf(finding) === '' ? undefined : ['accept', html`<p>${ACCEPT_ADVICE}</p>${command(acceptTextOf(finding))}`],
+    acceptTextOf(finding) === '' ? undefined : ['accept', html`<p>${acceptAdviceOf(finding)}</p>${command(acceptTextOf(finding))}`],
     waived === null ? undefined : ['waived', waivedText(waived)],
   ];
   return fields.filter((field) => field !== undefined);

@@ -55,6 +55,7 @@ test.each<[string, readonly Edit[], Partial<Cluster>]>([
 ])("a neighbour's row in our database is a warning %s", (_, edits, cluster) => {
   const { findings, ...others } = run(edits, cluster);
   expect(named(findings)).toEqual([WARNING]);
+  expect(findings[0]?.evidence.outside).toEqual({ failed: 0, of: 0 });
   expect(others).toEqual({ status: 'fail', gap: undefined, exitCode: 0 });
 });
 
@@ -112,7 +113,7 @@ test('a neighbour may be named like a part of the check', () => {
 });
 
 test('the printed waiver tolerates the finding, and is unused only after a pass', () => {
-  const waivers = [parse(/\{.*\}/.exec(run(SHARED).findings[0]?.firstCheck ?? '')?.[0] ?? '')];
+  const waivers = parse(run(SHARED).findings[0]?.acceptLines?.join('\n') ?? '');
   expect(run(SHARED, { waivers }).findings).toMatchObject([{ waived: { reason: 'shared on purpose' } }]);
   expect(run(SEPARATE, { waivers }).findings).toMatchObject([{ id: 'waiver-unused' }]);
   expect(run(SHARED, { waivers, allow: [] }).findings).toEqual([]);

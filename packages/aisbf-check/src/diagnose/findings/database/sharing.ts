@@ -13,7 +13,6 @@ import {
   tokenAcceptanceCases,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { utcDateOf } from '../../../model/reprieve.js';
 import { hasNode, isTokenProbe, userTokenProbes } from '../../facts/case-kinds.js';
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { passesOnMostNodes } from '../../facts/node-comparisons.js';
@@ -216,8 +215,6 @@ export const dashboardOnAnotherDatabase = {
   },
 } as const satisfies FindingDefinition;
 
-const WAIVER_DAYS = 365;
-
 export const databaseSharedWithEnvironment = {
   id: 'database-shared-with-environment',
   title: 'Environment {suspect} writes to our database',
@@ -226,18 +223,10 @@ export const databaseSharedWithEnvironment = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck:
-    "Compare `database` in the aisbf.json of {suspect}'s nodes with ours, and give them a database of their own. If both share it on purpose, as blue and green do, add this under `waivers` in the cluster file: {waiver}",
+    "Compare `database` in the aisbf.json of {suspect}'s nodes with ours, and give them a database of their own. Blue and green deployments share one on purpose, and need only a waiver.",
   detect: {
     component: 'environment',
     codes: ['neighbour-writes-here'],
     facts: ({ failures }) => [...reasonsOf(failures), 'environments on one database share users, tokens, usage and disabled providers'],
-  },
-  values: {
-    waiver({ view, suspects }) {
-      const expires = new Date(view.record.started.at);
-      expires.setUTCDate(expires.getUTCDate() + WAIVER_DAYS);
-      const names = JSON.stringify(suspects.map(({ level }) => level));
-      return `{ finding: database-shared-with-environment, culprits: ${names}, reason: shared on purpose, expires: ${utcDateOf(expires)} }`;
-    },
   },
 } as const satisfies FindingDefinition;
