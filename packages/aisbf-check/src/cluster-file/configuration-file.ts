@@ -20,7 +20,7 @@ export interface ConfigurationFile<T> extends Omit<ValueSources, 'folder'> {
   /** The name of the file in messages, such as `fleet file`. */
   readonly name: string;
   /** The help page that describes the file's keys, as in `aisbf-check explain PAGE`. */
-  readonly page?: string | undefined;
+  readonly page: string;
   readonly schema: (shared: SharedLeaves) => z.ZodType<T>;
 }
 

@@ -42,13 +42,15 @@ export function formatProblem(problem: Problem, clusterFile: string): string {
 const MAX_LISTED = 100;
 
 export function describeProblems(
-  { file, name, page }: { readonly file: string; readonly name: string; readonly page?: string | undefined },
+  { file, name, page }: { readonly file: string; readonly name: string; readonly page: string },
   problems: readonly Problem[],
 ): string {
   const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
   const pronoun = problems.length === 1 ? 'it' : 'them';
   const lines = problems.slice(0, MAX_LISTED).map((problem) => `  ${formatProblem(problem, file)}`);
   if (problems.length > MAX_LISTED) lines.push(`  and ${problems.length - MAX_LISTED} more`);
-  const help = page === undefined ? '' : ` (aisbf-check explain ${page} describes every key)`;
-  return [`Failed to read the ${name} ${file}: ${count}. Please correct ${pronoun}${help}.`, ...lines].join('\n');
+  return [
+    `Failed to read the ${name} ${file}: ${count}. Please correct ${pronoun} (aisbf-check explain ${page} describes every key).`,
+    ...lines,
+  ].join('\n');
 }

@@ -55,5 +55,5 @@ export type Scenario = z.infer<typeof scenarioSchema> & { readonly path: string 
  * @throws if the file is invalid. The message lists every mistake with its line and column.
  */
 export async function readScenario(path: string): Promise<Scenario> {
-  return { ...(await readDataFile(path, 'scenario', scenarioSchema, 'lab-keys')), path };
+  return { ...(await readDataFile(path, 'scenario', scenarioSchema)), path };
 }
