@@ -69,6 +69,19 @@ test('a reset keeps a delayed reply out of the cache, and restarts no node', asy
   expect(await ask(lab, 'Slowly')).toContain('Next test.');
 });
 
+test('a reset also waits for a chat that has not reached its provider yet', async ({ lab }) => {
+  const node = lab.node('eu-2');
+  // The node looks into the cache before it calls the provider.
+  node.wires.redis.delay(400);
+  const underWay = ask(lab, 'Slowly');
+  await expect.poll(() => node.wires.client.unanswered).toBe(1);
+  const resetting = lab.reset();
+  await underWay.finally(() => node.wires.redis.revert());
+  await resetting;
+  await lab.upstreams.script([{ text: 'Next test.' }]);
+  expect(await ask(lab, 'Slowly')).toContain('Next test.');
+});
+
 test('the command follows changed and new specs, and keeps the rules of the script', async ({ lab }) => {
   const logged: string[] = [];
   const save = (name: string, text: string) => writeFile(join(folder, 'specs', name), text);

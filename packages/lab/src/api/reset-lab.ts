@@ -22,7 +22,7 @@ const SETTLE_MS = 150;
 /** A frozen node never responds. */
 const ROUND_TRIP_TIMEOUT_MS = 2000;
 /** A client that keeps sending during the reset must not hold it up for ever. */
-const MAX_SETTLE_ROUNDS = 10;
+const MAX_SETTLE_MS = 5000;
 
 const failuresAtLastReset = new WeakMap<Lab, number>();
 
@@ -51,11 +51,13 @@ async function finishDelayedChats({ internals: { providerSettings } }: Lab, node
   const ended = await providerSettings.endDelays();
   // With a delay in the script, a chat may still be on its way to a provider.
   if (ended === 0 && providerSettings.script.every(({ delayMs }) => delayMs === undefined)) return;
-  for (let round = 0; round < MAX_SETTLE_ROUNDS; round += 1) {
-    // The round trip makes the wait longer for a busy node.
+  const deadline = performance.now() + MAX_SETTLE_MS;
+  while (performance.now() < deadline) {
+    // Nothing shows a chat whose client has given up. The round trip makes the wait for it longer on a busy node.
     await Promise.all(nodes.map(({ url }) => send(`${url}/`, { timeoutMs: ROUND_TRIP_TIMEOUT_MS }).catch(noop)));
     await sleep(SETTLE_MS);
-    if ((await providerSettings.endDelays()) === 0) return;
+    const isClientWaiting = nodes.some(({ wires }) => wires.client.unanswered + wires.balancer.unanswered > 0);
+    if ((await providerSettings.endDelays()) === 0 && !isClientWaiting) return;
   }
 }
 

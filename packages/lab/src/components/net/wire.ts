@@ -47,6 +47,8 @@ export interface WireOptions {
 export interface StartedTcpFaultProxy extends TcpFaultProxy, Interceptable {
   /** The number of connections accepted so far. */
   readonly connections: number;
+  /** The number of open connections on which the client has sent data, and the target has sent none since. */
+  readonly unanswered: number;
   /** Sends new connections to another address, and resets the open ones. */
   retarget(to: Endpoint): void;
   close(): Promise<void>;
@@ -70,6 +72,7 @@ class FaultProxyServer implements StartedTcpFaultProxy {
   readonly #listen: string;
   readonly #toxics = new NetworkFaults();
   readonly #sockets = new Set<Socket>();
+  readonly #unanswered = new Set<Socket>();
   #to: Endpoint;
   #port = 0;
   #accepted = 0;
@@ -96,6 +99,10 @@ class FaultProxyServer implements StartedTcpFaultProxy {
 
   get connections(): number {
     return this.#accepted;
+  }
+
+  get unanswered(): number {
+    return this.#unanswered.size;
   }
 
   async listen(port: number): Promise<void> {
@@ -209,6 +216,9 @@ class FaultProxyServer implements StartedTcpFaultProxy {
     // Counts the response bytes since the client last sent data.
     let responseBytes = 0;
     client.on('data', () => (responseBytes = 0));
+    client.on('data', () => this.#unanswered.add(client));
+    client.once('close', () => this.#unanswered.delete(client));
+    target.on('data', () => this.#unanswered.delete(client));
     const isLost = (bytes: number): boolean => {
       responseBytes += bytes;
       return responseBytes > this.#toxics.longestResponse;
