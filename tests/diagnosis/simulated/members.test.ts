@@ -41,6 +41,13 @@ describe('a healthy suite', () => {
     expect(Math.abs(gateChats.length / plannedChats - 1)).toBeLessThan(0.1);
   });
 
+  test('of three routes costs their own chats, the control chats, and one cached reply for each node', async () => {
+    const rotations = { shop: { 'oak/a': 10, 'elm/b': 5 }, desk: { 'elm/b': 10, 'fir/c': 5 }, code: { 'fir/c': 10, 'oak/a': 5 } };
+    const routes = Object.keys(rotations).map((id) => ({ id, model: `rotation/${id}`, identities: ['admin'] }));
+    const { exitCode, gateChats } = await simulator.run({ rotations, specs: [], balancer: 'plain', file: { routes } });
+    expect({ exitCode, chats: gateChats.length }).toEqual({ exitCode: 0, chats: 3 * 4 + 3 * 3 + 3 });
+  });
+
   test('needs few resets of a preferred member that looks like its spare', async () => {
     expect((await gate(WITH_SPARE, 20)).calls.length).toBeLessThanOrEqual(115);
   });
