@@ -74,7 +74,7 @@ async function compare(count, cells, delayMs) {
   }
 }
 
-const PER_RESPONSE_HEADS = ['nodes x test cases', 'start', 'of the loop', 'CPU for a response', 'of the loop', 'ratio'];
+const PER_RESPONSE_HEADS = ['nodes x tests', 'start', 'of the loop', 'CPU for a response', 'of the loop', 'ratio'];
 
 /** The start is a run with one test case on two nodes. */
 async function perResponse(count, cells, delayMs) {

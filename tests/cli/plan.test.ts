@@ -28,7 +28,7 @@ test.each(['diagnose', 'gate'])('%s --plan sends no request, writes no file and 
   expect(ran.stdout).toMatch(/healthy run +about \d+ requests, 1 chat\n +upper bound +at most \d+ requests/);
   expect(ran.stdout).toContain('The run adds no max_tokens to chats');
   expect(ran.stdout).toContain('is detected when the run starts');
-  expect(ran.stdout).toContain('budget: 0 completions, 2 cost; the plan may need more completions');
+  expect(ran.stdout).toContain('budget: 0 chats, 2 cost; the plan may need more chats');
   expect(ran.stdout).toMatch(/\d tokens, cost 0\.0\d+/);
   expect((await place.run(command, '--plan', '--all')).stdout).toContain('route-matrix/n1/ops/r/direct/-');
   expect(server.requests).toHaveLength(0);

@@ -32,6 +32,6 @@ test('judge reports a truncated record in its first line', async () => {
   // A killed run leaves a partial last line and no end event.
   await writeFile(path, `${lines.slice(0, after).join('\n')}\n${lines[after]?.slice(0, 40)}`);
   const ran = await place.run('judge', 'run.ndjson');
-  expect(ran.stdout.split('\n')[0]).toMatch(/^TRUNCATED {2}The run record is incomplete: the run was killed\. \d+ of \d+ test cases have/);
+  expect(ran.stdout.split('\n')[0]).toMatch(/^TRUNCATED {2}The run record is incomplete: the run was killed\. \d+ of \d+ tests have/);
   expect(JSON.parse((await place.run('judge', 'run.ndjson', '--json')).stdout)).toMatchObject({ truncated: true });
 });

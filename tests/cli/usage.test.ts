@@ -27,11 +27,8 @@ describe('a usage error exits 64 with a suggestion and empty stdout', () => {
     [['gate', '--node', 'nort'], 'did you mean north?'],
     [['diagnose', '--route', 'chat-defualt'], 'did you mean chat-default?'],
     [['gate', '--identity', 'opps'], 'did you mean ops?'],
-    [
-      ['diagnose', '--check', 'node-health', '--route', 'chat-default'],
-      'no test case is left with --check node-health --route chat-default',
-    ],
-    [['gate', '--check', 'node-health', '--skip', 'node-health'], 'no test case is left'],
+    [['diagnose', '--check', 'node-health', '--route', 'chat-default'], 'no test is left with --check node-health --route chat-default'],
+    [['gate', '--check', 'node-health', '--skip', 'node-health'], 'no test is left'],
   ])('%j is rejected before any probe', async (words, said) => {
     await using place = await aWorkspace();
     const nodes = 'nodes:\n  - { id: north, url: "http://127.0.0.1:9" }\n';

@@ -27,7 +27,7 @@ async function quickGate(lab: Pick<Lab, 'clusterFile' | 'env'>, settings: object
   return { ...document, requests, stderr, text: judged.stdout.replace(/\s+/g, ' '), laterChecks };
 }
 
-const LEFT_OUT = /security and intermittent failures \(--quick skipped \d+ test cases\)/;
+const LEFT_OUT = /security and intermittent failures \(--quick skipped \d+ tests\)/;
 
 test('a healthy lab passes with at most 150 requests, and the report says what was skipped', async ({ lab }) => {
   const { exitCode, findings, spent, requests, stderr, text } = await quickGate(lab);
@@ -52,7 +52,7 @@ test.for([
   const { exitCode, findings, text, laterChecks } = await quickGate(lab);
   expect(exitCode).toBe(1);
   expect(findings[0]).toMatchObject({ symptom, culprits: [{ level: on }] });
-  expect(text).toMatch(/security.* \(--quick skipped \d+ test cases\)/);
+  expect(text).toMatch(/security.* \(--quick skipped \d+ tests\)/);
   expect(laterChecks.filter((check) => stageOf({ check }) === 'audit')).toEqual([]);
   if (fault === 'token-scope-mcp') expect(laterChecks).toEqual([]);
 });

@@ -6,5 +6,5 @@ import { expect, it } from 'vitest';
 it('the benchmark scale runs on a tiny input', async () => {
   const script = join(import.meta.dirname, '../../scripts/bench-scale.mjs');
   const { stdout } = await execaNode(script, ['--nodes', '2', '--routes', '2', '--shards', '2']);
-  expect(stdout).toMatch(/2 shards merged: 6 test cases.*; pass$/);
+  expect(stdout).toMatch(/2 shards merged: 6 tests.*; pass$/);
 });

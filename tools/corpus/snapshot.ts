@@ -7,7 +7,7 @@ const namesOf = (suspects: readonly Suspect[]): string => suspects.map(({ factor
 /** A finding can explain hundreds of test cases, so their ids are stored as a count and a hash. */
 function digestOf(caseIds: readonly string[]): string {
   const hash = createHash('sha256').update(caseIds.toSorted().join('\n')).digest('hex').slice(0, 8);
-  return `${caseIds.length} test cases (${hash})`;
+  return `${caseIds.length} tests (${hash})`;
 }
 
 /**

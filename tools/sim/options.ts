@@ -7,7 +7,7 @@ next odd seed the same cluster with one fault. Prints each wrong result, and exi
 The default is 0-199.
 
   --verbose     print every gate with its findings
-  --requests    also print every request, and every test case that did not pass
+  --requests    also print every request, and every test that did not pass
   --allow-misses N  exit 0 if at most N results are wrong
   --timeout 5m  give each gate this time-out instead of its default
   --mechanisms  show that the seed of each mechanism of the runner is worse without it

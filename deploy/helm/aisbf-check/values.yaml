@@ -47,7 +47,7 @@ gate:
 metrics:
   # http://pushgateway.monitoring:9091, or http://me:$(PUSH_PASSWORD)@... with that variable in existingSecret.
   pushgateway: ""
-  # false: without the series of single test cases.
+  # false: without the series of single tests.
   testCases: true
 
 # Records, reports and the history of the nightly runs.

@@ -24,7 +24,7 @@ function growYoungGeneration() {
   setFlagsFromString('--semi-space-growth-factor=1');
 }
 
-/** From so many test cases on, V8's defaults save a quarter of the CPU time for 25 MB. */
+/** From so many tests on, V8's defaults save a quarter of the CPU time for 25 MB. */
 const MANY_CASES = 3000;
 const isNode20 = process.versions.node.startsWith('20.');
 

@@ -151,7 +151,7 @@ describe('a provider that fails', () => {
     for (const node of nodes) node.behave({ kind: 'same-text', text: '' }, 'alpha');
     expect(await diagnose(nodes, { routes: [route('rotation:chat')] })).toMatchObject({
       exitCode: 1,
-      titles: ['Provider alpha returns empty completions on every node'],
+      titles: ['Provider alpha returns empty replies on every node'],
     });
   });
 });

@@ -21,5 +21,5 @@ test('simulated gates pass on healthy clusters, and name only the broken compone
 test('on a busy cluster, optional tests give way to the time-out', async () => {
   const { all } = await simulate('--timeout', '6m', '--verbose', '880202');
   expect(all).toMatch(/^1 healthy: all right.*reached the time-out: 0/ms);
-  expect(all).toMatch(/not tested: security and intermittent failures \(--timeout skipped \d+ test cases\)/);
+  expect(all).toMatch(/not tested: security and intermittent failures \(--timeout skipped \d+ tests\)/);
 });

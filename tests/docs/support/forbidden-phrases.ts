@@ -36,7 +36,7 @@ export const FORBIDDEN: readonly ForbiddenPhrase[] = [
 
 /** These words are forbidden only in pages, because the code uses them as names. */
 export const FORBIDDEN_IN_PAGES: readonly ForbiddenPhrase[] = [
-  { phrase: /\bcells?\b/i, instead: 'test case, result' },
+  { phrase: /\bcells?\b/i, instead: 'test, result' },
   { phrase: /\bgarbage\b/i, instead: 'truncated, corrupted or malformed' },
   { phrase: /\bask(?:s|ed|ing)?\b/i, instead: 'request, send, probe' },
   { phrase: /\banswer(?:s|ed|ing)?\b/i, instead: 'response, respond' },

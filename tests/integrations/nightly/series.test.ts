@@ -43,7 +43,7 @@ it('a lab with the same name, a filtered run and a replay do not affect the hist
   const narrowed = await run('nightly', '--node', 'n1', '--check', 'node-models');
   expect(narrowed).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(/^page reports\/tiny-check-node-models-node-n1\.html$/m) });
   const replayed = await run('replay', join('reports', record));
-  expect(replayed).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/^replaying \d+ test cases? on tiny at 127\.0\.0\.1:/m) });
+  expect(replayed).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/^replaying \d+ tests? on tiny at 127\.0\.0\.1:/m) });
 
   expect([await page(), receivers.received.length]).toEqual([before, sent]);
   const { stdout } = await run('history');

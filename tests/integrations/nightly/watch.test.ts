@@ -65,7 +65,7 @@ test('watch stops when the budget of the cluster file or its time limit is used 
   const file = tinyClusterFile([node]);
   await workspace.write('aisbf-check.yaml', `${file}budget: { requests: 5 }\n`);
   const spent = await workspace.run('watch', '--every', '1s', '--check', 'node-health');
-  expect(spent.stderr).toMatch(/^\d+ runs?, 5 requests, 0 completions$/m);
+  expect(spent.stderr).toMatch(/^\d+ runs?, 5 requests, 0 chats$/m);
   expect(node.requests).toHaveLength(5);
   await workspace.write('aisbf-check.yaml', file);
   expect(await workspace.run('watch', '--every', '5s', '--for', '1s')).toMatchObject({

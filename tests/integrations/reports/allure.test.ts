@@ -155,7 +155,7 @@ describe('Allure results of gate', () => {
     expect(counts.fail).toBeGreaterThan(0);
     expect(results.get('route-matrix/n1/ops/r/direct/-')).toMatchObject({
       status: 'skipped',
-      statusDetails: { message: expect.stringContaining('testing a route requires a completion') },
+      statusDetails: { message: expect.stringContaining('testing a route requires a chat') },
     });
     expect(ran.stderr).toContain('Allure results in allure');
     const everything = everythingIn(workspace.folder) + ran.stdout + ran.stderr;

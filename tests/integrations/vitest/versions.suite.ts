@@ -168,7 +168,7 @@ export function testPluginIn(version: VitestVersion): void {
       output += String(data);
     });
     const waitFor = (pattern: RegExp) => expect.poll(() => output, { timeout: 100_000 }).toMatch(pattern);
-    await waitFor(/aisbf-check: \d+ requests, 0 completions, [\d.]+ s\n/);
+    await waitFor(/aisbf-check: \d+ requests, 0 chats, [\d.]+ s\n/);
     await waitFor(/for file changes/);
     expect(output).not.toContain('a > on n1');
     await project.write('specs/a.yaml', `${first}- { name: b, request: GET /b }`);

@@ -53,9 +53,9 @@ describe.for<[string, TestOutcome, TestOutcome[], number, string[]]>([
 });
 
 describe.for<[string, TestOutcome[], string]>([
-  ['passes if all its test cases pass', [PASSED, PASSED], 'flaky: passed on retry 1'],
-  ['fails if one of its test cases fails', [PASSED, FAILED_AGAIN], 'wrong'],
-  ['fails if it has no test case', [], 'wrong'],
+  ['passes if all its tests pass', [PASSED, PASSED], 'flaky: passed on retry 1'],
+  ['fails if one of its tests fails', [PASSED, FAILED_AGAIN], 'wrong'],
+  ['fails if it has no test', [], 'wrong'],
 ])('the retry of a finding', async ([title, retried, line]) => {
   const { tests } = await collect(() =>
     defineFindingTest({ name: 'a', outcome: FAILED, cases: retried.map(() => id) }, async () => retried),

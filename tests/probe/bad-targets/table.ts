@@ -29,11 +29,11 @@ export function renderTable(checks: readonly string[], results: Results): string
 Written by \`npx vitest run tests/probe/bad-targets -u\`; the same test, without \`-u\`, fails where this page is out of date.
 
 Every check runs against a cluster whose nodes, balancer and neighbours all respond like this: the table. It runs once more against one that responds
-like this to chats only. No test case passes on such a response, nothing crashes, and the error names the defect.
+like this to chats only. No test passes on such a response, nothing crashes, and the error names the defect.
 
 ${badTargets.map(({ name, met }, index) => `${index + 1}. ${name}: ${met.join(', ')}`).join('\n')}
 
-\`✗\` fail · \`?\` unknown · \`–\` skipped, with its reason · empty: no test case of the check depends on such a response
+\`✗\` fail · \`?\` unknown · \`–\` skipped, with its reason · empty: no test of the check depends on such a response
 
 | | ${numbers.join(' | ')} |
 |---|${numbers.map(() => '---|').join('')}

@@ -147,8 +147,8 @@ test.each([
   ['servedBy: [beta]', completion({ content: 'a' }), 'fail', 'got a route that may also reach alpha'],
   ['maxTokens: 5', completion({ content: 'a' }, { usage: { total_tokens: 6 } }), 'fail', 'expected at most 5 tokens, got 6'],
   ['maxTokens: 5', completion({ content: 'a' }), 'unknown', 'the response reports no usage'],
-  ['refused: true', completion({ content: 'a' }), 'fail', 'expected a refusal, got 200 with a completion'],
-  ['status: 200', completion({ content: '' }), 'fail', 'expected a completion, got 200'],
+  ['refused: true', completion({ content: 'a' }), 'fail', 'expected a refusal, got 200 with a chat reply'],
+  ['status: 200', completion({ content: '' }), 'fail', 'expected a chat reply, got 200'],
 ])('a chat with %s', async (expectation, reply, status, reason) => {
   const spec = `- { name: chat, as: ops, chat: { model: alpha/m, prompt: hi }, expect: { ${expectation} } }`;
   const { results, exitCode } = await runSpecs(spec, () => reply, { allow: ['spends'] });

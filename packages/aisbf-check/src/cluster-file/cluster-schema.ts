@@ -84,7 +84,7 @@ const expectation = z.strictObject({
 const budget = z
   .strictObject({
     requests: optional(nonNegativeInteger).describe('Maximum number of requests in a run.'),
-    completions: optional(nonNegativeInteger).describe('Maximum number of completions in a run.'),
+    completions: optional(nonNegativeInteger).describe('Maximum number of chats in a run.'),
     tokens: optional(nonNegativeInteger).describe('Maximum number of tokens (usage.total_tokens) in a run.'),
     cost: optional(moneyAmount).describe('Maximum cost of a run, in the currency of costPerMillionTokens.'),
     costPerMillionTokens: optional(moneyAmount).describe('The highest price of a million tokens on any route.'),
@@ -316,7 +316,7 @@ export function clusterSchema(sources: ValueSources) {
       .array(z.enum(['mutates', 'spends', 'harm']))
       .default([])
       .describe(
-        'Permissions beyond reading. spends: completions. mutates: changes as the test user. harm: repeated calls to a failing provider.',
+        'Permissions beyond reading. spends: chats. mutates: changes as the test user. harm: repeated calls to a failing provider.',
       ),
     require: optional(z.array(idSchema)).describe(
       'Ids of checks that must have a result. Default: all that the permissions allow. A list replaces the default, except that [specs] alone adds your specs to it.',

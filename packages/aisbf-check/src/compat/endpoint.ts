@@ -13,7 +13,7 @@ export type State<T> =
   | { readonly kind: 'known'; readonly value: T; readonly evidence: readonly string[] }
   /* The probes in `ask` must still be sent. */
   | { readonly kind: 'pending'; readonly ask: readonly ProbeRequest[] }
-  /* The value could not be read. The test case should return the result in `verdict`. */
+  /* The value could not be read. The test should return the result in `verdict`. */
   | { readonly kind: 'lost'; readonly verdict: TestResult };
 
 /** Runs a generator as far as the responses in `seen` allow, and returns the state that it reached. */

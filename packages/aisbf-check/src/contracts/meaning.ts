@@ -39,7 +39,7 @@ const meaning = (code: ChatMeaning['code'], reachedProvider: boolean, detail: st
 const meaningOfValidCompletion = (isUsefulCompletion: boolean, fields: Partial<ChatMeaning>): ChatMeaning =>
   isUsefulCompletion
     ? meaning('completed', PROVIDER_CALLED, 'completed', fields)
-    : meaning('upstream-garbled', PROVIDER_CALLED, 'the completion has no text and no tool call, and does not say why', {
+    : meaning('upstream-garbled', PROVIDER_CALLED, 'the reply has no text and no tool call, and does not say why', {
         ...fields,
         isEmpty: true,
       });
@@ -83,7 +83,7 @@ function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
     return meaning(
       'garbage',
       PROVIDER_CALLED,
-      response.json === undefined ? 'the body is not JSON' : `the body is not a completion${where}`,
+      response.json === undefined ? 'the body is not JSON' : `the body is not a chat reply${where}`,
     );
   }
   const provider = servedBy(response.json);

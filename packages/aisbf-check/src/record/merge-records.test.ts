@@ -117,7 +117,7 @@ describe('three shards', () => {
     const { view, document } = assessed(mergeRecords([first, third]));
     const testCases = second.planned?.cells.length ?? 0;
     expect(document).toMatchObject({ exitCode: 2, verdict: 'unknown', findings: [], missingShards: [{ missing: [2], of: 3, testCases }] });
-    expect(renderShort(view, document)).toMatch(`INCOMPLETE Shard 2 of 3 is missing: ${testCases} test cases have no result.`);
+    expect(renderShort(view, document)).toMatch(`INCOMPLETE Shard 2 of 3 is missing: ${testCases} tests have no result.`);
   });
 
   const changed = (change: Partial<RunRecord['started']>): RunRecord => ({ ...second, started: { ...second.started, ...change } });

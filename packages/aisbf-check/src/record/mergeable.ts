@@ -19,11 +19,11 @@ function differenceOf({ started: a, planned: plannedA }: RunRecord, { started: b
   if (a.shard?.run !== b.shard?.run) return 'their seeds differ, so they come from different runs';
   if (a.shard?.of !== b.shard?.of) return `one run has ${a.shard?.of} shards and the other ${b.shard?.of}`;
   if (JSON.stringify(a.checks) !== JSON.stringify(b.checks)) return 'their checks differ';
-  if (JSON.stringify(a.selection) !== JSON.stringify(b.selection)) return 'they select different test cases';
+  if (JSON.stringify(a.selection) !== JSON.stringify(b.selection)) return 'they select different tests';
   // The number of test cases depends on the contract.
   const [totalA, totalB] = [plannedA?.share?.of, plannedB?.share?.of];
   if (totalA !== undefined && totalB !== undefined && totalA !== totalB)
-    return `one run has ${totalA} test cases and the other ${totalB}, perhaps because they detected different contracts`;
+    return `one run has ${totalA} tests and the other ${totalB}, perhaps because they detected different contracts`;
   // The path of the cluster file may differ between machines.
   const [clusterA, clusterB] = [a.cluster, b.cluster].map(
     (cluster): Readonly<Record<string, unknown>> => omit(cluster, ['file', 'pathDigest']),

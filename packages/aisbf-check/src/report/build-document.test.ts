@@ -56,7 +56,7 @@ describe('the document', () => {
     const { checks } = buildDocument(viewOf([cache, ...open]), none, options);
     const reasons = Object.fromEntries(checks.map(({ id, reason }) => [id, reason]));
     expect(reasons).toEqual({
-      'shared-cache': 'sends completions: add --allow spends',
+      'shared-cache': 'sends chats: add --allow spends',
       'node-health': 'b',
       'not-here': 'no subject is declared',
     });

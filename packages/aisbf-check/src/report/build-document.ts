@@ -42,7 +42,7 @@ function overallVerdict(exitCode: 0 | 1 | 2, { findings }: Diagnosis): Document[
   return exitCode === 0 && findings.some(({ waived }) => waived === null) ? 'warn' : VERDICT_BY_EXIT_CODE[exitCode];
 }
 
-const SIDE_EFFECTS: Readonly<Record<string, string>> = { spends: 'sends completions', mutates: 'writes test data' };
+const SIDE_EFFECTS: Readonly<Record<string, string>> = { spends: 'sends chats', mutates: 'writes test data' };
 
 function withPermissionHint(summary: CheckSummary, view: RunView, checks: readonly Check[]): CheckSummary {
   const check = checks.find(({ id }) => id === summary.id);

@@ -55,7 +55,7 @@ function summaryOf(view: RunView, id: string, checks: readonly Check[]): CheckSu
   const notApplicableReason = reasonInPlan ?? commonestReason(cases, 'not-applicable');
   if (notApplicableReason !== null) return { id, verdict: 'not-applicable', cells: counts, reason: notApplicableReason };
   if (isLeftOut(view.record, id)) return { id, verdict: 'not-evaluated', cells: counts, reason: 'skipped by --quick', hasRemedy: true };
-  const skipReason = planned === undefined ? 'the run ended before this check was planned' : 'none of its test cases is selected';
+  const skipReason = planned === undefined ? 'the run ended before this check was planned' : 'none of its tests is selected';
   return { id, verdict: 'not-evaluated', cells: counts, reason: skipReason, hasRemedy: false };
 }
 

@@ -108,7 +108,7 @@ function identityCoverage({ record: { planned, started } }: RunView): readonly N
   return [
     {
       area: EVERY_IDENTITY,
-      declare: `budget of ${started.cluster.budget?.completions} completions`,
+      declare: `budget of ${started.cluster.budget?.completions} chats`,
       example: `budget: { completions: ${completionsNeeded} }`,
       remedy: null,
     },
@@ -121,7 +121,7 @@ function budgetCoverage(view: RunView): readonly NotCovered[] {
   return [...groupedBy(leftOut, ({ cell }) => cell.check)]
     .filter(([check]) => !isStoreUntested(view, check))
     .map(([check, { length }]) => ({
-      area: `${plural(length, 'test case')} of the check ${check}`,
+      area: `${plural(length, 'test')} of the check ${check}`,
       declare: 'the budget is too small',
       example: toolCommand(view.ctx.cluster, 'gate --plan'),
       remedy: null,
@@ -144,7 +144,7 @@ function skippedBy(option: string, skipped: readonly TestCase[], example: string
     .sort()
     .map((stage) => STAGE_AREAS[stage])
     .join(' and ');
-  return [{ area, declare: `${option} skipped ${plural(skipped.length, 'test case')}`, example, remedy: null }];
+  return [{ area, declare: `${option} skipped ${plural(skipped.length, 'test')}`, example, remedy: null }];
 }
 
 export function stageCoverage({ ctx, record, cells }: RunView): readonly NotCovered[] {

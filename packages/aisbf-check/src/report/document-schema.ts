@@ -76,7 +76,7 @@ const finding = z.looseObject({
   firstCheck: z.string(),
   acceptLines: z.array(z.string()).exactOptional().describe('Lines for the cluster file that accept this finding, if it may be intended.'),
   next: z.string().describe('The command to run next.'),
-  checks: z.array(z.string()).describe('Checks with test cases that it explains.'),
+  checks: z.array(z.string()).describe('Checks with tests that it explains.'),
   specs: z.array(z.string()).exactOptional().describe('Names of the specs that it explains.'),
   unmet: z
     .array(
@@ -110,7 +110,7 @@ const checkSummary = z.looseObject({
 });
 
 const specTest = z.looseObject({
-  id: z.string().describe('The test case id.'),
+  id: z.string().describe('The test id.'),
   node: z.string().exactOptional().describe('Absent through the balancer, and for a spec that only reads the stores.'),
   entry: z.enum(['direct', 'balancer']).exactOptional(),
   identity: z.string().exactOptional().describe('Absent for a test without a token.'),
@@ -208,7 +208,7 @@ export const documentSchema = z
     comparison: comparisonSchema.exactOptional().describe('How the cluster differs from the one that gate --against names.'),
     convergence: z.array(convergence).exactOptional().describe('When each node showed each change.'),
     coverage: z.looseObject({
-      evaluated: count.describe('The number of checks in which at least one test case passed or failed.'),
+      evaluated: count.describe('The number of checks in which at least one test passed or failed.'),
       of: count.describe('The total number of checks in the run.'),
       notCovered: z.array(
         z.looseObject({
@@ -260,7 +260,7 @@ export const documentSchema = z
     missingShards: z
       .array(z.looseObject({ vantage: z.string().exactOptional(), missing: z.array(count), of: count, testCases: count }))
       .exactOptional()
-      .describe('Shards that the merged record lacks, and how many test cases they have.'),
+      .describe('Shards that the merged record lacks, and how many tests they have.'),
     tests: z
       .looseObject({
         all: standingCounts,

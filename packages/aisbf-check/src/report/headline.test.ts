@@ -80,7 +80,7 @@ describe('coverage in the headline', () => {
     ['spends', 'cache (add --allow spends), routes (add --allow spends)', { cluster: { allow: ['mutates'] } }],
     [
       'completions',
-      'every identity on every node (budget of 100 completions)',
+      'every identity on every node (budget of 100 chats)',
       { cluster: { budget: { completions: 100 } }, completionsForAll: 288 },
     ],
     [

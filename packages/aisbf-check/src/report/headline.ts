@@ -69,7 +69,7 @@ function missingShardsText({ missing, of, vantage, testCases }: Gap): string {
   const shardsAndVerb = missing.length === 1 ? `Shard ${missing[0]} of ${of} is` : `Shards ${missing.join(', ')} of ${of} are`;
   const fromLocation = vantage === undefined ? '' : ` from ${vantage}`;
   const verb = testCases === 1 ? 'has' : 'have';
-  return `${shardsAndVerb} missing${fromLocation}: ${plural(testCases, 'test case')} ${verb} no result.`;
+  return `${shardsAndVerb} missing${fromLocation}: ${plural(testCases, 'test')} ${verb} no result.`;
 }
 
 const EMPTY_SHARD_TEXT = 'It is empty, because tests that compare nodes or can reach the same provider stay in one shard.';

@@ -37,7 +37,7 @@ describe('the report as Markdown', () => {
     const text = render([aFinding()]);
     expect(text).toContain('| check | n1 | n2 |\n| --- | --- | --- |\n| node-health | ✓ | ✗ |\n| shared-cache | ? |  |');
     expect(text).toContain('- not-here (not applicable): no subject is declared');
-    expect(text).toContain('<details><summary>1 test case failed, 1 inconclusive</summary>');
+    expect(text).toContain('<details><summary>1 test failed, 1 inconclusive</summary>');
     expect(text).toContain('Authorization: Bearer $OPS_TOKEN');
   });
 

@@ -128,8 +128,8 @@ function renderFailedCases(view: RunView): string {
     return command === undefined ? head : `${head}\n\n${markdownCode(command, 'sh')}`;
   });
   const hiddenCaseCount = groups.slice(MAX_GROUPS).reduce((sum, { members }) => sum + members.length, 0);
-  const overflowNote = hiddenCaseCount === 0 ? [] : [`… and ${plural(hiddenCaseCount, 'more test case')}`];
-  const counts = `${plural(failed.length, 'test case')} failed${unknown.length === 0 ? '' : `, ${unknown.length} inconclusive`}`;
+  const overflowNote = hiddenCaseCount === 0 ? [] : [`… and ${plural(hiddenCaseCount, 'more test')}`];
+  const counts = `${plural(failed.length, 'test')} failed${unknown.length === 0 ? '' : `, ${unknown.length} inconclusive`}`;
   return collapsible(counts, [...groupTexts, ...overflowNote]);
 }
 
@@ -141,7 +141,7 @@ function footer(view: RunView, { contract, exitCode, record }: Document): string
     plural(started.cluster.nodes.length, 'node'),
     `contract ${contract}`,
     plural(spent.requests, 'request'),
-    plural(spent.completions, 'completion'),
+    plural(spent.completions, 'chat'),
     time,
     ...(ended?.interrupted === undefined ? [] : [`interrupted: ${ended.interrupted}`]),
     `exit code ${exitCode}`,

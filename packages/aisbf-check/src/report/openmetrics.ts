@@ -61,7 +61,7 @@ function registerRunMetrics({ document: { cluster, exitCode }, view }: Assessmen
   if (ended !== undefined)
     setRunGauge('aisbf_check_duration_seconds', 'How long the run took.', cluster, ended.durationMs / 1000, registers);
   setRunGauge('aisbf_check_requests', 'Requests that the run sent.', cluster, spent.requests, registers);
-  setRunGauge('aisbf_check_completions', 'Chat completions that the run paid for.', cluster, spent.completions, registers);
+  setRunGauge('aisbf_check_completions', 'Chats that the run paid for.', cluster, spent.completions, registers);
 }
 
 function registerFindingSeries(series: readonly FindingSeries[], registers: Registers): void {
@@ -82,7 +82,7 @@ function registerFindings({ document: { findings, cluster } }: Assessment, regis
 function registerTestCaseCounts({ document: { cluster }, view }: Assessment, registers: Registers): void {
   const count = new Gauge({
     name: 'aisbf_check_test_cases',
-    help: 'Test cases of a check on a node by result: passed, failed, inconclusive or skipped.',
+    help: 'Tests of a check on a node by result: passed, failed, inconclusive or skipped.',
     labelNames: ['cluster', 'check', 'node', 'result'],
     registers,
   });
@@ -114,12 +114,12 @@ function registerTestCases({ document, view }: Assessment, registers: Registers)
   const options = { labelNames: CASE_LABELS, registers };
   const passed = new Gauge({
     name: 'aisbf_check_test_case_passed',
-    help: 'Result of a test case: 1 passed, 0 failed. Without a result it is absent.',
+    help: 'Result of a test: 1 passed, 0 failed. Without a result it is absent.',
     ...options,
   });
   const seconds = new Gauge({
     name: 'aisbf_check_test_case_duration_seconds',
-    help: 'Duration of the probe that decided a test case.',
+    help: 'Duration of the probe that decided a test.',
     ...options,
   });
   for (const testCase of view.cells) {

@@ -104,7 +104,7 @@ function budgetLine({ budget, worstCase }: PlanDocument): string {
   if (budget === null) return 'no budget is declared';
   const limits = (['requests', 'completions', 'tokens', 'cost'] as const).flatMap((name) => {
     const limit = budget[name];
-    return limit === undefined ? [] : [{ name, limit, needed: worstCase[name] ?? 0 }];
+    return limit === undefined ? [] : [{ name: name === 'completions' ? 'chats' : name, limit, needed: worstCase[name] ?? 0 }];
   });
   const limitsText = limits.map(({ name, limit }) => `${limit} ${name}`).join(', ');
   const exceeded = limits.filter(({ limit, needed }) => needed > limit).map(({ name }) => name);

@@ -74,7 +74,7 @@ test('the status line says what the run is waiting for, until that ends', () => 
   const progress = createProgress({ isTTY: true, write: (text) => written.push(text) });
   progress.pending(['beta on n2']);
   progress.event({ type: 'observed', observation: observed(httpRequest('n1')) });
-  expect(written.at(-1)).toContain('1 sent, 0 completions · waiting for beta on n2');
+  expect(written.at(-1)).toContain('1 sent, 0 chats · waiting for beta on n2');
   progress.pending([]);
   expect(written.at(-1)).not.toContain('waiting');
 });

@@ -101,7 +101,7 @@ export function createProgress(out: ProgressStream): Progress {
   let waitingFor: readonly string[] = [];
   const showStatus = (): void => {
     const activity = waitingFor.length === 0 ? lastTarget : `waiting for ${listNames(waitingFor)}`;
-    show([tally.text, `${sent} sent, ${plural(completions, 'completion')}`, activity].filter(Boolean).join(' · '));
+    show([tally.text, `${sent} sent, ${plural(completions, 'chat')}`, activity].filter(Boolean).join(' · '));
   };
   const tally = new TestTally({ onChange: out.isTTY === true ? showStatus : undefined });
   let logTimer: NodeJS.Timeout | undefined;

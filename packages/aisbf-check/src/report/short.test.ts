@@ -26,10 +26,10 @@ describe('the short report, for a ticket', () => {
   });
 
   test('shows a count once, even if the first fact repeats it', () => {
-    const evidence = { inside: { failed: 1, of: 1 }, outside: { failed: 0, of: 0 }, facts: ['1 of 1 test cases fails', 'n2: refused'] };
+    const evidence = { inside: { failed: 1, of: 1 }, outside: { failed: 0, of: 0 }, facts: ['1 of 1 tests fails', 'n2: refused'] };
     const text = linesOf([aFinding({ evidence })]).join('\n');
     expect(text.match(/1 of 1 /g)).toHaveLength(1);
-    expect(text).toContain('evidence: 1 of 1 test cases fails\nn2: refused');
+    expect(text).toContain('evidence: 1 of 1 tests fails\nn2: refused');
   });
 
   test('has at most 12 lines, whatever the number and length of the findings', () => {

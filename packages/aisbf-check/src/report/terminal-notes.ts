@@ -87,7 +87,7 @@ export function renderLeftOut(view: RunView, { verdict }: Document, style: Style
 
 export function costText({ requests, completions }: Spent, durationMs: number | undefined): string {
   const time = durationMs === undefined ? 'the run did not end' : `${(durationMs / 1000).toFixed(1)} s`;
-  return `${plural(requests, 'request')}, ${plural(completions, 'completion')}, ${time}`;
+  return `${plural(requests, 'request')}, ${plural(completions, 'chat')}, ${time}`;
 }
 
 export function renderFooter(view: RunView, document: Document, width: number): string {

@@ -15,7 +15,7 @@ const { ended: _, ...record } = whole.record;
 const cut = { ...whole, record };
 const documentOf = (view: typeof whole) => buildDocument(view, { findings: [aFinding()], explained: new Set() }, options);
 
-const SAID = 'The run record is incomplete: the run was killed. 1 of 2 test cases has no result.';
+const SAID = 'The run record is incomplete: the run was killed. 1 of 2 tests has no result.';
 
 test('every report of a truncated record says so first, even if a failure was found', () => {
   const document = documentOf(cut);

@@ -8,5 +8,5 @@ export function truncationWarningOf({ record, cells }: RunView): string | undefi
     return 'The run record is incomplete and has no plan: the run was killed as it started. Nothing was judged.';
   const withoutResult = cells.filter(({ verdict: { status } }) => status === 'not-evaluated' || status === 'unknown').length;
   const verb = withoutResult === 1 ? 'has' : 'have';
-  return `The run record is incomplete: the run was killed. ${withoutResult} of ${plural(cells.length, 'test case')} ${verb} no result.`;
+  return `The run record is incomplete: the run was killed. ${withoutResult} of ${plural(cells.length, 'test')} ${verb} no result.`;
 }

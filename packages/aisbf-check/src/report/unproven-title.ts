@@ -18,7 +18,7 @@ function reasonOf(view: RunView, check: Check): string | undefined {
   const [commonest] = [...byReason].sort(([, a], [, b]) => b.length - a.length);
   if (commonest !== undefined) return commonest[0];
   const leftOut = view.record.planned?.leftOut?.filter((testCase) => testCase.check === check.id) ?? [];
-  if (leftOut.length > 0) return `--quick skipped ${leftOut.length} of its test cases`;
+  if (leftOut.length > 0) return `--quick skipped ${leftOut.length} of its tests`;
   return testCases.length === 0 ? undefined : check.untested?.(view.ctx);
 }
 

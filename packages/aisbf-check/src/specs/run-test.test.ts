@@ -51,7 +51,7 @@ it.each<[RegExp, Outcome, string[]?]>([
   [/^pass/, OK],
   [/^fail.*500/, ERROR, ['alpha']],
   [/^fail.*401/, answered(401, {})],
-  [/^fail: expected a completion/, chatAnswer('')],
+  [/^fail: expected a chat reply/, chatAnswer('')],
   [/got none \(/, lost('reset')],
   [/got none in time \(timeoutMs of the spec: 70\)/, lost('headers-timeout'), ['alpha']],
   [/^unknown: the fake node does not implement/, answered(404, {}, { headers: { 'x-fake-aisbf': 'not-implemented' } })],

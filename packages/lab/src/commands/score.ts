@@ -36,7 +36,7 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
     .option('--seed <n>', 'seed for all random choices, such as samples, sizes and names (default: a random one)', toCount)
     .option('--draws <n>', 'inject each fault that has parameters n times, with random values and targets', toCount)
     .option('--other-clients <n>', 'background traffic to each cluster, in requests per second (default: none)', toCount)
-    .option('--completions <n>', 'the budget of completions of each run: a small one lets fewer identities call each route', toCount)
+    .option('--completions <n>', 'the budget of chats of each run: a small one lets fewer identities call each route', toCount)
     .option('--jobs <n>', 'labs at once (default: by cores, memory and kind of node)', toCount)
     .option('--allow-misses <n>', 'exit with 0 if at most n cases are judged wrongly', toCount, 0)
     .option('--known-miss <id[:target]>', 'a fault or variation whose misses do not count (repeatable)', collect, [])

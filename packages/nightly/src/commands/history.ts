@@ -6,7 +6,7 @@ import type { HistoryOptions } from './history-run.js';
 export function historyCommand({ Command, InvalidArgumentError, io }: CommandKit): Command {
   const toDays = daysParser({ InvalidArgumentError });
   return new Command('history')
-    .description('findings over many runs: new, ongoing, reopened, resolved; and flaky test cases')
+    .description('findings over many runs: new, ongoing, reopened, resolved; and flaky tests')
     .argument('[place]', 'folder with run records (its history is kept in history.sqlite), or a history file', 'reports')
     .option(
       '--cluster-name <name>',

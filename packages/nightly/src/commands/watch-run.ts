@@ -110,7 +110,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
   }
   if (lastRun !== undefined) screen.show(renderStatus(lastRun.result, io));
   screen.end();
-  io.stderr.write(`${plural(runs, 'run')}, ${plural(spent.requests, 'request')}, ${plural(spent.completions, 'completion')}\n`);
+  io.stderr.write(`${plural(runs, 'run')}, ${plural(spent.requests, 'request')}, ${plural(spent.completions, 'chat')}\n`);
   if (lastRun?.result.recordPath !== undefined) io.stderr.write(`record of the last run: ${lastRun.result.recordPath}\n`);
   io.end(lastRun?.result.document.exitCode ?? INCONCLUSIVE);
 }

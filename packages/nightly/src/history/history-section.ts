@@ -102,7 +102,7 @@ function flakyTable(cases: readonly CaseFailureCounts[]): Markup {
     const { share, from, to } = shareWithConfidenceInterval(failures, runs);
     return html`<tr><th scope="row"><code>${readableCaseId(testCase)}</code></th><td>${failures} of ${runs}</td><td>${percent(share)} (${percent(from)} to ${percent(to)})</td></tr>`;
   });
-  return html`<h3>${plural(cases.length, 'flaky test case')}</h3><div class="scroll" tabindex="0" role="region" aria-label="Flaky test cases"><table><thead><tr><th scope="col">test case</th><th scope="col">failed runs</th><th scope="col">rate (95% interval)</th></tr></thead><tbody>${rows}</tbody></table></div>`;
+  return html`<h3>${plural(cases.length, 'flaky test')}</h3><div class="scroll" tabindex="0" role="region" aria-label="Flaky tests"><table><thead><tr><th scope="col">test</th><th scope="col">failed runs</th><th scope="col">rate (95% interval)</th></tr></thead><tbody>${rows}</tbody></table></div>`;
 }
 
 /**

@@ -70,7 +70,7 @@ export function historyText({ cluster, from, to, runs, lastExitCode, episodes, c
     `${cluster}: ${plural(runs, 'run')} from ${day(from)} to ${day(to)}, the last ended with exit code ${lastExitCode}`,
     ...[...open, ...closed].map((episode) => episodeLine(episode, to)),
     ...(episodes.length === 0 ? ['no findings'] : []),
-    ...(flaky.length === 0 ? [] : [`${plural(flaky.length, 'flaky test case')} (95% confidence interval in parentheses):`]),
+    ...(flaky.length === 0 ? [] : [`${plural(flaky.length, 'flaky test')} (95% confidence interval in parentheses):`]),
     ...flaky.slice(0, MAX_CASES).map(caseLine),
     ...overflowLines(flaky.length, MAX_CASES),
     ...changeLines(changes),

@@ -35,7 +35,7 @@ export class WatchLog {
     const newlyFailingCount = changedTestCases.filter((one) => one.after === 'fail').length;
     const passingAgainCount = changedTestCases.filter((one) => one.before === 'fail' && one.after === 'pass').length;
     if (newlyFailingCount + passingAgainCount > 0)
-      this.#write('results', `${plural(newlyFailingCount, 'test case')} newly failing, ${passingAgainCount} passing again`);
+      this.#write('results', `${plural(newlyFailingCount, 'test')} newly failing, ${passingAgainCount} passing again`);
     this.#previousRun = run;
   }
 

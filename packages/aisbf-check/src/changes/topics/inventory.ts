@@ -141,7 +141,7 @@ const models: Topic = {
 
 const TEXT_BY_CHAT_RESULT: Readonly<Record<string, string>> = {
   completed: 'resumed using provider',
-  'upstream-failed': 'stopped getting completions from provider',
+  'upstream-failed': 'stopped getting replies from provider',
   'in-cooldown': 'has a cooldown on provider',
   'manually-disabled': 'has disabled provider',
 };

@@ -137,9 +137,7 @@ export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
     // `route-matrix` sends the same requests, so a plan counts them once.
     asksAs: 'route-matrix',
     *judge(testCase, ctx) {
-      return isEffectAllowed(ctx, 'spends')
-        ? yield* judgeLimit(limit, ctx, testCase)
-        : spendsNotAllowed('testing a limit requires a completion');
+      return isEffectAllowed(ctx, 'spends') ? yield* judgeLimit(limit, ctx, testCase) : spendsNotAllowed('testing a limit requires a chat');
     },
   });
 }

@@ -82,7 +82,7 @@ export function select(checks: readonly Check[], cluster: Cluster, options: Sele
   const filters = describeFilters(options);
   if (filters !== '' && !leavesTestCases(cluster, selected)) {
     throw new UsageError(
-      `Failed to select anything: no test case is left with ${filters}. Please use fewer filters, or select checks that cover them.`,
+      `Failed to select anything: no test is left with ${filters}. Please use fewer filters, or select checks that cover them.`,
     );
   }
   return selected;

@@ -3,7 +3,7 @@ import type { Io } from '../process/io.js';
 
 export function compareCommand(io: Io): Command {
   return new Command('compare')
-    .description('compare two stored runs: new, ongoing and resolved findings, test cases whose result changed')
+    .description('compare two stored runs: new, ongoing and resolved findings, tests whose result changed')
     .argument('<before>', 'the run record of the earlier run (NDJSON)')
     .argument('<after>', 'the run record of the later run')
     .option('--cluster <file>', 'cluster file whose folder has your custom checks (default: as in diagnose)')

@@ -25,7 +25,7 @@ describe('two runs', () => {
     expect([added.map(({ id }) => id), ongoing, resolved]).toEqual([['node-on-another-database'], [], []]);
     expect(changed.filter(({ after }) => after === 'fail')).toHaveLength(13);
     expect(comparisonText(compareRuns(healthy, failing))).toMatch(
-      /^NEW +error +n3 does not use the shared database\nnewly failing: 13 test cases; passing again: 0\n/,
+      /^NEW +error +n3 does not use the shared database\nnewly failing: 13 tests; passing again: 0\n/,
     );
   });
 

@@ -22,10 +22,10 @@ export function comparisonText({ added, ongoing, resolved, untested = [], change
     ...findingLines('RESOLVED', resolved),
     ...findingLines('UNTESTED', untested),
     ...(hasFindings ? [] : ['no finding in either run']),
-    `newly failing: ${plural(newlyFailing.length, 'test case')}; passing again: ${passingAgain.length}`,
+    `newly failing: ${plural(newlyFailing.length, 'test')}; passing again: ${passingAgain.length}`,
     ...shown.map(caseLine),
-    ...(hiddenCount === 0 ? [] : [`  … and ${plural(hiddenCount, 'test case')} more`]),
-    ...(unmatched === 0 ? [] : [`in only one of the runs: ${plural(unmatched, 'test case')}`]),
+    ...(hiddenCount === 0 ? [] : [`  … and ${plural(hiddenCount, 'test')} more`]),
+    ...(unmatched === 0 ? [] : [`in only one of the runs: ${plural(unmatched, 'test')}`]),
     '',
   ].join('\n');
 }

@@ -124,7 +124,7 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
       '  - { id: chat-default, model: "autoselect/chat-default", identities: [ops], expect: { maxLatencyMs: 5000 } }',
     ]),
     section(
-      'Reading is always allowed. spends permits completions, which test routes and the cache. mutates permits test rows, which are cleaned up.\nThe option --allow adds permissions. aisbf-check diagnose --plan prints what a run would cost.',
+      'Reading is always allowed. spends permits chats, which test routes and the cache. mutates permits test rows, which are cleaned up.\nThe option --allow adds permissions. aisbf-check diagnose --plan prints what a run would cost.',
       [],
       ['allow: [spends]', 'budget: { requests: 500, completions: 20 }'],
     ),

@@ -135,7 +135,7 @@ async function announceAndRunDoctor(path: string, file: string, answers: InitAns
   if (!areVariablesSet) return io.end(0);
   await runDoctor({ cluster: path, lab: false }, io);
   if (suite) io.stderr.write(`Next: ${RUN_SUITE} (sends chats, which your providers may bill)\n`);
-  else io.stderr.write(`Next: ${nextCommand('diagnose', file)} (reads only; --allow spends sends completions as well)\n`);
+  else io.stderr.write(`Next: ${nextCommand('diagnose', file)} (reads only; --allow spends sends chats as well)\n`);
 }
 
 /** Returns the value of `--proxy` as a setting. It is validated here, so that an invalid value fails before the dialog starts. */

@@ -100,9 +100,9 @@ export const withSelectionOptions = (command: Command): Command =>
     .option('--allow <effects>', ALLOW_HELP, allowances)
     .option('--check <ids>', 'only these checks', list)
     .option('--skip <ids>', 'all checks except these', list)
-    .option('--node <ids>', 'only test cases of these nodes', list)
-    .option('--route <ids>', 'only test cases of these routes', list)
-    .option('--identity <ids>', 'only test cases of these identities', list)
+    .option('--node <ids>', 'only tests of these nodes', list)
+    .option('--route <ids>', 'only tests of these routes', list)
+    .option('--identity <ids>', 'only tests of these identities', list)
     .option('--spec <name>', 'only this spec, or the specs of this file or folder (repeatable)', repeatable)
     .option('--tag <tags>', 'only specs with one of these tags', list);
 

@@ -17,7 +17,7 @@ const PACKAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'aisbf-check-nightly': {
     fleet: 'diagnose many clusters: one table, with clusters grouped by cause',
-    history: 'findings over many runs: new, ongoing, reopened, resolved; and flaky test cases',
+    history: 'findings over many runs: new, ongoing, reopened, resolved; and flaky tests',
     nightly: 'diagnose, write an HTML report, add the run to the history, send alerts on changes',
     watch: 'probe repeatedly during an incident, and show what changes',
   },

@@ -28,9 +28,9 @@ test('classifies every outcome of a replayed test case', () => {
     'STILL FAILS    shared-cache > on n3 (write)  refused again',
     'DIFFERENT      shared-cache > on n3 (write)  no response (before: it was refused)',
     'CANNOT REPLAY  shared-cache > on n3 (write)  spends is not allowed',
-    'CANNOT REPLAY  shared-cache > on n3 (write)  this test case no longer exists: compare the cluster file with the recorded one',
+    'CANNOT REPLAY  shared-cache > on n3 (write)  this test no longer exists: compare the cluster file with the recorded one',
     '',
-    '1 of 5 failed test cases fixed',
+    '1 of 5 failed tests fixed',
     '',
   ]);
 });

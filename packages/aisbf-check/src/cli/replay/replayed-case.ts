@@ -14,7 +14,7 @@ export interface ReplayedCase {
 export function replayedCase(recorded: JudgedCase, replay: JudgedCase | undefined, finding?: Finding): ReplayedCase {
   const { id, verdict } = recorded;
   if (replay === undefined)
-    return { id, outcome: 'cannot-replay', why: 'this test case no longer exists: compare the cluster file with the recorded one' };
+    return { id, outcome: 'cannot-replay', why: 'this test no longer exists: compare the cluster file with the recorded one' };
   const { status, code, reason } = replay.verdict;
   if (passesUnchanged(recorded, replay, finding))
     return { id, outcome: 'still-fails', why: 'its value has not changed; most nodes now have it too, and others still differ' };

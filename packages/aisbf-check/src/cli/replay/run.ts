@@ -46,7 +46,7 @@ export function replayText({ cases, findings, newErrors }: Verification): string
   ];
   const shareOf = (all: readonly Pick<ReplayedCase, 'outcome'>[], noun: string): readonly string[] =>
     all.length === 0 ? [] : [`${all.filter(isFixed).length} of ${plural(all.length, noun)}`];
-  const shares = [...shareOf(findings, 'finding'), ...shareOf(cases, 'failed test case')];
+  const shares = [...shareOf(findings, 'finding'), ...shareOf(cases, 'failed test')];
   const news = newErrors.length === 0 ? '' : `; ${plural(newErrors.length, 'new error')}`;
   return `${[...lines, '', `${shares.join(' and ')} fixed${news}`].join('\n')}\n`;
 }
@@ -108,15 +108,15 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
     .filter((testCase) => isFailedCase(testCase) && !recorded.causes.has(testCase.id) && isWanted(testCase, options))
     .filter(() => chosen.length === 0 || options.testCase !== undefined);
   if (chosen.length + otherCases.length === 0) {
-    const why = hasFilters(options) ? 'the filters select none of its failed test cases' : 'none failed in it, and it has no finding';
-    throw new UsageError(`Failed to find a test case to replay in ${path}: ${why}. Please name another record, or select more.`);
+    const why = hasFilters(options) ? 'the filters select none of its failed tests' : 'none failed in it, and it has no finding';
+    throw new UsageError(`Failed to find a test to replay in ${path}: ${why}. Please name another record, or select more.`);
   }
   if (!(await confirmRestart(recorded, cluster, io))) {
     io.stderr.write('Nothing was sent, so nothing is verified.\n');
     return io.end(1);
   }
   const casesToReplay = uniq([...chosen.flatMap(({ cases }) => cases), ...otherCases]);
-  const extent = casesToReplay.length === 0 ? 'the run' : plural(casesToReplay.length, 'test case');
+  const extent = casesToReplay.length === 0 ? 'the run' : plural(casesToReplay.length, 'test');
   io.stderr.write(`replaying ${extent} on ${describeCluster(cluster)}\n`);
   const leftOut = recorded.document.findings.filter((finding) => !chosen.some((one) => one.finding === finding));
   for (const { title } of leftOut) io.stderr.write(terminalText(`not verified: ${title}\n`));

@@ -34,6 +34,6 @@ it('says "every test case" only if none of that check passes', () => {
     explains: view.cells.filter(isFailedCase),
   });
   const withoutPasses = { ...view, cells: view.cells.filter((testCase) => !isPassedCase(testCase)) };
-  expect(textsOf(withObservedExtent(view, claim)).title).toBe('Test cases of route-matrix fail across the cluster');
-  expect(textsOf(withObservedExtent(withoutPasses, claim)).title).toBe('Every test case of route-matrix fails');
+  expect(textsOf(withObservedExtent(view, claim)).title).toBe('Tests of route-matrix fail across the cluster');
+  expect(textsOf(withObservedExtent(withoutPasses, claim)).title).toBe('Every test of route-matrix fails');
 });

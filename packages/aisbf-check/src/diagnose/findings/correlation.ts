@@ -172,7 +172,7 @@ export const failuresCorrelateWithVantage = {
   layer: 'network',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: 'Repeat one failing test case from {suspect} by hand, and the same from another place.',
+  firstCheck: 'Repeat one failing test from {suspect} by hand, and the same from another place.',
   variants: {
     tied: {
       title: {
@@ -187,14 +187,14 @@ export const failuresCorrelateWithVantage = {
 
 export const everythingFails = {
   id: 'everything-fails',
-  title: 'Every test case of {checks} fails',
+  title: 'Every test of {checks} fails',
   severity: 'error',
   layer: null,
   symptom: null,
   fix: null,
   firstCheck: 'Send one of the failing probes of {checks} by hand and read the whole response.',
   variants: {
-    'some-pass': { title: 'Test cases of {checks} fail across the cluster' },
+    'some-pass': { title: 'Tests of {checks} fail across the cluster' },
     'no-response': { layer: 'network', fix: 'infrastructure' },
     'server-error': SERVER_ERROR,
   },
@@ -208,7 +208,7 @@ export const unattributed = {
   layer: null,
   symptom: null,
   fix: null,
-  firstCheck: 'Read the failing test cases of {checks} one by one. The run found nothing that they have in common.',
+  firstCheck: 'Read the failing tests of {checks} one by one. The run found nothing that they have in common.',
   variants: {
     'one-failure': { title: '1 failure in {checks} does not correlate with any component' },
   },

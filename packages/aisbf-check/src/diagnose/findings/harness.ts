@@ -15,14 +15,14 @@ export const coverageTooSmall = {
 
 export const shardFails = {
   id: 'shard-fails',
-  title: '{count} test cases fail in shard {shard}',
+  title: '{count} tests fail in shard {shard}',
   severity: 'error',
   layer: null,
   symptom: null,
   fix: null,
   firstCheck: 'Merge the records of all shards: only the whole run shows the cause.',
   variants: {
-    'one-failure': { title: '1 test case fails in shard {shard}' },
+    'one-failure': { title: '1 test fails in shard {shard}' },
   },
 } as const satisfies FindingDefinition;
 

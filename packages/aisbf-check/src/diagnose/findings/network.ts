@@ -71,7 +71,7 @@ export const proxyFails = {
     ],
     facts: ({ failures }) => [
       ...firstDistinctLines(MAX_QUOTED_REASONS, reasonsOf(failures)),
-      factIfDefined`${countText(failures, 'test case')} could not be evaluated; this says nothing about the cluster`,
+      factIfDefined`${countText(failures, 'test')} could not be evaluated; this says nothing about the cluster`,
     ],
     next: suggestDoctor,
   },

@@ -62,7 +62,7 @@ const UNSENT = caseWith(SPEC_ON_N1, 'not-evaluated');
 const EXCUSED = caseWith(SPEC_ON_N1, 'not-evaluated', { because: 'not-a-caller' });
 
 it.each<[string, JudgedCase[], Partial<RunStarted>, string[]]>([
-  ['no test', [], {}, ['it has no test case on this cluster']],
+  ['no test', [], {}, ['it has no test on this cluster']],
   ['no test in a shard', [], SHARD, []],
   ['no applicable test', [NOT_APPLICABLE], {}, ['made up']],
   ['only skipped tests', [NOT_APPLICABLE, EXCUSED], {}, ['every spec is skipped']],

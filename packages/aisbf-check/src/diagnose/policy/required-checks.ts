@@ -69,7 +69,7 @@ function whyNothingWasEvaluated(view: RunView, id: string, testCases: readonly J
   const [first] = testCases;
   if (first === undefined) {
     const isPartialRun = isFilteredOrShard(record.started) || isLeftOut(record, id) || missingShardsIn(record).length > 0;
-    return isPartialRun ? undefined : 'it has no test case on this cluster';
+    return isPartialRun ? undefined : 'it has no test on this cluster';
   }
   if (!isListedAsRequired(view, id)) return undefined;
   if (testCases.every(({ verdict }) => verdict.status === 'not-applicable')) return first.verdict.reason;

@@ -73,7 +73,7 @@ export function blameLinkIfReachable(claim: Claim, view: VantageView, otherVanta
   return makeClaim(claim.rule, {
     finding: brokenLinkFinding(claim, view.vantage),
     suspects: [...farEnd, { factor: 'vantage', level: view.vantage }],
-    facts: [`the same test cases got responses from ${unique(workingVantages).join(', ')}`, ...facts],
+    facts: [`the same tests got responses from ${unique(workingVantages).join(', ')}`, ...facts],
     next,
     explains: explained,
   });

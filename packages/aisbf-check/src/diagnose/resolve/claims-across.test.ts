@@ -61,7 +61,7 @@ describe('a failure that only one of two vantage points sees', () => {
     expect(findings).toMatchObject([
       { id: 'node-other-version', attribution: 'ambiguous', rivals: [[{ factor: 'vantage', level: 'office' }]] },
     ]);
-    expect(findings[0]?.evidence.facts).toContain('only from office: the same test cases pass from home');
+    expect(findings[0]?.evidence.facts).toContain('only from office: the same tests pass from home');
   });
 
   it('blames the vantage point for failures on every node that no rule explains', () => {

@@ -49,7 +49,7 @@ function mergeClaims(equalClaims: readonly VantageClaim[], vantages: readonly Va
     ...merged,
     finding: {
       ...finding,
-      facts: [`only from ${failingVantages.join(', ')}: the same test cases pass from ${passingVantages.join(', ')}`, ...finding.facts],
+      facts: [`only from ${failingVantages.join(', ')}: the same tests pass from ${passingVantages.join(', ')}`, ...finding.facts],
       // A certain (`attributed`) claim becomes uncertain.
       attribution: finding.attribution === 'attributed' ? 'ambiguous' : finding.attribution,
       rivals: [...finding.rivals, rival],

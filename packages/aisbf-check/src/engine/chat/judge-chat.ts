@@ -132,7 +132,7 @@ function compareWithExpectation(
     return {
       code: 'garbage',
       reason: 'the response does not match the schema',
-      data: { unmet: 'schema', expected: expect.schema ?? '', received: 'a completion' },
+      data: { unmet: 'schema', expected: expect.schema ?? '', received: 'a chat reply' },
     };
   if (expect.streaming === true && !view.contentType.startsWith('text/event-stream'))
     return { code: 'garbage', reason: 'a stream was requested, but the response is not a stream' };

@@ -13,7 +13,7 @@ const ONE_PER_TOKEN = { costPerMillionTokens: 1_000_000 };
 
 it.each<[Budget, string]>([
   [{ requests: 2 }, 'the budget of 2 requests is used up, with 2 sent'],
-  [{ completions: 2 }, 'the budget of 2 completions is used up, with 2 sent'],
+  [{ completions: 2 }, 'the budget of 2 chats is used up, with 2 sent'],
   [{ tokens: 512 }, 'the budget of 512 tokens is not enough (512 taken or reserved)'],
   [{ cost: 512, ...ONE_PER_TOKEN }, 'the budget of 512 is not enough (512 spent or reserved)'],
 ])('%j allows two chats, and neither sends nor charges a third', (budget, reason) => {

@@ -78,7 +78,7 @@ export class BudgetLedger {
     const { limit } = this;
     const { requests: maxRequests = Infinity, completions: maxCompletions = Infinity } = limit;
     if (requests > maxRequests) return usedUp(maxRequests, 'request', this.#used.requests);
-    if (completions > maxCompletions) return usedUp(maxCompletions, 'completion', this.#used.completions);
+    if (completions > maxCompletions) return usedUp(maxCompletions, 'chat', this.#used.completions);
     // Earlier chats may have exceeded the token budget. Requests that need no tokens are still allowed.
     const needsNoTokens = tokens === this.#used.tokens;
     if (needsNoTokens) return undefined;

@@ -83,7 +83,7 @@ test('further nodes pass as the recorded ones do, so the work of a whole run is 
   expect(checks.filter(isRecorded).flatMap((check) => oddities(runsOf(check)(6)))).toEqual([]);
 });
 
-/* Every check must stay usable with hundreds of nodes. Twice the nodes give twice the test cases, and may take twice the lookups. */
+/* Every check must stay usable with hundreds of nodes. Twice the nodes give twice the tests, and may take twice the lookups. */
 describe.each(checks.map((check) => [check.id, check] as const))('twice the nodes for %s', (_id, check) => {
   test('take no more than twice the work to probe', () => {
     expect(looksOfSending(check, 12)).toBeLessThanOrEqual(looksOfSending(check, 6) * 2.1);

@@ -55,7 +55,7 @@ function failedTestCases(view: RunView, all: boolean): Markup {
       members.length === 1 ? EMPTY_MARKUP : html`<p class="dim">${members.map(({ id }) => readableCaseId(id)).join(', ')}</p>`;
     return html`<details>${summary}${commandBlock}${memberNames}</details>`;
   });
-  return html`<h2>${plural(unsuccessful.length, 'test case')} failed or inconclusive</h2>${groups}`;
+  return html`<h2>${plural(unsuccessful.length, 'test')} failed or inconclusive</h2>${groups}`;
 }
 
 const VERDICT_DISPLAY: Readonly<Record<Document['verdict'], { readonly label: string; readonly cssClass: string }>> = {
@@ -76,7 +76,7 @@ function renderHeader({ view, document }: Assessment): Markup {
     plural(started.cluster.nodes.length, 'node'),
     `release ${decided?.release ?? 'unknown'}`,
     plural(spent.requests, 'request'),
-    plural(spent.completions, 'completion'),
+    plural(spent.completions, 'chat'),
     ...(ended === undefined ? [] : [durationText(ended.durationMs)]),
     `exit code ${document.exitCode}`,
   ];

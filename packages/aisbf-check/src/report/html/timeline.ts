@@ -58,5 +58,5 @@ export function timelinePicture(view: RunView): Markup {
   const names = rows.map(({ place }, index) => html`<text x="4" y="${index * ROW_HEIGHT_PX + ROW_NAME_BASELINE_PX}">${place}</text>`);
   const bars = html`<svg viewBox="0 0 ${VIEW_BOX_WIDTH} ${height}" height="${height}" preserveAspectRatio="none">${rows.map((row, index) => renderBars(row, index, xOf))}</svg>`;
   const chart = html`<svg class="timeline" height="${height + AXIS_HEIGHT_PX}" role="img" aria-label="Requests over ${durationText(totalMs)}, a row for each node, store and provider">${tickMarks}${names}${bars}</svg>`;
-  return html`<h2>Timeline</h2>${chart}${colourLegend(STATE_LABELS)}<p class="dim">Each bar is one request. Its colour shows how the request ended, not whether a test case passed. Hover over a red or amber bar to see its request.</p>`;
+  return html`<h2>Timeline</h2>${chart}${colourLegend(STATE_LABELS)}<p class="dim">Each bar is one request. Its colour shows how the request ended, not whether a test passed. Hover over a red or amber bar to see its request.</p>`;
 }

@@ -28,7 +28,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
     // A check that did not run has a reason, which may explain why nothing is selected.
     const selectedChecks = document.checks.filter(({ id }) => filters['check']?.includes(id));
     const reasons = selectedChecks.flatMap(({ reason }) => reason ?? []);
-    const why = ['the filters select no test case', ...reasons].join('; ');
+    const why = ['the filters select no test', ...reasons].join('; ');
     throw new Error(`Failed to define the tests: ${why}. Please change the filters or the cluster file.`);
   }
   const mustRunOneOf = selected.some(({ cell }) => cell.check === SPECS_CHECK) ? new Set(selected.map(({ id }) => id)) : undefined;

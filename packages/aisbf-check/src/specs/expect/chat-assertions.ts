@@ -111,7 +111,7 @@ const NEEDS_COMPLETION: readonly ExpectedOfChat['kind'][] = ['answeredBy', 'noTo
 
 export function evaluateCompletion(completion: Completion, expected: ExpectedOfChat): Evaluation {
   const { http, meaning, durationMs, variables } = completion;
-  if (meaning.code !== 'completed' && NEEDS_COMPLETION.includes(expected.kind)) return undecided('the response is not a completion');
+  if (meaning.code !== 'completed' && NEEDS_COMPLETION.includes(expected.kind)) return undecided('the response is not a chat reply');
   switch (expected.kind) {
     case 'content':
       return evaluateContent(completion, fillMatcher(expected.matcher, variables));

@@ -328,7 +328,7 @@ it.each([
 
 it.each([
   ['a tool call', calling(['get', {}]), PASS],
-  ['an empty completion', chat({ content: '' }), /^warn.*is empty/],
+  ['an empty reply', chat({ content: '' }), /^warn.*is empty/],
 ])('a ban on content warns only if the reply has nothing at all, given %s', (_, response, outcome) => {
   expect(outcomeOf(stepOf(`${CHAT}, expect: { content: { not: { contains: sorry } } }`), response)).toMatch(outcome);
 });

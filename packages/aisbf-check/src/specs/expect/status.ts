@@ -34,7 +34,7 @@ function isRefusal({ http: { status }, reading }: HttpExchange): boolean {
 export function evaluateStatusOf(assertion: ExpectedOf<'status' | 'refused'>, exchange: HttpExchange): Met | Mismatch {
   const { http, request, reading } = exchange;
   const isCompletion = request.chat !== undefined && reading.meaning.code === 'completed';
-  const received = isCompletion ? `${http.status} with a completion` : describeResponse(exchange);
+  const received = isCompletion ? `${http.status} with a chat reply` : describeResponse(exchange);
   if (assertion.kind === 'refused') return isRefusal(exchange) ? MET : mismatch('a refusal', received);
   if (matchesStatus(http.status, assertion.accepted)) return MET;
   return mismatch(`status ${assertion.accepted.join(' or ')}`, received);
@@ -45,7 +45,7 @@ export function incompleteResponse({ http, request, reading: { meaning } }: Http
   if (http.incomplete === true || http.undecodable === true) return mismatch('a whole response', describeResponseBody(http));
   if (request.chat === undefined || !matchesStatus(http.status, ['2xx'])) return undefined;
   if (meaning.code !== 'completed')
-    return mismatch('a completion', `${http.status}: ${innermostMessage(meaning.lastError ?? meaning.detail)}`);
+    return mismatch('a chat reply', `${http.status}: ${innermostMessage(meaning.lastError ?? meaning.detail)}`);
   const isStream = http.headers['content-type']?.startsWith('text/event-stream') === true;
   return request.chat.stream === true && !isStream ? mismatch('a stream', describeResponseBody(http)) : undefined;
 }

@@ -336,10 +336,10 @@ it.each([
     'fail: argument a of get to be 1, got 2 in {"a":2}',
   ],
   ['toolCall: { not: put }', 'message: { tool_calls: [{ function: { name: get, arguments: "" } }] }', 'pass'],
-  ['toolCall: false', '', 'none: the response is not a completion'],
-  ['toolCall: { not: get }', '', 'none: the response is not a completion'],
-  ['answeredBy: a', '', 'none: the response is not a completion'],
-  ['refused: true', 'message: { content: Hi }', 'fail: a refusal, got 200 with a completion'],
+  ['toolCall: false', '', 'none: the response is not a chat reply'],
+  ['toolCall: { not: get }', '', 'none: the response is not a chat reply'],
+  ['answeredBy: a', '', 'none: the response is not a chat reply'],
+  ['refused: true', 'message: { content: Hi }', 'fail: a refusal, got 200 with a chat reply'],
 ])('judges %s against the choice { %s }', (keys, choice, verdict) => {
   expect(verdictOf(evaluationOf(`${CHAT}, expect: { ${keys} }`, completion(choice)))).toBe(verdict);
 });
@@ -373,7 +373,7 @@ it.each([
   ['', 403, 'error: Invalid authentication token', 'refused: 403: Invalid authentication token'],
   ['', 429, 'detail: later', 'rate-limited: 429: later'],
   ['', 500, 'detail: broken', 'unexpected-status: 500: broken'],
-  ['', 200, 'choices: []', 'garbage: 200: the body is not a completion at choices'],
+  ['', 200, 'choices: []', 'garbage: 200: the body is not a chat reply at choices'],
   ['status: 500', 500, '{}', 'pass'],
   ['refused: true', 401, '{}', 'pass'],
   ['refused: true', 403, '{}', 'pass'],

@@ -57,7 +57,7 @@ export function readExpect(
       const keysOfStep = Object.keys(STEPS_BY_KEY).filter((other) => isExpectKey(other) && stepsTaking(other).includes(kind));
       return `applies to ${stepsTaking(key).join(' and ')} steps only; this ${kind} step can expect ${keysOfStep.join(', ')}`;
     }
-    if (expectsRefusal && needsCompletion(key)) return 'a refused chat has no completion; remove either this key or refused';
+    if (expectsRefusal && needsCompletion(key)) return 'a refused chat has no reply; remove either this key or refused';
     return key === 'maxFirstTokenMs' && !isStream ? 'needs a stream; add stream: true to the chat' : undefined;
   };
   for (const key of expect.keys.filter(isExpectKey)) {

@@ -177,7 +177,7 @@ it.each([
   ['toolCall: { name: a, exactly: b }', 'list every call under exactly, and none beside it'],
   ['toolCall: false', 'warn: the chat offers no tool, so none can be called; add tools'],
   ['toolCall: { not: get }', 'warn: the chat does not offer get, so the model is unlikely to call it; add it to tools'],
-  ['refused: true, content: a', 'a refused chat has no completion; remove either this key or refused'],
+  ['refused: true, content: a', 'a refused chat has no reply; remove either this key or refused'],
   ['body: { ne: a, excludes: b }', 'unknown condition; write not: { equals: ... }\nunknown condition; write not: { contains: ... }'],
   [
     'json: { a: { min: 1, maxx: 2 }, b: { lists: 1 } }',

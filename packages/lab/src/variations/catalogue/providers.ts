@@ -70,7 +70,7 @@ export const providers: VariationGroup = {
     },
     {
       id: 'constant-id',
-      title: 'a local server gives every completion the same `id`',
+      title: 'a local server gives every reply the same `id`',
       apply: useDialect('constant-id'),
       proof: chatResponseMatches(/"chatcmpl-local"/),
     },

@@ -85,7 +85,7 @@ function* firstFailureReason(ctx: CheckContext, node: string): Judging<string | 
 }
 
 export function* judgeConcurrent(ctx: CheckContext, node: string): Judging<TestResult<IsolationKind>> {
-  if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('detecting responses to the wrong client requires completions');
+  if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('detecting responses to the wrong client requires chats');
   const responses = yield* sendConcurrentChats(ctx, node);
   const identityIds = identityIdsOf(responses);
   const ordinaryChatKeys = concurrentClients(ctx).flatMap((client) => clientControlChat(ctx, node, client)?.key ?? []);

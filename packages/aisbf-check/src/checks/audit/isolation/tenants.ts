@@ -97,7 +97,8 @@ function* judgeTenant(ctx: CheckContext, globalRoute: GlobalRoute, tenant: Tenan
       data,
     );
   const original = yield* originalChat(ctx, globalRoute, identity);
-  if (original === undefined) return needMissing('a completion', `no node completed ${route.id} for another identity`, queryEvidence, data);
+  if (original === undefined)
+    return needMissing('a completed chat', `no node completed ${route.id} for another identity`, queryEvidence, data);
   const request = tenantChatRequest(ctx, model, tenant, identity, original);
   if (request === undefined)
     return needMissing('a way', `the contract has no endpoint for it that ${identity.id} may call`, queryEvidence, data);
@@ -137,7 +138,7 @@ export function* judgeTenants(ctx: CheckContext, routeId: string | undefined): J
   if (tenants.length === 0) return pass(`no user has a rotation or autoselect of the id ${id}`, evidence, { id });
   if (!isEffectAllowed(ctx, 'spends'))
     return spendsNotAllowed(
-      `${tenants.length} ${tenants.length === 1 ? 'user has' : 'users have'} a rotation or autoselect ${id}; testing which response they get requires a completion`,
+      `${tenants.length} ${tenants.length === 1 ? 'user has' : 'users have'} a rotation or autoselect ${id}; testing which response they get requires a chat`,
     );
   const attempts = yield* together(tenants.map((tenant) => attempt(judgeTenant(ctx, globalRoute, tenant))));
   const results = attempts.map((tried): TestResult<IsolationKind> => (tried.kind === 'value' ? tried.value : tried.verdict));

@@ -58,6 +58,6 @@ export const streaming: Check<StreamingKind> = defineCheck({
   },
   *judge(testCase, ctx) {
     if (testsSpecStreams(testCase)) return yield* judgeSpecStreams(ctx, testCase);
-    return isEffectAllowed(ctx, 'spends') ? yield* judgeStreams(ctx, testCase) : spendsNotAllowed('a stream is a completion');
+    return isEffectAllowed(ctx, 'spends') ? yield* judgeStreams(ctx, testCase) : spendsNotAllowed('a stream is a chat');
   },
 });

@@ -87,7 +87,7 @@ export const duplicateChats: Check<DuplicateChatsKind> = defineCheck({
     };
   },
   *judge(testCase, ctx) {
-    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('counting executions requires a completion and its usage rows');
+    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('counting executions requires a chat and its usage rows');
     return yield* judgeRoute(ctx, testCase);
   },
 });

@@ -35,7 +35,7 @@ const listTestCases = (ctx: CheckContext): readonly TestCase[] => [
 
 function* judgeNeighbourIfPossible(ctx: CheckContext, neighbour: Neighbour | undefined): Judging<PrefixResult> {
   const { redis } = ctx.cluster;
-  if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('finding out where a neighbour writes requires a completion');
+  if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('finding out where a neighbour writes requires a chat');
   if (neighbour === undefined || redis === undefined) return needMissing('redis', 'no Redis is declared');
   return yield* judgeNeighbour(ctx, redis, neighbour);
 }

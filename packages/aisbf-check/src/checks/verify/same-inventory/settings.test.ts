@@ -48,7 +48,7 @@ test.each([
   ['defaults that a save wrote out', { rate_limit: 0, default_max_tokens: null, min_cacheable_tokens: '1024', cache_ttl: '' }],
   ['addresses, paths and names', { endpoint: 'http://localhost', name: 'A', auth_config: { credentials_file: '/home/b' } }],
   ['fetched details of a model', { models: [{ name: 'gpt-4.1', description: 'new', pricing: { prompt: 1 } }] }],
-  ['another model, which the test case `models` reports', { models: [{ name: 'other', max_tokens: 3 }] }],
+  ['another model, which the test `models` reports', { models: [{ name: 'other', max_tokens: 3 }] }],
 ])('%s are no difference', (_, alpha) => {
   const run = rerun(differing(alpha));
   expect(oddities(run)).toEqual([]);

@@ -63,7 +63,7 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   worstCase,
   worstCaseParts,
   *judge({ node = '', part }, ctx) {
-    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing the cache requires a completion');
+    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing the cache requires a chat');
     const spec = specsByPart(ctx).get(part ?? '');
     if (spec !== undefined) return yield* judgeOwnText(ctx, spec);
     if (isResponseCacheInMysql(ctx.cluster)) return yield* judgeCacheInMysql(ctx, node);

@@ -19,7 +19,7 @@ import { withTokenOfUpstream } from './upstream-tokens.js';
 const CHECK = 'balancer-parity';
 const entry = 'balancer' as const;
 const ROOT_BLOCKED_REASON = 'the balancer does not forward GET /, and no identity is declared whose chats could be sent instead';
-const EMPTY_CHAT_BLOCKED_REASON = 'the balancer does not forward GET /, and rejects an empty chat itself: only completions reach the nodes';
+const EMPTY_CHAT_BLOCKED_REASON = 'the balancer does not forward GET /, and rejects an empty chat itself: only real chats reach the nodes';
 
 /** Sends many `GET /` ("root") requests through the balancer and compares them with the same requests to each node. */
 export const balancerParity: Check<BalancerParityKind> = defineCheck({

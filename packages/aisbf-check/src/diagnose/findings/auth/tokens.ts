@@ -125,7 +125,7 @@ export const identityDiffersFromDatabase = {
       const identity = identityNames(failures);
       return [
         factIfDefined`MySQL holds the ${joinDistinct(failures, 'property')} ${joinDistinct(failures, 'found')} for ${identity}; the cluster file declares ${joinDistinct(failures, 'declared')}`,
-        factIfDefined`${countText(effectsOfDifferingRow(match), 'test case')} of ${identity} failed as a result`,
+        factIfDefined`${countText(effectsOfDifferingRow(match), 'test')} of ${identity} failed as a result`,
       ];
     },
   },

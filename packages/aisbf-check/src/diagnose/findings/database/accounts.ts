@@ -67,7 +67,7 @@ const accessDenied = (errorClass: ErrorClass): Detection => ({
   splitBy: storeNameOf,
   facts: ({ failures }) => [
     factIfDefined`${joinDistinct(failures, storeNameOf)} said: ${storeMessages(failures)}`,
-    factIfDefined`${countText(failures, 'test case')} with ${joinDistinctWithAnd(failures, 'setting')} could not be evaluated; this says nothing about the cluster`,
+    factIfDefined`${countText(failures, 'test')} with ${joinDistinctWithAnd(failures, 'setting')} could not be evaluated; this says nothing about the cluster`,
   ],
   next: suggestDoctor,
 });

@@ -195,10 +195,7 @@ export const databaseReadOnly = {
         attribution: 'aliased',
         rivals: () => [[settingSuspect('mysql.url')]],
         explains: ({ view, cases }) => [...cases.filter(isReadOnlyServer), ...effectsOfFailedDbLookups(view)],
-        facts: ({ view }) => [
-          "the server of mysql.url is read-only, and no node's completions leave a usage row there",
-          failedLookUpsFact(view),
-        ],
+        facts: ({ view }) => ["the server of mysql.url is read-only, and no node's chats leave a usage row there", failedLookUpsFact(view)],
         comparedWith: 'same-checks',
       },
     },

@@ -53,7 +53,7 @@ function missingRowFacts(match: Match): readonly (string | undefined)[] {
   return [
     factIfDefined`a canary row written to the declared database is not visible to ${nodesWith('row-not-seen')}`,
     factIfDefined`a token that is active in the declared database is unknown to ${nodesWith('token-unknown')}`,
-    factIfDefined`a completion through ${nodeNames(chats)} wrote no usage row there`,
+    factIfDefined`a chat through ${nodeNames(chats)} wrote no usage row there`,
     factIfDefined`a request to ${nodeNames(visits)} left no log row in the declared database`,
     factIf(match.cases.filter(isFailedCase).some(knowsOldTokens), 'older tokens are still accepted'),
   ];

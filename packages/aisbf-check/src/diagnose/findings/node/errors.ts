@@ -99,12 +99,12 @@ const effectsOfFailingChats = (match: Match): readonly JudgedCase[] => [
 
 export const nodeCompletionsFail = {
   id: 'node-completions-fail',
-  title: '{suspect} passes /health but every completion fails',
+  title: '{suspect} passes /health but every chat fails',
   severity: 'error',
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
-  firstCheck: 'Read the log of {suspect} for one failed completion: the same routes and providers work on other nodes.',
+  firstCheck: 'Read the log of {suspect} for one failed chat: the same routes and providers work on other nodes.',
   detect: {
     component: 'node',
     where: (testCase, view) => isFailedCase(testCase) && isChat(testCase) && failsEveryChat(view, testCase.cell.node),

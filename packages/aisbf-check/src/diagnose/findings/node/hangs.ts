@@ -55,7 +55,7 @@ export const nodeRequestsHang = {
         failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped') &&
         failures.some((testCase) => isOfCheck(testCase, 'auth-matrix', 'identities')),
       facts: ({ failures }) => [
-        factIfDefined`${countText(failures, 'test case')} timed out, with and without a provider; the node responded at first, then stopped`,
+        factIfDefined`${countText(failures, 'test')} timed out, with and without a provider; the node responded at first, then stopped`,
       ],
       title: '{suspect} stopped responding during the run',
       firstCheck: 'Read the last lines of the log of {suspect}: a node stops responding while it waits for MySQL or Redis.',

@@ -188,11 +188,11 @@ export const providerMalformedResponses = {
   variants: {
     empty: {
       title: {
-        one: 'Provider {suspect} returns empty completions on every node',
-        several: '{suspects} return empty completions on every node',
+        one: 'Provider {suspect} returns empty replies on every node',
+        several: '{suspects} return empty replies on every node',
       },
       firstCheck:
-        "Send one request directly to the provider's endpoint and read the raw response. A rotation does not fail over after an empty completion.",
+        "Send one request directly to the provider's endpoint and read the raw response. A rotation does not fail over after an empty reply.",
     },
     streams: {
       title: 'Streams from provider {suspect} end early; its plain chats complete',

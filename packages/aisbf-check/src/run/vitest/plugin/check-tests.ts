@@ -70,7 +70,7 @@ export function checkTest(check: Check, outcomes: CaseOutcomes, findings: readon
     const decisive = failed[0] ?? testCases.find(({ verdict }) => verdict.status === 'fail')?.id;
     if (decisive !== undefined) return outcomes.outcomeOf(decisive);
     if (testCases.some(isPassedCase)) return withoutFailures;
-    return skipped(document.checks.find(({ id }) => id === check.id)?.reason ?? 'it has no test case');
+    return skipped(document.checks.find(({ id }) => id === check.id)?.reason ?? 'it has no test');
   }
 
   // The Allure details of a borrowed outcome would give two tests one history.
