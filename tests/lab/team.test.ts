@@ -1,4 +1,4 @@
-// The team of examples/lab has its own names, only `spends`, big and small models, and replies that take a second.
+// The team of examples/lab has its own names, only `spends`, big and small models, and slow replies.
 import { join } from 'node:path';
 import type { Lab } from 'aisbf-check/lab';
 import { testWithLab } from 'aisbf-check/lab/vitest';
@@ -7,7 +7,8 @@ import { createBot, SORRY } from '../../examples/lab/src/bot.js';
 import { repeatIfBusy } from '../support/repeat-if-busy.js';
 
 const team = join(import.meta.dirname, '../../examples/lab');
-const DELAY = { delayMs: 1000 };
+/** A gate sends its 75 chats almost one after the other, so the example's delay of a second would cost over a minute for each test. */
+const DELAY = { delayMs: 200 };
 const test = testWithLab({ cluster: join(team, 'aisbf-check.yaml'), config: join(team, 'aisbf'), script: [DELAY], timeoutMs: 600_000 });
 
 const WARRANTY = 'How long is the warranty?';
@@ -72,5 +73,5 @@ test('one of two members that take turns gives a wrong reply', async ({ lab }) =
   await lab.upstreams.script([DELAY, { when: { provider: 'contoso', model: 'c-8b' }, text: 'Go away.' }]);
   const bot = botOf(lab, 'eu-1');
   expect([await bot.greet(), await bot.greet()].toSorted()).toEqual(['Go away.', 'Welcome']);
-  expect(await gate(lab)).toMatchObject({ exitCode: RED, findings: [{ suspects: { provider: ['contoso'] } }] });
+  expect(await gate(lab)).toEqual({ exitCode: RED, findings: [{ id: 'spec-fails-on-component', suspects: { provider: ['contoso'] } }] });
 });
