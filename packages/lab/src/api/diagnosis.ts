@@ -4,7 +4,7 @@ import type { Document, Finding, Suspect } from 'aisbf-check/runs';
 
 /** The options of `lab.diagnose()`, which runs the checker against a lab. */
 export interface DiagnoseOptions {
-  /** The ids of the checks to run, such as `['same-inventory']`. By default all run, which takes several seconds. */
+  /** The ids of the checks to run, such as `['same-inventory']`. By default all run, which takes a minute or more with slow replies. */
   readonly checks?: readonly string[] | undefined;
   /** The minimum time for which nodes are observed, in milliseconds. Raise it for intermittent faults. */
   readonly observeMs?: number | undefined;
