@@ -14,7 +14,7 @@ export const DENIAL_ADVICE: Readonly<Record<Denial, string>> = {
   'scope-lacks-api':
     'This token may call only MCP, because its scope in user_api_tokens is `mcp`. Use a token whose scope is `api` or `both`.',
   'scope-lacks-mcp':
-    'This token may not call MCP, because its scope in user_api_tokens is `api`, the default. Use a token whose scope is `mcp` or `both`.',
+    'This token may not call MCP, because its scope (user_api_tokens.scope) is `api`, the default. Use a token whose scope is `mcp` or `both`.',
   'authentication-off':
     "The node knows no user for this request. Check that auth.enabled is true in aisbf.json, and that the token is a user's.",
   'owner-missing': 'The token is in user_api_tokens, but its user_id has no row in users. Look for a deleted user, or a replica that lags.',
