@@ -6,6 +6,7 @@ import { revisionForRecord, withProbeRevision } from './probe-revision.js';
 test.each([
   ['a wrong reply for the second chat through a route', '01f04a9c/written/equal-names', 9],
   ['a wrong reply for a direct chat with a member', 'c1c22d8e/written/second-model', 10],
+  ["a wrong reply for a user's direct chat with a member", 'c1c22d8e/written/member-for-user', 8],
   ['only a fault', 'e3c77d81/written/node-on-sqlite', undefined],
 ])('a written folder with %s gets the probes that meet it', async (_name, folder, revision) => {
   const { replay } = await labFrom(fileURLToPath(new URL(`../../../../../fixtures/released/${folder}`, import.meta.url)));

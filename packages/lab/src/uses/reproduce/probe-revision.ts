@@ -1,9 +1,11 @@
 import { parseModel } from 'aisbf-check/runs';
-import type { Replay } from '../../components/replay/replay.js';
+import type { Replay, RequestKind } from '../../components/replay/replay.js';
 import type { WrittenSpec } from '../../topology/spec.js';
 
 // A replay gives its responses to the chats that one revision of the probes sends, such as the second chat through a route.
 
+/** Version 0.1.3 sent these probes. The direct chat of a user's test had that user's token, and later ones have the global token. */
+const DIRECTLY_AS_USER = 8;
 /** Version 0.1.4 sent these probes, in every lab. A member whose provider has a second model got its chats only through the route. */
 const THROUGH_ROUTES = 9;
 /** These probes give such a member a direct chat, as those before revision 9 did. */
@@ -13,17 +15,23 @@ const DIRECTLY = 10;
 export const revisionForRecord = (recorded = 1): number => (recorded < THROUGH_ROUTES ? DIRECTLY : recorded);
 
 /** Version 0.1.3 replayed the reply of a bad member to the direct chat with it. Version 0.1.4 has a rule of the provider for that. */
-function repliesToDirectChat({ requests = [], responses = [] }: Replay, specs: readonly WrittenSpec[]): boolean {
+function directChatsWithReply({ requests = [], responses = [] }: Replay, specs: readonly WrittenSpec[]): readonly RequestKind[] {
   const isMember = (model = ''): boolean =>
     parseModel(model)?.kind === 'provider' && !JSON.stringify(specs).includes(JSON.stringify(model));
-  return requests.some(
-    ({ kind, turns }) => kind.contains !== undefined && isMember(kind.model) && turns.some((turn) => responses[turn ?? -1]?.isFromProvider),
-  );
+  return requests
+    .filter(({ turns }) => turns.some((turn) => responses[turn ?? -1]?.isFromProvider))
+    .map(({ kind }) => kind)
+    .filter(({ contains, model }) => contains !== undefined && isMember(model));
+}
+
+function revisionThatSends(directChats: readonly RequestKind[]): number {
+  if (directChats.length === 0) return THROUGH_ROUTES;
+  return directChats.some(({ path }) => path.startsWith('/api/u/')) ? DIRECTLY_AS_USER : DIRECTLY;
 }
 
 /** Adds what its test needs today to a replay that version 0.1.4 or an earlier one wrote. */
 export function withProbeRevision(replay: Replay, specs: readonly WrittenSpec[] = []): Replay {
   if (replay.responses === undefined || replay.probeRevision !== undefined) return replay;
-  const probeRevision = repliesToDirectChat(replay, specs) ? DIRECTLY : THROUGH_ROUTES;
+  const probeRevision = revisionThatSends(directChatsWithReply(replay, specs));
   return { ...replay, probeRevision, listsReplacedFindings: true };
 }
