@@ -165,7 +165,7 @@ describe('clusterTests', async () => {
     expect([...new Set(shared.names.map((name) => name.split(' ')[0]))].slice(-2)).toEqual(['a', 'identities']);
   });
   test('names a test by its id by default', () => expect(first.names).toEqual([expect.stringMatching(/^specs\/n1\//)]));
-  test('says why the filters select nothing of a shared run', () => expect(nothingShared.error).toMatch(/select no test case; /));
+  test('says why the filters select nothing of a shared run', () => expect(nothingShared.error).toMatch(/select no test; /));
   test('fails a test if its own run has no result', async () => {
     expect(nothingOwn.names).toEqual(['every required check was evaluated']);
     expect(await attempt(nothingOwn.tests[0])).toEqual([expect.stringContaining('could not be evaluated')]);
