@@ -104,7 +104,7 @@ describe("README's file on a healthy cluster", () => {
 });
 
 const SYMPTOMS = [
-  ['every other request fails', 'node-errors', { on: 'aisbf-2' }, /node-2 .*completion/],
+  ['every other request fails', 'node-errors', { on: 'aisbf-2' }, /node-2 .*every chat fails/],
   ['a dashboard change is not visible', 'node-on-other-database-server', { on: 'aisbf-2' }, /node-2 uses a copy/],
   ['the cache returns data of another environment', 'shared-prefix', {}, /staging .*prefix/i],
   ['a token works on one endpoint but not another', 'token-scope-mcp', { on: 'admin' }, /admin.*scope|scope.*admin/],
