@@ -20,6 +20,16 @@ test('a model that a spec calls itself is no member, and a stated revision stays
   expect(withProbeRevision({ ...replay, probeRevision: 12 }).probeRevision).toBe(12);
 });
 
+test.each([
+  ['the spec that calls it', 'Hello', 9],
+  ['a spec over a route', 'Say "bye"', 10],
+])('a direct chat with a model that is also a member has the prompt of %s', (_name, contains, revision) => {
+  const kind = { method: 'POST', path: '/', token: true, model: 'north/big', contains };
+  const replay = { responses: [{ status: 200, isFromProvider: true as const }], requests: [{ kind, turns: [0] }] };
+  const specs = [{ chat: { model: 'north/big', prompt: 'Hello' } }, { chat: { model: 'rotation/main', prompt: 'Say "bye" now' } }];
+  expect(withProbeRevision(replay, specs).probeRevision).toBe(revision);
+});
+
 test('a record gets its own probes, unless they are older than those of version 0.1.4', () => {
   expect([undefined, 8, 9, 10, 11].map(revisionForRecord)).toEqual([10, 10, 9, 10, 11]);
 });

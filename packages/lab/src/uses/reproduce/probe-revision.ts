@@ -14,14 +14,20 @@ const DIRECTLY = 10;
 /** Returns the revision of the probes that a lab sends to the replay of a record. */
 export const revisionForRecord = (recorded = 1): number => (recorded < THROUGH_ROUTES ? DIRECTLY : recorded);
 
+/** A model can be a member for one spec, while another spec calls it directly. The prompt tells whose chat it is. */
+function isChatWithMember({ model = '', contains }: RequestKind, specs: readonly WrittenSpec[]): boolean {
+  if (contains === undefined || parseModel(model)?.kind !== 'provider') return false;
+  const texts = specs.map((spec) => JSON.stringify(spec));
+  const withPrompt = texts.filter((text) => text.includes(JSON.stringify(contains).slice(1, -1)));
+  return !(withPrompt.length > 0 ? withPrompt : texts).some((text) => text.includes(JSON.stringify(model)));
+}
+
 /** Version 0.1.3 replayed the reply of a bad member to the direct chat with it. Version 0.1.4 has a rule of the provider for that. */
 function directChatsWithReply({ requests = [], responses = [] }: Replay, specs: readonly WrittenSpec[]): readonly RequestKind[] {
-  const isMember = (model = ''): boolean =>
-    parseModel(model)?.kind === 'provider' && !JSON.stringify(specs).includes(JSON.stringify(model));
   return requests
     .filter(({ turns }) => turns.some((turn) => responses[turn ?? -1]?.isFromProvider))
     .map(({ kind }) => kind)
-    .filter(({ contains, model }) => contains !== undefined && isMember(model));
+    .filter((kind) => isChatWithMember(kind, specs));
 }
 
 function revisionThatSends(directChats: readonly RequestKind[]): number {
