@@ -38,7 +38,7 @@ async function aSession(specs: string, answer: Answer = () => undefined) {
   }
   const edit = (name: string, from: string, to: string): void =>
     writeFileSync(join(folder, name), readFileSync(join(folder, name), 'utf8').replace(from, to));
-  return { run, edit, file };
+  return { run, edit, file, sent };
 }
 
 test.for([
@@ -117,6 +117,26 @@ test('without the plugin a filter can hide a finding, so a test that was not sen
   };
   expect(statesOfB(false)).toEqual(['passed', 'broken']);
   expect(statesOfB(true)).toEqual(['passed', 'skipped']);
+});
+
+const eastFailsOn =
+  (...nodes: string[]): Answer =>
+  ({ node, model }) =>
+    nodes.includes(node) && model.startsWith('east/') ? errorOf(401, 'wrong key') : undefined;
+
+test('a retry does not call a route on the only node that a member has failed on, which could start a cooldown', async () => {
+  const { run, sent } = await aSession(chat('spec-a', '', 'rotation/east-first'), eastFailsOn('n2'));
+  const { tests, findings, retry } = await run();
+  expect(tests).toEqual(['a n1']);
+  const retried = await retry(findings[0]?.cases ?? [], 1);
+  expect(sent).toEqual([]);
+  expect(retried).toContainEqual(expect.objectContaining({ message: expect.stringMatching(/Not repeated: .*east failed .* on n2/) }));
+});
+
+test('a re-run still calls a route on one node if a member has failed on all nodes', async () => {
+  const { run } = await aSession(chat('spec-a', '', 'rotation/east-first'), eastFailsOn('n1', 'n2'));
+  expect((await run()).tests).toHaveLength(1);
+  expect((await run()).tests).toHaveLength(1);
 });
 
 test('different replies fail with one error, which has them and every missed expectation', async () => {

@@ -160,7 +160,8 @@ async function executeRun(
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started, cluster: omit(cluster, ['notify']) };
   session.stageOf = catalogue.stageOf;
   session.onTestData = options.onTestData;
-  for (const call of options.failedProviders ?? []) session.providerGuard.failedEarlier(call);
+  const nodeIds = cluster.nodes.map(({ id }) => id);
+  session.providerGuard.failedEarlier(options.failedProviders ?? [], nodeIds);
   emit(runStarted);
   let stopReason: string | undefined;
   let localMachineHealth: ObserverHealth;

@@ -42,6 +42,8 @@ export class ProviderGuard {
   readonly #firstDoubtByCall = new Map<string, string>();
   /** The declared routes that have failed, each with the target on which it failed (`routeOnTarget`). */
   readonly #failedRoutes = new Set<string>();
+  /** The providers that failed in an earlier run on some nodes, but not on all. */
+  readonly #partlyFailedEarlier = new Set<string>();
 
   /** @param harmAllowed true if the user accepts cooldowns; the guard then forbids only the tests of members */
   constructor(readonly harmAllowed: boolean) {}
@@ -120,8 +122,9 @@ export class ProviderGuard {
     if (this.#wasRouteTriedEnough(declared.route, request, riskyLinks)) return false;
     const isNewCall = !this.#firstTargetByCall.has(declared.call);
     const isTargetOfCall = isNewCall || this.#isFirstTargetOfCall(request);
+    // A retry may test only the broken node, so it cannot see for itself that another node is safer.
     const hasSaferTarget = riskyLinks.some(({ provider, isClosed }) =>
-      isClosed ? this.#hasOpenNode(request) : this.#worksInTimeOnSomeNode(provider),
+      isClosed ? this.#hasOpenNode(request) : this.#worksInTimeOnSomeNode(provider) || this.#partlyFailedEarlier.has(provider),
     );
     // The nodes may still hold the count of an earlier run, and this run must not add to it.
     const haveAllFailedInEarlierRun = links.every(({ lastFailure }) => lastFailure?.kind === 'earlier-run');
@@ -201,13 +204,18 @@ export class ProviderGuard {
     for (const link of this.#linksOf(reset, targets)) if (link.directChat === 'completed') link.allowedReset = reset.key;
   }
 
-  /** Takes over a failure from an earlier run, and assumes the highest count for it, so that this run does not add a second failure. */
-  failedEarlier({ node, provider }: FailedCall): void {
-    const link = this.#link(provider, node);
-    link.failures = COOLDOWN_FAILURES;
-    link.lastFailure = { description: 'failed an earlier attempt', kind: 'earlier-run' };
-    // If the members of a route were unknown, `provider` holds the name of that route.
-    this.#unknownProviders.stop(provider, 'a call failed in an earlier attempt');
+  /** Takes over the failures of earlier runs, and assumes the highest count for them, so that this run does not add a second failure. */
+  failedEarlier(calls: readonly FailedCall[], nodes: readonly string[]): void {
+    for (const { node, provider } of calls) {
+      const link = this.#link(provider, node);
+      link.failures = COOLDOWN_FAILURES;
+      link.lastFailure = { description: 'failed an earlier attempt', kind: 'earlier-run' };
+      // If the members of a route were unknown, `provider` holds the name of that route.
+      this.#unknownProviders.stop(provider, 'a call failed in an earlier attempt');
+    }
+    for (const { provider } of calls) {
+      if (nodes.some((node) => this.#link(provider, node).lastFailure === undefined)) this.#partlyFailedEarlier.add(provider);
+    }
   }
 
   /** Notes that a node responded, so a chat through the balancer may reach it. */
