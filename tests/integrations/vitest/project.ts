@@ -47,6 +47,9 @@ export async function aProject(
 ) {
   const folder = await realpath(await mkdtemp(join(tmpdir(), 'aisbf-check project-')));
   onTestFinished(() => rm(folder, { recursive: true, force: true, maxRetries: 3 }));
+  // A Vitest that is killed does not remove its temporary files.
+  const temporary = await mkdtemp(join(tmpdir(), 'aisbf-check-tmp-'));
+  onTestFinished(() => rm(temporary, { recursive: true, force: true, maxRetries: 3 }));
   await installPackages(join(folder, 'node_modules'), version);
 
   async function write(path: string, text: string): Promise<void> {
@@ -58,7 +61,7 @@ export async function aProject(
   function vitest(...args: readonly string[]) {
     const child = execa(version.node, [join(version.folder, 'vitest.mjs'), ...args], {
       cwd: folder,
-      env: { PATH: process.env['PATH'] ?? '', HOME: folder, NO_COLOR: '1', ...env },
+      env: { PATH: process.env['PATH'] ?? '', HOME: folder, TMPDIR: temporary, NO_COLOR: '1', ...env },
       extendEnv: false,
       reject: false,
       detached: true,

@@ -35,7 +35,7 @@ async function startSession(clusterFile: string, env: Readonly<Record<string, st
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
   const child = execa(process.execPath, [vitest, '--watch', '--reporter=verbose', `--pool=${pool}`], {
     cwd: folder,
-    env: { PATH: process.env['PATH'] ?? '', HOME: folder, TINY_TOKEN, NO_COLOR: '1', ...env },
+    env: { PATH: process.env['PATH'] ?? '', HOME: folder, TMPDIR: join(folder, 'node_modules'), TINY_TOKEN, NO_COLOR: '1', ...env },
     extendEnv: false,
     reject: false,
     stdin: 'pipe',
