@@ -9,8 +9,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 const root = join(import.meta.dirname, '../../..');
 const released = join(root, 'fixtures/released');
 
-/** Versions 0.1.1 to 0.1.4 wrote these folders. The night runs those of 0.1.0. */
-const SAMPLED_RELEASES = ['10939ff9', '96f4c70c', 'c1c22d8e', '01f04a9c'];
+/** Versions 0.1.1 to 0.1.5 wrote these folders. The night runs those of 0.1.0. */
+const SAMPLED_RELEASES = ['10939ff9', '96f4c70c', 'c1c22d8e', '01f04a9c', '64514955'];
 
 /** Runs the files one after the other in one worker, which loads Vitest and the lab once. Returns the JUnit report of each file. */
 async function runVitest(cwd: string, files: readonly string[]) {
