@@ -3,4 +3,4 @@ import { allChecks } from './registry.js';
 import { stageOf } from './stages.js';
 import { usualCostOf } from './usual-cost.js';
 
-export const catalogue: CheckCatalogue = { builtInChecks: allChecks, stageOf, usualCostOf };
+export const checkCatalogue: CheckCatalogue = { builtInChecks: allChecks, stageOf, usualCostOf };

@@ -4,14 +4,14 @@ import { healthy } from '../../testing/stored/records.js';
 import { contextOf } from '../../testing/stored/rerun.js';
 import { planRun } from '../probe/plan.js';
 import { usualCostOfPlan } from '../probe/usual-cost.js';
-import { catalogue } from './catalogue.js';
+import { checkCatalogue } from './catalogue.js';
 import { allChecks } from './registry.js';
 
 const fail = (text: string): never => expect.unreachable(text);
 
 test('the estimate is within 15% of what a healthy lab was sent', () => {
   const ctx = contextOf();
-  const { total, purposes } = usualCostOfPlan(planRun(allChecks, ctx, undefined, fail), ctx, { catalogue });
+  const { total, purposes } = usualCostOfPlan(planRun(allChecks, ctx, undefined, fail), ctx, { catalogue: checkCatalogue });
   // The plan says that these chats are not sent if each rotation prefers one member, as those of the lab do.
   const forMembers = purposes.find(({ purpose }) => purpose.includes('takes turns'))?.completions ?? 0;
   expect(forMembers).toBeGreaterThan(0);

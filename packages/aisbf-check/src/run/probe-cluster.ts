@@ -1,4 +1,4 @@
-import { catalogue } from '../checks/catalogue.js';
+import { checkCatalogue } from '../checks/catalogue.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Check } from '../engine/check.js';
 import { type RunOptions as RunnerOptions, run as runWithCatalogue } from '../probe/run.js';
@@ -8,4 +8,4 @@ export type RunOptions = Omit<RunnerOptions, 'catalogue'>;
 
 /** Starts the runner, and tells it about the built-in checks. */
 export const run = (cluster: Cluster, checks: readonly Check[], options: RunOptions = {}): AsyncGenerator<RunEvent> =>
-  runWithCatalogue(cluster, checks, { ...options, catalogue });
+  runWithCatalogue(cluster, checks, { ...options, catalogue: checkCatalogue });

@@ -1,5 +1,5 @@
 import { pick } from 'es-toolkit';
-import { catalogue } from '../../checks/catalogue.js';
+import { checkCatalogue } from '../../checks/catalogue.js';
 import { SETTINGS } from '../../checks/verify/same-inventory/settings.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { routesNeedingSentinel } from '../../engine/chat/sentinel-routes.js';
@@ -36,8 +36,8 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   const problems: string[] = [];
   const ctx = { cluster, contract, seed: '', namedChecks: selected.namedChecks };
   const plan = planRun(selected.checks, ctx, selectionOf(selected), (text) => problems.push(text), shard);
-  const usual = usualCostOfPlan(plan, ctx, { catalogue, isQuick: selected.quick });
-  const fewest = usualCostOfPlan(plan, ctx, { catalogue, isQuick: selected.quick, prefersOneMember: true });
+  const usual = usualCostOfPlan(plan, ctx, { catalogue: checkCatalogue, isQuick: selected.quick });
+  const fewest = usualCostOfPlan(plan, ctx, { catalogue: checkCatalogue, isQuick: selected.quick, prefersOneMember: true });
   const testCases = plan.cells.map(({ cell }, index) => {
     const specField = cell.check === SPECS_CHECK && cell.part !== undefined ? { spec: cell.part } : {};
     const maxCost = plan.costs[index] ?? { requests: 0, completions: 0 };
