@@ -1,7 +1,5 @@
+import { isMap } from '../model/json-value.js';
 import { omitUndefined } from '../model/omit-undefined.js';
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const asList = (value: unknown): readonly unknown[] | undefined => (Array.isArray(value) ? value : undefined);
 
@@ -15,12 +13,12 @@ function uniqueId(wanted: string, taken: ReadonlySet<string>): string {
 }
 
 const idsOf = (list: readonly unknown[]): Set<string> =>
-  new Set(list.flatMap((item) => (isObject(item) && typeof item['id'] === 'string' ? [item['id']] : [])));
+  new Set(list.flatMap((item) => (isMap(item) && typeof item['id'] === 'string' ? [item['id']] : [])));
 
 function expandNodes(list: readonly unknown[]): readonly unknown[] {
   const taken = idsOf(list);
   return list.map((node, index) => {
-    const isUnnamedDns = isObject(node) && 'dns' in node && !('id' in node);
+    const isUnnamedDns = isMap(node) && 'dns' in node && !('id' in node);
     if (typeof node !== 'string' && !isUnnamedDns) return node;
     // The nodes of a sole DNS name get the ids that a list of addresses would get.
     const id = isUnnamedDns && list.length === 1 ? 'node' : uniqueId(`node-${index + 1}`, taken);
@@ -31,22 +29,22 @@ function expandNodes(list: readonly unknown[]): readonly unknown[] {
 
 /** @param idPrefix keeps the id apart from that of a user of the same name under `identities` */
 function expandIdentity(identity: unknown, idPrefix = ''): unknown {
-  if (!isObject(identity) || identity['username'] === undefined) return identity;
+  if (!isMap(identity) || identity['username'] === undefined) return identity;
   // `String` keeps the id valid if the username is a number, so that the schema reports that mistake only once.
   return { id: idPrefix + String(identity['username']), kind: 'user', ...identity };
 }
 
 const withExpandedIdentity = (owner: unknown, idPrefix?: string): unknown =>
-  isObject(owner) && 'identity' in owner ? { ...owner, identity: expandIdentity(owner['identity'], idPrefix) } : owner;
+  isMap(owner) && 'identity' in owner ? { ...owner, identity: expandIdentity(owner['identity'], idPrefix) } : owner;
 
 const expandNeighbour = (neighbour: unknown): unknown =>
-  isObject(neighbour) && 'probe' in neighbour
+  isMap(neighbour) && 'probe' in neighbour
     ? { ...neighbour, probe: withExpandedIdentity(neighbour['probe'], `${String(neighbour['name'])}-`) }
     : neighbour;
 
 /** A cluster without authentication needs no token, but its routes still need an identity. */
 function withAnonymousIdentity(identities: readonly unknown[]): readonly unknown[] {
-  const hasApiIdentity = identities.some((identity) => !isObject(identity) || identity['kind'] !== 'dashboard');
+  const hasApiIdentity = identities.some((identity) => !isMap(identity) || identity['kind'] !== 'dashboard');
   return hasApiIdentity ? identities : [...identities, { id: uniqueId('anonymous', idsOf(identities)), kind: 'global' }];
 }
 
@@ -78,21 +76,21 @@ function expandRoutes(list: readonly unknown[], callers: readonly Caller[]): rea
       taken.add(id);
       return { id, model: route, identities: callersOf(route) };
     }
-    return isObject(route) && route['identities'] === undefined ? { ...route, identities: callersOf(route['model']) } : route;
+    return isMap(route) && route['identities'] === undefined ? { ...route, identities: callersOf(route['model']) } : route;
   });
 }
 
 const callersAmong = (identities: readonly unknown[]): readonly Caller[] =>
   identities.flatMap((identity) => {
-    if (!isObject(identity) || typeof identity['id'] !== 'string') return [];
+    if (!isMap(identity) || typeof identity['id'] !== 'string') return [];
     if (identity['kind'] === 'dashboard' || identity['harness'] === true) return [];
     return [{ id: identity['id'], isGlobal: identity['kind'] === 'global' }];
   });
 
 export function withLongWebhook(file: unknown): unknown {
-  if (!isObject(file) || !isObject(file['notify'])) return file;
+  if (!isMap(file) || !isMap(file['notify'])) return file;
   const { webhook } = file['notify'];
-  const isShort = typeof webhook === 'string' || (isObject(webhook) && 'file' in webhook);
+  const isShort = typeof webhook === 'string' || (isMap(webhook) && 'file' in webhook);
   return isShort ? { ...file, notify: { ...file['notify'], webhook: { url: webhook } } } : file;
 }
 
@@ -102,7 +100,7 @@ export function withLongWebhook(file: unknown): unknown {
  */
 export function expandShortForms(written: unknown): unknown {
   const value = withLongWebhook(written);
-  if (!isObject(value)) return value;
+  if (!isMap(value)) return value;
   const nodes = asList(value['nodes']);
   const isAuthDisabled = value['authentication'] === false;
   const listedIdentities = asList(value['identities'] ?? (isAuthDisabled ? [] : undefined));
@@ -141,7 +139,7 @@ const withUrlOrDns = (node: JsonSchema): JsonSchema => ({
 
 function withProperty(schema: JsonSchema, name: string, change: (property: JsonSchema) => JsonSchema): JsonSchema {
   const property = schema.properties?.[name];
-  return isObject(property) ? { ...schema, properties: { ...schema.properties, [name]: change(property) } } : schema;
+  return isMap(property) ? { ...schema, properties: { ...schema.properties, [name]: change(property) } } : schema;
 }
 
 const withShortIdentity = (owner: JsonSchema): JsonSchema =>
@@ -152,8 +150,8 @@ export function withShortForms(schema: Readonly<Record<string, unknown>>): Reado
   const { properties = {}, required = [] }: JsonSchema = schema;
   const widenItems = (name: string, widen: (long: JsonSchema) => unknown): Readonly<Record<string, unknown>> => {
     const property = properties[name];
-    const items = isObject(property) ? property['items'] : undefined;
-    return isObject(property) && isObject(items) ? { [name]: { ...property, items: widen(items) } } : {};
+    const items = isMap(property) ? property['items'] : undefined;
+    return isMap(property) && isMap(items) ? { [name]: { ...property, items: widen(items) } } : {};
   };
   const { rateLimit } = properties;
   const orPlainString = (long: JsonSchema, description: string): unknown => ({ anyOf: [{ type: 'string', description }, long] });
@@ -166,7 +164,7 @@ export function withShortForms(schema: Readonly<Record<string, unknown>>): Reado
       ),
       ...widenItems('identities', (long) => withOptionalKeys(long, ['id', 'kind'])),
       ...widenItems('neighbours', (long) => withProperty(long, 'probe', withShortIdentity)),
-      ...(isObject(rateLimit) && { rateLimit: withShortIdentity(rateLimit) }),
+      ...(isMap(rateLimit) && { rateLimit: withShortIdentity(rateLimit) }),
       ...widenItems('routes', (long) =>
         orPlainString(withOptionalKeys(long, ['identities']), 'A model. The route is named after it, and tested with every identity.'),
       ),

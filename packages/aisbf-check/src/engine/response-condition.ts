@@ -1,14 +1,12 @@
 import type { ResponseView } from '../contracts/contract.js';
 import { responseView } from '../contracts/http-response.js';
 import { interpretResponse } from '../contracts/reading.js';
+import { isMap } from '../model/json-value.js';
 import type { Outcome } from '../model/observation.js';
 import type { ResponseCondition, Step } from '../model/probe-request.js';
 
-const isObject = (value: unknown): value is { readonly [key: string]: unknown } =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 const listIn = (json: unknown, key: string): readonly unknown[] | undefined => {
-  const list = isObject(json) ? json[key] : undefined;
+  const list = isMap(json) ? json[key] : undefined;
   return Array.isArray(list) ? list : undefined;
 };
 
@@ -16,7 +14,7 @@ function matchesListing(view: ResponseView, condition: ResponseCondition): boole
   if (condition.kind !== 'item' || view.status !== 200) return false;
   const list = listIn(view.json, condition.list);
   if (list === undefined) return false;
-  const isPresent = list.some((item) => isObject(item) && item[condition.key] === condition.value);
+  const isPresent = list.some((item) => isMap(item) && item[condition.key] === condition.value);
   return isPresent === condition.present;
 }
 

@@ -1,5 +1,5 @@
 import stringify from 'fast-json-stable-stringify';
-import { isJsonList } from '../model/json-value.js';
+import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { Json } from '../model/test-result.js';
 
 const MAX_LINES = 8;
@@ -11,9 +11,6 @@ const formatValue = (value: Json): string => {
 };
 
 const ROOT_PATH = '';
-
-const isJsonObject = (value: Json | undefined): value is { readonly [key: string]: Json } =>
-  value !== null && typeof value === 'object' && !isJsonList(value);
 
 const labelOf = (path: string): string => (path === ROOT_PATH ? '' : `${path}: `);
 

@@ -1,6 +1,7 @@
 import type { BuiltInKind } from '../checks/registry.js';
 import type { Identity } from '../cluster-file/cluster.js';
 import type { CaseId } from '../model/case-id.js';
+import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { ErrorClass } from '../model/observation.js';
 import { memoizePerObject } from '../model/once.js';
 import type { Refusal } from '../model/refusal.js';
@@ -41,23 +42,18 @@ export const dataNumber = (testCase: JudgedCase, name: Field<number>): number =>
 
 export const dataFlag = (testCase: JudgedCase, name: Field<boolean>): boolean => testCase.verdict.data[name] === true;
 
-export const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
-
 export const dataStrings = (testCase: JudgedCase, name: Field<readonly string[]>): readonly string[] => {
   const value = testCase.verdict.data[name];
-  return isList(value) ? value.filter((item) => typeof item === 'string') : [];
+  return isJsonList(value) ? value.filter((item) => typeof item === 'string') : [];
 };
-
-export const isMap = (value: Json | undefined): value is { readonly [key: string]: Json } =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 export const dataObject = (testCase: JudgedCase, name: Field<object>): { readonly [key: string]: Json } => {
   const value = testCase.verdict.data[name];
-  return isMap(value) ? value : {};
+  return isJsonObject(value) ? value : {};
 };
 
 export const numberAtKey = (value: Json | undefined, key: string): number => {
-  const found = isMap(value) ? value[key] : undefined;
+  const found = isJsonObject(value) ? value[key] : undefined;
   return typeof found === 'number' ? found : 0;
 };
 

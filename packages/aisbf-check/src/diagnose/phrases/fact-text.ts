@@ -1,5 +1,6 @@
-import { type DataField, isList, isMap, plural, unique } from '../../judge/result-queries.js';
+import { type DataField, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
+import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { Json } from '../../model/test-result.js';
 import { joinAllNames } from './suspect-names.js';
 
@@ -27,8 +28,8 @@ function valuesIn(cases: Cases, source: Source): readonly Json[] {
 
 /** Flattens lists. Each entry of a map becomes `key (values)`. */
 function itemsOf(value: Json): readonly string[] {
-  if (isList(value)) return value.flatMap(itemsOf);
-  return isMap(value) ? Object.entries(value).map(([key, inner]) => `${key} (${itemsOf(inner).join(', ')})`) : [String(value)];
+  if (isJsonList(value)) return value.flatMap(itemsOf);
+  return isJsonObject(value) ? Object.entries(value).map(([key, inner]) => `${key} (${itemsOf(inner).join(', ')})`) : [String(value)];
 }
 
 export const distinctValues = (cases: Cases, source: Source): readonly string[] => unique(itemsOf(valuesIn(cases, source)));

@@ -1,7 +1,8 @@
 import { difference } from 'es-toolkit';
 import { httpExchanges } from '../../contracts/exchange.js';
-import { dataObject, failsWith, isConclusive, isList, probedNodesOf } from '../../judge/result-queries.js';
+import { dataObject, failsWith, isConclusive, probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { isJsonList } from '../../model/json-value.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { disabledInMysql } from '../facts/disabled-in-mysql.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
@@ -24,7 +25,7 @@ export const disabledIgnored: Rule = {
   propose(view) {
     const failures = view.cells.filter(failsWith('disabled-ignored'));
     return disabledInMysql(view).flatMap((provider) => {
-      const reported = failures.map((failure) => dataObject(failure, 'ignoredBy')[provider]).filter(isList);
+      const reported = failures.map((failure) => dataObject(failure, 'ignoredBy')[provider]).filter(isJsonList);
       // The check also makes sure that nobody enabled the provider during the run, so chats count only without it.
       const wasChecked = view.cells.some((testCase) => testCase.cell.part === 'disabled-providers' && isConclusive(testCase));
       const ignoring = wasChecked ? reported.flat() : nodesThatCalled(view, provider);

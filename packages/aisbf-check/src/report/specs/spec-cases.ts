@@ -1,5 +1,6 @@
-import { groupedBy, isMap } from '../../judge/result-queries.js';
+import { groupedBy } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { isJsonObject } from '../../model/json-value.js';
 import { memoizePerObject } from '../../model/once.js';
 import { CONSISTENCY_CHECK, type ShortForm, type SourceLocation, SPECS_CHECK, type Spec } from '../../model/spec.js';
 import type { SpecKind } from '../../model/spec-result.js';
@@ -73,7 +74,7 @@ export function failureLocationOf(spec: Spec | ShortForm, { cell, verdict }: Jud
 }
 
 const isNumberMap = (value: Json | undefined): value is Readonly<Record<string, number>> =>
-  isMap(value) && Object.values(value).every((item) => typeof item === 'number');
+  isJsonObject(value) && Object.values(value).every((item) => typeof item === 'number');
 
 /** Reads the fields that a spec's result has in its `data`. A generic result, such as a time-out, lacks some of them. */
 export function specDataOf({ data }: TestResult) {

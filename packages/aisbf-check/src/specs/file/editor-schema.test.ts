@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { Ajv } from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { isMap } from '../../model/json-value.js';
 import { specDefinitions, specFileJsonSchema } from './editor-schema.js';
-import { isMap } from './variables.js';
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 const shipped = { specs: JSON.parse(read('schema/specs.schema.json')), cluster: JSON.parse(read('schema/cluster.schema.json')) };

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isMap } from '../../model/json-value.js';
 import {
   chatSchema,
   conditionsSchema,
@@ -9,7 +10,6 @@ import {
   specSchema,
   stepSchema,
 } from './spec-schema.js';
-import { isMap } from './variables.js';
 
 type Schema = Readonly<Record<string, unknown>>;
 

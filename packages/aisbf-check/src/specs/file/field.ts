@@ -1,10 +1,11 @@
 import type { z } from 'zod';
 import type { Path, PlainScalar } from '../../cluster-file/yaml-source.js';
 import { missingValueError, toValidationErrors } from '../../cluster-file/zod-problems.js';
+import { isMap } from '../../model/json-value.js';
 import type { SourceLocation, SpecWarning } from '../../model/spec.js';
 import { withAdvice } from './key-advice.js';
 import type { SpecSource } from './spec-source.js';
-import { type Bindings, fillText, fillValue, isMap } from './variables.js';
+import { type Bindings, fillText, fillValue } from './variables.js';
 
 const NO_BINDINGS: Bindings = new Map();
 

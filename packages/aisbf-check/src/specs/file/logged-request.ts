@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { modelNameSchema, nonEmptyString } from '../../cluster-file/value-schemas.js';
 import { routeInPath } from '../../contracts/provider-endpoints.js';
-import { isJsonList, isJsonObject } from '../../model/json-value.js';
+import { isJsonList, isMap } from '../../model/json-value.js';
 import type { ChatAction } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import { type CurlRequest, holdsCurlCommand, readCurlCommand } from './curl-command.js';
@@ -11,7 +11,7 @@ import { type DataFile, isYamlFile, parseDataFile, positionAt, readDataText } fr
 import type { Field } from './field.js';
 import { CommandError, failIfUnresolved } from './shell-word.js';
 import { chatSchema } from './spec-schema.js';
-import { escapeVariables, isMap } from './variables.js';
+import { escapeVariables } from './variables.js';
 
 type Fields = ChatAction['fields'];
 
@@ -34,7 +34,7 @@ const literalFields = (fields: Fields): Fields =>
 function literal(value: Json): Json {
   if (typeof value === 'string') return escapeVariables(value);
   if (isJsonList(value)) return value.map(literal);
-  return isJsonObject(value) ? literalFields(value) : value;
+  return isMap(value) ? literalFields(value) : value;
 }
 
 function whyNoRequest(value: unknown): string {

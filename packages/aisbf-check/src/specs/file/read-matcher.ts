@@ -3,6 +3,7 @@ import { omitBy, pickBy } from 'es-toolkit';
 import { z } from 'zod';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { patternSource } from '../../contracts/user-pattern.js';
+import { isMap } from '../../model/json-value.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { JsonType, Matcher } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
@@ -10,7 +11,7 @@ import { warnOfChangedNumbers, warnOfCutTexts, warnOfLineBreak } from './as-type
 import type { Field } from './field.js';
 import { adviceForGuessedCondition } from './key-advice.js';
 import { conditionsSchema } from './spec-schema.js';
-import { isMap, withVariablePlaceholders } from './variables.js';
+import { withVariablePlaceholders } from './variables.js';
 
 const CONDITIONS = Object.keys(conditionsSchema.shape);
 
@@ -129,7 +130,9 @@ export function readMatcher(field: Field, valueType?: JsonType): Matcher {
   return {
     ...simpleConditions,
     ...(equals !== undefined && { equals: readOperand(field.get('equals'), valueType) }),
-    ...(contains !== undefined && { contains: readOperand(field.get('contains'), valueType, valueType === undefined && !isMap(contains)) }),
+    ...(contains !== undefined && {
+      contains: readOperand(field.get('contains'), valueType, valueType === undefined && !isMap(contains)),
+    }),
     ...(oneOf !== undefined && { oneOf: field.get('oneOf').items.map((item) => readOperand(item, valueType)) }),
     // YAML reads `type: null` as null, not as the word.
     ...(type === undefined ? {} : { type: type ?? 'null' }),

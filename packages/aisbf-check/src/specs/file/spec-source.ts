@@ -4,9 +4,9 @@ import { ClusterFileError, describeProblems, type Problem } from '../../cluster-
 import { locateProblems } from '../../cluster-file/problems-in.js';
 import type { Path, YamlSource } from '../../cluster-file/yaml-source.js';
 import type { ValidationError } from '../../cluster-file/zod-problems.js';
+import { isMap } from '../../model/json-value.js';
 import type { JsonSchema, SourceLocation, SpecWarning } from '../../model/spec.js';
 import { displayPath } from './find-spec-files.js';
-import { isMap } from './variables.js';
 
 /** The run record stores the source line of every expectation. It is truncated, because a minified file is one long line. */
 const MAX_LINE_LENGTH = 500;

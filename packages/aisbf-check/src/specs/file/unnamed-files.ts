@@ -4,10 +4,10 @@ import { glob } from 'tinyglobby';
 import { readClusterSource } from '../../cluster-file/declaring-file.js';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
+import { isMap } from '../../model/json-value.js';
 import { SPEC_FOLDERS } from '../../model/spec.js';
 import { displayPath } from './find-spec-files.js';
 import { specEntriesOf } from './spec-entries.js';
-import { isMap } from './variables.js';
 
 const IN_SPEC_FOLDERS = `{${SPEC_FOLDERS.join()}}/**/*.{yaml,yml,YAML,YML,json}`;
 /** The cluster file may lie in a large repository, so the search is shallow and reads a bounded number of files. */

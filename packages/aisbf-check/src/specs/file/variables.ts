@@ -1,3 +1,5 @@
+import { isMap } from '../../model/json-value.js';
+
 const VARIABLE = /\{\{\s*([A-Za-z_]\w*)\s*\}\}/g;
 const ONLY_VARIABLE = new RegExp(`^${VARIABLE.source}$`);
 
@@ -13,9 +15,6 @@ export interface Binding {
 }
 
 export type Bindings = ReadonlyMap<string, Binding>;
-
-export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 export const variablesIn = (text: string): readonly string[] => [...text.matchAll(VARIABLE)].map(([, name = '']) => name);
 

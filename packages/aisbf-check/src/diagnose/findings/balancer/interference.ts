@@ -1,6 +1,7 @@
 import { partition } from 'es-toolkit';
-import { dataString, hasRefusal, isChat, isFailedCase, isList } from '../../../judge/result-queries.js';
+import { dataString, hasRefusal, isChat, isFailedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
+import { isJsonList } from '../../../model/json-value.js';
 import { isBalancerReachCase, isBalancerReadsCase } from '../../facts/case-kinds.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { factIfDefined, joinDistinct, joinDistinctWithAnd, noFacts } from '../../phrases/fact-text.js';
@@ -19,7 +20,7 @@ function describeMisdelivery(testCase: JudgedCase): string | undefined {
 /** Lists how many usage rows each chat left in the database. A chat that is executed once leaves 1 row. */
 function usageRowCounts({ verdict: { data } }: JudgedCase): string | undefined {
   const rows = data['rows'];
-  return isList(rows) && rows.length > 0 ? rows.join(', ') : undefined;
+  return isJsonList(rows) && rows.length > 0 ? rows.join(', ') : undefined;
 }
 
 const allowedOriginFacts = ({ failures }: Match) => [
