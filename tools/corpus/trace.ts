@@ -6,7 +6,7 @@ import { PASSES, type Pass } from '../../packages/aisbf-check/src/diagnose/resol
 import type { Claim } from '../../packages/aisbf-check/src/diagnose/rule.js';
 import { allRules } from '../../packages/aisbf-check/src/diagnose/rules/registry.js';
 import { judgeRecord } from '../../packages/aisbf-check/src/judge/judge.js';
-import { plural } from '../../packages/aisbf-check/src/judge/result-queries.js';
+import { plural } from '../../packages/aisbf-check/src/model/plural.js';
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
 import { eventsIn } from './pack.js';
 

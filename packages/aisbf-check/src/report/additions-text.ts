@@ -1,8 +1,8 @@
 import { rerunDiagnoseCommand, rerunGateCommand } from '../diagnose/phrases/follow-up.js';
 import type { RunView } from '../judge/run-view.js';
+import { plural } from '../model/plural.js';
 import { isFilteredOrShard } from '../record/gaps.js';
 import type { Addition } from './additions.js';
-import { plural } from './words.js';
 
 function joinToFit(names: readonly string[], maxLength: number): string {
   for (let shownCount = names.length; shownCount > 0; shownCount--) {

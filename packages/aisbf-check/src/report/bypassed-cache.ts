@@ -1,7 +1,7 @@
 import type { RunView } from '../judge/run-view.js';
+import { plural } from '../model/plural.js';
 import { cachedAnswerCaseOf, isLoggedChat } from '../specs/cached-answer-case.js';
 import { specOf } from '../specs/spec-of.js';
-import { plural } from './words.js';
 
 function remedyOf({ ctx, cells }: RunView, specName: string): string | undefined {
   if (ctx.cluster.redis === undefined) return 'add "redis" to the cluster file, or "cache: allow" to the spec';

@@ -10,7 +10,7 @@ import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { isTimeout } from '../model/lost-connection.js';
 import type { Observation } from '../model/observation.js';
-import { plural } from './words.js';
+import { plural } from '../model/plural.js';
 
 function remarkOnOwnCooldowns(view: RunView): readonly string[] {
   const cooldowns = ownCooldownsOf(view);

@@ -12,6 +12,7 @@ import { wasCutShort } from '../judge/cut-short.js';
 import { dataStrings, groupedBy } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Allowance } from '../model/effect.js';
+import { plural } from '../model/plural.js';
 import type { TestCase } from '../model/test-case.js';
 import { toolCommand } from '../model/tool-command.js';
 import { type Coverage, EVERY_IDENTITY, type NotCovered } from './coverage-summary.js';
@@ -19,7 +20,6 @@ import type { CheckSummary } from './document.js';
 import { needsSetting } from './remedies.js';
 import { untestedForms } from './request-forms.js';
 import { isOverBudget, isStoreUntested, withUntestedStore } from './untested-stores.js';
-import { plural } from './words.js';
 
 const needsPermission = (cluster: Cluster, area: string, allow: Allowance): NotCovered => ({
   area,

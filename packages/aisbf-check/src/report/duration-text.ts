@@ -1,4 +1,4 @@
-import { plural } from './words.js';
+import { plural } from '../model/plural.js';
 
 type UnitFormat = (count: number) => string;
 

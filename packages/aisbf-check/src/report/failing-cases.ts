@@ -1,10 +1,11 @@
 import { groupedBy } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
+import { plural } from '../model/plural.js';
 import { repeatCommand } from './repeat.js';
 import { readableCaseId } from './specs/readable-id.js';
 import { isSpecCase } from './specs/spec-cases.js';
 import type { Style } from './style.js';
-import { MARKS, plural } from './words.js';
+import { MARKS } from './words.js';
 import { wrap } from './wrap.js';
 
 export interface CasesOptions {

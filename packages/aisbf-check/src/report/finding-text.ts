@@ -3,12 +3,13 @@ import { COMPARISON_FINDINGS } from '../changes/against/comparison.js';
 import type { Difference } from '../differences/difference.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Finding, Waived } from '../model/finding.js';
+import { plural } from '../model/plural.js';
 import { shellQuote } from '../model/shell-quote.js';
 import { differenceLines } from './differences/difference-terminal.js';
 import type { FoldedFinding } from './folded-findings.js';
 import { oneLine } from './one-line.js';
 import type { Style } from './style.js';
-import { FIX_WORDS, formatFailureCounts, formatOtherSuspects, plural, SYMPTOM_WORDS } from './words.js';
+import { FIX_WORDS, formatFailureCounts, formatOtherSuspects, SYMPTOM_WORDS } from './words.js';
 import { wrap } from './wrap.js';
 
 const LABEL_WIDTH = 13;

@@ -1,9 +1,9 @@
 import { groupedBy, isFailedCase, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
+import { plural } from '../model/plural.js';
 import { lacksSettingOrPermission } from './additions.js';
 import type { Document } from './document.js';
 import { columnOf, finishGrid, type Grid, gridMarkOf, leavesNodeUntested, SHARED_COLUMNS, suspectColumnsOf } from './grid-data.js';
-import { plural } from './words.js';
 
 const isFailedOrInconclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || testCase.verdict.status === 'unknown';
 

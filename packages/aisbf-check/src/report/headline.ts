@@ -1,11 +1,11 @@
 import { compact, sum, sumBy } from 'es-toolkit';
 import { readLegacyReason } from '../compat/legacy-reasons.js';
+import { plural } from '../model/plural.js';
 import type { Gap } from '../record/gaps.js';
 import type { CheckSummary, Document } from './document.js';
 import { notTestedSentences } from './not-tested.js';
 import { rolloutText } from './rollout-text.js';
 import { lackingPermissionText } from './specs/spec-rows.js';
-import { plural } from './words.js';
 
 export interface Headline {
   /** `PART` is one shard of a run. `INCOMPLETE` is a merged run that lacks shards. */

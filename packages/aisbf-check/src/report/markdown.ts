@@ -1,6 +1,7 @@
 import type { RunView } from '../judge/run-view.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Finding } from '../model/finding.js';
+import { plural } from '../model/plural.js';
 import { spentBy } from '../record/spent.js';
 import { renderComparisonMarkdown } from './comparison/comparison-markdown.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
@@ -29,7 +30,7 @@ import { readableCaseId } from './specs/readable-id.js';
 import { isSpecCase } from './specs/spec-cases.js';
 import { renderSpecsMarkdown } from './specs/spec-markdown.js';
 import { truncationWarningOf } from './truncation.js';
-import { FIX_WORDS, formatOtherSuspects, LEGEND, MARKS, plural, SYMPTOM_WORDS } from './words.js';
+import { FIX_WORDS, formatOtherSuspects, LEGEND, MARKS, SYMPTOM_WORDS } from './words.js';
 
 const MAX_GROUPS = 12;
 

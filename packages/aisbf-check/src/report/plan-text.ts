@@ -1,4 +1,5 @@
 import { groupedBy } from '../judge/result-queries.js';
+import { plural } from '../model/plural.js';
 import { oneLine } from './one-line.js';
 import type { PlanDocument } from './plan-document.js';
 import { proxyText } from './proxy-text.js';
@@ -6,7 +7,6 @@ import { readableCaseId } from './specs/readable-id.js';
 import { styleOf } from './style.js';
 import type { TerminalOptions } from './terminal.js';
 import { terminalText } from './terminal-text.js';
-import { plural } from './words.js';
 import { wrap } from './wrap.js';
 
 const MIN_WIDTH = 60;

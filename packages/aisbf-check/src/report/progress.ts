@@ -1,11 +1,11 @@
 import type { Finding } from '../model/finding.js';
 import { fingerprintOf, identify, standsFor } from '../model/fingerprint.js';
 import type { Observation } from '../model/observation.js';
+import { plural } from '../model/plural.js';
 import type { RunEvent } from '../record/events.js';
 import { oneLine } from './one-line.js';
 import { terminalText } from './terminal-text.js';
 import { TestTally } from './test-tally.js';
-import { plural } from './words.js';
 
 export interface ProgressStream {
   readonly isTTY?: boolean | undefined;

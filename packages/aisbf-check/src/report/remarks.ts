@@ -12,11 +12,11 @@ import { failureText } from '../model/failure-text.js';
 import type { Finding } from '../model/finding.js';
 import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
+import { plural } from '../model/plural.js';
 import { remarkOnBypassedCache } from './bypassed-cache.js';
 import { remarksOnCooldowns } from './cooldown-remarks.js';
 import { remarkOnSpelling } from './respelt-models.js';
 import { remarkOnUntestedMembers } from './untested-members.js';
-import { plural } from './words.js';
 
 const MAX_KINDS = 2;
 

@@ -1,7 +1,7 @@
 import { uniq } from 'es-toolkit';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { RunView } from '../judge/run-view.js';
-import { plural } from './words.js';
+import { plural } from '../model/plural.js';
 
 const writtenModels = ({ routes, specs = [] }: Cluster): readonly string[] => [
   ...specs.flatMap(({ steps }) => steps).flatMap(({ action }) => (action.kind === 'chat' && !action.isModelLogged ? action.model : [])),

@@ -1,5 +1,5 @@
+import { plural } from '../model/plural.js';
 import type { Rollout } from '../model/rollout.js';
-import { plural } from './words.js';
 
 /** A cluster looks the same before and after a rollout of the same version, so only the user can tell which nodes were tested. */
 export function rolloutText(rollout: Rollout | undefined): string | undefined {

@@ -4,6 +4,7 @@ import type { RunView } from '../judge/run-view.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Finding } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
+import { plural } from '../model/plural.js';
 import { differenceLine } from './differences/difference-text.js';
 import { differencesFor } from './differences/run-differences.js';
 import type { Document } from './document.js';
@@ -17,7 +18,6 @@ import type { Reporter } from './reporter.js';
 import { singleNodeWarningOf } from './single-node.js';
 import { terminalText } from './terminal-text.js';
 import { truncationWarningOf } from './truncation.js';
-import { plural } from './words.js';
 
 const MAX_LINES = 12;
 const MAX_EVIDENCE_LINES = 3;

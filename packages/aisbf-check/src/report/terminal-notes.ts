@@ -1,5 +1,6 @@
 import { groupedBy } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
+import { plural } from '../model/plural.js';
 import type { Spent } from '../record/events.js';
 import { spentBy } from '../record/spent.js';
 import { lacksSettingOrPermission } from './additions.js';
@@ -12,7 +13,6 @@ import { proxyText } from './proxy-text.js';
 import { isSpecCase } from './specs/spec-cases.js';
 import { testName } from './specs/test-name.js';
 import type { Style } from './style.js';
-import { plural } from './words.js';
 import { wrap } from './wrap.js';
 
 const LABEL_WIDTH = 14;

@@ -5,6 +5,7 @@ import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { suspectsName } from '../model/fingerprint.js';
+import { plural } from '../model/plural.js';
 import { runnable } from '../model/runnable.js';
 import { type Addition, suggestedAdditionsOf } from './additions.js';
 import { additionLines, stepAfterPass } from './additions-text.js';
@@ -45,7 +46,7 @@ import {
 } from './terminal-notes.js';
 import { terminalText } from './terminal-text.js';
 import { truncationWarningOf } from './truncation.js';
-import { LEGEND, plural } from './words.js';
+import { LEGEND } from './words.js';
 import { wrap } from './wrap.js';
 
 const MIN_WIDTH = 60;

@@ -1,9 +1,9 @@
 import type { Cluster } from '../cluster-file/cluster.js';
 import { type CaseId, caseId } from '../model/case-id.js';
+import { plural } from '../model/plural.js';
 import type { TestCase } from '../model/test-case.js';
 import type { ResultStatus } from '../model/test-result.js';
 import { declaredSpecNameOf } from '../specs/short-forms.js';
-import { plural } from './words.js';
 
 /** The test cases of one spec, or of one test. */
 export interface CaseGroup {

@@ -1,5 +1,5 @@
 import type { RunView } from '../judge/run-view.js';
-import { plural } from './words.js';
+import { plural } from '../model/plural.js';
 
 /** Returns the warning with which a report begins if the run was killed and its record is truncated. An interrupted run that ended cleanly gets none. */
 export function truncationWarningOf({ record, cells }: RunView): string | undefined {

@@ -28,9 +28,6 @@ export const MARKS: Readonly<Record<ResultStatus, string>> = {
 
 export const LEGEND = `${MARKS.pass} passed, ${MARKS.fail} failed, ${MARKS.unknown} inconclusive`;
 
-/** Formats a count with its noun: `1 test case` or `2 test cases`. */
-export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
-
 export function suspectWords(suspects: Finding['culprits']): string {
   const words = suspects.map(({ factor, level }) => (factor === 'everything' ? 'everything' : `${factor} ${level}`));
   return words.length === 0 ? 'none' : words.join(' and ');

@@ -1,7 +1,7 @@
 import { groupBy, sortBy } from 'es-toolkit';
 import { periodOf } from '../../model/change-lines.js';
 import type { ClusterChange } from '../../model/finding.js';
-import { plural } from '../../report/words.js';
+import { plural } from '../../model/plural.js';
 
 export interface ComparedRun {
   readonly record: string | null;

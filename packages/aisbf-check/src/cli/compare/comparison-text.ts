@@ -1,6 +1,6 @@
 import type { Finding } from '../../model/finding.js';
+import { plural } from '../../model/plural.js';
 import { readableCaseId } from '../../report/specs/readable-id.js';
-import { plural } from '../../report/words.js';
 import type { ChangedCase, Comparison } from './compare-runs.js';
 
 const MAX_LISTED_CASES = 12;

@@ -1,9 +1,9 @@
 import type { Release } from 'fake-aisbf/conformance';
 import { type Departure, type Gap, type Likeness, type Sight, tellingApart, userUnknown } from 'fake-aisbf/conformance';
 import { releasesWith } from 'fake-aisbf/releases';
+import { plural } from '../../model/plural.js';
 import { oneLine } from '../../report/one-line.js';
 import { type Style, styleOf } from '../../report/style.js';
-import { plural } from '../../report/words.js';
 import { wrap } from '../../report/wrap.js';
 
 export interface VerifyResult {

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { plural } from '../../report/words.js';
+import { plural } from '../../model/plural.js';
 import { unnamedSpecFiles } from '../../specs/file/unnamed-files.js';
 import type { Complaint } from './complaint.js';
 

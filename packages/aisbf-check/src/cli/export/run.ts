@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
+import { plural } from '../../model/plural.js';
 import { messageOf } from '../../record/record-error.js';
-import { plural } from '../../report/words.js';
 import { OutputError } from '../../run/exit-codes.js';
 import { readNamedRecord } from '../../run/stored/named-record.js';
 import { checksHere } from '../inputs/local-checks.js';

@@ -1,6 +1,7 @@
 import type { CheckId } from '../../judge/check-ids.js';
-import { casesOfCheck, groupedBy, identityOf, isConclusive, isUser, plural } from '../../judge/result-queries.js';
+import { casesOfCheck, groupedBy, identityOf, isConclusive, isUser } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { involvesSuspects } from '../facts/factors.js';
 import type { Counted } from '../phrases/counts-sentence.js';

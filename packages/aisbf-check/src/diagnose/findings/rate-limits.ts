@@ -1,9 +1,10 @@
 import { minBy, partition } from 'es-toolkit';
 import { clientRateLimitIn } from '../../contracts/client-limits.js';
 import type { Exchange } from '../../contracts/exchange.js';
-import { dataFieldIs, dataObject, failedWith, failsWith, numberAtKey, plural, unique } from '../../judge/result-queries.js';
+import { dataFieldIs, dataObject, failedWith, failsWith, numberAtKey, unique } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
+import { plural } from '../../model/plural.js';
 import { isDirect, isThroughBalancer } from '../facts/case-kinds.js';
 import { decisiveExchange, sentExchanges } from '../facts/exchanges.js';
 import { areOnEveryWorkingNode, areSpecificToNode } from '../facts/node-comparisons.js';

@@ -1,5 +1,5 @@
-import { plural } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 
 export const CLEAR_RESPONSE_CACHE =
   'Log in as the admin, and clear the response cache at /dashboard/response-cache. To prevent old responses, clear it after each change of a route or model, or lower response_cache.ttl in aisbf.json. If the wrong response comes back, another environment may also cache under {prefix}. Then give each environment its own response_cache.redis_key_prefix.';

@@ -1,6 +1,7 @@
-import { type DataField, plural, unique } from '../../judge/result-queries.js';
+import { type DataField, unique } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
+import { plural } from '../../model/plural.js';
 import type { Json } from '../../model/test-result.js';
 import { joinAllNames } from './suspect-names.js';
 

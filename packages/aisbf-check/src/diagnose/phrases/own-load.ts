@@ -1,8 +1,9 @@
 import { minBy, partition } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
-import { plural, unique } from '../../judge/result-queries.js';
+import { unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
+import { plural } from '../../model/plural.js';
 import { chatsOf, decisiveChat, isProviderError } from '../facts/chats.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { provenResponderOf } from '../facts/provider-models.js';

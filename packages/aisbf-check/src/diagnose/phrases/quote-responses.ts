@@ -1,5 +1,5 @@
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
-import { plural } from '../../judge/result-queries.js';
+import { plural } from '../../model/plural.js';
 import { mostFrequentResponse } from '../facts/error-responses.js';
 
 const WITHOUT_TEXT = {

@@ -1,7 +1,7 @@
 import { showsAuthor } from '../../contracts/author.js';
-import { plural } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
+import { plural } from '../../model/plural.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { hasSucceeded, sentTo } from '../facts/failed-exchanges.js';
 import type { FailureScope } from '../facts/failure-scope.js';

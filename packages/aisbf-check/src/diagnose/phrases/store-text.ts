@@ -1,6 +1,7 @@
-import { dataString, plural } from '../../judge/result-queries.js';
+import { dataString } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
+import { plural } from '../../model/plural.js';
 import { failedDatabaseLookups } from '../facts/store-effects.js';
 import { distinctValues, joinDistinct, nodeNames } from './fact-text.js';
 

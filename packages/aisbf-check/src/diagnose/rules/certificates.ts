@@ -8,13 +8,13 @@ import {
   groupedBy,
   isFailedCase,
   isOfCheck,
-  plural,
   probedNodesOf,
   type ResultCode,
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
+import { plural } from '../../model/plural.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
 import { makeClaim } from '../claims/make-claim.js';

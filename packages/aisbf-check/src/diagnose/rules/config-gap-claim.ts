@@ -4,12 +4,12 @@ import {
   failedWith,
   hasCode,
   isFailedCase,
-  plural,
   probedNodesOf,
   servingNodeOf,
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
 import type { ConfigGap } from '../facts/config-gaps.js';

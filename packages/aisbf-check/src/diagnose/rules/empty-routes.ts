@@ -1,6 +1,7 @@
 import { groupBy } from 'es-toolkit';
-import { directChats, hasCode, isFailedCase, isPassedCase, plural } from '../../judge/result-queries.js';
+import { directChats, hasCode, isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { type ConfigItem, declaredItems, itemName, itemStateIn, nodeListings } from '../facts/node-listings.js';

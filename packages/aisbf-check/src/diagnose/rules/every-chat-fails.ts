@@ -1,5 +1,6 @@
-import { directChats, failedWith, hasCode, isPassedCase, plural, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
+import { directChats, failedWith, hasCode, isPassedCase, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import { type ClaimParts, makeClaim } from '../claims/make-claim.js';
 import { balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
 import { providerControlsOf } from '../facts/controls.js';

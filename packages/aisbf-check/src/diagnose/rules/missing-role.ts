@@ -1,5 +1,6 @@
-import { casesOfCheck, failedWith, groupedBy, identityOf, plural, unique } from '../../judge/result-queries.js';
+import { casesOfCheck, failedWith, groupedBy, identityOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { isAdminInMysql } from '../facts/stored-permissions.js';

@@ -11,10 +11,10 @@ import {
   failedWith,
   isFailedCase,
   isPassedCase,
-  plural,
   sameChatOnEachNode,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import { asWarningIfSpareServes } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { passedOverMembers } from '../facts/chat-members.js';

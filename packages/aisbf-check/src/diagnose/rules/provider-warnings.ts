@@ -1,6 +1,7 @@
 import { type Exchange, hasResponse } from '../../contracts/exchange.js';
-import { casesWithIds, groupedBy, isFailedCase, plural, unique } from '../../judge/result-queries.js';
+import { casesWithIds, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { chatsOf, modelOfChat, nodeOfChat } from '../facts/chats.js';
 import { isCompleted } from '../facts/provider-calls.js';

@@ -1,10 +1,11 @@
 import { maxBy, partition } from 'es-toolkit';
 import { testsSpecStreams } from '../../engine/streaming-specs.js';
 import { isTimingFailure, observationsOf } from '../../judge/observer/timing-failures.js';
-import { dataNumber, dataString, failedWith, groupedBy, plural, probedNodesOf, providersOf } from '../../judge/result-queries.js';
+import { dataNumber, dataString, failedWith, groupedBy, probedNodesOf, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
+import { plural } from '../../model/plural.js';
 import { SLOW_CHAT_MS, showsStandstill } from '../../patterns/standstills.js';
 import { makeClaim } from '../claims/make-claim.js';
 import {

@@ -6,12 +6,12 @@ import {
   failedWith,
   isFailedCase,
   isPassedCase,
-  plural,
   probedNodesOf,
   providersOf,
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import { routesReachingProviders } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';

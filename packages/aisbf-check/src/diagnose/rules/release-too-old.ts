@@ -7,9 +7,10 @@ import {
   OLDEST_RELEASE,
   WITHOUT_VERSION,
 } from '../../contracts/supported-releases.js';
-import { dataString, failedWith, hasCode, plural, probedNodesOf, unique } from '../../judge/result-queries.js';
+import { dataString, failedWith, hasCode, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
+import { plural } from '../../model/plural.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { exchangesWith } from '../facts/exchanges.js';
 import { unreachableNodes } from '../facts/node-states.js';

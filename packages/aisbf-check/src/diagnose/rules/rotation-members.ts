@@ -1,6 +1,7 @@
-import { casesOfCheck, dataString, dataStrings, directChats, failedWith, plural, unique } from '../../judge/result-queries.js';
+import { casesOfCheck, dataString, dataStrings, directChats, failedWith, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
+import { plural } from '../../model/plural.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { ambiguousUnlessCalled } from '../claims/unproven-call.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';

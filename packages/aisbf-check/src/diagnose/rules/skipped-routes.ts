@@ -1,8 +1,9 @@
 import type { Exchange } from '../../contracts/exchange.js';
-import { groupedBy, plural, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
+import { groupedBy, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { destinationName } from '../../model/key.js';
+import { plural } from '../../model/plural.js';
 import { isSkippedForProvider, mustHaveResult, routesReachingProviders } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { mayHaveFailedAtProvider } from '../facts/chats.js';

@@ -1,6 +1,7 @@
-import { failedWith, hasCode, isFailedCase, plural, probedNodesOf, unique } from '../../judge/result-queries.js';
+import { failedWith, hasCode, isFailedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
+import { plural } from '../../model/plural.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../facts/consequences.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';

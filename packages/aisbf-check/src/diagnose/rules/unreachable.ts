@@ -9,12 +9,12 @@ import {
   hasCode,
   isFailedCase,
   isPassedCase,
-  plural,
   probedNodesOf,
   servingNodeOf,
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { balancerTrafficCases } from '../facts/case-kinds.js';
 import {

@@ -1,8 +1,8 @@
 import { sumBy } from 'es-toolkit';
 import { completionDetails, endedAtTokenLimit, reportedUsage } from '../../contracts/completion-details.js';
 import { textOf } from '../../contracts/useful-completion.js';
-import { plural } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import { specOfCase } from '../facts/spec-cases.js';
 import { type Clue, type FailedChat, missedOneOf, TEXT_EXPECTATIONS, TOOL_EXPECTATIONS } from './clue.js';
 import { areOfSameModel, decisiveReply, isFarShorter, type Reply, requestSchema, rightRepliesFor } from './replies.js';

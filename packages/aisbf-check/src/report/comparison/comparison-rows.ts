@@ -2,9 +2,9 @@ import { type Comparison, unacceptedDifferences } from '../../changes/against/co
 import { differenceText } from '../../changes/against/differences.js';
 import { gapLines } from '../../changes/against/gaps.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { plural } from '../../model/plural.js';
 import type { Inconclusive } from '../inconclusive.js';
 import { oneLine } from '../one-line.js';
-import { plural } from '../words.js';
 
 export interface ComparisonRow {
   /** `shared` labels a database or Redis that both clusters use. `unused` labels a difference that the user accepted but that no longer occurs. */

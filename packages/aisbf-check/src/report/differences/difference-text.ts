@@ -2,9 +2,9 @@ import { partition } from 'es-toolkit';
 import type { ComparedResponse, Difference, RequestOutline, RespondingTarget } from '../../differences/difference.js';
 import { failureText } from '../../model/failure-text.js';
 import { memoizePerObject } from '../../model/once.js';
+import { plural } from '../../model/plural.js';
 import { shortenInMiddle } from '../../model/shortened.js';
 import { oneLine } from '../one-line.js';
-import { plural } from '../words.js';
 
 export const COMPARED_LABEL = 'compared';
 

@@ -1,5 +1,6 @@
 import { html, raw } from 'hono/html';
 import type { RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import { spentBy } from '../../record/spent.js';
 import type { Assessment } from '../assessment.js';
 import { differenceTables } from '../differences/difference-html.js';
@@ -16,7 +17,7 @@ import { singleNodeText } from '../single-node.js';
 import { readableCaseId } from '../specs/readable-id.js';
 import { isSpecCase } from '../specs/spec-cases.js';
 import { truncationWarningOf } from '../truncation.js';
-import { LEGEND, MARKS, plural } from '../words.js';
+import { LEGEND, MARKS } from '../words.js';
 import { worstFirst } from '../worst-first.js';
 import { comparisonSection } from './comparison.js';
 import { nodeDifferencesSection } from './differences.js';

@@ -1,6 +1,7 @@
 import { html } from 'hono/html';
 import { groupedBy } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import type { Document } from '../document.js';
 import { columnOf, type GridMark, markOf, SHARED_COLUMNS, suspectColumnsOf } from '../grid-data.js';
 import { casesBySpec } from '../specs/spec-cases.js';
@@ -16,7 +17,7 @@ import {
 } from '../specs/spec-rows.js';
 import type { SpecTestSummary } from '../specs/spec-summary.js';
 import { targetText } from '../specs/test-name.js';
-import { MARKS, plural } from '../words.js';
+import { MARKS } from '../words.js';
 import { worstFirst } from '../worst-first.js';
 import { EMPTY_MARKUP, type Markup } from './markup.js';
 

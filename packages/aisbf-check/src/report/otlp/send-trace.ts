@@ -1,10 +1,10 @@
 import { ExportResultCode } from '@opentelemetry/core';
 import type { ReadableSpan, SpanExporter } from '@opentelemetry/sdk-trace';
+import { plural } from '../../model/plural.js';
 import { shellQuote } from '../../model/shell-quote.js';
 import { toolCommand } from '../../model/tool-command.js';
 import type { Assessment } from '../assessment.js';
 import { causeAndAdvice, ServiceError } from '../outbound/index.js';
-import { plural } from '../words.js';
 import { batches } from './batches.js';
 import { ExporterSetupError, exporterFor } from './exporter.js';
 import { collectWarnings } from './sdk-warnings.js';

@@ -1,7 +1,8 @@
 import type { RunView } from '../../judge/run-view.js';
+import { plural } from '../../model/plural.js';
 import type { Document } from '../document.js';
 import { markdownCode, markdownRow, markdownText } from '../markdown-text.js';
-import { MARKS, plural } from '../words.js';
+import { MARKS } from '../words.js';
 import { failureDetails, type SpecFailure, specFailures } from './spec-failures.js';
 import { lackingPermissionText, specRows, statusCounts } from './spec-rows.js';
 

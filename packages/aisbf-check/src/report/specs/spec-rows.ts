@@ -1,6 +1,6 @@
 import { countBy } from 'es-toolkit';
+import { plural } from '../../model/plural.js';
 import type { ResultStatus } from '../../model/test-result.js';
-import { plural } from '../words.js';
 import { worstFirst } from '../worst-first.js';
 import type { SpecSummary, SpecTestSummary } from './spec-summary.js';
 

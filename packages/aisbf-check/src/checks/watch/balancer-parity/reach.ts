@@ -1,3 +1,4 @@
+import { countBy } from 'es-toolkit';
 import { nodeRootRequest, requestsToReachAllNodes } from '../../../engine/balancer/balancer-roots.js';
 import type { BalancedRequest, RootTraffic } from '../../../engine/balancer/root-traffic.js';
 import type { CheckContext } from '../../../engine/check.js';
@@ -9,9 +10,14 @@ import { memoizePerObject } from '../../../model/once.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { isAffinityByToken, probeAsFreshClients } from './fresh-clients.js';
 import type { BalancerParityKind } from './kind.js';
-import { noTrafficResult, tally } from './tally.js';
+import { noTrafficResult } from './no-traffic.js';
 
 const INFERRED_NOTE = ' (inferred: its responses are unique, and no header names it)';
+
+function countByNode(requests: readonly BalancedRequest[]): Readonly<Record<string, number>> {
+  const nodes = requests.flatMap(({ served }) => served?.node ?? []);
+  return countBy(nodes, (node) => node);
+}
 
 /**
  * Evaluates a node that got none of this tool's requests. A balancer may pin each client to one node by address, header or path, and such
@@ -21,8 +27,7 @@ function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: s
   const otherClientRequests = yield* probeAsFreshClients(ctx, undefined);
   const allRequests = [...traffic.balanced, ...otherClientRequests];
   const evidence = allRequests.map(({ request }) => request.key);
-  const servingNodes = (requests: readonly BalancedRequest[]): readonly string[] => requests.flatMap(({ served }) => served?.node ?? []);
-  const [reachedByThisClient, reached] = [tally(servingNodes(traffic.balanced)), tally(servingNodes(allRequests))];
+  const [reachedByThisClient, reached] = [countByNode(traffic.balanced), countByNode(allRequests)];
   const by = allRequests.some(({ http }) => http?.servedBy !== undefined) ? ('header' as const) : ('effect' as const);
   const isStandby = ctx.cluster.nodes.find(({ id }) => id === node)?.standby;
   const data = { requests: allRequests.length, reached, by, ...omitUndefined({ standby: isStandby }) };
@@ -58,7 +63,7 @@ function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: s
 /** The test cases of all nodes need the same counts. */
 const countReachedNodes = memoizePerObject(({ balanced }: RootTraffic) => ({
   evidence: balanced.map(({ request }) => request.key),
-  reached: tally(balanced.flatMap(({ served }) => served?.node ?? [])),
+  reached: countByNode(balanced),
 }));
 
 export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: string): Judging<TestResult<BalancerParityKind>> {

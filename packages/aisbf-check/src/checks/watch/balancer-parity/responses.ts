@@ -1,3 +1,4 @@
+import { countBy } from 'es-toolkit';
 import { requestsToReachAllNodes } from '../../../engine/balancer/balancer-roots.js';
 import type { RootRequest } from '../../../engine/balancer/root-request.js';
 import type { BalancedRequest, RootTraffic } from '../../../engine/balancer/root-traffic.js';
@@ -8,8 +9,8 @@ import type { TestResult } from '../../../model/test-result.js';
 import { MIN_SLOW_RESPONSES } from '../../../patterns/slowness.js';
 import { compareWithNodes, failureRateOf } from './comparison.js';
 import type { BalancerParityKind } from './kind.js';
+import { noTrafficResult } from './no-traffic.js';
 import { slowerThanEveryNode } from './slowness.js';
-import { noTrafficResult, tally } from './tally.js';
 
 const outcomeName = ({ http, verdict }: BalancedRequest): string =>
   http === undefined ? (verdict?.data.class ?? 'no response') : String(http.status);
@@ -56,9 +57,10 @@ export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestRes
   if (connectionFailure !== undefined && balanced.every(({ http }) => http === undefined))
     return withData<BalancerParityKind>(connectionFailure, { failed, of });
   const { comparisonText, comparison } = compareWithNodes(ctx, traffic);
-  const statuses = tally(balanced.filter(({ verdict }) => verdict !== undefined).map(outcomeName));
+  const failedRequests = balanced.filter(({ verdict }) => verdict !== undefined);
+  const statuses = countBy(failedRequests, outcomeName);
   const data = { failed, of, ...comparison, statuses, byNode: failuresByNode(balanced) };
-  const upstreams = tally(unknownUpstreams(traffic));
+  const upstreams = countBy(unknownUpstreams(traffic), (name) => name);
   const names = Object.keys(upstreams);
   if (names.length > 0) {
     const failures = failed === 0 ? '' : `; ${failed} of ${of} failed (${comparisonText})`;

@@ -1,6 +1,6 @@
 import type { Cluster, Identity } from '../../../cluster-file/cluster.js';
 import { modelName, parseModel } from '../../../contracts/model-grammar.js';
-import { plural } from '../../../report/words.js';
+import { plural } from '../../../model/plural.js';
 import type { CalledRoute } from './called-routes.js';
 
 /** Matches control and invisible characters, and the `[` of `##[`, which would start a command in a CI log. */

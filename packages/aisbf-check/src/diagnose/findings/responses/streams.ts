@@ -1,6 +1,7 @@
 import { streamingSpecs, testsSpecStreams } from '../../../engine/streaming-specs.js';
-import { dataString, failsWith, isPassedCase, plural } from '../../../judge/result-queries.js';
+import { dataString, failsWith, isPassedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { plural } from '../../../model/plural.js';
 import { isThroughBalancer } from '../../facts/case-kinds.js';
 import { isCutStream } from '../../facts/cut-stream.js';
 import { decisiveExchange } from '../../facts/exchanges.js';

@@ -1,7 +1,8 @@
 import type { Exchange } from '../../../contracts/exchange.js';
-import { failedWith, plural, unique } from '../../../judge/result-queries.js';
+import { failedWith, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { Suspect } from '../../../model/finding.js';
+import { plural } from '../../../model/plural.js';
 import { makeClaim } from '../../claims/make-claim.js';
 import type { NamedFinding } from '../../claims/named-finding.js';
 import { nodeOfChat } from '../../facts/chats.js';

@@ -1,6 +1,7 @@
 import type { Exchange } from '../../../contracts/exchange.js';
-import { casesWithIds, isFailedCase, plural, unique } from '../../../judge/result-queries.js';
+import { casesWithIds, isFailedCase, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { plural } from '../../../model/plural.js';
 import {
   chatsOf,
   decisiveChat,

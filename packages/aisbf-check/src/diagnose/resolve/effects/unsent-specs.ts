@@ -1,5 +1,6 @@
-import { casesWithIds, plural, unique } from '../../../judge/result-queries.js';
+import { casesWithIds, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { plural } from '../../../model/plural.js';
 import { STALLED_CHAT_MS } from '../../../patterns/standstills.js';
 import { chatsOf } from '../../facts/chats.js';
 import { timedOut } from '../../facts/node-states.js';

@@ -1,7 +1,8 @@
 import { intersection } from 'es-toolkit';
 import type { Exchange } from '../../../contracts/exchange.js';
-import { casesWithIds, plural, probedNodesOf, unique } from '../../../judge/result-queries.js';
+import { casesWithIds, probedNodesOf, unique } from '../../../judge/result-queries.js';
 import type { RunView } from '../../../judge/run-view.js';
+import { plural } from '../../../model/plural.js';
 import { makeClaim } from '../../claims/make-claim.js';
 import { chatsOf, nodeOfChat, reachableProvidersOf } from '../../facts/chats.js';
 import { sentExchanges } from '../../facts/exchanges.js';

@@ -4,6 +4,7 @@ import { cooldownWarningOf } from '../../../diagnose/phrases/safe-commands.js';
 import { failsRun } from '../../../diagnose/policy/exit-code.js';
 import type { RunView } from '../../../judge/run-view.js';
 import type { Finding } from '../../../model/finding.js';
+import { plural } from '../../../model/plural.js';
 import { runnable } from '../../../model/runnable.js';
 import { shellQuote } from '../../../model/shell-quote.js';
 import { toolCommand } from '../../../model/tool-command.js';
@@ -16,7 +17,6 @@ import { findingHeadline, reproduceRunCommand } from '../../../report/finding-te
 import { foldFindings, restatesFailure } from '../../../report/folded-findings.js';
 import { styleOf } from '../../../report/style.js';
 import { terminalText } from '../../../report/terminal-text.js';
-import { plural } from '../../../report/words.js';
 import type { CaseOutcomes } from '../case-outcomes.js';
 import type { RunJob } from './protocol.js';
 

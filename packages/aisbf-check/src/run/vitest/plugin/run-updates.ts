@@ -1,4 +1,5 @@
 import type { Finding } from '../../../model/finding.js';
+import { plural } from '../../../model/plural.js';
 import type { TestCase } from '../../../model/test-case.js';
 import type { RunEvent } from '../../../record/events.js';
 import { oneLine } from '../../../report/one-line.js';
@@ -6,7 +7,7 @@ import { createProgress } from '../../../report/progress.js';
 import { targetText } from '../../../report/specs/test-name.js';
 import { terminalText } from '../../../report/terminal-text.js';
 import { type CaseGroup, TestTally } from '../../../report/test-tally.js';
-import { MARKS, plural } from '../../../report/words.js';
+import { MARKS } from '../../../report/words.js';
 import type { RunUpdate } from './protocol.js';
 
 /** A shorter run shows no progress. */

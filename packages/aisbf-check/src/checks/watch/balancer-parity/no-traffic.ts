@@ -2,12 +2,6 @@ import type { RootTraffic } from '../../../engine/balancer/root-traffic.js';
 import { notEvaluated, worst } from '../../../engine/results.js';
 import type { ProbeResult } from '../../../model/test-result.js';
 
-export function tally(values: readonly string[]): Readonly<Record<string, number>> {
-  const counts = new Map<string, number>();
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
-  return Object.fromEntries(counts);
-}
-
 export function noTrafficResult({ sent }: RootTraffic): ProbeResult {
   const results = sent.flatMap(({ verdict }) => verdict ?? []);
   return worst(results) ?? notEvaluated('withheld', 'the balancer was not probed', [], { because: 'not-asked' });
