@@ -47,6 +47,7 @@ afterAll(async () => {
 
 test('the tarball contains the runtime files and no sources, tests or fixtures', () => {
   for (const needed of [
+    'data/aisbf-words.txt',
     'dist/cli/main.js',
     'dist/vitest/runner-entry.js',
     'schema/cluster.schema.json',

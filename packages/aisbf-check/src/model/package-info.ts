@@ -13,7 +13,7 @@ function findInParentFolders(name: string): string {
 export const packageFolder = (): string => dirname(findInParentFolders('package.json'));
 
 /** Returns the `docs` folder, which is at the root of the repository, or inside this package once it is installed. */
-export const docsFolder = (): string => dirname(findInParentFolders(join('docs', 'aisbf-words.txt')));
+export const docsFolder = (): string => dirname(findInParentFolders(join('docs', 'how-it-works.md')));
 
 /**
  * Returns the path of each check's documentation page, by check id.

@@ -30,7 +30,9 @@ test.each(faults.map(({ id }) => id))('the fault %s says what it is and how it i
 });
 
 test('every name of an earlier version prints a page', () => {
-  const names = readFileSync(new URL('../fixtures/explain-names.txt', docs), 'utf8').trim().split('\n');
+  const names = readFileSync(new URL('earlier-names.txt', import.meta.url), 'utf8')
+    .trim()
+    .split('\n');
   expect(names.length).toBeGreaterThan(300);
   expect(names.filter((name) => !/^# .+\n\n.+/.test(page(name)))).toEqual([]);
 });

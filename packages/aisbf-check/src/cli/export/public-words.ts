@@ -1,13 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { docsFolder } from '../../model/package-info.js';
+import { packageFolder } from '../../model/package-info.js';
 
-/** This file in `docs` lists the vocabulary of AISBF, MySQL, Redis and their errors. It contains no name from a real cluster. */
-const AISBF_WORDS_FILE = 'aisbf-words.txt';
+/** This file lists the vocabulary of AISBF, MySQL, Redis and their errors. It must hold no name from a real cluster. */
+const AISBF_WORDS_FILE = 'data/aisbf-words.txt';
 
 /**
  * Returns the words that an anonymised run record may keep, in lower case. The list is fixed, so that rewording a page cannot change
  * what an export hides.
  * @example It has `insufficient` and `maxclients`, which occur in error messages, but not `bob`.
  */
-export const publicWords = (): ReadonlySet<string> => new Set(readFileSync(join(docsFolder(), AISBF_WORDS_FILE), 'utf8').match(/\p{L}+/gu));
+export const publicWords = (): ReadonlySet<string> =>
+  new Set(readFileSync(join(packageFolder(), AISBF_WORDS_FILE), 'utf8').match(/\p{L}+/gu));
