@@ -29,10 +29,16 @@ interface TypeAndKey {
   readonly api_key?: unknown;
 }
 
-const keyOf = ({ api_key }: TypeAndKey): string => (typeof api_key === 'string' ? api_key : '');
+const keyOf = ({ api_key }: Partial<TypeAndKey>): string => (typeof api_key === 'string' ? api_key : '');
+
+/** The names of the fields in AISBF's files that hold a secret. */
+export const SECRET_FIELD: RegExp = /(key|secret|password|token|authorization)$/i;
+
+/** AISBF takes these texts for a missing key. */
+export const meansNoKey = (key: string): boolean => ['', 'placeholder', 'YOUR_API_KEY', 'none', 'null'].includes(key.trim());
 
 /** AISBF's example files have keys such as `YOUR_GOOGLE_API_KEY`. */
-export const hasPlaceholderKey = (provider: TypeAndKey): boolean => keyOf(provider).trim().startsWith('YOUR_');
+export const hasPlaceholderKey = (provider: Partial<TypeAndKey>): boolean => keyOf(provider).trim().startsWith('YOUR_');
 
 /** Whether a node refuses to build the provider because of its key. No type consults `api_key_required` for this. */
 export function hasRejectedKey(provider: TypeAndKey): boolean {
@@ -44,6 +50,6 @@ export function hasRejectedKey(provider: TypeAndKey): boolean {
 export function fallsBackToLogin(provider: TypeAndKey): boolean {
   const key = keyOf(provider);
   if (KILO_TYPES.includes(provider.type)) return ['', 'placeholder'].includes(key);
-  if (provider.type === 'codex') return ['', 'placeholder', 'YOUR_API_KEY', 'none', 'null'].includes(key.trim());
+  if (provider.type === 'codex') return meansNoKey(key);
   return provider.type === 'claude' && key === '';
 }

@@ -4,12 +4,9 @@ import { join } from 'node:path';
 import { pick, pickBy, uniq } from 'es-toolkit';
 import type { NodeConfig, NodeFiles, ProviderConfig } from '../node/config.js';
 import { isObject, type Json, jsonProperty } from '../node/json.js';
-import { hasRejectedKey } from '../provider-types.js';
+import { hasPlaceholderKey, hasRejectedKey, meansNoKey, SECRET_FIELD } from '../provider-types.js';
 
 const FAKE_KEY = 'fake-key';
-const SECRET_NAME = /(key|secret|password|token|authorization)$/i;
-/** AISBF takes these texts for a missing key. */
-const NO_KEY = /^\s*(|placeholder|YOUR_API_KEY|none|null)\s*$/;
 
 /** The fake node has no client for these types. `openai` fails on the same releases as `anthropic`. */
 const STAND_IN_TYPES = new Map([
@@ -18,8 +15,8 @@ const STAND_IN_TYPES = new Map([
 ]);
 
 function replaceSecret(name: string, value: unknown): unknown {
-  if (typeof value !== 'string' || !SECRET_NAME.test(name) || NO_KEY.test(value)) return value;
-  return value.trim().startsWith('YOUR_') ? 'YOUR_KEY' : FAKE_KEY;
+  if (typeof value !== 'string' || !SECRET_FIELD.test(name) || meansNoKey(value)) return value;
+  return hasPlaceholderKey({ api_key: value }) ? 'YOUR_KEY' : FAKE_KEY;
 }
 
 function readFile(path: string): Json | undefined {

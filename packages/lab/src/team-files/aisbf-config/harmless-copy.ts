@@ -1,15 +1,12 @@
 /** Copies the fields that a release reads, as they are written, without anything that can be a secret, an address or a path. */
 import { isPlainObject, memoize } from 'es-toolkit';
+import { hasPlaceholderKey, meansNoKey, SECRET_FIELD } from 'fake-aisbf/releases';
 import { LAB_PROVIDER_KEY } from '../../generated-files/build-setup.js';
 import { isTruthy, schemaOfField } from './pydantic.js';
 import { alternativesOf, type FieldSchema, type ReleaseModels } from './release-models.js';
 
-const SECRET_NAME = /(^|[_-])(key|secret|password|token|authorization)$/i;
 const LOCATION_NAME = /(^|_)(host|port|url|endpoint|path|dir|file|user|database|db)$/i;
 const LOCATION_TEXT = /^\s*([a-z][\w+.-]*:\/\/|[/~]|\.\.?\/)/i;
-
-/** AISBF takes these texts for "no key". */
-const PLACEHOLDERS = ['placeholder', 'YOUR_API_KEY', 'none', 'null'];
 
 /** A node returns these dictionaries in its listings, whatever their keys. */
 const LISTED_DICTIONARIES = ['architecture', 'pricing', 'top_provider', 'default_parameters'];
@@ -35,8 +32,8 @@ const keysReadBy = memoize(
 function secretLike(value: unknown): unknown {
   if (value === null || typeof value === 'boolean') return value;
   if (typeof value !== 'string') return LAB_PROVIDER_KEY;
-  if (value.trim() === '' || PLACEHOLDERS.includes(value.trim())) return value;
-  if (value.trim().startsWith('YOUR_')) return 'YOUR_KEY';
+  if (meansNoKey(value)) return value;
+  if (hasPlaceholderKey({ api_key: value })) return 'YOUR_KEY';
   return `${LAB_PROVIDER_KEY}${/[^ -~]/.test(value.trim()) ? '’' : ''}${value.slice(value.trimEnd().length)}`;
 }
 
@@ -47,7 +44,7 @@ function placeOf(key: string, field: FieldSchema | undefined, parent: Place, mod
   if (field === undefined) return undefined;
   if (parent === 'listed' || LISTED_DICTIONARIES.includes(key)) return 'listed';
   if (Object.keys(field).length > 0) return 'declared';
-  return keysReadBy(models).has(key) || SECRET_NAME.test(key) ? 'undeclared' : undefined;
+  return keysReadBy(models).has(key) || SECRET_FIELD.test(key) ? 'undeclared' : undefined;
 }
 
 const ANY_DICTIONARY: FieldSchema = { additionalProperties: true };
@@ -66,7 +63,7 @@ export function harmlessCopy(value: unknown, schema: FieldSchema, models: Releas
     const field = schemaOfField(object, key);
     const inner = hasIds ? place : placeOf(key, field, place, models);
     if (field === undefined || inner === undefined || (!hasIds && LOCATION_NAME.test(key))) return [];
-    return [[key, !hasIds && SECRET_NAME.test(key) ? secretLike(item) : harmlessCopy(item, field, models, inner)] as const];
+    return [[key, !hasIds && SECRET_FIELD.test(key) ? secretLike(item) : harmlessCopy(item, field, models, inner)] as const];
   });
   // Python takes an empty dictionary for a missing one.
   const wasEmptied = entries.length === 0 && place === 'undeclared' && isTruthy(value);

@@ -87,6 +87,15 @@ test('keeps settings, and no key, address or path', () => {
   expect(withRoutesOfConfig(spec).routes.map(({ model }) => model)).toEqual(['rotation:main']);
 });
 
+test.each(['api_key', 'apiKey', 'x-access-token'])(
+  'replaces the secret %s in a dictionary that a node lists, and no other text',
+  async (name) => {
+    const models = (secret: string) => [{ name: 'fast', default_parameters: { [name]: secret, keyword: 'bikes' } }];
+    const files = await filesOfNode(load(folderWith({ providers: { providers: { a: provider('', { models: models('PRIVATE') }) } } })));
+    expect(files.providers.providers.a.models).toEqual(models('sk-lab-upstream'));
+  },
+);
+
 test('providers on one server share a fake provider', () => {
   const providers = {
     a: provider('http://h.invalid/v1'),
