@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
 import { httpServer } from '../probe/support/servers.js';
 import { aWorkspace } from './command-line.js';
@@ -46,6 +47,23 @@ test('without a budget, the plan gives a range, and leaves the upper bound and t
   expect(short).toMatch(/0 to 3 {2}each member that takes turns/);
   for (const text of ['upper bound  at most', 'not applicable']) expect([short.includes(text), long.includes(text)]).toEqual([false, true]);
   expect(JSON.parse(await plan('--json'))).toMatchObject({ fewest: { completions: 3 }, usual: { completions: 7 } });
+});
+
+test('a quick plan counts the tests that the quick run has, and apart from them those that a failure can add', async () => {
+  await using place = await aWorkspace();
+  await using one = await startTinyNode();
+  await using two = await startTinyNode();
+  await place.write('aisbf-check.yaml', tinyClusterFile([one, two]));
+  const { cells } = planSchema.parse(JSON.parse((await place.run('gate', '--plan', '--json')).stdout));
+  await place.run('gate', '--quick', '--record', 'run.ndjson');
+  const { planned } = await readRecord(join(place.folder, 'run.ndjson'));
+  const [ran, leftOut] = [planned?.cells.length ?? 0, planned?.leftOut?.length ?? 0];
+  expect(ran + leftOut).toBe(cells.length);
+  const [quick, full] = [(await place.run('gate', '--quick', '--plan')).stdout, (await place.run('gate', '--plan')).stdout];
+  expect(quick.split('\n')[0]).toBe(`tiny  ${ran} tests, and up to ${leftOut} more tests after a failure`);
+  expect(quick).toMatch(/node-health +2 tests .*, and up to 4 more tests after a failure\n/);
+  expect(full.split('\n')[0]).toBe(`tiny  ${cells.length} tests`);
+  expect(full).not.toContain('after a failure');
 });
 
 test('the plan has completions only with --allow spends', async () => {

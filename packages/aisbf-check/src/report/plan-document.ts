@@ -15,6 +15,8 @@ export interface PlanDocument {
     readonly id: CaseId;
     readonly check: string;
     readonly spec?: string;
+    /** Present if a quick run leaves this test case out, unless a failure calls for it. */
+    readonly onlyAfterFailure?: true;
     readonly requests: number;
     readonly completions: number;
     /** This test case's share of the top-level `usual` estimate. If several test cases share a request, only the first one counts it. */

@@ -17,7 +17,7 @@ const CASE_COUNT_WIDTH = 9;
 const PROBLEM_INDENT = 4;
 
 const PROVIDER_KEYS_LINE =
-  "The providers' API keys cross the network, because nodes return them with the settings that the run compares. It stores none. To turn that off, set compareProviderSettings: false.";
+  "The providers' API keys cross the network, because nodes return them with the settings that the run compares. The run stores no key. To skip that comparison, set compareProviderSettings: false.";
 
 const formatMoney = (amount: number): string => String(Number(amount.toFixed(6)));
 
@@ -41,11 +41,20 @@ function rangeText(estimates: readonly Estimates[], showsZeroChats = false): str
   return `${rangeOf('requests', 'request')}${showsChats ? `, ${rangeOf('completions', 'chat')}` : ''}`;
 }
 
+/** A failure adds only those later tests of a quick run that can find its cause, so their number is an upper bound. */
+function testCountsOf(cases: PlannedCases): { readonly first: string; readonly later: string } {
+  const laterCount = cases.filter(({ onlyAfterFailure }) => onlyAfterFailure).length;
+  return {
+    first: plural(cases.length - laterCount, 'test'),
+    later: laterCount === 0 ? '' : `, and up to ${plural(laterCount, 'more test')} after a failure`,
+  };
+}
+
 function costText(cases: PlannedCases, showsBound: boolean): string {
   const requests = sum(cases.map((testCase) => testCase.requests));
   const completions = sum(cases.map((testCase) => testCase.completions));
   const chatsText = completions === 0 ? '' : `, ${plural(completions, 'chat')}`;
-  const count = plural(cases.length, 'test').padEnd(CASE_COUNT_WIDTH);
+  const count = testCountsOf(cases).first.padEnd(CASE_COUNT_WIDTH);
   if (showsBound && requests > 0) return `${count} at most ${plural(requests, 'request')}${chatsText}; usually ${rangeText(cases)}`;
   return `${count} ${cases.some(({ usual }) => usual.requests > 0) ? rangeText(cases) : 'no extra requests'}`;
 }
@@ -53,7 +62,7 @@ function costText(cases: PlannedCases, showsBound: boolean): string {
 function checkLines({ cells }: PlanDocument, showsBound: boolean): readonly string[] {
   const byCheck = [...groupedBy(cells, ({ check }) => check)];
   const width = Math.max(0, ...byCheck.map(([id]) => id.length));
-  return byCheck.map(([id, cases]) => `  ${id.padEnd(width)}  ${costText(cases, showsBound)}`);
+  return byCheck.map(([id, cases]) => `  ${id.padEnd(width)}  ${costText(cases, showsBound)}${testCountsOf(cases).later}`);
 }
 
 /** The name comes last in each line, because it may be long. */
@@ -79,9 +88,9 @@ function purposeLines({ purposes }: PlanDocument): readonly string[] {
 }
 
 const caseLines = ({ cells }: PlanDocument): readonly string[] =>
-  cells.map(({ id, requests, completions }) => {
+  cells.map(({ id, requests, completions, onlyAfterFailure }) => {
     const completionsText = completions === 0 ? '' : ` + ${plural(completions, 'chat')}`;
-    return `  ${readableCaseId(id)}  ${plural(requests, 'request')}${completionsText}  (test id ${id})`;
+    return `  ${readableCaseId(id)}  ${plural(requests, 'request')}${completionsText}${onlyAfterFailure ? ', only after a failure' : ''}  (test id ${id})`;
   });
 
 function unknownProvidersLine({ sentinelFirst }: PlanDocument): readonly string[] {
@@ -146,7 +155,8 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
   // The upper bound is far above any real run, so it matters only for a budget.
   const showsBound = showAll || document.budget !== null;
   const bound = `at most ${plural(worstCase.requests, 'request')}, ${plural(worstCase.completions, 'chat')}, ${plural(worstCase.tokens, 'token')}${cost}`;
-  const total = `${plural(cells.length, 'test')}\n  healthy run  about ${rangeText([document], true)}${showsBound ? `\n  upper bound  ${bound}` : ''}`;
+  const { first, later } = testCountsOf(cells);
+  const total = `${first}${later}\n  healthy run  about ${rangeText([document], true)}${showsBound ? `\n  upper bound  ${bound}` : ''}`;
   const contractLine = document.assumed
     ? `The AISBF release is detected when the run starts; planned as ${document.contract}.`
     : `contract ${document.contract}`;

@@ -9,7 +9,7 @@ import { caseId } from '../../model/case-id.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { declaredContract } from '../../probe/detect-contract.js';
-import { MAX_REPEATED_REQUESTS, planRun } from '../../probe/plan.js';
+import { isInQuickRun, MAX_REPEATED_REQUESTS, planRun } from '../../probe/plan.js';
 import type { ShardOf } from '../../probe/shard.js';
 import { usualCostOfPlan } from '../../probe/usual-cost.js';
 import { costOf, RESERVED_TOKENS_PER_CHAT } from '../../record/tokens-of.js';
@@ -40,9 +40,11 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   const fewest = usualCostOfPlan(plan, ctx, { catalogue: checkCatalogue, isQuick: selected.quick, prefersOneMember: true });
   const testCases = plan.cells.map(({ cell }, index) => {
     const specField = cell.check === SPECS_CHECK && cell.part !== undefined ? { spec: cell.part } : {};
+    const isDeferred = selected.quick === true && !isInQuickRun(cluster, cell, checkCatalogue.stageOf);
+    const names = { id: caseId(cell), check: cell.check, ...specField, ...(isDeferred && { onlyAfterFailure: true as const }) };
     const maxCost = plan.costs[index] ?? { requests: 0, completions: 0 };
     const usualCost = usual.costs[index] ?? { requests: 0, completions: 0 };
-    return { id: caseId(cell), check: cell.check, ...specField, ...maxCost, usual: usualCost, fewest: fewest.costs[index] ?? usualCost };
+    return { ...names, ...maxCost, usual: usualCost, fewest: fewest.costs[index] ?? usualCost };
   });
   const comparesSettings = plan.cells.some(({ cell }) => cell.check === 'same-inventory' && cell.part === SETTINGS);
   const mayReadSettings = globalIdentities(cluster).length > 0 || isAuthenticationOff(cluster);
