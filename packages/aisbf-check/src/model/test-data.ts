@@ -42,7 +42,7 @@ export class Leftovers {
   /** The messages for another service, which must not get the request of a spec. */
   get listedMessages(): readonly string[] {
     return [...this.#events.values()].map((event) =>
-      event.isFromSpec ? `Failed to clean up ${event.what}. Please send the request that the run's log shows.` : messageAbout(event),
+      event.isFromSpec ? `Failed to clean up ${event.what}. Please run the removal command from the run's log.` : messageAbout(event),
     );
   }
 

@@ -1,4 +1,4 @@
-import { type Io, onInterrupt } from 'aisbf-check/commands';
+import { type Io, onInterrupt, plural } from 'aisbf-check/commands';
 import { knownFaults } from '../faults/registry.js';
 import { isAllowed } from '../uses/score/allowance.js';
 import { caseName, type FaultCase } from '../uses/score/case.js';
@@ -44,7 +44,7 @@ export async function scoreHarm(options: ScoreCommandOptions, { stdout, stderr }
   await Promise.all(Array.from({ length: plan.jobs }, runWorker));
   const harmed = outcomes.filter(isHarmed);
   const totals = { faults: outcomes.length, harmed: harmed.length, ofProviders: harmed.filter(isOfProvider).length };
-  const summary = `a working route was down after ${totals.harmed} of ${totals.faults} faults; in ${totals.ofProviders} of them a provider fails on every node\n`;
+  const summary = `a working route was down after ${totals.harmed} of ${plural(totals.faults, 'fault')}; in ${totals.ofProviders} of them a provider fails on every node\n`;
   const document = { version: 1, seed: plan.seed, totals, faults: outcomes };
   stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : outcomes.filter(isWrong).map(lineOf).join('') + summary);
   const misses = outcomes.filter(isWrong).map((fault) => ({ fault }));

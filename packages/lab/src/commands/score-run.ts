@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism, freemem } from 'node:os';
 import type { Io } from 'aisbf-check/commands';
-import { onInterrupt, takesColor } from 'aisbf-check/commands';
+import { onInterrupt, plural, takesColor } from 'aisbf-check/commands';
 import type { EngineName, NodeKindName } from '../api/lab-options.js';
 import { omitUndefined } from '../support/omit-undefined.js';
 import { type Allowance, isAllowed } from '../uses/score/allowance.js';
@@ -66,7 +66,7 @@ function createProgressPrinter({ stderr }: Io): ScoreProgress {
   return {
     planned(faults, healthy) {
       counts.total = faults + healthy;
-      stderr.write(`score: ${faults} faults at their targets, ${healthy} healthy labs\n`);
+      stderr.write(`score: ${plural(faults, 'fault')} to inject, ${plural(healthy, 'healthy lab')}\n`);
     },
     fault(outcome) {
       const { seconds } = outcome;
@@ -119,7 +119,7 @@ export async function score(options: ScoreCommandOptions, io: Io): Promise<numbe
   if (options.withoutSignature !== undefined) return await scoreStoredRuns(options.withoutSignature, options, io);
   const plan = scorePlanOf(options);
   const { seed } = plan;
-  io.stderr.write(`score: seed ${seed}, ${plan.jobs} labs at once (${plan.nodeKind} nodes, ${plan.engine})\n`);
+  io.stderr.write(`score: seed ${seed}, at most ${plural(plan.jobs, 'lab')} at once (${plan.nodeKind} nodes, ${plan.engine})\n`);
   using interrupt = onInterrupt(io.stderr);
   const result = await runScore(plan, createProgressPrinter(io), interrupt.signal);
   const { engine, nodeKind } = plan;

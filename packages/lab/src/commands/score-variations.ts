@@ -20,7 +20,7 @@ function buildPlan(options: ScoreCommandOptions, storedPlan: VariationPlan | und
   // `--judge-only` evaluates the stored runs and starts no lab.
   const { fault, sample, records, judgeOnly } = options;
   if (options.engine !== 'native')
-    throw new LabUsageError('Failed to score variations: containers cannot have them. Please use --engine native.');
+    throw new LabUsageError('Failed to score variations: a lab in containers does not support variations. Please use --engine native.');
   if (judgeOnly && storedPlan === undefined) {
     const problem = records === undefined ? ': --records is missing' : ` in ${records}: it has none of score --variations`;
     throw new LabUsageError(`Failed to find run records${problem}. Please use --records to name a folder that score --variations wrote.`);

@@ -3,7 +3,7 @@ import Table from 'cli-table3';
 import { caseName, type FaultOutcome, type HealthyOutcome, isFaultCasePassed, isHealthyCasePassed } from './case.js';
 import type { Score } from './run-score.js';
 
-const TABLE_HEADER = ['', 'fault', 'place', 'in force', 'detected', 'culprit', 'layer', 'fix', 'false positives', 's'];
+const TABLE_HEADER = ['', 'fault', 'place', 'in force', 'detected', 'suspect', 'layer', 'fix', 'false positives', 's'];
 
 function faultTable(faults: readonly FaultOutcome[], color: boolean): string {
   const style = styleOf(color);
@@ -78,7 +78,7 @@ export function scoreText(score: Score, color: boolean): string {
   if (alarms.length > 0) lines.push('', 'Healthy labs that were not quiet:', ...alarms);
   lines.push('');
   if (faultCount > 0) {
-    const criteria = `in force ${totals.inForce}, detected ${totals.detected}, culprit ${totals.culprit}, layer ${totals.layer}, fix ${totals.fix}`;
+    const criteria = `in force ${totals.inForce}, detected ${totals.detected}, suspect ${totals.culprit}, layer ${totals.layer}, fix ${totals.fix}`;
     lines.push(`faults: ${countOfTotal(totals.right, faultCount)} right; ${criteria}; false positives ${totals.falseBlame}`);
   }
   if (totals.healthy > 0)
