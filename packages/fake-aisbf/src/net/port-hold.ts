@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isError } from './is-error.js';
 import { LOOPBACK } from './loopback.js';
 
 /** A reserved port: the system does not assign it as a free port, but a server that knows its number can listen on it. */
@@ -21,7 +22,7 @@ async function dialWithRetries(options: Parameters<typeof dial>[0]): Promise<Soc
     try {
       return await dial(options);
     } catch (error) {
-      const isTaken = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
+      const isTaken = isError(error) && 'code' in error && error.code === 'EADDRINUSE';
       if (options.localPort === undefined || !isTaken || Date.now() > deadline) throw error;
       await sleep(RETRY_PAUSE_MS);
     }

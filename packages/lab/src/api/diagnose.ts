@@ -23,9 +23,10 @@ export function withSuspects(finding: Finding): LabFinding {
 
 export async function diagnose(lab: Lab, options: DiagnoseOptions = {}): Promise<Diagnosis> {
   const { checks, observeMs, record } = parseOptions('diagnose', optionsSchema, options);
-  const [{ allChecks }, { runChecksOnLab }, { replacedSpecFindings }] = await loadWithChecker(() =>
-    Promise.all([import('aisbf-check/runs'), import('../uses/shared/diagnose-lab.js'), import('../uses/shared/replaced-findings.js')]),
-  );
+  // These load one after the other, because Jest fails to link modules that share a dependency and are imported at the same time.
+  const { allChecks } = await loadWithChecker(() => import('aisbf-check/runs'));
+  const { runChecksOnLab } = await import('../uses/shared/diagnose-lab.js');
+  const { replacedSpecFindings } = await import('../uses/shared/replaced-findings.js');
   const selectedChecks = checks?.map((id) => chooseById('check', id, allChecks));
   // The checks run in their usual order, whatever the order of the ids. Undefined selects all.
   const orderedChecks = selectedChecks && allChecks.filter((check) => selectedChecks.includes(check));

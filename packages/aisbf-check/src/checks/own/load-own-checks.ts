@@ -4,6 +4,7 @@ import { omit } from 'es-toolkit';
 import { readConfigurationBytes, whyUnreadable } from '../../cluster-file/read-text.js';
 import { toCurrentCheck } from '../../compat/current-check.js';
 import type { Check } from '../../engine/check.js';
+import { isError } from '../../model/is-error.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { allChecks } from '../registry.js';
 import { describeInvalidFields, isCheck, looksLikeCheck } from './check-shape.js';
@@ -31,7 +32,7 @@ async function filesIn(given: string): Promise<readonly string[]> {
     const names = entries.filter((entry) => !entry.isDirectory() && isCheckFile(entry.name)).map(({ name }) => name);
     return names.sort().map((name) => join(folder, name));
   } catch (cause) {
-    const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'it cannot be read';
+    const code = isError(cause) && 'code' in cause ? String(cause.code) : 'it cannot be read';
     if (code === 'ENOENT' || code === 'ENOTDIR') return [];
     throw new OwnCheckError(folder, code, 'make the folder readable', cause);
   }
@@ -48,7 +49,7 @@ async function exportsOf(file: string): Promise<readonly unknown[]> {
     const module: unknown = await jiti.import(resolve(file));
     return typeof module === 'object' && module !== null ? Object.values(module).flatMap((value: unknown) => value) : [];
   } catch (cause) {
-    const message = cause instanceof Error ? cause.message : String(cause);
+    const message = isError(cause) ? cause.message : String(cause);
     const withoutFinalPeriod = message.trim().replace(/\.$/, '');
     throw new OwnCheckError(file, withoutFinalPeriod, 'correct the file', cause);
   }

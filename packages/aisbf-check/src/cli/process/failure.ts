@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import { CommanderError } from 'commander';
 import { ClusterFileError } from '../../cluster-file/problem.js';
+import { isError } from '../../model/is-error.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { EXIT, UsageError } from '../../run/exit-codes.js';
 import { installCommand } from '../registry/not-installed.js';
@@ -16,7 +17,7 @@ const KNOWN_CODES: readonly number[] = [EXIT.usage, EXIT.crash, EXIT.output, EXI
 function exitCodeOf(error: unknown): number {
   if (error instanceof ClusterFileError) return EXIT.configuration;
   if (error instanceof UsageError) return EXIT.usage;
-  const declaredCode = error instanceof Error && 'exitCode' in error ? error.exitCode : undefined;
+  const declaredCode = isError(error) && 'exitCode' in error ? error.exitCode : undefined;
   return typeof declaredCode === 'number' && KNOWN_CODES.includes(declaredCode) ? declaredCode : EXIT.crash;
 }
 
@@ -25,7 +26,7 @@ export const isConfigurationError = (error: unknown): boolean => exitCodeOf(erro
 
 /** Users install optional packages, such as Allure's, themselves. */
 function missingPackage(error: unknown): string | undefined {
-  if (!(error instanceof Error) || !('code' in error) || error.code !== 'ERR_MODULE_NOT_FOUND') return undefined;
+  if (!isError(error) || !('code' in error) || error.code !== 'ERR_MODULE_NOT_FOUND') return undefined;
   return /^Cannot find package '([^']+)'/.exec(error.message)?.[1];
 }
 
@@ -33,7 +34,7 @@ function messageOf(error: unknown): string {
   const missing = missingPackage(error);
   if (missing !== undefined)
     return `Failed to load ${missing}: this command needs it, and it is not installed. Please run ${installCommand([missing])}`;
-  const message = error instanceof Error ? error.message : String(error);
+  const message = isError(error) ? error.message : String(error);
   // Messages that were written for users begin with "Failed to". Any other message comes from an unexpected error.
   if (/^Failed to /.test(message)) return message;
   return `Failed to finish: ${message.replace(/\.$/, '')}. Please run it again with --debug and report what it prints.`;

@@ -1,5 +1,6 @@
 import { ExportResultCode } from '@opentelemetry/core';
 import type { ReadableSpan, SpanExporter } from '@opentelemetry/sdk-trace';
+import { isError } from '../../model/is-error.js';
 import { plural } from '../../model/plural.js';
 import { shellQuote } from '../../model/shell-quote.js';
 import { toolCommand } from '../../model/tool-command.js';
@@ -32,7 +33,7 @@ const exportBatch = (exporter: SpanExporter, spans: ReadableSpan[]): Promise<voi
 
 /** Returns the HTTP status of an export error. Its `code` is an HTTP status, or a smaller gRPC code. */
 function httpStatusOf(error: unknown): number | undefined {
-  const code = error instanceof Error && 'code' in error ? Number(error.code) : 0;
+  const code = isError(error) && 'code' in error ? Number(error.code) : 0;
   return code >= LOWEST_HTTP_STATUS ? code : undefined;
 }
 
@@ -48,7 +49,7 @@ export function describeExportError(error: unknown): string {
   if (error instanceof ExporterSetupError) return error.message;
   if (error instanceof ServiceError) return `${causeAndAdvice(error, 'check OTEL_EXPORTER_OTLP_ENDPOINT')}.`;
   const status = httpStatusOf(error);
-  const message = error instanceof Error ? error.message : String(error);
+  const message = isError(error) ? error.message : String(error);
   // The message of a gRPC error already begins with its code.
   const cause = status === undefined ? message : `HTTP ${status} ${message}`;
   return `${cause.replace(/\.$/, '')}. Please ${adviceFor(status)}.`;

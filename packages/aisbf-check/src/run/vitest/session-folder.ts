@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isError } from '../../model/is-error.js';
 import { messageOf } from '../../record/record-error.js';
 
 /** In /proc/PID/stat the start time is the 22nd field, which is the 20th after the process name. */
@@ -24,7 +25,7 @@ const isAlive = (pid: number): boolean => {
     return true;
   } catch (error) {
     // EPERM means that the process exists, but belongs to another user.
-    return error instanceof Error && 'code' in error && error.code === 'EPERM';
+    return isError(error) && 'code' in error && error.code === 'EPERM';
   }
 };
 

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isError } from 'fake-aisbf/net';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { safeName } from '../../support/safe-name.js';
 import { FOLDER_VARIABLE } from './lab-folder.js';
@@ -53,7 +54,7 @@ export async function startChild(options: ChildOptions): Promise<LabChildProcess
     await waitUntilReady(options.ready, child.exited, { timeoutMs: options.readyTimeoutMs, intervalMs: POLL_INTERVAL_MS });
   } catch (cause) {
     await child.kill();
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = isError(cause) ? cause.message : String(cause);
     throw new Error(`Failed to start ${name}: ${why}. Please look at its last lines:\n${child.logTail() || '(it wrote nothing)'}`, {
       cause,
     });
@@ -136,6 +137,6 @@ function signalGroup(pid: number, signalName: NodeJS.Signals): void {
     process.kill(-pid, signalName);
   } catch (error) {
     // ESRCH means that the whole group has already exited.
-    if (!(error instanceof Error && 'code' in error && error.code === 'ESRCH')) throw error;
+    if (!(isError(error) && 'code' in error && error.code === 'ESRCH')) throw error;
   }
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Cluster } from 'aisbf-check';
-import { terminalText } from 'aisbf-check/commands';
+import { isError, terminalText } from 'aisbf-check/commands';
 import { causeOf, ServiceError } from 'aisbf-check/runs';
 import { type Channel, messageChannel } from './channel.js';
 
@@ -33,8 +33,8 @@ async function transportTo(url: string, signal: AbortSignal) {
 
 /** Converts an error of Nodemailer. SMTP statuses 4xx are temporary, and 5xx are permanent (RFC 5321, 4.2.1 "Reply Code Severities and Theory"). */
 function toServiceError(cause: unknown): ServiceError {
-  const status = cause instanceof Error && 'responseCode' in cause ? Number(cause.responseCode) : undefined;
-  const isLoginFailure = cause instanceof Error && 'code' in cause && cause.code === 'EAUTH';
+  const status = isError(cause) && 'responseCode' in cause ? Number(cause.responseCode) : undefined;
+  const isLoginFailure = isError(cause) && 'code' in cause && cause.code === 'EAUTH';
   // Repeated logins could lock the account. So a login failure gets no `status`, which makes the caller skip the remaining alerts.
   if (isLoginFailure) return new ServiceError(causeOf(cause), { cause, isTemporary: status !== undefined && status < 500 });
   return new ServiceError(

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { checkServerIdentity, connect, type TLSSocket } from 'node:tls';
 import type { Cluster, ProxyServer } from '../../../cluster-file/cluster.js';
+import { isError } from '../../../model/is-error.js';
 import type { Outcome, TlsResponse } from '../../../model/observation.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { TlsRequest } from '../../../model/probe-request.js';
@@ -87,7 +88,7 @@ function responseOf(socket: TLSSocket, serverName: string): TlsResponse {
     protocol: socket.getProtocol() ?? 'unknown',
     serverName,
     chain: certificatesOf(certificate),
-    ...(socket.authorized ? {} : { untrusted: untrusted instanceof Error ? untrusted.message : String(untrusted) }),
+    ...(socket.authorized ? {} : { untrusted: isError(untrusted) ? untrusted.message : String(untrusted) }),
     ...(wrongName === undefined ? {} : { wrongName: wrongName.message }),
     // A server sends its signature algorithms only when it asks for a client certificate.
     ...(socket.getSharedSigalgs().length > 0 ? { asksForCertificate: true } : {}),
@@ -97,7 +98,7 @@ function responseOf(socket: TLSSocket, serverName: string): TlsResponse {
 /** An aborted `once` throws an AbortError whose cause is the reason. */
 const abortReasonOf = (thrown: unknown): RequestAborted | undefined => {
   if (thrown instanceof RequestAborted) return thrown;
-  return thrown instanceof Error && thrown.cause instanceof RequestAborted ? thrown.cause : undefined;
+  return isError(thrown) && thrown.cause instanceof RequestAborted ? thrown.cause : undefined;
 };
 
 function unanswered(thrown: unknown): Outcome {

@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks';
 import type { Connection, ConnectionOptions, FieldPacket, QueryResult } from 'mysql2/promise';
 import type { Tls } from '../../../cluster-file/cluster.js';
 import { timerMs } from '../../../model/duration.js';
+import { isError } from '../../../model/is-error.js';
 import type { Secret } from '../../../model/secret.js';
 import { type Release, Semaphore } from '../../scheduler/locks.js';
 import type { LockedTables } from './locked-tables.js';
@@ -47,7 +48,7 @@ export interface StatementResult {
   readonly connectMs?: number;
 }
 
-const hasErrorNumber = (error: unknown, number: number): boolean => error instanceof Error && 'errno' in error && error.errno === number;
+const hasErrorNumber = (error: unknown, number: number): boolean => isError(error) && 'errno' in error && error.errno === number;
 
 export class MysqlAccount {
   #idle: readonly IdleConnection[] = [];
@@ -123,7 +124,7 @@ export class MysqlAccount {
         return { result, fields, tookMs, ...connectTime };
       } catch (error) {
         connection.destroy();
-        if (error instanceof Error && classifyStoreError(error) === 'store-locked') this.lockedTables.recordLockTimeout(sql, error);
+        if (isError(error) && classifyStoreError(error) === 'store-locked') this.lockedTables.recordLockTimeout(sql, error);
         throw error;
       }
     } finally {
