@@ -14,6 +14,11 @@ test('the openai package chats, streams and calls a tool, with a global token an
   await expectOpenAiWorks(lab.clientOptions('admin'));
 });
 
+test('a node has the id by which it is chosen', ({ lab }) => {
+  expect(lab.nodes.map(({ id }) => id)).toEqual(['aisbf-1', 'aisbf-2']);
+  expect(lab.node(lab.staging.id)).toBe(lab.staging);
+});
+
 test('a fault is reverted alone, at the end of its block, or with all others', async ({ lab }) => {
   const chatAsAlice = () => chatText(lab.clientOptions('alice'), 'user-provider/alice-home');
   {

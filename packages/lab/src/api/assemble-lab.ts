@@ -108,10 +108,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     },
     [Symbol.asyncDispose]: () => lab.stop(),
     nodes,
-    node(id) {
-      const nodesWithIds = everyNode.map((node) => ({ id: node.spec.id, node }));
-      return chooseById('node', id, nodesWithIds).node;
-    },
+    node: (id) => chooseById('node', id, everyNode),
     staging,
     balancer: parts.balancer,
     mysql: parts.mysql,

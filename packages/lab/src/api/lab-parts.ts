@@ -11,6 +11,8 @@ import type { SpecNode } from '../topology/spec.js';
 
 /** An AISBF node of the lab, with its files, its process and its network links. */
 export interface LabNode {
+  /** The id that `lab.node` and the option `on` take, such as `aisbf-2`. */
+  readonly id: string;
   /** The node's id, name, environment and source address. */
   readonly spec: SpecNode;
   /** The node's home directory. */

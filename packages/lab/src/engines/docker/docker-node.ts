@@ -102,6 +102,7 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
 
   const user = isDirect ? currentUser() : 'root';
   const node: DockerNode = {
+    id: spec.id,
     spec,
     home,
     get own() {

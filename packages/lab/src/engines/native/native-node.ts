@@ -43,6 +43,7 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
   }
 
   const node: LabNode = {
+    id: spec.id,
     spec,
     home,
     own,
