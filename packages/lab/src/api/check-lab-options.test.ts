@@ -3,6 +3,7 @@ import { checkLabOptions } from './check-lab-options.js';
 
 test.for<[object, string]>([
   [{ fault: 'node-down' }, 'fault is not an option. Did you mean faults?'],
+  [{ timeout: 1 }, 'Did you mean timeoutMs?'],
   [{ nodekind: 'real' }, 'Did you mean nodeKind?'],
   [{ nodeKind: 'released' }, 'Please choose one of fake, real.'],
   [{ faults: 'node-down' }, 'faults is not a list'],
@@ -17,13 +18,9 @@ test.for<[object, string]>([
 
 test.for<object>([
   {},
+  { cluster: 'a.yaml', timeoutMs: 60_000 },
   { cluster: 'a.yaml', config: 'aisbf', release: '0.99.87', nodeKind: 'real', faults: ['node-down'], script: [], nodes: undefined },
   { nodes: 2, upstreamHeader: false, faults: [{ id: 'node-down', place: 'aisbf-1' }], containers: { images: { nginx: 'nginx' } } },
 ])('%j is accepted', (options) => {
   expect(() => checkLabOptions(options)).not.toThrow();
-});
-
-test("the nearest name may be one of the caller's own options", () => {
-  const options: object = { timeout: 1 };
-  expect(() => checkLabOptions(options, ['timeoutMs'])).toThrow('Did you mean timeoutMs?');
 });

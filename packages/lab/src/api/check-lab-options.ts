@@ -41,12 +41,12 @@ function refuseUnknownKeys(kind: string, object: object, known: readonly string[
 
 /**
  * Test runners do not check types. A misspelt option would start a healthy lab, in which a test passes without its fault.
- * @param furtherKeys the options that the caller reads itself
  * @throws LabUsageError
  */
-export function checkLabOptions(options: LabOptions, furtherKeys: readonly string[] = []): void {
+export function checkLabOptions(options: LabOptions): void {
   const { cluster, containers = {}, faults = [], nodeKind = 'fake' } = options;
-  refuseUnknownKeys('an option', options, [...Object.keys(FITS_CLUSTER), ...furtherKeys]);
+  // Only `testWithLab` reads `timeoutMs`, but one object of options may serve both it and `startLab`.
+  refuseUnknownKeys('an option', options, [...Object.keys(FITS_CLUSTER), 'timeoutMs']);
   refuseUnknownKeys('a key of containers', containers, CONTAINER_KEYS);
   if (!Array.isArray(faults)) throw new LabUsageError('Failed to plan the lab: faults is not a list. Please put the fault in brackets.');
   for (const fault of faults.filter(isPlainObject)) refuseUnknownKeys('a key of a fault', fault, FAULT_KEYS);

@@ -40,7 +40,7 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
  * });
  */
 export function testWithLab({ timeoutMs = DEFAULT_TIMEOUT_MS, ...options }: LabTestOptions = {}): TestAPI<LabFixtures> {
-  checkLabOptions(options, ['timeoutMs']);
+  checkLabOptions(options);
   // Vitest counts the setup of a fixture against the test, and its default of 5 s is too short for a lab.
   const limitMs = Math.min(timeoutMs, MAX_TIMER_MS);
   vi.setConfig({ testTimeout: limitMs, hookTimeout: limitMs });
