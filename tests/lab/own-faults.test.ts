@@ -2,9 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineFault, type Fault } from 'aisbf-check/lab';
-import { expectedFinding, suspect } from 'aisbf-check/lab/faults';
+import { expectedFinding, measureRootLatencyMs, suspect } from 'aisbf-check/lab/faults';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import { afterAll, assert, describe, expect, test } from 'vitest';
+import { balancerSlow } from '../../fixtures/released/64514955/faults/balancer-slow.js';
 import { allFaults } from '../../packages/lab/src/faults/registry.js';
 import { chatText } from '../support/openai-client.js';
 
@@ -75,6 +76,14 @@ labTest('a copy of a built-in fault breaks the cluster until it is reverted', as
   await expect(chat()).rejects.toMatchObject({ status: 403 });
   await fault.revert();
   await expect(chat()).resolves.toContain('hello from');
+});
+
+labTest("a user's copy of balancer-slow from 0.1.5 proves itself, and delays the address that clients already have", async ({ lab }) => {
+  const { url } = lab.balancer;
+  const fault = await lab.inject(balancerSlow);
+  expect(await measureRootLatencyMs(url)).toBeGreaterThan(2000);
+  await fault.revert();
+  await expect.poll(() => measureRootLatencyMs(url)).toBeLessThan(1000);
 });
 
 labTest('the deprecated hooks get the target, the parameters and the state', async ({ lab }) => {

@@ -27,7 +27,7 @@ function serverAndWiresOf(
   const { own, wires } = lab.node(node);
   if (site === 'node') return { server: own, wires: [wires.client, wires.balancer] };
   if (site === 'balancer-node') return { server: own, wires: [wires.balancer] };
-  if (site === 'balancer') return { server: { host: LOOPBACK, port: Number(new URL(lab.balancer.url).port) }, wires: [] };
+  if (site === 'balancer') return { server: { host: LOOPBACK, port: Number(new URL(lab.internals.balancer.url).port) }, wires: [] };
   const nodes = site.startsWith('node-') ? [lab.node(node)] : lab.nodes;
   const protocol = protocolOf(site);
   if (protocol !== 'http') return { server: lab[protocol].endpoint, wires: nodes.map((one) => one.wires[protocol]) };

@@ -7,6 +7,7 @@ import { LAB_LABEL } from '../../../packages/lab/src/engines/docker/labels.js';
 import { labContainers } from '../../../packages/lab/src/faults/helpers/lab-containers.js';
 import { acceptsConnections } from '../../../packages/lab/src/faults/observe/tcp.js';
 import { send } from '../../../packages/lab/src/support/send.js';
+import { runningClientsMeetFaults } from '../../support/keep-alive.js';
 import { resetIsolatesTests } from '../../support/reset-isolates.js';
 import { chatAs, modelsOf, streamAs } from '../client.js';
 import { describeDocker } from './support/when-docker.js';
@@ -31,6 +32,8 @@ describeDocker('a lab in containers', () => {
   });
 
   resetIsolatesTests(() => lab);
+
+  runningClientsMeetFaults(() => lab);
 
   it('balances by round robin and names the node', async () => {
     const served: unknown[] = [];

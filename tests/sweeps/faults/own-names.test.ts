@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { partition } from 'es-toolkit';
+import { isEqual, partition } from 'es-toolkit';
 import { afterAll, describe, expect, it, onTestFailed, vi } from 'vitest';
 import type { Fault, Lab } from '../../../packages/lab/src/api/lab.js';
 import type { LabOptions } from '../../../packages/lab/src/api/lab-options.js';
@@ -49,6 +49,21 @@ async function expectRoutesToWork(lab: Lab): Promise<void> {
   }
 }
 
+/** docs/reference/faults.md names these as the faults that a running client misses. */
+const CHANGE_CLIENT_OPTIONS = [
+  'node-certificate-expired',
+  'node-certificate-expires-soon',
+  'username-differs',
+  'tokens-exchanged',
+  'wrong-route-prefix',
+];
+
+/** Returns the address and token of each identity, for the balancer and for each node. */
+function everyClientOptions(lab: Lab) {
+  const targets = [undefined, ...lab.nodes.map(({ id }) => id)];
+  return lab.spec.identities.flatMap(({ id }) => targets.map((on) => lab.clientOptions(id, { on })));
+}
+
 for (const { name, team, engine, faults, refusals } of SWEEPS) {
   const options = { ...(await optionsOf(name, team)), engine };
   const [refused, accepted] = partition(faults, refuses(options));
@@ -81,7 +96,12 @@ for (const { name, team, engine, faults, refusals } of SWEEPS) {
     it.for(accepted.map(({ id }) => id))('%s is absent, is proven once injected, and leaves working routes behind', async (id) => {
       onTestFailed(() => reusable.drop());
       const lab = await getLab();
-      await withFaults([faultNamed(lab, id)], async () => expect(lab.internals.activeFaults.size).toBe(1));
+      const before = everyClientOptions(lab);
+      await withFaults([faultNamed(lab, id)], async () => {
+        expect(lab.internals.activeFaults.size).toBe(1);
+        expect(isEqual(everyClientOptions(lab), before), 'clients keep their address and token').toBe(!CHANGE_CLIENT_OPTIONS.includes(id));
+      });
+      expect(everyClientOptions(lab)).toEqual(before);
       await expectRoutesToWork(lab);
     });
   });

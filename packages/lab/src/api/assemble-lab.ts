@@ -1,3 +1,6 @@
+import { LOOPBACK } from 'fake-aisbf/net';
+import { endpointOf } from '../components/net/endpoint.js';
+import { startTcpFaultProxy } from '../components/net/wire.js';
 import { withRouteRuleWarnings } from '../components/providers/route-rules.js';
 import type { StartedUpstreams } from '../components/providers/start-upstreams.js';
 import { withSharedEndpoints } from '../components/providers/upstream-hosts.js';
@@ -40,9 +43,9 @@ export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
   readonly docker?: DockerHandles;
 }
 
-function addressesOf({ plan, mysql, redis, nodes, staging, balancer }: LabParts): LabAddresses {
+function addressesOf({ plan, mysql, redis, nodes, staging }: LabParts, entryPort: number): LabAddresses {
   return {
-    entry: balancer.url,
+    entry: `http://${LOOPBACK}:${entryPort}`,
     ...omitUndefined({ upstreamHeader: plan.upstreamHeader }),
     nodes: Object.fromEntries([...nodes, staging].map((node) => [node.spec.id, node.url])),
     mysql: mysql.endpoint,
@@ -51,9 +54,10 @@ function addressesOf({ plan, mysql, redis, nodes, staging, balancer }: LabParts)
 }
 
 /** The nodes do not run yet. */
-export function assembleLab(parts: LabParts): RunningLab {
+export async function assembleLab(parts: LabParts): Promise<RunningLab> {
   const { plan, warden, nodes, staging } = parts;
-  const addresses = addressesOf(parts);
+  const entry = await startTcpFaultProxy({ name: 'client->entry', to: endpointOf(parts.balancer.url) });
+  const addresses = addressesOf(parts, entry.port);
   const cluster = createEditableValue(clusterDocument(plan.spec, addresses));
   const upstreams = withSharedEndpoints(parts.upstreams, plan.spec);
   const everyNode = [...nodes, staging];
@@ -66,7 +70,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     const reverted = await Promise.allSettled([injector.close()]);
     // Each node and each extra database has TCP proxies in this process. The later steps run even if one of them fails to close.
     const databaseProxies = extraDatabases.map(({ wire }) => wire);
-    const servers = [...everyNode, ...databaseProxies, ...parts.serversToClose];
+    const servers = [entry, ...everyNode, ...databaseProxies, ...parts.serversToClose];
     const closed = await Promise.allSettled(servers.map((server) => server.close()));
     await parts.removeContainers?.();
     await warden.release();
@@ -86,6 +90,8 @@ export function assembleLab(parts: LabParts): RunningLab {
     },
     ...omitUndefined({ docker: parts.docker, userClusterFile: plan.userClusterFile }),
     cluster,
+    entry,
+    balancer: parts.balancer,
     storeAddresses: createEditableValue({ mysql: addresses.mysql, redis: addresses.redis }),
     providerSettings: parts.upstreams.settings,
     loadScript: upstreams.script,
@@ -110,7 +116,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     nodes,
     node: (id) => chooseById('node', id, everyNode),
     staging,
-    balancer: parts.balancer,
+    balancer: { ...parts.balancer, url: addresses.entry },
     mysql: parts.mysql,
     redis: parts.redis,
     upstreams: withRouteRuleWarnings(upstreams, plan.spec),

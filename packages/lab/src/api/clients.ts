@@ -18,7 +18,7 @@ export function identityToken({ spec, internals }: Lab, id: string | undefined):
   return tokenOf(internals.secrets, findIdentity(identities, id).id);
 }
 
-/** Reads the cluster file, because faults change the addresses and credentials there. */
+/** Reads the cluster file, because a few faults and variations change the addresses and credentials there. */
 export function clientOptions(lab: Lab, id: string | undefined, options: TargetOptions = {}): ClientOptions {
   const { on } = parseOptions('clientOptions', targetOptionsSchema, options);
   const cluster = lab.internals.cluster.current();

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { limitAsync } from 'es-toolkit';
 import { withReplayPaused } from '../components/replay/replay-fault.js';
 import type { Fault } from '../faults/define-fault.js';
@@ -11,10 +12,18 @@ import { parseOptions, targetOptionsSchema } from './options.js';
 
 const nameOf = ({ id, place }: TargetedFault): string => (place === null ? id : `${id} on ${place}`);
 
+/** A closed connection needs up to 2 turns of the event loop to pass each of the lab's proxies, and to reach a client in this process. */
+const TURNS_TO_REACH_CLIENTS = 10;
+
+/** A change may close idle connections. A client that has not seen this yet would send its next request on a dead one. */
+async function letClientsSeeClosedConnections(): Promise<void> {
+  for (let turn = 0; turn < TURNS_TO_REACH_CLIENTS; turn += 1) await nextTurn();
+}
+
 export class FaultInjector {
   readonly #lab: Lab;
   /** A test that timed out may still be injecting a fault when its cleanup begins. */
-  readonly #serialize = limitAsync((change: () => Promise<void>) => change(), 1);
+  readonly #serialize = limitAsync((change: () => Promise<void>) => change().finally(letClientsSeeClosedConnections), 1);
   /** The faults that came from {@link inject}, unlike the faults that the lab started with. An attempt to revert a fault removes it. */
   readonly #injectedByCaller = new Set<TargetedFault>();
   #isClosed = false;

@@ -1,4 +1,5 @@
 import type { ScriptRule } from 'fake-aisbf/upstreams';
+import type { StartedTcpFaultProxy } from '../components/net/wire.js';
 import type { ProviderSettings } from '../components/providers/provider-settings.js';
 import type { DockerHandles } from '../engines/docker/handles.js';
 import type { LabWatchdog } from '../engines/process/warden.js';
@@ -6,7 +7,7 @@ import type { Expected, TargetedFault } from '../faults/targeted-fault.js';
 import type { ClusterDocument, LabAddresses } from '../generated-files/cluster-document.js';
 import type { LabSecrets } from '../generated-files/secrets.js';
 import type { EditableValue } from '../support/edits.js';
-import type { LabNode, SecondMysql } from './lab-parts.js';
+import type { LabBalancer, LabNode, SecondMysql } from './lab-parts.js';
 
 /** The parts of a lab that only the author of a fault needs. */
 export interface LabInternals {
@@ -22,6 +23,10 @@ export interface LabInternals {
   readonly docker?: DockerHandles;
   /** The content of the cluster file. Some faults edit its addresses or credentials. */
   readonly cluster: EditableValue<ClusterDocument>;
+  /** The TCP proxy at the address that clients call. It leads to the balancer, through the proxies that faults have added. */
+  readonly entry: StartedTcpFaultProxy;
+  /** The balancer with its inner address, which leads past those proxies. The hooks of a fault get it as `lab.balancer`. */
+  readonly balancer: LabBalancer;
   /** The addresses at which the variables of the cluster file say that the stores are. */
   readonly storeAddresses: EditableValue<Pick<LabAddresses, 'mysql' | 'redis'>>;
   /** Saves and restores the settings of the fake providers. */

@@ -64,7 +64,7 @@ export interface NodeWorker {
 
 /** The load balancer in front of the lab's nodes. */
 export interface LabBalancer extends Interceptable {
-  /** The base URL, without a trailing slash. */
+  /** The base URL, without a trailing slash. No fault changes it. In the hooks of a fault, it leads past the proxies of faults. */
   readonly url: string;
   /** The nodes that receive traffic. An edit takes effect at once. */
   readonly upstreams: EditableValue<readonly BalancerUpstream[]>;
@@ -72,8 +72,11 @@ export interface LabBalancer extends Interceptable {
   dropRequestHeader(name: string, on?: boolean): void;
   /** Sets whether responses are buffered until they are complete. */
   bufferResponses(on: boolean): void;
-  /** Installs a middleware that sees every request first, or removes it with `undefined`. A lab in Docker does not support this. */
-  interpose(hop: BalancerMiddleware | undefined): void;
+  /**
+   * Installs a middleware that sees every request first, or removes it with `undefined`. A lab in Docker does not support this.
+   * @param owner has one middleware, beside those of other owners. In the hooks of a fault, the owner is that fault.
+   */
+  interpose(hop: BalancerMiddleware | undefined, owner?: object): void;
   /**
    * Starts health checks of this path, or stops them with `undefined`. The checks carry no token, and a failing node gets no traffic.
    * A lab in Docker does not support this.

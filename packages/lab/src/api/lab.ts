@@ -71,7 +71,7 @@ export interface Lab extends DeprecatedNames, AsyncDisposable {
   token(identity?: string): string;
   /**
    * Returns the base URL and the token for an OpenAI client that calls the cluster through the balancer.
-   * Call it after `inject`: some faults change the balancer's address or the credentials.
+   * A client that was made before `inject` meets the fault too. `docs/reference/faults.md` names the few exceptions.
    *
    * ```ts
    * const openai = new OpenAI(lab.clientOptions('admin'));

@@ -25,7 +25,8 @@ const canStream = ({ spec }: Lab, { model }: SpecRoute): boolean =>
   spec.providers.some(({ id, type }) => type === 'kilo' && model.startsWith(`${id}/`));
 
 function sendRequest(lab: Lab, { identity, route }: CallerAndRoute, requestNumber: number): Promise<Reply> {
-  const { url } = lab.balancer;
+  // This traffic must not use up a fault's rate limit, or keep its connections fresh.
+  const { url } = lab.internals.balancer;
   const token = lab.token(identity.id);
   if (requestNumber % LISTS_EVERY === 0) return send(`${url}/api/models`, { token });
   const path = identity.kind === 'user' ? `/api/u/${identity.username ?? ''}/chat/completions` : '/api/v1/chat/completions';

@@ -1,5 +1,6 @@
 import { mapValues } from 'es-toolkit';
-import type { Fault, TargetedFault } from '../api/lab.js';
+import type { Fault, Lab, TargetedFault } from '../api/lab.js';
+import type { LabBalancer } from '../api/lab-parts.js';
 import { type FaultRecord, withCurrentKeys } from './deprecated-keys.js';
 import type { FaultContext, FaultDefinition } from './fault-definition.js';
 import { targetFunctions } from './fault-targets.js';
@@ -10,6 +11,13 @@ export type { Fault };
 
 export const isFaultListed = ({ id, like }: Fault, ids: readonly string[]): boolean =>
   ids.some((listed) => listed === id || listed === like);
+
+/** The lab as one fault sees it: `balancer.url` leads past the proxies of faults, so that a proof can compare, and its middleware is its own. */
+function viewForOneFault(lab: Lab): Lab {
+  const inner = lab.internals.balancer;
+  const balancer: LabBalancer = { ...inner, interpose: (hop) => inner.interpose(hop, balancer) };
+  return new Proxy(lab, { get: (target, key) => (key === 'balancer' ? balancer : Reflect.get(target, key)) });
+}
 
 /** Defines a fault, which `lab.inject` takes in place of an id. */
 export function defineFault<State = void>(definition: FaultDefinition<State>): Fault;
@@ -31,7 +39,7 @@ export function defineFault<State>(given: FaultDefinition<State> | FaultRecord<S
     expect: (spec, target) => definition.expectedDiagnosis(spec, target),
     on(lab, target, random) {
       const parameterValues = drawFromRanges(ranges, random);
-      const context: FaultContext = { lab, target, parameter: (name) => drawnValue(parameterValues, name) };
+      const context: FaultContext = { lab: viewForOneFault(lab), target, parameter: (name) => drawnValue(parameterValues, name) };
       return bindFault(definition, context, parameterValues);
     },
   };

@@ -10,6 +10,7 @@ export type { TargetKind };
 
 /** What every hook of a fault receives. */
 export interface FaultContext {
+  /** Here, unlike in a test, `lab.balancer.url` leads past the proxies that faults have put in front of the balancer. */
   readonly lab: Lab;
   /** The id of the component that the fault is injected into, e.g. the node `aisbf-3`. It is empty if the fault has no target. */
   readonly target: string;

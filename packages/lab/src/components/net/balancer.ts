@@ -26,7 +26,7 @@ export interface Balancer extends Interceptable {
   setHeader(name: string | undefined): void;
   dropRequestHeader(name: string, on?: boolean): void;
   bufferResponses(on: boolean): void;
-  interpose(hop: BalancerMiddleware | undefined): void;
+  interpose(hop: BalancerMiddleware | undefined, owner?: object): void;
   /**
    * Starts health checks, or stops them with `undefined`. The balancer requests the path from every upstream once a second, without
    * a token. An upstream that returns neither 2xx nor 3xx gets no traffic. Resolves after the first round of checks.
@@ -61,7 +61,7 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
   /** Increases with each call of `checkHealth`, so that late results from an earlier call are ignored. */
   let currentGeneration = 0;
   const droppedHeaders = new Set<string>();
-  let middleware: BalancerMiddleware | undefined;
+  const middlewareByOwner = new Map<object | undefined, BalancerMiddleware>();
   let listeningPort = 0;
   /** While an interceptor has the balancer's port, the balancer itself listens `behind` it. */
   let interception: { readonly interceptor: Interceptor; readonly behind: ListeningServer } | undefined;
@@ -82,9 +82,9 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     for (const name of droppedHeaders) delete request.headers[name];
     return forward(request, response, { to: upstream.endpoint, held: isBuffering });
   };
-  const getMiddleware = (): BalancerMiddleware | undefined => middleware;
+  const getMiddlewares = (): readonly BalancerMiddleware[] => [...middlewareByOwner.values()];
   const getPort = (): number => interception?.behind.port ?? listeningPort;
-  const listener = withMiddleware(balance, getMiddleware, getPort);
+  const listener = withMiddleware(balance, getMiddlewares, getPort);
   const { port, close } = await listenOnLoopback((request, response) => {
     if (interception === undefined) listener(request, response);
     else interception.interceptor(request, response, () => ({ host: LOOPBACK, port: getPort() }));
@@ -126,8 +126,9 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     bufferResponses(on) {
       isBuffering = on;
     },
-    interpose(newMiddleware) {
-      middleware = newMiddleware;
+    interpose(middleware, owner) {
+      if (middleware === undefined) middlewareByOwner.delete(owner);
+      else middlewareByOwner.set(owner, middleware);
     },
     async intercept(interceptor) {
       const behind = await listenOnLoopback(listener);
@@ -139,7 +140,7 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     },
     checkHealth,
     revert() {
-      middleware = undefined;
+      middlewareByOwner.clear();
       void checkHealth(undefined);
       upstreams = options.upstreams;
       upstreamHeader = options.header;

@@ -147,12 +147,14 @@ function createDelay(behaviour: FaultyProxyBehaviour): (socket: Socket) => numbe
 const withoutHeader = (headers: IncomingHttpHeaders, dropped: string): IncomingHttpHeaders =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => name !== dropped));
 
-export async function startFaultyHttpProxy(to: Endpoint, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
+/** @param to a function is called for each request, so that the next hop can change */
+export async function startFaultyHttpProxy(to: Endpoint | (() => Endpoint), behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
   const rejectionStatusOf = createRejectionFilter(behaviour);
   const delayMsFor = createDelay(behaviour);
   const forward = (request: IncomingMessage, response: ServerResponse): void => {
     const headers = behaviour.kind === 'drop' ? withoutHeader(request.headers, behaviour.header) : request.headers;
-    const outgoing = send({ ...to, method: request.method, path: request.url, headers, agent: false });
+    const nextHop = typeof to === 'function' ? to() : to;
+    const outgoing = send({ ...nextHop, method: request.method, path: request.url, headers, agent: false });
     const giveUp = (): void => {
       sendErrorPage(response, 504);
       outgoing.destroy();

@@ -3,3 +3,8 @@ export interface Endpoint {
   readonly host: string;
   readonly port: number;
 }
+
+export function endpointOf(url: string): Endpoint {
+  const { hostname, port } = new URL(url);
+  return { host: hostname, port: Number(port) };
+}

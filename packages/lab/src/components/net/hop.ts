@@ -24,29 +24,29 @@ export async function bufferRequest(request: IncomingMessage): Promise<Passed> {
 }
 
 /**
- * Puts a middleware in front of the balancer's listener. The middleware sends its own requests to the balancer's port.
- * These requests carry a marker header, so that they bypass the middleware.
+ * Puts middlewares in front of the balancer's listener, the last one foremost. A middleware sends its own requests to the balancer's port.
+ * These requests carry its index in a marker header, so that only the middlewares behind it see them.
  */
 export function withMiddleware(
   balance: RequestListener,
-  getMiddleware: () => BalancerMiddleware | undefined,
+  getMiddlewares: () => readonly BalancerMiddleware[],
   getPort: () => number,
 ): RequestListener {
   const markerHeader = `x-${randomUUID()}`;
-  const sendToBalancer: SendToBalancer = ({ method, url, headers, body }) =>
+  const sendPast = (index: number, { method, url, headers, body }: Passed): Promise<IncomingMessage> =>
     new Promise((resolve, reject) => {
       const { 'transfer-encoding': _chunked, ...forwardedHeaders } = headers;
       const lengthHeader = body.length > 0 ? { 'content-length': String(body.length) } : {};
       const requestOptions = { host: LOOPBACK, port: getPort(), method, path: url, agent: false };
-      httpRequest({ ...requestOptions, headers: { ...forwardedHeaders, ...lengthHeader, [markerHeader]: '1' } }, resolve)
+      httpRequest({ ...requestOptions, headers: { ...forwardedHeaders, ...lengthHeader, [markerHeader]: index } }, resolve)
         .on('error', reject)
         .end(body);
     });
   return (request, response) => {
-    const isMarked = request.headers[markerHeader] !== undefined;
+    const senderIndex = Number(request.headers[markerHeader] ?? Number.POSITIVE_INFINITY);
     delete request.headers[markerHeader];
-    const middleware = isMarked ? undefined : getMiddleware();
-    const isHandled = middleware?.(request, response, sendToBalancer) === true;
-    if (!isHandled) balance(request, response);
+    const middlewares = getMiddlewares().slice(0, senderIndex);
+    const handler = middlewares.findLast((middleware, index) => middleware(request, response, (passed) => sendPast(index, passed)));
+    if (handler === undefined) balance(request, response);
   };
 }

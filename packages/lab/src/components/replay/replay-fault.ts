@@ -17,20 +17,21 @@ const EDIT_KEY = 'replay-proxies';
 
 const COPY_TIMEOUT_MS = 2_000;
 
-const replayers = new WeakMap<Lab, Replayer>();
+// The hooks of a fault get a view of the lab, so the key is the `internals` that all views share.
+const replayers = new WeakMap<Lab['internals'], Replayer>();
 
-const pausedLabs = new WeakSet<Lab>();
+const pausedLabs = new WeakSet<Lab['internals']>();
 
 /** The proof of a fault must meet the fault alone, and must not use up recorded responses. */
 export async function withReplayPaused(lab: Lab, work: () => Promise<void>): Promise<void> {
-  pausedLabs.add(lab);
-  await work().finally(() => pausedLabs.delete(lab));
+  pausedLabs.add(lab.internals);
+  await work().finally(() => pausedLabs.delete(lab.internals));
 }
 
 /** Returns the calls that nodes have made since the last time. Only a replay with `assumptions` collects them. */
-export const takeProviderCalls = (lab: Lab): readonly AnsweredCall[] => replayers.get(lab)?.calls.splice(0) ?? [];
+export const takeProviderCalls = (lab: Lab): readonly AnsweredCall[] => replayers.get(lab.internals)?.calls.splice(0) ?? [];
 
-export const injectedReplay = (lab: Lab): Replay | undefined => replayers.get(lab)?.replay;
+export const injectedReplay = (lab: Lab): Replay | undefined => replayers.get(lab.internals)?.replay;
 
 /** The fake provider gets a copy of a call that the proxy answers, so that `lab.upstreams.requests()` lists it. */
 async function sendCopy({ host, port }: Endpoint, { url, json }: ProxiedRequest): Promise<void> {
@@ -93,14 +94,21 @@ function hideNodes(lab: Lab, ids: readonly string[]): Undo {
 
 async function startProxies(lab: Lab, replay: Replay): Promise<readonly Undo[]> {
   const replayer = new Replayer(replay, () => lab.internals.providerSettings.script);
-  replayers.set(lab, replayer);
+  replayers.set(lab.internals, replayer);
   // With one chat at a time, every call of a provider belongs to that chat, however the node has changed it.
   if (replay.assumptions !== undefined) lab.internals.cluster.put(EDIT_KEY, (file) => ({ ...file, limits: { inAll: 1 } }));
   const places = [...clientPlaces(lab, replay, replayer), ...providerPlaces(lab, replay, replayer)];
   const removals = await Promise.all(
-    places.map(({ at, choose }) => at.intercept(replayInterceptor(async (request) => (pausedLabs.has(lab) ? undefined : choose(request))))),
+    places.map(({ at, choose }) =>
+      at.intercept(replayInterceptor(async (request) => (pausedLabs.has(lab.internals) ? undefined : choose(request)))),
+    ),
   );
-  return [() => replayers.delete(lab), () => lab.internals.cluster.drop(EDIT_KEY), hideNodes(lab, replay.hiddenNodes ?? []), ...removals];
+  return [
+    () => replayers.delete(lab.internals),
+    () => lab.internals.cluster.drop(EDIT_KEY),
+    hideNodes(lab, replay.hiddenNodes ?? []),
+    ...removals,
+  ];
 }
 
 /** A replay is injected and reverted like a fault. Each injection starts at the first recorded response. */

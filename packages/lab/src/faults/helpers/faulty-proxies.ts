@@ -1,53 +1,88 @@
+import { partition } from 'es-toolkit';
 import type { Lab } from '../../api/lab.js';
+import type { LabNode } from '../../api/lab-parts.js';
 import { type FaultyHttpProxy, type FaultyProxyBehaviour, startFaultyHttpProxy } from '../../components/net/edge.js';
-import type { Endpoint } from '../../components/net/endpoint.js';
+import { type Endpoint, endpointOf } from '../../components/net/endpoint.js';
 import { onLabStop } from './lab-access.js';
 
-export function endpointOf(url: string): Endpoint {
-  const { hostname, port } = new URL(url);
-  return { host: hostname, port: Number(port) };
+/** The balancer or a node, and the proxies that faults have put in front of it. Each proxy forwards to the next older one. */
+interface Chain {
+  readonly server: Endpoint;
+  /** The oldest is first. Each fault has its own view of the lab, so `owner` tells which fault added the proxy. */
+  readonly links: readonly { readonly owner: Lab; readonly proxy: FaultyHttpProxy }[];
+  /** Leads the clients to this proxy, or to the server again. */
+  routeTo(front: FaultyHttpProxy | undefined): void;
 }
 
-/** Starts a proxy that is closed when the lab stops. Otherwise a fault that is never reverted would keep this process alive. */
-async function startProxy(lab: Lab, upstream: Endpoint, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
-  const proxy = await startFaultyHttpProxy(upstream, behaviour);
+/** The key is the TCP proxy that clients call. A server without proxies has no entry. */
+const chains = new WeakMap<object, Chain>();
+
+async function addProxy(lab: Lab, key: object, empty: Chain, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
+  function nextHop(): Endpoint {
+    const { links, server } = chains.get(key) ?? empty;
+    return links[links.findIndex((link) => link.proxy === proxy) - 1]?.proxy.endpoint ?? server;
+  }
+  const proxy = await startFaultyHttpProxy(nextHop, behaviour);
+  // Otherwise a fault that is never reverted would keep this process alive.
   onLabStop(lab, () => void proxy.close());
+  const chain = chains.get(key) ?? empty;
+  chains.set(key, { ...chain, links: [...chain.links, { owner: lab, proxy }] });
+  chain.routeTo(proxy);
   return proxy;
+}
+
+/** A fault that has not kept its proxy passes undefined, which removes all that it has added. */
+async function removeProxy(lab: Lab, key: object, empty: Chain, proxy: FaultyHttpProxy | undefined): Promise<void> {
+  const chain = chains.get(key) ?? empty;
+  const [removed, links] = partition(chain.links, (link) => (proxy === undefined ? link.owner === lab : link.proxy === proxy));
+  if (links.length === 0) chains.delete(key);
+  else chains.set(key, { ...chain, links });
+  chain.routeTo(links.at(-1)?.proxy);
+  await Promise.all(removed.map((link) => link.proxy.close()));
 }
 
 const EDIT_KEY = 'edge-before-balancer';
 
-/**
- * Starts a proxy in front of the balancer and writes its URL into the cluster file as the balancer's (`entry.url`), so that clients use it.
- */
-export async function addBalancerProxy(lab: Lab, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
-  const proxy = await startProxy(lab, endpointOf(lab.internals.cluster.current().entry.url), behaviour);
-  lab.internals.cluster.put(EDIT_KEY, (clusterFile) => ({ ...clusterFile, entry: { ...clusterFile.entry, url: proxy.url } }));
-  return proxy;
+function emptyBalancerChain({ internals: { entry, balancer, cluster } }: Lab): Chain {
+  const declared = endpointOf(cluster.current().entry.url);
+  if (declared.port === entry.port) {
+    const server = endpointOf(balancer.url);
+    return { server, links: [], routeTo: (front) => entry.retarget(front?.endpoint ?? server) };
+  }
+  // A variation has declared a balancer of its own, whose port the lab cannot take over. So the cluster file names the proxy.
+  function routeTo(front: FaultyHttpProxy | undefined): void {
+    if (front === undefined) cluster.drop(EDIT_KEY);
+    else cluster.put(EDIT_KEY, (clusterFile) => ({ ...clusterFile, entry: { ...clusterFile.entry, url: front.url } }));
+  }
+  return { server: declared, links: [], routeTo };
 }
 
-export async function removeBalancerProxy(lab: Lab, proxy: FaultyHttpProxy | undefined): Promise<void> {
-  lab.internals.cluster.drop(EDIT_KEY);
-  await proxy?.close();
+/** Starts a proxy between the address that clients call and the balancer. In the hooks of a fault, `lab.balancer.url` leads past it. */
+export function addBalancerProxy(lab: Lab, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
+  return addProxy(lab, lab.internals.entry, emptyBalancerChain(lab), behaviour);
 }
 
-/**
- * Starts a proxy in front of a node. Clients and the balancer reach the node over the lab's TCP relays (`wires`), so both relays are
- * pointed at the proxy.
- */
+export function removeBalancerProxy(lab: Lab, proxy: FaultyHttpProxy | undefined): Promise<void> {
+  return removeProxy(lab, lab.internals.entry, emptyBalancerChain(lab), proxy);
+}
+
+/** Clients and the balancer reach a node over the lab's TCP relays (`wires`), so both relays are pointed at the proxy. */
+function emptyNodeChain(node: LabNode): Chain {
+  function routeTo(front: FaultyHttpProxy | undefined): void {
+    for (const wire of [node.wires.client, node.wires.balancer]) wire.retarget(front?.endpoint ?? node.own);
+  }
+  return { server: node.own, links: [], routeTo };
+}
+
+/** Starts a proxy in front of a node. */
 export async function addNodeProxy(lab: Lab, nodeId: string, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
-  const { own, wires } = lab.node(nodeId);
-  const proxy = await startProxy(lab, own, behaviour);
-  wires.client.retarget(proxy.endpoint);
-  wires.balancer.retarget(proxy.endpoint);
-  return proxy;
+  const node = lab.node(nodeId);
+  return addProxy(lab, node.wires.client, emptyNodeChain(node), behaviour);
 }
 
 export async function removeNodeProxy(lab: Lab, nodeId: string, proxy: FaultyHttpProxy | undefined): Promise<void> {
-  const { own, wires } = lab.node(nodeId);
-  wires.client.retarget(own);
-  wires.balancer.retarget(own);
-  await proxy?.close();
+  const node = lab.node(nodeId);
+  return removeProxy(lab, node.wires.client, emptyNodeChain(node), proxy);
 }
 
 export interface ClusterProxies {
