@@ -17,23 +17,26 @@ test('the bot greets, and looks up an order', async ({ lab }) => {
 });
 
 test('a retry hides a dead node', async ({ lab }) => {
-  await lab.inject('node-down', { on: 'eu-2' });
   const bot = createBot(lab.clientOptions('helpbot'));
+  await lab.inject('node-down', { on: 'eu-2' });
   for (const _node of lab.nodes) expect(await bot.ask('How long is the warranty?')).toContain('5 years');
 });
 
 test('a cut stream gives an apology', async ({ lab }) => {
+  const bot = createBot(lab.clientOptions('helpbot'));
   await lab.inject('balancer-cuts-streams');
-  expect(await createBot(lab.clientOptions('helpbot')).greet()).toBe(SORRY);
+  expect(await bot.greet()).toBe(SORRY);
 });
 
 test('a node on SQLite gives an apology', async ({ lab }) => {
+  const bot = createBot(lab.clientOptions('helpbot', { on: 'eu-3' }));
   await lab.inject('node-on-sqlite', { on: 'eu-3' });
-  expect(await createBot(lab.clientOptions('helpbot', { on: 'eu-3' })).ask('Hi')).toBe(SORRY);
+  expect(await bot.ask('Hi')).toBe(SORRY);
 });
 
 test('the spare takes over when a provider is down', async ({ lab }) => {
+  const bot = createBot(lab.clientOptions('helpbot'));
   await lab.inject('outage-provider', { on: 'northwind' });
-  expect(await createBot(lab.clientOptions('helpbot')).ask('How long is the warranty?')).toContain('5 years');
+  expect(await bot.ask('How long is the warranty?')).toContain('5 years');
   expect(JSON.stringify(await lab.upstreams.requests('contoso'))).toContain('warranty');
 });
