@@ -10,7 +10,8 @@ import type { Retry } from '../test-outcome.js';
 import type { PluginRequest, Reply, SpecSuite, TagSet } from './protocol.js';
 
 async function requestFromPlugin(request: PluginRequest): Promise<Reply> {
-  const socket = connect(vitest.inject('aisbfCheck').socket).end(JSON.stringify(request));
+  const socket = connect(vitest.inject('aisbfCheck').socket);
+  socket.write(`${JSON.stringify(request)}\n`);
   const reply: Reply = JSON.parse(await text(socket));
   if (reply.type === 'error') throw errorOf(reply.error);
   return reply;

@@ -17,11 +17,13 @@ export interface WorkerSocket {
 export async function listenForWorkers(handleRequest: (request: PluginRequest) => Promise<Reply>): Promise<WorkerSocket> {
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-'));
   const path = process.platform === 'win32' ? join('\\\\?\\pipe', folder) : join(folder, 'socket');
-  const server = createServer({ allowHalfOpen: true }, (socket) => {
-    const chunks: Buffer[] = [];
-    socket.on('data', (chunk: Buffer) => chunks.push(chunk));
-    socket.on('end', async () => {
-      const request: PluginRequest = JSON.parse(Buffer.concat(chunks).toString());
+  const server = createServer((socket) => {
+    // A request is one line. It cannot end with the stream, because a pipe of Windows closes in both directions at once.
+    let line = '';
+    socket.setEncoding('utf8').on('data', async (chunk: string) => {
+      line += chunk;
+      if (!chunk.endsWith('\n')) return;
+      const request: PluginRequest = JSON.parse(line);
       socket.end(JSON.stringify(await handleRequest(request)));
     });
     // A worker that Vitest has ended needs no reply.
