@@ -1,7 +1,8 @@
 import { stat } from 'node:fs/promises';
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { isPlainObject, noop } from 'es-toolkit';
 import { z } from 'zod';
+import { displayPath } from '../model/paths.js';
 import { shellQuote } from '../model/shell-quote.js';
 import { ClusterFileError } from './problem.js';
 import { readConfigurationText, whyUnreadable } from './read-text.js';
@@ -25,7 +26,7 @@ function isSpecFile(value: unknown): boolean {
 /** @throws {ClusterFileError} if the file cannot be read, or is a spec file */
 export async function readClusterSource(file: string, cwd: string): Promise<ClusterSource> {
   const path = resolve(cwd, file);
-  const selectSpecs = `select its specs with --spec, as in: aisbf-check gate --spec ${shellQuote(relative(cwd, path) || '.')}`;
+  const selectSpecs = `select its specs with --spec, as in: aisbf-check gate --spec ${shellQuote(displayPath(path, cwd) || '.')}`;
   const failure = (why: string, remedy: string, cause?: unknown) =>
     new ClusterFileError(file, [], { cause, summary: `Failed to read the cluster file ${file}: ${why}. Please ${remedy}` });
   const text = await readConfigurationText(path).catch(async (cause: unknown) => {

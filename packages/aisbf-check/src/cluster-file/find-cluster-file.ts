@@ -1,5 +1,6 @@
 import { access } from 'node:fs/promises';
-import { isAbsolute, relative, resolve } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
+import { displayPath, withForwardSlashes } from '../model/paths.js';
 import { shellQuote } from '../model/shell-quote.js';
 import { ClusterFileError } from './problem.js';
 
@@ -18,7 +19,7 @@ export interface ClusterFileLookup {
 function whyNotFound(option: string | undefined, fromVariable: string | undefined, cwd: string): string {
   if (option !== undefined) return `--cluster ${option} does not exist`;
   if (fromVariable !== undefined) return `no --cluster is given, and $${CLUSTER_VARIABLE} names ${fromVariable}, which does not exist`;
-  return `no --cluster is given, $${CLUSTER_VARIABLE} is not set, and there is no ${DEFAULT_CLUSTER_FILE} in ${cwd}`;
+  return `no --cluster is given, $${CLUSTER_VARIABLE} is not set, and there is no ${DEFAULT_CLUSTER_FILE} in ${withForwardSlashes(cwd)}`;
 }
 
 /**
@@ -28,8 +29,8 @@ function whyNotFound(option: string | undefined, fromVariable: string | undefine
  */
 export async function findClusterFile({ option, env, cwd }: ClusterFileLookup): Promise<string> {
   const fromVariable = env[CLUSTER_VARIABLE] || undefined;
-  const written = option ?? fromVariable ?? DEFAULT_CLUSTER_FILE;
-  const path = resolve(cwd, written);
+  const written = withForwardSlashes(option ?? fromVariable ?? DEFAULT_CLUSTER_FILE);
+  const path = withForwardSlashes(resolve(cwd, written));
   try {
     await access(path);
     return path;
@@ -48,7 +49,7 @@ export async function findClusterFile({ option, env, cwd }: ClusterFileLookup): 
  * whose shell has the variable.
  */
 export function fileForCommands(file: string, cwd: string, env: ClusterFileLookup['env']): string | undefined {
-  const path = relative(cwd, resolve(cwd, file));
+  const path = displayPath(file, cwd);
   if (path === DEFAULT_CLUSTER_FILE || file === env[LAB_CLUSTER_VARIABLE]) return undefined;
-  return isAbsolute(file) && path.startsWith('..') ? file : path;
+  return isAbsolute(file) && path.startsWith('..') ? withForwardSlashes(file) : path;
 }

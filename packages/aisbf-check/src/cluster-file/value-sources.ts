@@ -1,4 +1,5 @@
 import { isAbsolute, resolve } from 'node:path';
+import { withForwardSlashes } from '../model/paths.js';
 import { Secret } from '../model/secret.js';
 import { addressProblem } from './address-problem.js';
 import { whyUnreadable } from './read-text.js';
@@ -145,4 +146,4 @@ export function resolveHttpUrl(written: string, sources: ValueSources): Resolved
 }
 
 export const resolveFromClusterFolder = (path: string, sources: ValueSources): string =>
-  isAbsolute(path) ? path : resolve(sources.folder, path);
+  withForwardSlashes(isAbsolute(path) ? path : resolve(sources.folder, path));

@@ -24,6 +24,7 @@ export type { CommandKit, CommandPackage } from '../cli/registry/command-kit.js'
 export { NotInstalled } from '../cli/registry/not-installed.js';
 export { changeLines, periodOf } from '../model/change-lines.js';
 export { isError } from '../model/is-error.js';
+export { displayPath, withForwardSlashes } from '../model/paths.js';
 export { plural } from '../model/plural.js';
 export { runnable } from '../model/runnable.js';
 export { shellQuote } from '../model/shell-quote.js';

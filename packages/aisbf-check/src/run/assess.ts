@@ -15,6 +15,7 @@ import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
+import { withForwardSlashes } from '../model/paths.js';
 import { severityRank } from '../model/severity.js';
 import type { TestResult } from '../model/test-result.js';
 import type { RunRecord, RunStarted } from '../record/events.js';
@@ -86,7 +87,8 @@ export function assessView(view: RunView, options: AssessOptions): Assessment {
   const comparison = compared === undefined ? undefined : compareClusters(compared, cluster);
   const findings = withComparisonFindings(diagnosis.findings, comparison, record.started);
   const settlement = settle({ ...diagnosis, findings, view, checks, comparison, failOn: options.failOn });
-  const document = buildDocument(view, { ...diagnosis, findings }, { checks, record: options.recordPath ?? null, comparison }, settlement);
+  const recordPath = options.recordPath === undefined ? null : withForwardSlashes(options.recordPath);
+  const document = buildDocument(view, { ...diagnosis, findings }, { checks, record: recordPath, comparison }, settlement);
   const standings = new Map(settlement.tests.map(({ testCase, standing }) => [testCase.id, standing]));
   return {
     view,

@@ -16,6 +16,7 @@ import type { Check } from '../engine/check.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
 import { omitUndefined } from '../model/omit-undefined.js';
+import { withForwardSlashes } from '../model/paths.js';
 import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
@@ -74,7 +75,7 @@ export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
       `the id ${SPECS_CHECK} of your own check is needed for the specs that this file names`,
       'give the check another id',
     );
-  const namedFile = cluster ?? fileForCommands(file, cwd, env);
+  const namedFile = cluster === undefined ? fileForCommands(file, cwd, env) : withForwardSlashes(cluster);
   const pathDigest = hash('sha256', resolve(cwd, file)).slice(0, 12);
   const withFilePath = { ...loaded, ...omitUndefined({ file: namedFile }), pathDigest };
   return { cluster: applyOptions(withFilePath), checks: checks ?? availableChecks ?? allChecks };

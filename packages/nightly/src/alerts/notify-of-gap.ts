@@ -1,6 +1,7 @@
-import { basename, relative, resolve } from 'node:path';
+import { basename } from 'node:path';
 import type { Document } from 'aisbf-check';
 import type { Io, RunCommandOptions } from 'aisbf-check/commands';
+import { displayPath } from 'aisbf-check/commands';
 import { headlineOf, type LocalNotify, listedMistakes, notifySecrets, Redactor, type TimeLimit } from 'aisbf-check/runs';
 import { filterOptionsOf } from '../commands/filter-options.js';
 import { coversPermissions } from '../history/episodes.js';
@@ -35,7 +36,7 @@ export function obstacleOfRun(document: Document): Obstacle | undefined {
 
 /** Names a job by its command line, because the series of a run is unknown if its cluster file has a mistake. */
 function jobOf({ file, name }: LocalNotify, options: RunCommandOptions, { cwd }: Io): string {
-  const path = relative(cwd, resolve(cwd, file));
+  const path = displayPath(file, cwd);
   // A file outside the working directory may be a temporary copy, in another folder each night.
   const clusterFile = path.startsWith('..') ? `${name} ${basename(path)}` : path;
   return [clusterFile, ...filterOptionsOf(options)].join(' ');

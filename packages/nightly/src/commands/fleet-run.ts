@@ -12,6 +12,7 @@ import {
   type TestDataEvent,
   takesColor,
   UsageError,
+  withForwardSlashes,
 } from 'aisbf-check/commands';
 import { allChecks, causeAndAdvice, NO_PROXY_AT_ALL, notifySecrets, Redactor, saidProxy } from 'aisbf-check/runs';
 import { notifyOfProblems } from '../alerts/notify-of-problems.js';
@@ -76,7 +77,7 @@ async function localRecordsFolder(from: string, io: Io): Promise<string> {
       cause,
     });
   }
-  return folder;
+  return withForwardSlashes(folder);
 }
 
 async function outcomesOf(

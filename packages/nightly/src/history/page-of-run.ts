@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { RECORDS_FOLDER } from 'aisbf-check/commands';
 import { backfillAddresses } from './backfill-addresses.js';
 import { areAllAddressesLocal } from './is-local.js';
@@ -9,7 +9,7 @@ import type { ClusterAndFilter } from './series.js';
 
 const HASH_LENGTH = 8;
 
-const pageNamed = (name: string): string => join(RECORDS_FOLDER, `${name.replace(/[^A-Za-z0-9._]+/g, '-')}.html`);
+const pageNamed = (name: string): string => `${RECORDS_FOLDER}/${name.replace(/[^A-Za-z0-9._]+/g, '-')}.html`;
 
 const MAIN_PAGE = pageNamed('report');
 

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { normalize } from 'node:path';
 import type { Assessment } from 'aisbf-check';
 import type { Io, RunCommandOptions } from 'aisbf-check/commands';
+import { withForwardSlashes } from 'aisbf-check/commands';
 import { allChecks, exportUnstartedRun, nameHere, type OpenFinding, requestedMetrics, scopeOf } from 'aisbf-check/runs';
 import { filterOptionsOf } from '../commands/filter-options.js';
 import type { BestEffortHistory } from '../history/best-effort-history.js';
@@ -11,7 +12,7 @@ import { findingsToExport, stillOpen } from './open-findings.js';
 /** The password in a URL may be changed between two nights. */
 function placeOf(target: string): string {
   const url = /^https?:/.test(target) ? new URL(target) : undefined;
-  return url === undefined ? normalize(target) : `${url.origin}${url.pathname}`;
+  return url === undefined ? withForwardSlashes(normalize(target)) : `${url.origin}${url.pathname}`;
 }
 
 /** Names a job by its filters and by where its metrics go. The name is a hash, because the path of a URL may be a secret. */

@@ -5,6 +5,7 @@ import { readConfigurationBytes, whyUnreadable } from '../../cluster-file/read-t
 import { toCurrentCheck } from '../../compat/current-check.js';
 import type { Check } from '../../engine/check.js';
 import { isError } from '../../model/is-error.js';
+import { withForwardSlashes } from '../../model/paths.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { allChecks } from '../registry.js';
 import { describeInvalidFields, isCheck, looksLikeCheck } from './check-shape.js';
@@ -30,11 +31,11 @@ async function filesIn(given: string): Promise<readonly string[]> {
   try {
     const entries = await readdir(folder, { withFileTypes: true });
     const names = entries.filter((entry) => !entry.isDirectory() && isCheckFile(entry.name)).map(({ name }) => name);
-    return names.sort().map((name) => join(folder, name));
+    return names.sort().map((name) => withForwardSlashes(join(folder, name)));
   } catch (cause) {
     const code = isError(cause) && 'code' in cause ? String(cause.code) : 'it cannot be read';
     if (code === 'ENOENT' || code === 'ENOTDIR') return [];
-    throw new OwnCheckError(folder, code, 'make the folder readable', cause);
+    throw new OwnCheckError(withForwardSlashes(folder), code, 'make the folder readable', cause);
   }
 }
 

@@ -1,5 +1,6 @@
-import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, resolve } from 'node:path';
 import { readConfigurationText, whyUnreadable } from '../../cluster-file/read-text.js';
+import { displayPath } from '../../model/paths.js';
 import { UsageError } from '../../run/exit-codes.js';
 import { type InitAnswers, isHttps } from './answers.js';
 
@@ -24,7 +25,7 @@ async function assertCertificateFile(file: string, cwd: string): Promise<void> {
  */
 export async function readCaFiles(files: readonly string[], clusterFile: string, cwd: string): Promise<readonly string[]> {
   for (const file of files) await assertCertificateFile(file, cwd);
-  const fromClusterFolder = (file: string): string => relative(dirname(clusterFile), resolve(cwd, file)).split(sep).join('/');
+  const fromClusterFolder = (file: string): string => displayPath(resolve(cwd, file), dirname(clusterFile));
   return files.map((file) => (isAbsolute(file) ? file : fromClusterFolder(file)));
 }
 

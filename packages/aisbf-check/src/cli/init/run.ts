@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { NO_PROXY_AT_ALL, saidProxy } from '../../cluster-file/with-proxy.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
+import { withForwardSlashes } from '../../model/paths.js';
 import { toolCommand } from '../../model/tool-command.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { UsageError } from '../../run/exit-codes.js';
@@ -115,7 +116,8 @@ async function discoverAnswers(
   return answersFromDiscovery(given, createDiscovery(io.env, interrupt.signal, discoveryOptions), say);
 }
 
-const nextCommand = (command: string, file: string): string => toolCommand(file === 'aisbf-check.yaml' ? {} : { file }, command);
+const nextCommand = (command: string, file: string): string =>
+  toolCommand(file === 'aisbf-check.yaml' ? {} : { file: withForwardSlashes(file) }, command);
 
 /**
  * Prints the path of the new file and the next step. Returns true if all variables that the file refers to are set.

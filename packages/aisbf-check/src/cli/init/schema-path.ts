@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { join } from 'node:path';
 import { packageFolder } from '../../model/package-info.js';
+import { displayPath } from '../../model/paths.js';
 
 export function relativeSchemaPath(folder: string, name: 'cluster' | 'specs'): string {
   const file = `schema/${name}.schema.json`;
@@ -8,5 +9,5 @@ export function relativeSchemaPath(folder: string, name: 'cluster' | 'specs'): s
   const installed = ['.', '..']
     .map((parent) => `${parent}/node_modules/aisbf-check/${file}`)
     .find((path) => existsSync(join(folder, path)));
-  return installed ?? relative(folder, join(packageFolder(), file)).replaceAll(sep, '/');
+  return installed ?? displayPath(join(packageFolder(), file), folder);
 }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join } from 'node:path';
+import { displayPath } from '../../model/paths.js';
 import { messageOf } from '../../record/record-error.js';
 import { UsageError } from '../../run/exit-codes.js';
 import { shortPath } from '../output/short-path.js';
@@ -84,7 +85,7 @@ async function replacePlaceholderScript({ cwd, stderr }: Io): Promise<void> {
 
 /** @throws {UsageError} if the file cannot be written */
 export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
-  const file = relative(io.cwd, clusterFile).replaceAll(sep, '/');
+  const file = displayPath(clusterFile, io.cwd);
   // The default cluster file needs no option. Leaving the option out lets a lab substitute its own cluster file.
   const clusterOption = file === 'aisbf-check.yaml' ? '' : `cluster: ${JSON.stringify(file)}, `;
   const path = suitePath(clusterFile, io.cwd);

@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
+import { withForwardSlashes } from '../../model/paths.js';
 
 export function shortPath(path: string, cwd: string): string {
   const short = relative(cwd, path);
-  return short.startsWith('..') ? path : short;
+  return withForwardSlashes(short.startsWith('..') ? path : short);
 }

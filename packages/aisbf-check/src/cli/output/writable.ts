@@ -1,5 +1,6 @@
 import { closeSync, existsSync, openSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { withForwardSlashes } from '../../model/paths.js';
 import { makeFolder } from '../../record/make-folder.js';
 import { messageOf } from '../../record/record-error.js';
 import { OutputError } from '../../run/exit-codes.js';
@@ -27,7 +28,8 @@ export function checkWritable(what: string, option: string, path: string | undef
   if (path === undefined) return;
   const cause = whyNotWritable(path);
   if (cause === undefined) return;
-  throw new OutputError(`Failed to write the ${what} ${path}: ${messageOf(cause)}. Please name a file that can be written (${option}).`, {
+  const file = withForwardSlashes(path);
+  throw new OutputError(`Failed to write the ${what} ${file}: ${messageOf(cause)}. Please name a file that can be written (${option}).`, {
     cause,
   });
 }

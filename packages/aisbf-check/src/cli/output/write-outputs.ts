@@ -1,5 +1,6 @@
 import { appendFile } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
+import { withForwardSlashes } from '../../model/paths.js';
 import { runnable } from '../../model/runnable.js';
 import { makeFolder } from '../../record/make-folder.js';
 import { messageOf } from '../../record/record-error.js';
@@ -18,7 +19,7 @@ import { checkWritable } from './writable.js';
 const JOB_SUMMARY_VARIABLE = 'GITHUB_STEP_SUMMARY';
 
 const folderInRepository = ({ cwd, env }: Io): string | undefined =>
-  env['GITHUB_WORKSPACE'] ? relative(env['GITHUB_WORKSPACE'], cwd).replaceAll('\\', '/') : undefined;
+  env['GITHUB_WORKSPACE'] ? withForwardSlashes(relative(env['GITHUB_WORKSPACE'], cwd)) : undefined;
 
 /**
  * Call it before any probe is sent, so that a run is not wasted.
@@ -56,7 +57,7 @@ export async function writeReport(
     await write(file, runnable(text));
   } catch (cause) {
     const why = messageOf(cause);
-    const message = `Failed to write the ${reporter.title} ${file}: ${why}. Please name a file that can be written (${option}).`;
+    const message = `Failed to write the ${reporter.title} ${withForwardSlashes(file)}: ${why}. Please name a file that can be written (${option}).`;
     onFailure(new OutputError(message, { cause }), file);
   }
 }

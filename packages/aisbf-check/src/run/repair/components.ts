@@ -3,6 +3,7 @@ import { differenceBy, intersectionBy, isEqual, xorBy } from 'es-toolkit';
 import { addressesOf, addressWithHost } from '../../cluster-file/addresses.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { DEFAULT_CLUSTER_FILE } from '../../cluster-file/find-cluster-file.js';
+import { withForwardSlashes } from '../../model/paths.js';
 
 export interface DeclaredNode {
   readonly id: string;
@@ -30,7 +31,7 @@ const SHARED = ['entry', 'mysql', 'redis'] as const;
 export function componentsOf(cluster: Cluster): Components {
   const { file = DEFAULT_CLUSTER_FILE, nodes, dns = [], identities, dashboards = [] } = cluster;
   return {
-    file: normalize(file),
+    file: withForwardSlashes(normalize(file)),
     pathDigest: cluster.pathDigest,
     addresses: addressesOf(cluster),
     nodes: [

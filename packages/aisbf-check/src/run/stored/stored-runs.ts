@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { orderBy } from 'es-toolkit';
 import { addressesOf, type ClusterPlaces, isSameCluster } from '../../cluster-file/addresses.js';
+import { withForwardSlashes } from '../../model/paths.js';
 import type { RunStarted } from '../../record/events.js';
 import { readStart } from '../../record/reader.js';
 
@@ -13,7 +14,7 @@ export interface StoredRun {
 export async function runsIn(folder: string, cwd: string): Promise<readonly StoredRun[]> {
   const names = (await readdir(resolve(cwd, folder)).catch(() => [])).filter((name) => name.endsWith('.ndjson'));
   const runs: StoredRun[] = [];
-  for (const path of names.map((name) => join(folder, name))) {
+  for (const path of names.map((name) => withForwardSlashes(join(folder, name)))) {
     const start = await readStart(resolve(cwd, path));
     if (start !== undefined) runs.push({ path, start });
   }

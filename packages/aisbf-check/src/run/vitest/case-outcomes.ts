@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { once, upperFirst } from 'es-toolkit';
 import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
 import { cooldownWarningOf, isOfEndedLab } from '../../diagnose/phrases/safe-commands.js';
@@ -29,6 +28,7 @@ import { errorBlocks } from './error-blocks.js';
 import { type OwnCause, ownCauseIn } from './own-cause.js';
 import { sharedChatLines, sharedReasons } from './shared-reasons.js';
 import type { TestOutcome } from './test-outcome.js';
+import { vitePath } from './vite-path.js';
 
 export interface OutcomeOptions extends SettleOptions {
   /** Adds the metadata for Allure. Building it takes longer than everything else, so it is done only if the Allure reporter is used. */
@@ -187,7 +187,7 @@ export class CaseOutcomes {
 
   #sourceOf({ file, at, frame }: FailureDetails): Pick<TestOutcome, 'position' | 'codeFrame'> {
     return {
-      position: { file: resolve(file), line: at.line, column: at.column },
+      position: { file: vitePath(file), line: at.line, column: at.column },
       codeFrame: this.options.withCodeFrame === true ? frame : undefined,
     };
   }

@@ -1,12 +1,9 @@
 import { statSync } from 'node:fs';
-import { relative, resolve, sep } from 'node:path';
+import { resolve } from 'node:path';
 import { globSync, isDynamicPattern } from 'tinyglobby';
 
 /** A folder may hold JSON Schemas and uploads beside the specs, so only its YAML files count. */
 const YAML_FILES = '**/*.{yaml,yml,YAML,YML}';
-
-/** Returns the path as messages and records show it: relative to the working directory, with forward slashes. */
-export const displayPath = (path: string, cwd: string): string => relative(cwd, resolve(cwd, path)).replaceAll(sep, '/');
 
 function kindOf(path: string): 'folder' | 'file' | undefined {
   try {
@@ -26,8 +23,9 @@ export function filesOfEntry(entry: string, folder: string): readonly string[] {
   if (kind === undefined && !isDynamicPattern(pattern)) return [];
   const options = { absolute: true, expandDirectories: false, ignore: ['**/node_modules/**'] };
   const found = kind === 'folder' ? globSync(YAML_FILES, { ...options, cwd: path }) : globSync(pattern, { ...options, cwd: folder });
+  // The glob returns forward slashes on every system, so the files are sorted before they get the system's separator.
   return found
     .filter((file) => /\.(ya?ml|json)$/i.test(file))
-    .map((file) => resolve(file))
-    .sort();
+    .sort()
+    .map((file) => resolve(file));
 }

@@ -1,9 +1,9 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { ClusterSource } from '../../cluster-file/declaring-file.js';
 import { readConfigurationText, whyUnreadable } from '../../cluster-file/read-text.js';
+import { displayPath } from '../../model/paths.js';
 import type { Spec } from '../../model/spec.js';
 import { Field } from './field.js';
-import { displayPath } from './find-spec-files.js';
 import { readDefaults } from './read-defaults.js';
 import { SpecCollector } from './spec-collector.js';
 import { specEntriesOf } from './spec-entries.js';

@@ -5,8 +5,8 @@ import { locateProblems } from '../../cluster-file/problems-in.js';
 import type { Path, YamlSource } from '../../cluster-file/yaml-source.js';
 import type { ValidationError } from '../../cluster-file/zod-problems.js';
 import { isMap } from '../../model/json-value.js';
+import { displayPath } from '../../model/paths.js';
 import type { JsonSchema, SourceLocation, SpecWarning } from '../../model/spec.js';
-import { displayPath } from './find-spec-files.js';
 
 /** The run record stores the source line of every expectation. It is truncated, because a minified file is one long line. */
 const MAX_LINE_LENGTH = 500;

@@ -1,12 +1,12 @@
-import { dirname, relative, resolve, sep } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { noop } from 'es-toolkit';
 import { glob } from 'tinyglobby';
 import { readClusterSource } from '../../cluster-file/declaring-file.js';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
 import { isMap } from '../../model/json-value.js';
+import { displayPath } from '../../model/paths.js';
 import { SPEC_FOLDERS } from '../../model/spec.js';
-import { displayPath } from './find-spec-files.js';
 import { specEntriesOf } from './spec-entries.js';
 
 const IN_SPEC_FOLDERS = `{${SPEC_FOLDERS.join()}}/**/*.{yaml,yml,YAML,YML,json}`;
@@ -61,8 +61,8 @@ export async function unnamedSpecsWarning(clusterFile: string, cwd: string): Pro
   const [first] = files;
   if (first === undefined) return undefined;
   const more = files.length > MAX_FILES_SHOWN ? ` and ${files.length - MAX_FILES_SHOWN} more` : '';
-  const path = relative(resolve(cwd, dirname(clusterFile)), resolve(cwd, first)).split(sep);
+  const path = displayPath(resolve(cwd, first), resolve(cwd, dirname(clusterFile)));
   // A folder stands only for its YAML files.
-  const entry = first.endsWith('.json') ? path.join('/') : `${path[0]}/`;
-  return `the specs in ${files.slice(0, MAX_FILES_SHOWN).join(', ')}${more} are not run, because ${displayPath(clusterFile, cwd)} does not name them. Please add "specs: [${entry}]", or exclude a file there with "!${path.join('/')}".`;
+  const entry = first.endsWith('.json') ? path : `${path.split('/')[0]}/`;
+  return `the specs in ${files.slice(0, MAX_FILES_SHOWN).join(', ')}${more} are not run, because ${displayPath(clusterFile, cwd)} does not name them. Please add "specs: [${entry}]", or exclude a file there with "!${path}".`;
 }

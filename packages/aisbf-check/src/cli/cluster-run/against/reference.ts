@@ -7,6 +7,7 @@ import { loadClusterFile } from '../../../cluster-file/load.js';
 import { whyUnreadable } from '../../../cluster-file/read-text.js';
 import { withProxy } from '../../../cluster-file/with-proxy.js';
 import type { ConfigurationSnapshot } from '../../../model/configuration-snapshot.js';
+import { withForwardSlashes } from '../../../model/paths.js';
 import { readStart } from '../../../record/reader.js';
 import { assessOnItsDay } from '../../../run/assess.js';
 import { UsageError } from '../../../run/exit-codes.js';
@@ -49,7 +50,8 @@ async function recordedReference(source: string, io: Io): Promise<Reference> {
   return { source, cluster, recorded: snapshot };
 }
 
-export async function loadReference(source: string, { proxy, record }: RunCommandOptions, io: Io): Promise<Reference> {
+export async function loadReference(option: string, { proxy, record }: RunCommandOptions, io: Io): Promise<Reference> {
+  const source = withForwardSlashes(option);
   if (record !== undefined && resolve(io.cwd, record) === resolve(io.cwd, source))
     throw new UsageError(`Failed to compare with ${source}: --record would overwrite it. Please name another file with --record FILE.`);
   if (await isRecord(source, io)) return recordedReference(source, io);

@@ -1,8 +1,8 @@
-import { resolve } from 'node:path';
 import { ClusterFileError } from '../../../cluster-file/problem.js';
 import { messageOf } from '../../../record/record-error.js';
 import { terminalText } from '../../../report/terminal-text.js';
 import type { Position } from '../test-outcome.js';
+import { vitePath } from '../vite-path.js';
 import type { Reply } from './protocol.js';
 
 /**
@@ -11,7 +11,7 @@ import type { Reply } from './protocol.js';
  */
 function firstSpecMistake(error: unknown): Position | undefined {
   const problem = error instanceof ClusterFileError ? error.problems[0] : undefined;
-  return problem?.file === undefined ? undefined : { file: resolve(problem.file), line: problem.line, column: problem.column };
+  return problem?.file === undefined ? undefined : { file: vitePath(problem.file), line: problem.line, column: problem.column };
 }
 
 export const errorReply = (error: unknown): Reply => ({

@@ -2,6 +2,7 @@
 
 import { countBy } from 'es-toolkit';
 import { failsRun } from '../../../diagnose/policy/exit-code.js';
+import { displayPath } from '../../../model/paths.js';
 import { plural } from '../../../model/plural.js';
 import type { Severity } from '../../../model/test-case.js';
 import type { Assessment } from '../../../report/assessment.js';
@@ -12,7 +13,6 @@ import { declaredTestsText } from '../../../report/headline.js';
 import { notTestedSentences } from '../../../report/not-tested.js';
 import { styleOf } from '../../../report/style.js';
 import { terminalText } from '../../../report/terminal-text.js';
-import { displayPath } from '../../../specs/file/find-spec-files.js';
 import type { FindingTest } from '../test-outcome.js';
 import type { FileSelection, RunJob } from './protocol.js';
 import { commandForFile } from './red-run.js';

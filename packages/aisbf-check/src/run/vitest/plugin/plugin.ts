@@ -1,15 +1,16 @@
 import { join } from 'node:path';
 import type { Plugin } from 'vitest/config';
 import { packageFolder } from '../../../model/package-info.js';
+import { vitePath } from '../vite-path.js';
 import type { AisbfCheckOptions } from './options.js';
 
-/** Vite uses forward slashes in paths on every system. */
-const toForwardSlashes = (path: string): string => path.replaceAll('\\', '/');
+/** Vite puts this before the absolute path of a file outside the root. A path of Windows begins with its drive, and gets a slash too. */
+const OUTSIDE_ROOT = /^\/@fs(\/(?=[A-Z]:))?/;
 
 /** Stands in for the content of a spec file until `transform` replaces it. It is valid as YAML and as JavaScript, so a YAML plugin accepts it too. */
 const PLACEHOLDER_SOURCE = '0';
 
-const builtFile = (name: string): string => toForwardSlashes(join(packageFolder(), 'dist', 'vitest', name));
+const builtFile = (name: string): string => vitePath(join(packageFolder(), 'dist', 'vitest', name));
 
 function testModule(file: string): string {
   const entry = builtFile('spec-file-entry.js');
@@ -41,7 +42,7 @@ export function aisbfCheck<Own extends string = never>(options: AisbfCheckOption
         projects.push({ root: context.project.config.root, files: await setUpProject(context, options) });
       },
       // Vite would replace a path with a symbolic link by the real one, under which neither we nor Vitest know the file.
-      resolveId: (url) => [url.replace(/^\/@fs/, ''), ...projects.map(({ root }) => `${root}${url}`)].find(isSpecFile),
+      resolveId: (url) => [url.replace(OUTSIDE_ROOT, ''), ...projects.map(({ root }) => `${root}${url}`)].find(isSpecFile),
       load: (id) => (isSpecFile(id) ? PLACEHOLDER_SOURCE : undefined),
     },
     {

@@ -55,12 +55,12 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   const { root } = project.config;
   const currentEnv = () => ({ ...process.env, ...project.serializedConfig.env });
   const cluster = await findClusterFile({ option: options.cluster, env: currentEnv(), cwd: root });
-  const specFiles = await SpecFiles.include(project, resolve(cluster));
+  const specFiles = await SpecFiles.include(project, cluster);
   if (vitest.config.watch) await specFiles.watch(vitest.vite.watcher);
   if (vitest.config.changed || vitest.config.related) vitest.config.forceRerunTriggers.push(...(await specFiles.dependencyGlobs()));
   defineTags(project, await tagSetsToFilter(project, specFiles));
   const printMessage = (text: string): void => vitest.logger.error(text.trimEnd());
-  const settings = JSON.stringify([resolve(cluster), options, project.serializedConfig.env]);
+  const settings = JSON.stringify([cluster, options, project.serializedConfig.env]);
   for (const warning of setupWarnings(project, settings, specFiles.all)) printMessage(`Warning: ${warning}`);
   excludeReproductions(project);
   listByLoading(vitest);

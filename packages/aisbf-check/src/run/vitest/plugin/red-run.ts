@@ -4,6 +4,7 @@ import { cooldownWarningOf } from '../../../diagnose/phrases/safe-commands.js';
 import { failsRun } from '../../../diagnose/policy/exit-code.js';
 import type { RunView } from '../../../judge/run-view.js';
 import type { Finding } from '../../../model/finding.js';
+import { withForwardSlashes } from '../../../model/paths.js';
 import { plural } from '../../../model/plural.js';
 import { runnable } from '../../../model/runnable.js';
 import { shellQuote } from '../../../model/shell-quote.js';
@@ -33,11 +34,11 @@ export function saveRecord(events: readonly RunEvent[], cluster: string, job: Ru
   const record = join(job.reportsFolder, job.isWatching ? WATCH_RECORD : recordFileName(cluster, new Date()));
   using file = new BestEffortRecord({ record, onRecordLost: ({ message }) => onWarning(message) });
   for (const event of events) file.write(event.type === 'run-started' ? { ...event, savedBy: 'vitest' } : event);
-  return file.path && relative(job.userFolder ?? '', file.path);
+  return file.path && withForwardSlashes(relative(job.userFolder ?? '', file.path));
 }
 
 export const pathForUser = (path: string, { userFolder = process.cwd() }: RunJob): string =>
-  isAbsolute(path) ? path : relative(userFolder, path);
+  withForwardSlashes(isAbsolute(path) ? path : relative(userFolder, path));
 
 /** Returns the command that runs a test file again, or the spec at one of its lines. */
 export function commandForFile(job: RunJob, file: string, line?: number): string {

@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { groupBy, isEqual, noop, sumBy } from 'es-toolkit';
 import type { Check, CheckContext } from '../../../engine/check.js';
 import { groupedBy } from '../../../judge/result-queries.js';
@@ -12,6 +11,7 @@ import { consistencySpecName, declaredSpecNameOf, routeSpecName } from '../../..
 import type { Subject } from '../../run-checks.js';
 import { possibleContracts } from '../../selected.js';
 import { fullTestName, type NamedSpec, specTestName } from '../test-names.js';
+import { vitePath } from '../vite-path.js';
 import type { SelectedFile, TagSet } from './protocol.js';
 
 export interface ListedSpec {
@@ -77,7 +77,7 @@ export function listSpecs(clusterAndChecks: Subject, declaringFile: string): rea
     ...cluster.routes.map(({ id, identities }) => listShortForm('route', routeSpecName(id), identities)),
     ...cluster.consistency.map(({ id }) => listShortForm('consistency item', consistencySpecName(id), [])),
     ...(cluster.specs ?? []).map(
-      (spec): ListedSpec => ({ ...nameAndTests(spec.name, spec), kind: 'spec', spec, file: resolve(spec.file), at: spec.at }),
+      (spec): ListedSpec => ({ ...nameAndTests(spec.name, spec), kind: 'spec', spec, file: vitePath(spec.file), at: spec.at }),
     ),
   ].filter(({ tests }) => tests.length > 0);
 }

@@ -1,5 +1,5 @@
-import { relative } from 'node:path';
 import type { TestProject } from 'vitest/node';
+import { displayPath } from '../../../model/paths.js';
 
 const settingsByProject = new WeakMap<TestProject, string>();
 
@@ -14,7 +14,7 @@ export function setupWarnings(project: TestProject, settings: string, specFiles:
   const twin = project.vitest.projects.find((other) => settingsByProject.get(other) === settings);
   settingsByProject.set(project, settings);
 
-  const excluded = [...specFiles].filter((file) => !project.matchesTestGlob(file)).map((file) => relative(project.config.root, file));
+  const excluded = [...specFiles].filter((file) => !project.matchesTestGlob(file)).map((file) => displayPath(file, project.config.root));
   if (excluded.length > 0) return [`the tests in ${excluded.join(', ')} are not run, because Vitest's option exclude matches them.`];
   if (twin === undefined) return [];
   return [

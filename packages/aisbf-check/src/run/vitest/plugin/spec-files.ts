@@ -1,16 +1,21 @@
 import type { EventEmitter } from 'node:events';
 import { existsSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { posix } from 'node:path';
 import { difference, noop, uniq } from 'es-toolkit';
 import type { TestProject } from 'vitest/node';
+import { displayPath } from '../../../model/paths.js';
 import type { Spec } from '../../../model/spec.js';
 import { testFilesOf } from '../../../specs/file/spec-entries.js';
+import { vitePath } from '../vite-path.js';
 
 type Watcher = Pick<EventEmitter, 'on' | 'emit'> & { add(paths: string[]): unknown };
 
 const escapeGlob = (path: string): string => path.replace(/[()[\]{}*?!+@|\\]/g, '\\$&');
 
-/** Makes the cluster file and its spec files the test files of a project. It ignores mistakes in them, which the run reports. */
+/**
+ * Makes the cluster file and its spec files the test files of a project. It ignores mistakes in them, which the run reports.
+ * It keeps every path in Vite's form, because it compares them with the ids of modules.
+ */
 export class SpecFiles {
   /** Every spec file seen so far. A file stays here after the cluster file stops naming it, because Vitest still treats it as a test file. */
   readonly all = new Set<string>();
@@ -26,7 +31,7 @@ export class SpecFiles {
     readonly project: TestProject,
     readonly clusterFile: string,
   ) {
-    this.#declaringFile = clusterFile;
+    this.#declaringFile = vitePath(clusterFile);
   }
 
   static async include(project: TestProject, clusterFile: string): Promise<SpecFiles> {
@@ -45,8 +50,9 @@ export class SpecFiles {
   /** Secrets may be missing until the user's `globalSetup` has run, so none is read. */
   async readSpecs(): Promise<readonly Spec[]> {
     const { loadClusterWithoutSecrets } = await import('../../../cluster-file/without-secrets.js');
-    const loaded = await loadClusterWithoutSecrets(this.#declaringFile, (file, specFile) => {
-      this.#dependents.set(file, (this.#dependents.get(file) ?? new Set<string>()).add(specFile));
+    const loaded = await loadClusterWithoutSecrets(this.#declaringFile, (path, specFile) => {
+      const file = vitePath(path);
+      this.#dependents.set(file, (this.#dependents.get(file) ?? new Set<string>()).add(vitePath(specFile)));
     }).catch(noop);
     return loaded?.cluster.specs ?? [];
   }
@@ -54,7 +60,7 @@ export class SpecFiles {
   /** The cluster file is always among them, because it stands for the routes and checks. */
   async readFilesWithChats(): Promise<ReadonlySet<string>> {
     const specs = (await this.readSpecs()).filter(({ steps, cleanup }) => [...steps, ...cleanup].some(({ effect }) => effect === 'spends'));
-    return new Set([this.#declaringFile, ...specs.map(({ file }) => resolve(file))]);
+    return new Set([this.#declaringFile, ...specs.map(({ file }) => vitePath(file))]);
   }
 
   /** Adds the cluster file to file filters that select every declared test, so that a gate with `vitest run specs` has the checks. */
@@ -102,24 +108,24 @@ export class SpecFiles {
       emit('add', added);
     };
     await watchAll();
-    for (const event of ['add', 'change', 'unlink']) watcher.on(event, onEvent);
+    for (const event of ['add', 'change', 'unlink']) watcher.on(event, (path: string) => onEvent(vitePath(path)));
   }
 
   #isShared(path: string): boolean {
-    return path === this.#declaringFile || path.startsWith(join(dirname(this.#declaringFile), 'checks', sep));
+    return path === this.#declaringFile || path.startsWith(posix.join(posix.dirname(this.#declaringFile), 'checks/'));
   }
 
   async #refresh(): Promise<readonly string[]> {
     const found = await testFilesOf(this.clusterFile).catch(noop);
-    this.#declaringFile = found?.declaringFile ?? this.#declaringFile;
-    this.#filesWithDeclaredTests = found?.files ?? [this.#declaringFile];
+    this.#declaringFile = vitePath(found?.declaringFile ?? this.#declaringFile);
+    this.#filesWithDeclaredTests = found?.files.map(vitePath) ?? [this.#declaringFile];
     const earlier = this.#current;
     this.#current = uniq([this.#declaringFile, ...this.#filesWithDeclaredTests]);
     const { config } = this.project;
     const added = this.#current.filter((file) => !this.all.has(file));
     for (const file of added) this.all.add(file);
     // Vitest may share this array as its default value, so the array is replaced and not mutated.
-    config.include = [...config.include, ...added.map((file) => escapeGlob(relative(config.dir || config.root, file)))];
+    config.include = [...config.include, ...added.map((file) => escapeGlob(displayPath(file, config.dir || config.root)))];
     return difference(this.#current, earlier);
   }
 }

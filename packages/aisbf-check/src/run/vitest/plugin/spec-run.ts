@@ -24,6 +24,7 @@ import { nothingSentTests, skippedSpecNotices, withheldTestNotices } from '../sk
 import { checkTestName } from '../test-names.js';
 import type { Retry, TestOutcome } from '../test-outcome.js';
 import { throwWithEnvAdvice } from '../unset-variables.js';
+import { vitePath } from '../vite-path.js';
 import { checkTest, deselectedCheckTest, inconclusiveTests, unshownVerdictTests } from './check-tests.js';
 import { fileOfFinding } from './finding-file.js';
 import { coverageNotices, filterNotices, findingNotices, inPluginTerms } from './notices.js';
@@ -126,7 +127,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal, onUpdate: (upda
   const { cluster, checks, rollout } = clusterAndChecks;
   const rolloutNote = rolloutText(rollout);
   if (rolloutNote !== undefined) warnings.push(rolloutNote);
-  const scope = runScopeOf(clusterAndChecks, (await testFilesOf(options.cluster)).declaringFile, job);
+  const scope = runScopeOf(clusterAndChecks, vitePath((await testFilesOf(options.cluster)).declaringFile), job);
   if (signal.aborted) return cancelledRun(scope);
   assertCanRun(clusterAndChecks, scope, job);
   const { selectedSpecs, listedChecks, selectedChecks, narrowed } = scope;

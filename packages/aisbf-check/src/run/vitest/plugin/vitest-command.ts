@@ -1,6 +1,6 @@
-import { relative, resolve } from 'node:path';
 import type { TestProject } from 'vitest/node';
 import { CLUSTER_VARIABLE, fileForCommands } from '../../../cluster-file/find-cluster-file.js';
+import { displayPath } from '../../../model/paths.js';
 import { shellQuote } from '../../../model/shell-quote.js';
 
 const DEFAULT_CONFIG = /^vite(st)?\.config\.\w+$/;
@@ -12,9 +12,9 @@ const DEFAULT_CONFIG = /^vite(st)?\.config\.\w+$/;
 export function vitestCommand({ vitest, name, config }: TestProject, clusterFile: string, env: NodeJS.ProcessEnv): string {
   const { root, mode } = vitest.config;
   const { configFile } = vitest.vite.config;
-  const configPath = configFile ? relative(root, resolve(root, configFile)) : '';
+  const configPath = configFile ? displayPath(configFile, root) : '';
   const options = {
-    root: relative(process.cwd(), root),
+    root: displayPath(root, process.cwd()),
     config: DEFAULT_CONFIG.test(configPath) ? '' : configPath,
     project: name,
     mode: mode === 'test' ? '' : mode,
