@@ -132,11 +132,14 @@ function createHandle(name: string, child: ChildProcess, pid: number, exited: Pr
   };
 }
 
-function signalGroup(pid: number, signalName: NodeJS.Signals): void {
+/** Signals a process group, unless it has already exited. */
+export function signalGroup(pid: number, signalName: NodeJS.Signals, platform: NodeJS.Platform = process.platform): void {
   try {
     process.kill(-pid, signalName);
   } catch (error) {
-    // ESRCH means that the whole group has already exited.
-    if (!(isError(error) && 'code' in error && error.code === 'ESRCH')) throw error;
+    const code = isError(error) && 'code' in error ? error.code : undefined;
+    // By public reports, macOS returns EPERM for a group whose processes have exited but are not yet reaped.
+    const hasExited = code === 'ESRCH' || (code === 'EPERM' && platform === 'darwin');
+    if (!hasExited) throw error;
   }
 }

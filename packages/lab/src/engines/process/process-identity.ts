@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 /** Identifies a process by pid and start time, so that it cannot be confused with a later process that reuses the pid. */
@@ -19,10 +19,12 @@ export function isAlive(identity: ProcessIdentity): boolean {
 }
 
 /**
- * Returns the id of this process's pid namespace in base 36, or '0' if it is unknown.
+ * Returns the id of this process's pid namespace in base 36, or '0' if it is unknown. Systems other than Linux have a fixed name.
  * A pid identifies a process only within its namespace, and containers with different namespaces may share a temporary folder.
  */
-export function pidNamespace(): string {
+export function pidNamespace(platform: NodeJS.Platform = process.platform): string {
+  // Up to 0.1.5, labs have the namespace '0' here and local start times. With a shared namespace, each would take the other for dead.
+  if (platform !== 'linux') return 'utc';
   try {
     // The link reads like `pid:[4026531836]`.
     const digits = /\d+/.exec(readlinkSync('/proc/self/ns/pid'))?.[0];
@@ -66,14 +68,15 @@ function startTimeFromProc(pid: number): string | undefined {
   }
 }
 
-function startTimeFromPs(pid: number): string | undefined {
-  try {
-    const output = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], { encoding: 'utf8' });
-    const [state = '', ...startTimeWords] = output.trim().split(/\s+/);
-    const isGoneOrZombie = state === '' || state.startsWith('Z');
-    // The start time becomes part of a folder's name, so dots replace its spaces and colons.
-    return isGoneOrZombie ? undefined : startTimeWords.join('.').replaceAll(':', '.');
-  } catch {
-    return undefined;
-  }
+/** @throws if `ps` gives no answer, because a lab that is taken for dead loses its folder and its containers */
+export function startTimeFromPs(pid: number): string | undefined {
+  // `ps` writes the time in the language and zone of its caller, and these differ between the processes that compare it.
+  const env = { PATH: process.env['PATH'], LC_ALL: 'C', TZ: 'UTC' };
+  const { status, stdout, error } = spawnSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], { encoding: 'utf8', env });
+  if (status === null)
+    throw new Error(`Failed to look up process ${pid}: ps did not run to its end. Please check that it is on the PATH.`, { cause: error });
+  const [state = '', ...startTimeWords] = stdout.trim().split(/\s+/);
+  const isGoneOrZombie = state === '' || state.startsWith('Z');
+  // The start time becomes part of a folder's name, so dots replace its spaces and colons.
+  return isGoneOrZombie ? undefined : startTimeWords.join('.').replaceAll(':', '.');
 }
