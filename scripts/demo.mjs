@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { installStores, main, setup } from './setup.mjs';
+import { installStores, main, refuseWindows, setup } from './setup.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const tool = join(root, 'packages', 'aisbf-check', 'bin', 'aisbf-check.js');
@@ -22,6 +22,7 @@ async function chooseEngine() {
 }
 
 await main(async () => {
+  refuseWindows();
   setup({ forTests: false });
   const engine = await chooseEngine();
   const fault = `node-on-sqlite:${sick}`;

@@ -21,6 +21,11 @@ function checkNode() {
   throw new SetupError(`Failed to set up: Node ${process.versions.node} is too old. Please use Node 20.19 or newer.`);
 }
 
+/** The demo and the tests start labs, so on Windows they install nothing. */
+export function refuseWindows() {
+  if (process.platform === 'win32') throw new SetupError('Failed to set up the lab: it does not run on Windows. Please use WSL.');
+}
+
 /** Does `work` unless it was done for this very value. Stamps are kept in node_modules, so that they go when it goes. */
 function once(name, value, work) {
   const file = join(root, 'node_modules', `.aisbf-check-${name}`);

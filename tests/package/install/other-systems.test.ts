@@ -28,3 +28,16 @@ test('outside an npm script, Windows starts npm through its shell, with quoted a
     console.log(JSON.stringify(npmCommand(['pack', 'C:/My Files'], { platform: 'win32', env: {} })));`;
   expect(JSON.parse((await evaluate(code)).stdout)).toEqual({ program: 'npm "pack" "C:/My Files"', args: [], shell: true });
 });
+
+test.each(['demo', 'test'])('on Windows, npm run %s refuses before it installs or starts anything', async (script) => {
+  // A script that went on would end at its first program, so it starts no lab under the false platform.
+  const code = `Object.defineProperty(process, 'platform', { value: 'win32' });
+    const processes = (await import('node:child_process')).default;
+    processes.spawnSync = () => process.exit(99);
+    (await import('node:module')).syncBuiltinESMExports();
+    await import('./${script}.mjs');`;
+  expect(await evaluate(code)).toMatchObject({
+    exitCode: 1,
+    stderr: 'Failed to set up the lab: it does not run on Windows. Please use WSL.',
+  });
+});

@@ -20,6 +20,7 @@ import { makeSecrets } from '../generated-files/secrets.js';
 import { LabNotStarted, LabUsageError, toStartError } from '../support/errors.js';
 import { loadWithChecker } from '../support/load-with-checker.js';
 import { omitUndefined } from '../support/omit-undefined.js';
+import { refuseWindows } from '../support/refuse-windows.js';
 import { withProviderTypes } from '../team-files/aisbf-config/provider-types.js';
 import { withConfig, withRoutesOfConfig } from '../team-files/aisbf-config/with-config.js';
 import { labSpec, MAX_NODES } from '../topology/lab-spec.js';
@@ -149,6 +150,7 @@ async function startNodesWithVariation(lab: RunningLab, faults: readonly Targete
  * @throws LabNotStarted if the lab does not start or a fault does not take effect. Everything has been stopped by then.
  */
 export async function startLab(options: LabOptions = {}): Promise<Lab> {
+  refuseWindows();
   checkLabOptions(options);
   if (options.cluster !== undefined) {
     const { planClusterOption } = await loadWithChecker(() => import('../team-files/cluster-file/user-lab.js'));

@@ -8,6 +8,7 @@ import type { Lab } from '../api/lab.js';
 import type { EngineName, LabContract, LabOptions, NodeKindName } from '../api/lab-options.js';
 import { startLab } from '../api/start-lab.js';
 import { omitUndefined } from '../support/omit-undefined.js';
+import { refuseWindows } from '../support/refuse-windows.js';
 import { readDataFile } from '../team-files/cluster-file/read-data-file.js';
 import { ignoredSettingLines } from '../uses/reproduce/on-files/node-kind.js';
 import { followSpecs } from './follow-specs.js';
@@ -123,6 +124,7 @@ async function describeCluster(options: LabCommandOptions): Promise<LabOptions> 
  * @returns the command's exit code, or 128 + n if signal n ended it
  */
 export async function runLab(options: LabCommandOptions, command: readonly string[], subcommands: readonly string[]): Promise<number> {
+  refuseWindows();
   if (options.install === true) {
     await install(options);
     return 0;

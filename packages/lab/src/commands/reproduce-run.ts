@@ -8,6 +8,7 @@ import type { EngineName, NodeKindName } from '../api/lab-options.js';
 import { nativeOrDocker } from '../engines/engines.js';
 import { LabUsageError } from '../support/errors.js';
 import { omitUndefined } from '../support/omit-undefined.js';
+import { refuseWindows } from '../support/refuse-windows.js';
 import { anonymise } from '../uses/reproduce/anonymise.js';
 import { applicationJson } from '../uses/reproduce/application/application-text.js';
 import { runApplication } from '../uses/reproduce/application/run-application.js';
@@ -105,6 +106,7 @@ async function readRecordOfFailure(path: string): Promise<RunRecord> {
 
 /** @returns 0 if the failures are reproduced or replayed, otherwise 1 */
 export async function reproduce(path: string, options: ReproduceCommandOptions, { stdout, stderr }: Io): Promise<number> {
+  refuseWindows();
   const log = (line: string): void => void stderr.write(`reproduce: ${line}\n`);
   const assessment = assessWorstVantage(await readRecordOfFailure(path));
   const { vantage } = assessment.view.record.started;

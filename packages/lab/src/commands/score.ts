@@ -2,6 +2,7 @@ import process from 'node:process';
 import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import { DEFAULT_RELEASE, releasesWith } from 'fake-aisbf/releases';
+import { refuseWindows } from '../support/refuse-windows.js';
 import type { ScoreCommandOptions } from './score-run.js';
 
 const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
@@ -61,6 +62,8 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
     .addOption(variationOption('--repeat-wrong', 'run the variations again whose records are judged wrongly').conflicts('judgeOnly'))
     .option('--json', 'print one JSON document on stdout instead of the table')
     .action(async (options: ScoreCommandOptions) => {
+      const startsLabs = options.withoutSignature === undefined && options.judgeOnly !== true;
+      if (startsLabs) refuseWindows();
       const score = await scorerFor(options);
       process.exitCode = await score(options, io);
     });

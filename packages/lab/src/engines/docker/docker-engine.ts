@@ -6,6 +6,7 @@ import { balancerUpstreams } from '../../components/net/balancer-upstreams.js';
 import { startUpstreams } from '../../components/providers/start-upstreams.js';
 import { upstreamNames } from '../../components/providers/upstream-hosts.js';
 import { serverSeed } from '../../generated-files/seed-sql.js';
+import { WINDOWS_REASON } from '../../support/refuse-windows.js';
 import type { Engine, LabPlan, RunningLab } from '../engine.js';
 import { adviceForRepositoryOrPackage } from '../process/package-files.js';
 import { type LabWatchdog, startLabWatchdog } from '../process/warden.js';
@@ -125,7 +126,6 @@ async function needsRelay(docker: Docker): Promise<boolean> {
 
 /** Returns why a responding Docker engine cannot run a lab, or undefined if it can. */
 async function findEngineProblem(docker: Docker, choices: ContainerChoices): Promise<string | undefined> {
-  if (process.platform === 'win32') return 'the lab does not run on Windows itself. Please run it in WSL';
   const { OSType } = await docker.info();
   if (OSType !== 'linux') return `it runs ${OSType} containers. Please switch it to linux`;
   if (await needsRelay(docker)) return choices.node === 'aisbf' ? RELEASED_NODES_REASON : undefined;
@@ -146,6 +146,7 @@ async function tryConnect(): Promise<Docker | string> {
 export const dockerEngine: Engine = {
   name: 'docker',
   async available(choices: ContainerChoices = {}) {
+    if (process.platform === 'win32') return WINDOWS_REASON;
     if (await isRemoteHost(process.env['DOCKER_HOST'])) return REMOTE_ENGINE_REASON;
     const docker = await tryConnect();
     if (typeof docker === 'string') return docker;

@@ -11,6 +11,7 @@ import { missingStorePrograms } from '../../components/stores/store-programs.js'
 import { serverSeed } from '../../generated-files/seed-sql.js';
 import { createEditableValue } from '../../support/edits.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
+import { WINDOWS_REASON } from '../../support/refuse-windows.js';
 import type { LabSpec, SpecNode } from '../../topology/spec.js';
 import type { Engine, LabPlan, RunningLab } from '../engine.js';
 import { adviceForRepositoryOrPackage } from '../process/package-files.js';
@@ -91,7 +92,7 @@ export const nativeEngine: Engine = {
   name: 'native',
   describe: async () => 'native engine',
   async available() {
-    if (process.platform === 'win32') return 'it does not run on Windows. Please run the lab in WSL';
+    if (process.platform === 'win32') return WINDOWS_REASON;
     const missing = missingStorePrograms();
     if (missing.length === 0) return true;
     return `${missing.join(', ')} not found. Please run ${adviceForRepositoryOrPackage('npm run setup', 'aisbf-check lab --install')}`;

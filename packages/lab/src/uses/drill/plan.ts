@@ -9,6 +9,7 @@ import type { TeamFiles } from '../../generated-files/node-files.js';
 import { chooseById } from '../../support/choose-by-id.js';
 import { LabUsageError } from '../../support/errors.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
+import { refuseWindows } from '../../support/refuse-windows.js';
 import type { UserClusterFile } from '../../team-files/cluster-file/lab-cluster-file.js';
 import { planLabFor } from '../../team-files/cluster-file/user-lab.js';
 import type { LabSpec } from '../../topology/spec.js';
@@ -69,6 +70,7 @@ const DRILL_PARTS: readonly string[] = [...OUTAGE_KINDS, 'symptoms'];
  * outages `alpha down`, `beta down` and `Redis down`.
  */
 export async function planDrill(options: DrillOptions): Promise<DrillPlan> {
+  refuseWindows();
   const { config, release, nodeKind, only = DRILL_PARTS } = options;
   assertKnownParts(only);
   assertKnownRelease(release);

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { copyFile, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import process from 'node:process';
 import { execa } from 'execa';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import { buildAtomically } from '../../../engines/process/build-atomically.js';
@@ -78,7 +77,6 @@ async function installRelease(paths: InstallPaths, version: string, log: (line: 
  * @throws if Python is missing or a step fails. The message says what to install, or quotes the step's last output.
  */
 export async function installReal({ releases = [DEFAULT_RELEASE], log }: InstallOptions): Promise<void> {
-  if (process.platform === 'win32') throw new Error('Failed to install released AISBF: it does not run on Windows. Please use fake nodes.');
   const paths: InstallPaths = places();
   if (!existsSync(paths.python)) {
     // The environment may exist although the Python that it links to has been removed.
