@@ -68,14 +68,14 @@ function copyPackage(name, folder) {
   }
 }
 
-/** The lab's tarball carries fake-aisbf. Otherwise npm would look for that name in the registry, where it is not ours. */
+/** The lab's tarball carries fake-aisbf without declaring it. Yarn and Bun look up even a bundled name in the registry, where it is not ours. */
 function bundleFakeNode(folder) {
-  const bundled = join(folder, 'node_modules', 'fake-aisbf');
+  const bundled = join(folder, 'dist', 'node_modules', 'fake-aisbf');
   copyPackage('fake-aisbf', bundled);
   const [lab, fake] = [folder, bundled].map((path) => JSON.parse(readFileSync(join(path, 'package.json'), 'utf8')));
-  // npm takes the dependencies of a bundled package for bundled too, so the lab declares them instead.
-  const dependencies = { ...fake.dependencies, ...lab.dependencies };
-  writeFileSync(join(folder, 'package.json'), JSON.stringify({ ...lab, dependencies, bundleDependencies: ['fake-aisbf'] }, null, 2));
+  // No package manager sees the copy, so the lab declares its dependencies.
+  const { 'fake-aisbf': _, ...dependencies } = { ...fake.dependencies, ...lab.dependencies };
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ ...lab, dependencies }, null, 2));
   writeFileSync(join(bundled, 'package.json'), JSON.stringify({ ...fake, dependencies: {} }, null, 2));
 }
 
@@ -117,7 +117,7 @@ function removeOtherVersions(folder, tarballs) {
 
 /** A path as a shell reads it. */
 function quoted(path) {
-  if (process.platform === 'win32') return `"${path}"`;
+  if (process.platform === 'win32') return `"${withSlashes(path)}"`;
   return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }
 
@@ -130,7 +130,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     const destination = resolve(positionals[0] ?? 'reports/packages');
     mkdirSync(destination, { recursive: true });
     const packed = Object.keys(BESIDE).map((name) => pack(name, destination));
-    for (const { tarball, files } of packed) process.stdout.write(`${tarball} (${files.length} files)\n`);
+    for (const { tarball, files } of packed) process.stdout.write(`${withSlashes(tarball)} (${files.length} files)\n`);
     removeOtherVersions(
       destination,
       packed.map(({ tarball }) => tarball),

@@ -30,6 +30,14 @@ const testCasesIn = (xml: string): readonly string[] =>
 const inProject = (command: string, ...words: readonly string[]) =>
   execa(command, words, { cwd: project, preferLocal: true, env: { TINY_TOKEN, CI: '1' }, reject: false });
 
+/** Yarn and Bun look up a dependency even if it is bundled, and npm installs a peer unless it is optional. */
+async function ourNamesToLookUp(name: keyof typeof tarballs): Promise<readonly string[]> {
+  const { stdout } = await execa('tar', ['xzOf', tarballs[name], 'package/package.json']);
+  const { dependencies, optionalDependencies, peerDependencies = {}, peerDependenciesMeta } = JSON.parse(stdout);
+  const requiredPeers = Object.keys(peerDependencies).filter((peer) => peerDependenciesMeta?.[peer]?.optional !== true);
+  return [...Object.keys({ ...dependencies, ...optionalDependencies }), ...requiredPeers].filter((other) => other in tarballs);
+}
+
 beforeAll(async () => {
   project = await mkdtemp(join(tmpdir(), 'aisbf-check-pack-'));
   node = await startTinyNode();
@@ -112,10 +120,17 @@ test('gates without Vitest, and writes JUnit and Allure results', async () => {
 
 test('the lab installs beside the core package, and needs no fake-aisbf from a registry', async () => {
   // This is checked before the install, so that npm never requests that name from a registry.
-  const { stdout } = await execa('tar', ['xzOf', tarballs['aisbf-check-lab'], 'package/package.json']);
-  expect(JSON.parse(stdout)).toMatchObject({ bundleDependencies: ['fake-aisbf'] });
+  expect(await ourNamesToLookUp('aisbf-check-lab')).toEqual([]);
   await installLocked(project, tarballs['aisbf-check-lab']);
+  expect(await readdir(join(project, 'node_modules/aisbf-check-lab/dist/node_modules'))).toEqual(['fake-aisbf']);
 });
+
+test.each(['aisbf-check', 'aisbf-check-nightly', 'fake-aisbf'] as const)(
+  '%s makes no package manager look up a name of ours',
+  async (name) => {
+    expect(await ourNamesToLookUp(name)).toEqual([]);
+  },
+);
 
 test('runs gate from the node_modules of another project', async () => {
   const { stdout, stderr, exitCode } = await inProject('aisbf-check', 'gate', '--json');
