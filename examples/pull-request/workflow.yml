@@ -20,7 +20,6 @@ jobs:
         uses: actions/setup-python@v6
         with: { python-version: "3.12" }
       - run: npm ci
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends mariadb-server redis-server
       # The install links to this Python, and the lab's version decides which packages it has.
       - id: cache
         uses: actions/cache/restore@v5
