@@ -4,11 +4,11 @@ import type { Behaviour } from './scenario.js';
 
 export interface ProviderCall {
   readonly member: string;
-  readonly gave: Behaviour['gives'] | 'right';
+  readonly gave: Behaviour['gives'];
   readonly takesMs?: number | undefined;
 }
 
-export const isError = ({ gave }: ProviderCall): boolean => gave !== 'right' && gave !== 'wrong';
+export const isError = ({ gave }: ProviderCall): boolean => typeof gave === 'number' || gave === 'cut';
 
 /** A chat as its node served it. */
 export interface Chat {

@@ -6,16 +6,17 @@ import { ProviderState } from '../../../packages/fake-aisbf/src/upstreams/provid
 import { openaiProtocolWith } from '../../../packages/fake-aisbf/src/upstreams/response.js';
 import type { ProviderReply } from '../world/nodes.js';
 import type { ProviderCall } from './outcome.js';
-import { appliesTo, type Behaviour, providerOf, RIGHT_REPLY } from './scenario.js';
-
-const openai = openaiProtocolWith({});
+import { appliesTo, type Behaviour, providerOf, RIGHT_REPLY, type Scenario } from './scenario.js';
 
 /** The providers of a scenario, which all nodes share. */
 export class Providers {
   readonly #matches = new Map<Behaviour, number>();
   #completions = 0;
 
-  constructor(readonly behaviours: readonly Behaviour[]) {}
+  constructor(
+    readonly behaviours: readonly Behaviour[],
+    readonly reports: Scenario['reports'],
+  ) {}
 
   call(member: string, node: string, prompt: string): ProviderCall {
     const behaviour = this.behaviours.find((one) => appliesTo(one, member, node, prompt));
@@ -29,10 +30,12 @@ export class Providers {
     if (gave === 'cut') throw new UpstreamError('All connection attempts failed');
     if (typeof gave === 'number') return { status: gave, pieces: [JSON.stringify({ error: { message: STATUS_CODES[gave] } })] };
     const state = new ProviderState(providerOf(member));
-    state.script = [{ text: gave === 'right' ? RIGHT_REPLY : 'No idea.' }];
+    const isWrong = gave === 'wrong' || (gave === 'wrong-in-streams' && request.stream);
+    state.script = [{ text: isWrong ? 'No idea.' : RIGHT_REPLY }];
     const number = ++this.#completions;
     const { text } = chatAnswer(state, number, request);
     const content = { provider: state.name, number, model: request.model, text, usage: { prompt: 3, completion: 5 } };
+    const openai = openaiProtocolWith({ fields: this.reports?.[member]?.[request.stream ? 'streamed' : 'unstreamed'] ?? {} });
     return { status: 200, pieces: request.stream ? openai.stream(content) : [JSON.stringify(openai.whole(content))] };
   }
 }

@@ -10,8 +10,8 @@ export type Rotation = Readonly<Record<string, number | { readonly weight: numbe
 export interface Behaviour {
   /** `PROVIDER/MODEL`, or a provider with all its models. */
   readonly member: string;
-  /** An error status, a wrong reply, or a refused connection. */
-  readonly gives: number | 'wrong' | 'cut';
+  /** An error status, a reply, or a refused connection. */
+  readonly gives: number | 'right' | 'wrong' | 'wrong-in-streams' | 'cut';
   /** The member takes this long instead of the usual time. */
   readonly takesMs?: number;
   /** By default it applies on all nodes. */
@@ -41,6 +41,8 @@ export interface Scenario {
   /** The rotations of each autoselect. The model `selector/chat` always chooses the first. */
   readonly autoselects?: Readonly<Record<string, readonly string[]>>;
   readonly behaviours?: readonly Behaviour[];
+  /** Fields that replace those of a member's completions, such as the `model` that it reports. */
+  readonly reports?: Readonly<Record<string, { readonly unstreamed?: object; readonly streamed?: object }>>;
   /** How long a model takes, 1 s by default. */
   readonly chatMs?: number;
   /** The share of its time after which a stream begins, 1 by default. */

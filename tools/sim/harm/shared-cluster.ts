@@ -119,7 +119,7 @@ export class SharedCluster implements Reachable {
   #turn = 0;
 
   constructor(readonly scenario: Scenario) {
-    this.providers = new Providers(scenario.behaviours ?? []);
+    this.providers = new Providers(scenario.behaviours ?? [], scenario.reports);
     this.queues = new ProviderQueues(scenario);
     const config = nodeConfigOf(scenario);
     this.#nodes = nodeIdsOf(scenario).map((id, index) => new BlockingNode(this, id, index, config));

@@ -27,6 +27,8 @@ export function decisiveChat(view: RunView, { verdict }: JudgedCase): Exchange |
 /** Returns the node that got the chat, or undefined if it went through a balancer that does not name the node. */
 export const nodeOfChat = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
 
+export const isStream = ({ request }: Exchange): boolean => request.chat?.stream === true;
+
 export const modelInBodyOf = ({ request: { body } }: Exchange): string | undefined =>
   isPlainObject(body) && typeof body['model'] === 'string' ? body['model'] : undefined;
 

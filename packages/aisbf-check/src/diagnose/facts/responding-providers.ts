@@ -1,8 +1,11 @@
 import type { Exchange } from '../../contracts/exchange.js';
+import { reportedModelOf } from '../../engine/chat/responders.js';
 import { groupedBy } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { memberName } from '../../model/member-result.js';
 import { memoizePerObject } from '../../model/once.js';
-import { chatsOf, errorKeyOf, isProviderError, modelOfChat, reachableProvidersOf } from './chats.js';
+import { rotationsOfChat } from './chat-members.js';
+import { chatsOf, errorKeyOf, isProviderError, isStream, modelOfChat, reachableProvidersOf } from './chats.js';
 import { commonPermanentCause, isCompleted } from './provider-calls.js';
 
 // A chat over a rotation may be served by any of several providers, and the response often does not say by which. The direct chats of a
@@ -16,9 +19,10 @@ interface ProviderBehaviour {
   readonly neverCompletes: boolean;
   /** It completed unstreamed chats, and each of those completions names it. */
   readonly alwaysNamesItself: boolean;
+  /** The models that its chats called, as `PROVIDER/MODEL`, and those that it reported for them. Only completed chats count. */
+  readonly calledModels: ReadonlySet<string | undefined>;
+  readonly reportedModels: ReadonlySet<string | undefined>;
 }
-
-const isStream = ({ request }: Exchange): boolean => request.chat?.stream === true;
 
 function behaviourIn(directChats: readonly Exchange[]): ProviderBehaviour {
   const completed = directChats.filter(isCompleted);
@@ -28,6 +32,8 @@ function behaviourIn(directChats: readonly Exchange[]): ProviderBehaviour {
     errors: new Set(directChats.filter(isProviderError).map(errorKeyOf)),
     neverCompletes: completed.length === 0 && someCallerWasAccepted,
     alwaysNamesItself: unstreamed.length > 0 && unstreamed.every(({ reading }) => reading.meaning.servedBy !== undefined),
+    calledModels: new Set(completed.map(modelOfChat)),
+    reportedModels: new Set(completed.map(reportedModelOf)),
   };
 }
 
@@ -53,7 +59,7 @@ export function possibleRespondersOf(view: RunView, chat: Exchange, candidates =
   if (servedBy !== undefined) return [servedBy];
   const mayHaveWritten = isCompleted(chat) ? mayHaveWrittenCompletion : mayHaveWrittenError;
   const fitting = candidates.filter((provider) => mayHaveWritten(behaviourByProvider(view).get(provider), chat));
-  if (fitting.length > 0) return fitting;
+  if (fitting.length > 0) return narrowByModelOfStream(view, chat, fitting);
   // No candidate fits. The error of a failed rotation may list the providers that the node saw fail. Otherwise it may have been any.
   return countedProviders ?? candidates;
 }
@@ -64,6 +70,25 @@ function mayHaveWrittenCompletion(behaviour: ProviderBehaviour | undefined, chat
   // A stream names its provider only after a failover, so a missing name proves nothing there.
   const wouldBeNamed = behaviour.alwaysNamesItself && !isStream(chat);
   return !wouldBeNamed && !behaviour.neverCompletes;
+}
+
+/**
+ * A stream names no provider, but it reports a model. That rules out a provider whose members in this route are known to report others.
+ * A model that fits no provider rules out none.
+ */
+function narrowByModelOfStream(view: RunView, chat: Exchange, providers: readonly string[]): readonly string[] {
+  const reported = providers.length > 1 && isStream(chat) && isCompleted(chat) ? reportedModelOf(chat) : undefined;
+  if (reported === undefined) return providers;
+  const members = rotationsOfChat(view, chat).flat();
+  const fitting = providers.filter((provider) => {
+    const behaviour = behaviourByProvider(view).get(provider);
+    const own = members.filter((member) => member.provider === provider);
+    // A configured name may be an alias, so only a direct chat shows what a member reports.
+    const isKnown = behaviour !== undefined && own.length > 0 && own.every((member) => behaviour.calledModels.has(memberName(member)));
+    // A stream may report another name than a direct chat: a provider may add a date, and the type `google` drops its `PROVIDER/`.
+    return !isKnown || behaviour.reportedModels.has(reported) || own.some(({ model }) => reported.includes(model));
+  });
+  return fitting.length > 0 ? fitting : providers;
 }
 
 /** Unlike a completion, an error needs positive evidence: the provider must have returned the same error to a direct chat. */

@@ -1,11 +1,13 @@
-import { difference, intersection } from 'es-toolkit';
+import { difference, intersection, partition } from 'es-toolkit';
 import { dataNumber, dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
+import { isStream } from '../facts/chats.js';
 import { providersOfRightMembers, providersOfWrongMembers } from '../facts/tested-members.js';
 import { comparableTests } from './equal-requests.js';
 import { attemptsOf } from './repeat-counts.js';
-import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
+import { decisiveReply, meets, type Reply, repliesToEqualChats } from './replies.js';
+import { failedAssertionOf, hasWrongReply, possibleServingProviders } from './wrong-replies.js';
 
 /** Who may have written one reply. It is a single provider, unless a rotation replied without naming one. */
 export type PossibleProviders = readonly string[];
@@ -20,6 +22,22 @@ interface Replies {
   readonly wrongInTurn: readonly string[];
 }
 
+const providersOfWriters = ({ members }: Reply): PossibleProviders => unique(members.map(({ provider }) => provider));
+
+/**
+ * Adds the right replies that no passed test cites: those to the other attempts of `passes`, and to the direct chats with members.
+ * A direct chat is not streamed, so it is a control only if the wrong providers miss the expectation without streaming too.
+ */
+function controlsOfStream(view: RunView, failure: JudgedCase, stream: Reply, wrong: readonly string[]): readonly PossibleProviders[] {
+  const expected = failedAssertionOf(view, failure);
+  const [right, missed] = partition(repliesToEqualChats(view, stream), (reply) => meets(reply, expected));
+  const wrongUnstreamed = missed.filter(({ chat }) => !isStream(chat)).flatMap(providersOfWriters);
+  const failsUnstreamed = wrong.length > 0 && difference(wrong, wrongUnstreamed).length === 0;
+  const isControl = (reply: Reply): boolean =>
+    isStream(reply.chat) || (failsUnstreamed && intersection(providersOfWriters(reply), wrong).length === 0);
+  return right.filter(isControl).map(providersOfWriters);
+}
+
 function collectReplies(view: RunView, failure: JudgedCase): Replies {
   const tests = attemptsOf(comparableTests(view, failure));
   const providersOfReply = (test: JudgedCase): PossibleProviders => possibleServingProviders(view, test);
@@ -30,8 +48,13 @@ function collectReplies(view: RunView, failure: JudgedCase): Replies {
   const passingMembers = tests.flatMap((test) => dataStrings(test, 'passingMembers'));
   const failingMembers = tests.flatMap((test) => dataStrings(test, 'failingMembers'));
   const certainlyWrong = wrongReplies.filter((providers) => providers.length === 1).flat();
+  const reply = decisiveReply(view, failure);
+  const wasStreamed = reply !== undefined && isStream(reply.chat);
+  const otherControls = wasStreamed ? controlsOfStream(view, failure, reply, certainlyWrong).filter(hasKnownProviders) : [];
+  // No unstreamed chat clears a provider whose stream was wrong.
+  const rightMembers = difference(providersOfRightMembers(tests), wasStreamed ? certainlyWrong : []);
   return {
-    rightFrom: [...rightReplies, ...[...passingMembers, ...providersOfRightMembers(tests)].map((member) => [member])],
+    rightFrom: [...rightReplies, ...otherControls, ...[...passingMembers, ...rightMembers].map((member) => [member])],
     wrongFrom: unique([...certainlyWrong, ...failingMembers]),
     wrongInTurn: difference(providersOfWrongMembers(tests), passingMembers),
   };

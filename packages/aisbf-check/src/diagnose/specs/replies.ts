@@ -1,6 +1,6 @@
-import { isEqual, uniqBy } from 'es-toolkit';
+import { isEqual, isPlainObject, omit, uniqBy } from 'es-toolkit';
 import { z } from 'zod';
-import { endedAtTokenLimit, reportedUsage } from '../../contracts/completion-details.js';
+import { completionDetails, endedAtTokenLimit, reportedUsage } from '../../contracts/completion-details.js';
 import type { Member } from '../../contracts/contract.js';
 import { type ExchangeWithResponse, hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import { contentSchema } from '../../contracts/schemas.js';
@@ -22,7 +22,7 @@ import { comparableTests } from './equal-requests.js';
 import { attemptsOf } from './repeat-counts.js';
 import { failedAssertionOf } from './wrong-replies.js';
 
-// The control of a wrong reply is a right reply of the same model to the same request. What both have explains no failure.
+// This file reads the replies to the chats of specs, and compares a wrong reply with right ones to the same request.
 
 /** A completed chat, with what is needed to compare it with others. */
 export interface Reply {
@@ -97,9 +97,18 @@ const repliesByPrompt = memoizePerObject((view: RunView) => {
 /** Returns the replies to this prompt of a spec, without the repeats. They include the direct chats with members, which no result may cite. */
 export const repliesToPrompt = (view: RunView, prompt: string): readonly Reply[] => repliesByPrompt(view).get(prompt) ?? [];
 
-function meets({ chat: { request, http, reading, tookMs } }: Reply, expected: Assertion | undefined): boolean {
+const parametersOf = ({ chat: { request } }: Reply): unknown =>
+  isPlainObject(request.body) ? omit(request.body, ['model', 'messages', 'stream']) : undefined;
+
+/** Returns the replies to chats that differ from this one at most in their model, and in whether they are streamed. */
+export const repliesToEqualChats = (view: RunView, reply: Reply): readonly Reply[] =>
+  repliesToPrompt(view, reply.prompt).filter((other) => isEqual(parametersOf(other), parametersOf(reply)));
+
+export function meets({ chat: { request, http, reading, tookMs } }: Reply, expected: Assertion | undefined): boolean {
   if (expected === undefined) return false;
   const { kind } = expected;
+  if (kind === 'maxLatencyMs') return tookMs <= expected.limit;
+  if (kind === 'maxFirstTokenMs') return (completionDetails(http).firstTokenMs ?? tookMs) <= expected.limit;
   if (kind !== 'content' && kind !== 'contentJson' && kind !== 'contentSchema' && kind !== 'toolCall' && kind !== 'finishReason')
     return false;
   const hasVariables = variablesIn(expected).length > 0;

@@ -1,0 +1,123 @@
+import { uniq } from 'es-toolkit';
+import { afterAll, describe, expect, test } from 'vitest';
+import type { Outcome } from '../../../tools/sim/harm/outcome.js';
+import { type Behaviour, QUESTION, type Rotation, type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
+import { startSimulator } from '../../../tools/sim/harm/simulator.js';
+
+const simulator = await startSimulator();
+afterAll(simulator.stop);
+
+const SHOP = 'rotation/shop';
+const IN_TURN = { 'oak/big': 10, 'elm/large': 10 };
+const WITH_SPARE = { 'oak/big': 10, 'elm/large': 5 };
+const EQUAL_NAMES = { 'oak/big': 10, 'elm/big': 10 };
+const CONTAINED_NAME = { 'oak/big': 10, 'elm/big-mini': 10 };
+
+const streams = (count: number, keys: object = {}) => ({ specs: specsOn(SHOP, count, keys, { stream: true }) });
+const FIRST_TOKEN = { expect: { maxFirstTokenMs: 2000 } };
+const TWO_ATTEMPTS = { passes: '2 of 2' };
+const NO_BALANCER = { balancer: 'none' } as const;
+
+const wrong = (member: string): Behaviour => ({ member, gives: 'wrong', ifPromptHas: QUESTION });
+const wrongInStreams = (member: string): Behaviour => ({ ...wrong(member), gives: 'wrong-in-streams' });
+const late = (member: string): Behaviour => ({ ...wrong(member), gives: 'right', takesMs: 3500 });
+const both = (behaviour: (member: string) => Behaviour, more: Partial<Behaviour> = {}): readonly Behaviour[] =>
+  ['oak', 'elm'].map((member) => ({ ...behaviour(member), ...more }));
+
+const reporting = (unstreamed: string, streamed = unstreamed) => ({ unstreamed: { model: unstreamed }, streamed: { model: streamed } });
+const asGoogle = (member: string) => ({ unstreamed: { id: 'google-1', model: member } });
+
+/** Each provider also has a small model in another rotation. */
+const gate = (shop: Rotation, behaviours: readonly Behaviour[], more: Partial<Scenario> = {}) => {
+  const rotations = { shop, fast: { 'oak/small': 10, 'elm/tiny': 5 } };
+  return simulator.run({ rotations, behaviours, balancer: 'plain', ...streams(2), ...more });
+};
+
+function suspectsOf({ findings }: Outcome): readonly string[] {
+  const components = findings.flatMap(({ culprits }) => culprits).filter(({ factor }) => factor !== 'spec');
+  return uniq(components.map(({ level }) => level));
+}
+
+type Situation = [name: string, shop: Rotation, behaviours: readonly Behaviour[], suspects: readonly string[], more?: Partial<Scenario>];
+
+async function expectSuspects(...[, shop, behaviours, suspects, more]: Situation): Promise<void> {
+  const outcome = await gate(shop, behaviours, more);
+  expect({ exitCode: outcome.exitCode, suspects: suspectsOf(outcome) }).toEqual({ exitCode: 1, suspects });
+}
+
+describe('a streamed spec', () => {
+  test.each<Situation>([
+    ['has a late first token', IN_TURN, [late('elm')], ['elm'], streams(2, FIRST_TOKEN)],
+    ['has a late first token, and the turn on every node', IN_TURN, [late('oak')], ['oak'], { ...streams(1, FIRST_TOKEN), ...NO_BALANCER }],
+    ['is late in one of two attempts', IN_TURN, [late('elm')], ['elm'], streams(1, { ...FIRST_TOKEN, ...TWO_ATTEMPTS })],
+    ['is wrong', IN_TURN, [wrong('elm')], ['elm']],
+    ['is wrong only in streams', IN_TURN, [wrongInStreams('elm')], ['elm']],
+    ['is wrong in one of two attempts', IN_TURN, [wrongInStreams('elm')], ['elm'], { ...streams(1, TWO_ATTEMPTS), ...NO_BALANCER }],
+    ["has a name that another member's contains", CONTAINED_NAME, [wrongInStreams('oak')], ['oak']],
+    ['adds a date in streams', IN_TURN, [wrongInStreams('elm')], ['elm'], { reports: { 'elm/large': reporting('large', 'large-0806') } }],
+    ['reports another name than its own', IN_TURN, [wrongInStreams('elm')], ['elm'], { reports: { 'elm/large': reporting('xl') } }],
+    ['has the type google', IN_TURN, [wrongInStreams('elm')], ['elm'], { reports: { 'elm/large': asGoogle('elm/large') } }],
+  ])('names the member that %s', expectSuspects);
+
+  test.each<Situation>([
+    ['is wrong in streams', IN_TURN, both(wrongInStreams, { nodes: ['n2'] }), ['n2']],
+    ['is wrong in two attempts', IN_TURN, both(wrongInStreams, { nodes: ['n2'] }), ['n2'], streams(1, TWO_ATTEMPTS)],
+    ['is late', IN_TURN, both(late, { nodes: ['n2'] }), ['n2'], streams(1, FIRST_TOKEN)],
+    [
+      'is wrong in streams while an application takes turns',
+      IN_TURN,
+      both(wrongInStreams, { nodes: ['n2'] }),
+      ['n2'],
+      { applications: [{ model: SHOP, everyMs: 2500 }] },
+    ],
+  ])('names the node that %s', expectSuspects);
+
+  test.each<Situation>([
+    ['the members have equal names', EQUAL_NAMES, [wrongInStreams('elm')], []],
+    ["the wrong member's name contains another", CONTAINED_NAME, [wrongInStreams('elm')], []],
+    [
+      'a stream has the dated name of another member',
+      { 'oak/big': 10, 'elm/big-0806': 10 },
+      [wrongInStreams('oak')],
+      [],
+      { reports: { 'oak/big': reporting('big', 'big-0806') } },
+    ],
+    [
+      'a member of the type google has the model of its spare',
+      { 'oak/big': 10, 'elm/big': 5 },
+      [wrongInStreams('oak')],
+      [],
+      { reports: { 'oak/big': asGoogle('oak/big') } },
+    ],
+    ['a stream reports an unknown name', IN_TURN, [wrongInStreams('elm')], [], { reports: { 'elm/large': reporting('large', 'xl') } }],
+    ['only the preferred member has replied', WITH_SPARE, [wrongInStreams('oak')], []],
+    ['all streams are wrong', IN_TURN, both(wrongInStreams), []],
+    [
+      'all streams are wrong, and only direct chats reach the other member',
+      IN_TURN,
+      both(wrongInStreams),
+      [],
+      { ...streams(1), ...NO_BALANCER },
+    ],
+    ['all members are late', IN_TURN, both(late), [], { ...streams(1, FIRST_TOKEN), ...NO_BALANCER }],
+  ])('names no component if %s', expectSuspects);
+
+  test('names the preferred member whose outage made a wrong spare reply', async () => {
+    const outcome = await gate(WITH_SPARE, [{ member: 'oak', gives: 401 }, wrongInStreams('elm')]);
+    expect({ exitCode: outcome.exitCode, suspects: suspectsOf(outcome) }).toEqual({ exitCode: 1, suspects: ['oak'] });
+  });
+
+  test.each<[string, Rotation, Scenario['reports']]>([
+    ['its own name', WITH_SPARE, {}],
+    ['a dated name', { 'oak/big': 10, 'elm/big-0806': 5 }, { 'oak/big': reporting('big', 'big-0806') }],
+    ['its name as the type google does', { 'oak/big': 10, 'elm/big': 5 }, { 'oak/big': asGoogle('oak/big') }],
+  ])('passes without a finding beside a wrong spare if the preferred member reports %s', async (_, shop, reports = {}) => {
+    expect(await gate(shop, [wrong('elm')], { reports })).toMatchObject({ exitCode: 0, findings: [] });
+  });
+
+  test('reaches a member that is wrong only in streams with two attempts, but not with one', async () => {
+    const exitCodeWith = async (keys: object) =>
+      (await gate(IN_TURN, [wrongInStreams('elm')], { ...streams(1, keys), ...NO_BALANCER })).exitCode;
+    expect([await exitCodeWith({}), await exitCodeWith(TWO_ATTEMPTS)]).toEqual([0, 1]);
+  });
+});
