@@ -50,6 +50,17 @@ describe('the errors of a diagnosis', () => {
     ]);
   });
 
+  it('include a second finding for one fault, although it names the faulty component', () => {
+    const findings = [finding('cache-full', redis), finding('another', redis)];
+    expect(errorsIn(findings, [full])).toEqual(['reports more findings than faults']);
+    expect(errorsIn(findings, [full, { ...full, id: 'redis-slow' }])).toEqual([]);
+  });
+
+  it('do not count coverage-too-small as a second finding', () => {
+    const asking = finding('coverage-too-small', { factor: 'setting', level: 'identities' });
+    expect(errorsIn([finding('cache-full', redis), asking], [full])).toEqual([]);
+  });
+
   it('include any finding in a healthy cluster, except coverage-too-small', () => {
     const asking = finding('coverage-too-small', { factor: 'setting', level: 'identities' });
     expect(errorsIn([asking, finding('failures-without-pattern')], [])).toEqual(['reports failures-without-pattern in a healthy cluster']);

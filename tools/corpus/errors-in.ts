@@ -13,9 +13,12 @@ export function errorsIn(findings: readonly Finding[], faults: readonly InForce[
   const missed = faults.filter(({ components }) => !accused.some((names) => components.every((name) => names.includes(name))));
   const innocent = [...new Set(accused.flat())].filter((name) => !faulty.has(name));
   const alarms = faults.length > 0 ? [] : accusing.filter(({ culprits }) => culprits.length === 0);
+  // A second finding for one fault sends its reader to a second repair, even if it names the same component.
+  const hasSurplus = faults.length > 0 && accusing.length > faults.length;
   return [
     ...missed.map(({ id, components }) => `misses ${id} of ${components.join(' and ')}`),
     ...innocent.toSorted().map((name) => `accuses ${name}`),
     ...alarms.map(({ id }) => `reports ${id} in a healthy cluster`),
+    ...(hasSurplus ? ['reports more findings than faults'] : []),
   ];
 }

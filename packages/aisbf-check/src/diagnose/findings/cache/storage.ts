@@ -1,5 +1,5 @@
 import { casesOfCheck, dataFieldIs, dataNumber, dataString, failedWith, failsWith } from '../../../judge/result-queries.js';
-import type { JudgedCase } from '../../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { cacheCasesBlockedByRedis } from '../../facts/store-effects.js';
 import { factIfDefined, highestInSeconds, highestWithUnit, joinDistinct } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
@@ -10,9 +10,13 @@ import { hasRedisFailurePattern, isCacheMiss } from './redis-cases.js';
 const redisErrorFact = (failures: readonly JudgedCase[]): string | undefined =>
   factIfDefined`Redis said: ${joinDistinct(failures, 'words')}`;
 
+/** A Redis that refuses or loses keys may lack the providers' state, although the nodes are set to keep it there. */
+const missingProviderState = (view: RunView): readonly JudgedCase[] => view.cells.filter(failsWith('no-provider-state'));
+
 /** Vanished keys are an effect too: a full Redis evicts keys, and a new replica drops its keys. */
 const effectsOfRefusedWrites = ({ view, cases }: Match): readonly JudgedCase[] => [
   ...cases.filter((testCase) => isCacheMiss(testCase) || failedWith(testCase, 'keys-vanish')),
+  ...missingProviderState(view),
   ...cacheCasesBlockedByRedis(view),
 ];
 
@@ -112,6 +116,7 @@ export const cacheLosesKeys = {
       const hasRestarted = failures.some((testCase) => dataFieldIs(testCase, 'cause', 'restarted'));
       return [
         ...cases.filter(isCacheMiss),
+        ...missingProviderState(view),
         ...cacheCasesBlockedByRedis(view),
         ...(hasRestarted ? casesOfCheck(view, 'redis-health').filter(failsWith('connection-lost')) : []),
       ];
