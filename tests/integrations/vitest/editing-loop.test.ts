@@ -1,10 +1,11 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { uniq } from 'es-toolkit';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
 import { CaseOutcomes } from '../../../packages/aisbf-check/src/run/vitest/case-outcomes.js';
 import type { PassedTests, RunJob, SelectedFile } from '../../../packages/aisbf-check/src/run/vitest/plugin/protocol.js';
 import { runSpecs } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
+import { holdPort } from '../../../packages/fake-aisbf/src/net/port-hold.js';
 import { completion, runSpecs as runOnNodes, startCluster } from '../../probe/specs/scripted-cluster.js';
 import { type Answer, errorOf, respondWith } from '../../probe/specs/scripted-providers.js';
 
@@ -15,13 +16,13 @@ const chat = (name: string, keys = '', model = 'east/big'): string =>
 const WRONG = 'expect: { content: Paris }';
 
 /** Does what the runner processes of one watch session do, on two nodes. */
-async function aSession(specs: string, answer: Answer = () => undefined) {
+async function aSession(specs: string, answer: Answer = () => undefined, nodeIds = ['n1', 'n2']) {
   const sent: string[] = [];
   const respond = respondWith((received) => {
     if (!received.isBuiltIn) sent.push(`${/spec-(\w)/.exec(received.prompt)?.[1]} ${received.node}`);
     return answer(received);
   });
-  const setup = { nodeIds: ['n1', 'n2'], clusterKeys: 'require: [specs]', files: { 'schema.json': '{ "required": ["id"] }' } };
+  const setup = { nodeIds, clusterKeys: 'require: [specs]', files: { 'schema.json': '{ "required": ["id"] }' } };
   const { cluster, folder, env } = await startCluster(`defaults: { as: ops }\nspecs:\n${specs}`, respond, setup);
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
   const file = join(folder, 'app.yaml');
@@ -36,7 +37,7 @@ async function aSession(specs: string, answer: Answer = () => undefined) {
     const states = outcomes.map((ofSpec) => uniq(ofSpec.map(({ state }) => state)).join());
     return { ...result, findings, outcomes, states, tests, specs: uniq(tests.map(([name]) => name)).join('') };
   }
-  const edit = (name: string, from: string, to: string): void =>
+  const edit = (name: string, from: string | RegExp, to: string): void =>
     writeFileSync(join(folder, name), readFileSync(join(folder, name), 'utf8').replace(from, to));
   return { run, edit, file, sent };
 }
@@ -137,6 +138,32 @@ test('a re-run still calls a route on one node if a member has failed on all nod
   const { run } = await aSession(chat('spec-a', '', 'rotation/east-first'), eastFailsOn('n1', 'n2'));
   expect((await run()).tests).toHaveLength(1);
   expect((await run()).tests).toHaveLength(1);
+});
+
+describe('a re-run after a spare has failed on n1 and n2', async () => {
+  const closed = await holdPort();
+  afterAll(() => closed.release());
+  const THIRD_URL = /("id":"n3","url":)"[^"]*"/;
+
+  test.for([
+    ['calls the route if n3 is drained', '$&,"drain":{"reason":"new disk","expires":"2099-01-01"}', {}, true],
+    ['withholds the route if n3 is down', `$1"http://127.0.0.1:${closed.port}"`, {}, false],
+    ['withholds the route if the spare works on n3, which is not tested', '$&', { namePattern: /n[12]/ }, false],
+  ] as const)('%s', async ([, thirdNode, filter, isSent]) => {
+    const { run, edit } = await aSession(chat('spec-a', '', 'rotation/west-first'), eastFailsOn('n1', 'n2'), ['n1', 'n2', 'n3']);
+    edit('aisbf-check.yaml', THIRD_URL, thirdNode);
+    await run(filter);
+    expect((await run(filter)).tests.length > 0).toBe(isSent);
+  });
+});
+
+test('a test that is withheld for an earlier run says for how long, and how to go on sooner', async () => {
+  let isRepaired = false;
+  const { run } = await aSession(chat('spec-a', '', 'rotation/east-first'), (sent) => (isRepaired ? undefined : eastFailsOn('n2')(sent)));
+  const messageOnN2 = async () => (await run()).outcomes[0]?.[1]?.message;
+  expect(await messageOnN2()).toMatch(/^not sent: east already failed (?!.*Vitest)/);
+  isRepaired = true;
+  expect(await messageOnN2()).toMatch(/east failed an earlier attempt on n2\. .* for 300 s .* restart Vitest/);
 });
 
 test('different replies fail with one error, which has them and every missed expectation', async () => {

@@ -7,6 +7,7 @@ import type { Check, CheckContext } from '../engine/check.js';
 import { specRoutesOf } from '../engine/declared-routes.js';
 import type { FailedCall } from '../engine/guard/provider-guard.js';
 import { judgeCase } from '../engine/judge-case.js';
+import { probedNodes } from '../engine/nodes.js';
 import { PROBE_REVISION, recordedChoices } from '../engine/recorded-choices.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { ObserverHealth } from '../model/observer-health.js';
@@ -98,7 +99,7 @@ export interface RunOptions {
  *
  * Events hold no secret. Leaving the iteration early interrupts the run and waits for the clean-up.
  */
-export async function* run(cluster: Cluster, checks: readonly Check[], options: RunOptions): AsyncGenerator<RunEvent> {
+export async function* runProbes(cluster: Cluster, checks: readonly Check[], options: RunOptions): AsyncGenerator<RunEvent> {
   const stop = new AbortController();
   const signal = options.signal ? AbortSignal.any([options.signal, stop.signal]) : stop.signal;
   const channel = new Channel<RunEvent>();
@@ -160,7 +161,7 @@ async function executeRun(
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started, cluster: omit(cluster, ['notify']) };
   session.stageOf = catalogue.stageOf;
   session.onTestData = options.onTestData;
-  const nodeIds = cluster.nodes.map(({ id }) => id);
+  const nodeIds = probedNodes(cluster).map(({ id }) => id);
   session.providerGuard.failedEarlier(options.failedProviders ?? [], nodeIds);
   emit(runStarted);
   let stopReason: string | undefined;

@@ -1,11 +1,11 @@
 import { checkCatalogue } from '../checks/catalogue.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Check } from '../engine/check.js';
-import { type RunOptions as RunnerOptions, run as runWithCatalogue } from '../probe/run.js';
+import { type RunOptions as RunnerOptions, runProbes } from '../probe/run.js';
 import type { RunEvent } from '../record/events.js';
 
 export type RunOptions = Omit<RunnerOptions, 'catalogue'>;
 
 /** Starts the runner, and tells it about the built-in checks. */
 export const run = (cluster: Cluster, checks: readonly Check[], options: RunOptions = {}): AsyncGenerator<RunEvent> =>
-  runWithCatalogue(cluster, checks, { ...options, catalogue: checkCatalogue });
+  runProbes(cluster, checks, { ...options, catalogue: checkCatalogue });

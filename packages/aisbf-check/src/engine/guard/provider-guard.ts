@@ -7,7 +7,15 @@ import { isNestedRoute } from '../probes/chat.js';
 import { AcceptedChats } from './accepted-chats.js';
 import { type ChatResult, countsAgainstProvider, isCompletion, isLateCompletion, isUncounted } from './chat-result.js';
 import { LateChats } from './late-chats.js';
-import { isDeclaredRouteCall, isWorking, linkFailureOf, type ProviderLink, riskOf, wouldRejectionStartCooldown } from './provider-link.js';
+import {
+  EARLIER_FAILURE_ADVICE,
+  isDeclaredRouteCall,
+  isWorking,
+  linkFailureOf,
+  type ProviderLink,
+  riskOf,
+  wouldRejectionStartCooldown,
+} from './provider-link.js';
 import { UnknownProviderGuard } from './unknown-provider-guard.js';
 
 export interface FailedCall {
@@ -204,14 +212,17 @@ export class ProviderGuard {
     for (const link of this.#linksOf(reset, targets)) if (link.directChat === 'completed') link.allowedReset = reset.key;
   }
 
-  /** Takes over the failures of earlier runs, and assumes the highest count for them, so that this run does not add a second failure. */
+  /**
+   * Takes over the failures of earlier runs, and assumes the highest count for them, so that this run does not add a second failure.
+   * @param nodes all nodes that are not drained, also those that this run does not test
+   */
   failedEarlier(calls: readonly FailedCall[], nodes: readonly string[]): void {
     for (const { node, provider } of calls) {
       const link = this.#link(provider, node);
       link.failures = COOLDOWN_FAILURES;
       link.lastFailure = { description: 'failed an earlier attempt', kind: 'earlier-run' };
       // If the members of a route were unknown, `provider` holds the name of that route.
-      this.#unknownProviders.stop(provider, 'a call failed in an earlier attempt');
+      this.#unknownProviders.stop(provider, `a call failed in an earlier attempt${EARLIER_FAILURE_ADVICE}`);
     }
     for (const { provider } of calls) {
       if (nodes.some((node) => this.#link(provider, node).lastFailure === undefined)) this.#partlyFailedEarlier.add(provider);

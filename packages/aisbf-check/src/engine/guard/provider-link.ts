@@ -1,5 +1,5 @@
 import { isPlainObject } from 'es-toolkit';
-import { COOLDOWN_FAILURES, failuresIfBroken, failuresIfRejected } from '../../contracts/failure-counts.js';
+import { COOLDOWN_FAILURES, DEFAULT_COOLDOWN_SECONDS, failuresIfBroken, failuresIfRejected } from '../../contracts/failure-counts.js';
 import { failureText } from '../../model/failure-text.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
@@ -44,6 +44,9 @@ interface LinkFailure {
   readonly kind: 'cooldown' | 'time-out' | 'needs-stream' | 'error' | 'earlier-run';
 }
 
+/** Ends the reason of a chat that is withheld for a failure in an earlier run. A Vitest process remembers those failures. */
+export const EARLIER_FAILURE_ADVICE = `. Vitest withholds such chats for ${DEFAULT_COOLDOWN_SECONDS} s after the failure. To go on sooner, repair its cause and restart Vitest`;
+
 export const linkFailureOf = (chat: ChatHarm, result: ChatResult): LinkFailure => ({
   description: describeFailure(chat, result),
   kind: failureKindOf(result),
@@ -86,7 +89,8 @@ export function riskOf(link: ProviderLink, request: HttpRequest, lateChats: Late
   if (lastFailure !== undefined) {
     const clearsCount = request.chat?.triesOtherModel === true && link.failures < COOLDOWN_FAILURES;
     const isSafe = clearsCount || canAffordFailure(link, request) || isHarmlessAfter(lastFailure, provider, request);
-    return isSafe ? undefined : `${provider} ${lastFailure.description} on ${target}`;
+    const advice = lastFailure.kind === 'earlier-run' ? EARLIER_FAILURE_ADVICE : '';
+    return isSafe ? undefined : `${provider} ${lastFailure.description} on ${target}${advice}`;
   }
   // A provider that has missed the user's latency limit gets few further chats, because each one blocks the node.
   const isTooSlow = !lateChats.allows(link.name, request, isPlainDirectChat(request));

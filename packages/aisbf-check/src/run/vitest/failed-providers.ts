@@ -3,10 +3,11 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { DEFAULT_COOLDOWN_SECONDS } from '../../contracts/failure-counts.js';
 import type { FailedCall } from '../../engine/guard/provider-guard.js';
 
 /** AISBF disables a provider for this long after repeated failures (the cooldown), and then forgets those failures. */
-const COOLDOWN_MS = 300_000;
+const COOLDOWN_MS = DEFAULT_COOLDOWN_SECONDS * 1000;
 const NAME_HASH_DIGITS = 32;
 
 const entrySchema = z.object({ node: z.string(), provider: z.string(), atMs: z.number() });
