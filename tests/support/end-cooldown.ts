@@ -1,7 +1,8 @@
+import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener, request } from 'node:http';
 import type { Lab } from 'aisbf-check-lab';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -12,20 +13,44 @@ import { send } from '../../packages/lab/src/support/send.js';
 const guide = readFileSync(new URL('../../docs/incident.md', import.meta.url), 'utf8');
 const SHOWN_FUNCTION = /^enable_provider\(\) \(.*?^\)$/ms.exec(guide)?.[0] ?? expect.unreachable('incident.md lacks enable_provider');
 
+/** curl sends a `Secure` cookie to 127.0.0.1 even without TLS, so that test needs another name for loopback. */
+const NODE_NAME = 'node.test';
+
 /** Prints the arguments of each curl, which the list of processes would show. */
-const TRACED_CURL = 'curl() { echo "curl $*" >&2; command curl "$@"; }';
+const TRACED_CURL = `curl() { echo "curl $*" >&2; command curl --noproxy '*' --connect-to ${NODE_NAME}::127.0.0.1: "$@"; }`;
+
+export const enableProvider = (nodes: readonly string[], user: string, password: string, shell = 'bash') =>
+  execa(shell, ['-c', `${TRACED_CURL}\n${SHOWN_FUNCTION}\nenable_provider "$@"`, shell, 'beta', user, ...nodes], {
+    input: `${password}\n`,
+    reject: false,
+    all: true,
+  });
+
+async function startProxy(listener: RequestListener): Promise<number> {
+  const proxy = createServer(listener);
+  onTestFinished(() => void proxy.close());
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  return portOf(proxy.address());
+}
+
+/** Passes requests on to a node, and marks its cookies as a node with `AISBF_HTTPS=true` does. */
+const withSecureCookies =
+  (node: string): RequestListener =>
+  (incoming, response) => {
+    const { url, method, headers } = incoming;
+    const outgoing = request(`${node}${url}`, { method, headers }, (reply) => {
+      const cookies = (reply.headers['set-cookie'] ?? []).map((cookie) => `${cookie}; secure`);
+      reply.pipe(response.writeHead(reply.statusCode ?? 502, { ...reply.headers, 'set-cookie': cookies }));
+    });
+    incoming.pipe(outgoing);
+  };
 
 /** Defines the tests of the manual's way to end a cooldown. The lab needs two nodes. */
 export function endCooldownTests(getLab: () => Lab): void {
   const urls = () => getLab().nodes.map(({ url }) => url);
   const rightPassword = () => getLab().internals.secrets.dashboard;
 
-  const enable = (nodes: readonly string[], password = rightPassword()) =>
-    execa('bash', ['-c', `${TRACED_CURL}\n${SHOWN_FUNCTION}\nenable_provider "$@"`, 'bash', 'beta', DASHBOARD_ACCOUNT, ...nodes], {
-      input: `${password}\n`,
-      reject: false,
-      all: true,
-    });
+  const enable = (nodes: readonly string[], password = rightPassword()) => enableProvider(nodes, DASHBOARD_ACCOUNT, password);
 
   async function chat(on: string): Promise<number> {
     const { baseURL, apiKey } = getLab().clientOptions('ops', { on });
@@ -74,6 +99,29 @@ export function endCooldownTests(getLab: () => Lab): void {
       expect(exitCode, all).toBe(0);
       expect(all.match(/curl -sS/g)).toHaveLength(4);
       expect(all).not.toContain(rightPassword());
+      expect(all).not.toMatch(/session=/);
+    });
+
+    describe.for(['bash', 'zsh'])('in %s', (shell) => {
+      const enableIn = (nodes: readonly string[]) => enableProvider(nodes, DASHBOARD_ACCOUNT, rightPassword(), shell);
+      const isMissing = spawnSync(shell, ['-c', 'true']).status !== 0;
+
+      test.skipIf(isMissing)('accepts a slash after each address', async () => {
+        const { all, exitCode } = await enableIn(urls().map((url) => `${url}/`));
+        for (const url of urls()) expect(all).toContain(`${url}: 200`);
+        expect(exitCode).toBe(0);
+      });
+
+      test.skipIf(isMissing)('sends a secure cookie back without TLS', async () => {
+        const port = await startProxy(withSecureCookies(urls()[0] ?? ''));
+        const { all, exitCode } = await enableIn([`http://${NODE_NAME}:${port}`]);
+        expect(all).toContain(`${port}: 200`);
+        expect(exitCode).toBe(0);
+      });
+
+      test.skipIf(isMissing)('fails without a node, before it prompts for the password', async () => {
+        expect(await enableIn([])).toMatchObject({ exitCode: 1, stdout: '', stderr: expect.stringMatching(/^Usage: /) });
+      });
     });
 
     test('stops at a failed login', async () => {
@@ -86,10 +134,8 @@ export function endCooldownTests(getLab: () => Lab): void {
 
     test('stops at a redirect', async () => {
       const [first, second = ''] = urls();
-      const proxy = createServer(({ url }, response) => response.writeHead(308, { location: `${first}${url}` }).end());
-      onTestFinished(() => void proxy.close());
-      await once(proxy.listen(0, '127.0.0.1'), 'listening');
-      const address = `http://127.0.0.1:${portOf(proxy.address())}`;
+      const port = await startProxy(({ url }, response) => response.writeHead(308, { location: `${first}${url}` }).end());
+      const address = `http://127.0.0.1:${port}`;
       const { all, exitCode } = await enable([address, second]);
       expect(all).toContain(`${address}: 308`);
       expect(all).not.toContain(second);

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Lab, startLab } from 'aisbf-check-lab';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { endCooldownTests } from '../../support/end-cooldown.js';
+import { enableProvider, endCooldownTests } from '../../support/end-cooldown.js';
 import { resetIsolatesTests } from '../../support/reset-isolates.js';
 
 const SYSTEM_LOG_FOLDER = '/var/log/aisbf';
@@ -33,3 +33,12 @@ describe('a new lab of released nodes', () => {
 
 resetIsolatesTests(() => lab);
 endCooldownTests(() => lab);
+
+it('does not let a user in MySQL enable a shared provider', async () => {
+  const admin = lab.spec.identities.find(({ role }) => role === 'admin') ?? expect.unreachable();
+  const { url } = lab.node('aisbf-1');
+  // A user's dashboard password is their token.
+  const { all, exitCode } = await enableProvider([url], admin.username ?? '', lab.token(admin.name));
+  expect(all).toContain(`${url}: 500`);
+  expect(exitCode).toBe(1);
+});
