@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { labSpec } from '../../topology/lab-spec.js';
 import type { LabSpec, SpecProvider } from '../../topology/spec.js';
 import { adviceFor, unknownNameSentences } from './advice.js';
-import { specOfRoute } from './drill-specs.js';
 import { membersOf, turnsOf, upstreamsOf } from './reach.js';
+import { specOfRoute } from './route-specs.js';
 
 const provider = (id: string, host: string): SpecProvider => ({ id, host, type: 'kilo', endpoint: `http://${host}/v1`, model: 'm' });
 const rotation = (id: string, ...members: (readonly [string, string])[]) => ({

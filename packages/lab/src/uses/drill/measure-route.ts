@@ -1,12 +1,14 @@
 /** The first chat that meets an outage fares worst, because later ones skip the provider during its cooldown. So each gets a node that knows nothing yet. */
+
 import { chunk, isEqual, partition, sortBy, uniq } from 'es-toolkit';
 import { unlistedModels } from '../../team-files/aisbf-config/route-members.js';
-import { asNewConversation, type Spec } from './drill-specs.js';
+import type { Spec } from './drill-specs.js';
 import { whileHanging } from './hang.js';
 import type { Lane } from './lane.js';
 import { type Member, memberName, membersOf, turnsOf, upstreamsOf } from './reach.js';
 import { isProviderOutage, type Outage, type Outcome, worstOf } from './report.js';
 import { type Outcomes, untimed } from './run-specs.js';
+import { asNewConversation } from './spec-forms.js';
 
 export interface Trial {
   /** Without it, nothing is taken away. */

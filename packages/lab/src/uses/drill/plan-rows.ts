@@ -4,8 +4,9 @@ import { difference, groupBy, uniq } from 'es-toolkit';
 import { chooseById } from '../../support/choose-by-id.js';
 import type { UserClusterFile } from '../../team-files/cluster-file/lab-cluster-file.js';
 import type { LabSpec } from '../../topology/spec.js';
-import { hasChat, modelsKeyOf, modelsOf, routeName, type Spec, specOfRoute } from './drill-specs.js';
+import { hasChat, modelsKeyOf, modelsOf, type Spec } from './drill-specs.js';
 import { membersOf, upstreamsOf } from './reach.js';
+import { routeName, specOfRoute } from './route-specs.js';
 import { standInsReachedBy } from './stand-ins.js';
 
 /** A row of a drill's table: a route, or a spec (a test that the user wrote). A route is run as a generated spec with one chat. */

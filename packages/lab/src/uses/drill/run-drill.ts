@@ -5,7 +5,7 @@ import { omitUndefined } from '../../support/omit-undefined.js';
 import { writeClusterFile } from '../scenarios/scenario-lab.js';
 import { adviceFor, memberAdvice, unknownNameSentences } from './advice.js';
 import { DrillLab } from './drill-lab.js';
-import { asWritten, hasChat, inBothModes, isStreamed } from './drill-specs.js';
+import { hasChat, isStreamed } from './drill-specs.js';
 import type { DrillPlan } from './plan.js';
 import type { PlannedRow } from './plan-rows.js';
 import { Progress, type Step } from './progress.js';
@@ -13,6 +13,7 @@ import { type Measurement, outagesInLanes, rehearse } from './rehearse.js';
 import { type DrillCell, type DrillReport, type DrillRow, exitCodeOf, type Outage, type Outcome, worstOf } from './report.js';
 import { otherModeNotes } from './sentences.js';
 import { showCommand } from './show-command.js';
+import { asWritten, inBothModes } from './spec-forms.js';
 import { endedBeforeProviders, notMeasured } from './stand-ins.js';
 import { SYMPTOM_COUNT, trySymptoms } from './symptoms.js';
 

@@ -1,9 +1,10 @@
 import { runnable } from 'aisbf-check/commands';
 import { uniq } from 'es-toolkit';
-import { routeName, type Spec } from './drill-specs.js';
+import type { Spec } from './drill-specs.js';
 import type { DrillPlan } from './plan.js';
 import { membersOf, turnsOf } from './reach.js';
 import type { Outage, Outcome } from './report.js';
+import { routeName } from './route-specs.js';
 
 const HANG_SECONDS = 30;
 

@@ -1,9 +1,11 @@
 /** Mutation testing for a team's specs: injects the playbook's 4 failures, and notes which specs fail. */
+
 import { maxBy } from 'es-toolkit';
 import { LabNotStarted, LabUsageError } from '../../support/errors.js';
 import type { DrillLab } from './drill-lab.js';
-import { isRoute, type Spec } from './drill-specs.js';
+import type { Spec } from './drill-specs.js';
 import type { SymptomResult } from './report.js';
+import { isRoute } from './route-specs.js';
 import { runSpecs } from './run-specs.js';
 
 export const SYMPTOM_COUNT = 4;
