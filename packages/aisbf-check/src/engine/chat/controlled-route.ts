@@ -4,6 +4,8 @@ import { type Exchange, exchangeOf } from '../../contracts/exchange.js';
 import { isRetriedByRotation } from '../../contracts/failure-counts.js';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
 import { memberName } from '../../model/member-result.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import type { CheckContext } from '../check.js';
 import { type Judging, observe } from '../judging.js';
 import { toNode } from '../probes/http.js';
 import { sharedAcrossCases } from '../shared.js';
@@ -20,6 +22,7 @@ export interface RouteOnNode {
 export const routeOnNodeKey = ({ node, model, identity }: RouteOnNode): string => JSON.stringify([node, model, identity.id]);
 
 interface Control {
+  readonly provider: string;
   readonly model: string;
   readonly chat: Exchange;
   readonly hasFailed: boolean;
@@ -34,24 +37,29 @@ export interface ControlledRoute extends RouteProviders {
   readonly brokenMembers: ReadonlySet<string>;
 }
 
+function* readControl(ctx: CheckContext, request: HttpRequest): Judging<Control> {
+  const { provider = '' } = request.factors;
+  const called = modelOfRequest(ctx, request);
+  const chat = exchangeOf(request, yield* observe(request));
+  const { code, reachedProvider } = chat.reading.meaning;
+  // A route may have the key or the role for which the node refuses a direct chat.
+  const isRefused = chat.http !== undefined && !reachedProvider && code !== 'in-cooldown';
+  return { provider, model: called?.kind === 'provider' ? called.model : '', chat, hasFailed: code !== 'completed' && !isRefused };
+}
+
+function reportedNameOf(control: Control): readonly (readonly [string, string])[] {
+  const reported = reportedModelOf(control.chat);
+  return reported === undefined ? [] : [[memberName(control), reported]];
+}
+
 /** Returns a route with what its control chats have shown on one node. Any chat through the route needs those chats anyway. */
 export const controlledRoute = sharedAcrossCases(routeOnNodeKey, function* (ctx, { node, model, identity }): Judging<ControlledRoute> {
   const route = yield* fetchRouteProviders(ctx, toNode(node), model, identity);
-  const [controls, reportedNames, brokenMembers] = [new Map<string, Control>(), new Map<string, string>(), new Set<string>()];
-  for (const request of yield* sendControlChats(ctx, toNode(node), route.members)) {
-    const { provider = '' } = request.factors;
-    const called = modelOfRequest(ctx, request);
-    const chat = exchangeOf(request, yield* observe(request));
-    const { code, reachedProvider } = chat.reading.meaning;
-    // A route may have the key or the role for which the node refuses a direct chat.
-    const isRefused = chat.http !== undefined && !reachedProvider && code !== 'in-cooldown';
-    const control = { model: called?.kind === 'provider' ? called.model : '', chat, hasFailed: code !== 'completed' && !isRefused };
-    const replaced = controls.get(provider);
-    if (replaced !== undefined && isRetriedByRotation(quotedStatusIn(replaced.chat.reading.meaning.detail)))
-      brokenMembers.add(memberName({ provider, model: replaced.model }));
-    controls.set(provider, control);
-    const reported = reportedModelOf(chat);
-    if (reported !== undefined) reportedNames.set(memberName({ provider, model: control.model }), reported);
-  }
-  return { ...route, controls, reportedNames, brokenMembers };
+  const sent: Control[] = [];
+  for (const request of yield* sendControlChats(ctx, toNode(node), route.members)) sent.push(yield* readControl(ctx, request));
+  // A provider gets a second chat, with another model, only if its first model is broken. That chat then serves as its control.
+  const controls = new Map(sent.map((control) => [control.provider, control]));
+  const replaced = sent.filter((control) => controls.get(control.provider) !== control);
+  const retried = replaced.filter(({ chat }) => isRetriedByRotation(quotedStatusIn(chat.reading.meaning.detail)));
+  return { ...route, controls, reportedNames: new Map(sent.flatMap(reportedNameOf)), brokenMembers: new Set(retried.map(memberName)) };
 });
