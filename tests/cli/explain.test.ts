@@ -42,7 +42,9 @@ describe('searching for a page', () => {
   });
 
   test('omits pages that match much worse than the best one', async () => {
-    expect((await idsFor('exit 2')).length).toBeLessThan(3);
+    const ids = await idsFor('exit 2');
+    expect(ids).toContain('exit-2-why');
+    expect(ids.length).toBeLessThan(3);
   });
 
   test('returns 1 to 6 pages for a vague query', async () => {

@@ -142,11 +142,11 @@ test('skipped tests do not look like passed ones, and their reason is shown', ()
 });
 
 test.each([
-  ['one node only', 'x-upstream', ['a', 'a', 'a', 'a']],
-  ['one node only', 'x-backend-id', ['1', '2', '3', '4']],
-  ['one node only', 'x-upstream-time', ['1', '2', '1', '2']],
-  ['balancer only', 'x-upstream', ['a', 'b', 'a', 'b']],
-])('the first line says "%s" for a single address whose %s is %j', (said, header, values) => {
+  ['one node only', 'always names the same server', 'x-upstream', ['a', 'a', 'a', 'a']],
+  ['one node only', 'never repeats a value, like a request id', 'x-backend-id', ['1', '2', '3', '4']],
+  ['one node only', 'holds a duration, not a server', 'x-upstream-time', ['1', '2', '1', '2']],
+  ['balancer only', 'alternates between two servers', 'x-upstream', ['a', 'b', 'a', 'b']],
+])('the first line says "%s" for a single address whose header %s', (said, _why, header, values) => {
   const responses = values.map((value) => {
     const answer = { kind: 'http', status: 200, headers: { [header]: value }, body: '', truncated: false, headersMs: 1 } as const;
     return { ...observed(httpRequest('n1')), outcome: { kind: 'answered', answer } as const };

@@ -22,16 +22,18 @@ import { isSingleStepReadSpec } from './test-run.js';
 /** A chat may be sent twice, under 2 route names: as a global route, and as the user's own route. */
 const MAX_ROUTE_NAMES = 2;
 
+function mayReachSeveralProviders({ ctx }: SpecTest, { action }: SpecStep): boolean {
+  const model = action.kind === 'chat' ? ctx.contract.parseModel(action.model) : undefined;
+  return model === undefined || providerRoutingKind(model) !== 'direct';
+}
+
 /**
  * A route that chooses among providers needs a control chat for each provider, up to `MAX_MEMBERS`. A route with a single provider needs a
  * control chat only before a stream.
  */
-function maxControlChats({ ctx }: SpecTest, { action }: SpecStep): number {
-  if (action.kind !== 'chat') return MAX_MEMBERS;
-  const model = ctx.contract.parseModel(action.model);
-  const namesOneProvider = model !== undefined && providerRoutingKind(model) === 'direct';
-  if (!namesOneProvider) return MAX_MEMBERS;
-  return action.fields['stream'] === true ? 1 : 0;
+function maxControlChats(test: SpecTest, step: SpecStep): number {
+  if (mayReachSeveralProviders(test, step)) return MAX_MEMBERS;
+  return step.action.kind === 'chat' && step.action.fields['stream'] === true ? 1 : 0;
 }
 
 const comparesNodes = ({ expect }: SpecStep): boolean => expect.some(({ kind }) => kind === 'sameOnAllNodes');
@@ -59,8 +61,10 @@ function preparationCost(test: SpecTest, step: SpecStep, targets: readonly Desti
   return targets.flatMap((to) => nodesReachedThrough(ctx, to)).map((node) => costOnNodes(`node ${node}`, 1));
 }
 
-/** A node tries at most four members in vain, and each needs a reset after every second chat. */
-const RESETS_PER_CHAT = 2;
+/** For one chat, a node tries at most this many members in vain. */
+const MAX_FAILED_MEMBERS = 4;
+/** Each of those members needs a reset after every second chat, because its third failure would start a cooldown. */
+const RESETS_PER_CHAT = MAX_FAILED_MEMBERS / 2;
 
 /** Queries to MySQL or Redis are not counted. */
 function maxCostOfStep(test: SpecTest, step: SpecStep, index: number): readonly CostPart[] {
@@ -78,7 +82,7 @@ function maxCostOfStep(test: SpecTest, step: SpecStep, index: number): readonly 
   };
   // `sameOnAllNodes` sends the step to every node. If the spec is a single read-only step, all its tests share those requests.
   const sharedAs = isSingleStepReadSpec(spec) ? JSON.stringify(['comparison', spec.name, identity, index]) : undefined;
-  const mayFailOver = isPaid && maxControlChats(test, step) === MAX_MEMBERS;
+  const mayFailOver = isPaid && mayReachSeveralProviders(test, step);
   const reachedNodes = comparesNodes(step) ? probedNodes(ctx.cluster) : targets.flatMap((to) => nodesReachedThrough(ctx, to));
   const resets = mayFailOver ? reachedNodes.length * maxPolls(step) * attempts * RESETS_PER_CHAT : 0;
   return [
@@ -121,8 +125,7 @@ function usualCostOfStep(test: SpecTest, step: SpecStep): readonly CostPart[] {
   const otherNodesCompared = comparesNodes(step) && !isSingleStepReadSpec(spec) ? probedNodes(ctx.cluster).length - 1 : 0;
   const requestCount = (targets.length + otherNodesCompared) * (spec.passes?.attempts ?? 1);
   if (step.effect !== 'spends') return [costOfReads(requestCount)];
-  const mayReachSeveralProviders = maxControlChats(test, step) === MAX_MEMBERS;
-  const nodes = mayReachSeveralProviders ? targets.flatMap((to) => nodesReachedThrough(ctx, to)) : [];
+  const nodes = mayReachSeveralProviders(test, step) ? targets.flatMap((to) => nodesReachedThrough(ctx, to)) : [];
   return [chatsFor('the specs', requestCount), ...nodes.flatMap((node) => usualControlChatsCost(ctx, node))];
 }
 

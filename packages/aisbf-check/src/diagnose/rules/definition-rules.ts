@@ -9,6 +9,9 @@ import { reasonsOf } from '../phrases/fact-text.js';
 import type { Claim, Rule } from '../rule.js';
 import { findMatches } from './matches.js';
 
+// A claim gets its variants in two steps. First, either the finding's `detect` matches and each variant's `when` is tested
+// (`claimsOfFinding`), or a variant's own `detect` matches (`claimsOfVariants`). Then the first true `refinesWhen` adds one more (`claimFor`).
+
 /** A title shows this in place of a value that the run record lacks. */
 const UNKNOWN_VALUE = '?';
 
