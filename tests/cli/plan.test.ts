@@ -62,6 +62,7 @@ test('a quick plan counts the tests that the quick run has, and apart from them 
   const [quick, full] = [(await place.run('gate', '--quick', '--plan')).stdout, (await place.run('gate', '--plan')).stdout];
   expect(quick.split('\n')[0]).toBe(`tiny  ${ran} tests, and up to ${leftOut} more tests after a failure`);
   expect(quick).toMatch(/node-health +2 tests .*, and up to 4 more tests after a failure\n/);
+  expect(quick).toMatch(/auth-matrix +only after a failure: up to \d+ tests\n/);
   expect(full.split('\n')[0]).toBe(`tiny  ${cells.length} tests`);
   expect(full).not.toContain('after a failure');
 });

@@ -62,7 +62,11 @@ function costText(cases: PlannedCases, showsBound: boolean): string {
 function checkLines({ cells }: PlanDocument, showsBound: boolean): readonly string[] {
   const byCheck = [...groupedBy(cells, ({ check }) => check)];
   const width = Math.max(0, ...byCheck.map(([id]) => id.length));
-  return byCheck.map(([id, cases]) => `  ${id.padEnd(width)}  ${costText(cases, showsBound)}${testCountsOf(cases).later}`);
+  const textOf = (cases: PlannedCases): string =>
+    cases.every(({ onlyAfterFailure }) => onlyAfterFailure) && !showsBound
+      ? `only after a failure: up to ${plural(cases.length, 'test')}`
+      : `${costText(cases, showsBound)}${testCountsOf(cases).later}`;
+  return byCheck.map(([id, cases]) => `  ${id.padEnd(width)}  ${textOf(cases)}`);
 }
 
 /** The name comes last in each line, because it may be long. */
