@@ -9,11 +9,15 @@ import { stringify } from 'yaml';
 import { z } from 'zod';
 import { nightly } from '../../packages/nightly/src/commands/nightly-run.js';
 
-const SPEC_NAME = 'the bot knows the return policy';
+/** README shows the picture, so this is its spec. */
+const SPEC_NAME = 'the bot looks up the order';
 const SPEC = `- name: ${SPEC_NAME}
   as: admin
-  chat: { model: "autoselect/coding-default", prompt: "How long can I return an order?" }
-  expect: { content: { contains: 30 days } }
+  chat:
+    model: autoselect/coding-default
+    prompt: Where is order 4711?
+    tools: [{ type: function, function: { name: get_order, parameters: { type: object } } }]
+  expect: { toolCall: { name: get_order } }
 `;
 
 /** The pictures show the last night of this history. */
@@ -26,7 +30,7 @@ const PERIODS = [
 
 /** Runs `nightly` in the working directory, once for each night. */
 async function runNights(): Promise<void> {
-  await using lab = await startLab({ engine: 'native', script: [{ when: { contains: 'return an order' }, text: 'Within 30 days.' }] });
+  await using lab = await startLab({ engine: 'native', script: [{ when: { contains: 'order 4711' }, toolCall: { name: 'get_order' } }] });
   const identities = [
     { id: 'ops', kind: 'global', token: `\${OPS_TOKEN}` },
     { username: 'admin', token: `\${ADMIN_TOKEN}` },
@@ -73,7 +77,7 @@ export async function main(_args: readonly string[], root: string): Promise<numb
   process.chdir(folder);
   try {
     await runNights();
-    await screenshot(pathToFileURL('reports/report.html').href, '1160,1200', join(root, 'docs/images/report.png'));
+    await screenshot(pathToFileURL('reports/report.html').href, '1160,932', join(root, 'docs/images/report.png'));
     await execa(process.execPath, [join(root, 'scripts/allure-pages.mjs'), join(folder, 'reports')]);
     const page = `${pathToFileURL('reports/allure-report/shop/index.html')}#${anchorOfFailedSpec('reports/allure-results/shop')}`;
     await screenshot(page, '1160,900', join(root, 'docs/images/allure.png'));
