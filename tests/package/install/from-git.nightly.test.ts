@@ -73,6 +73,12 @@ test.each(['latency', 'node-on-another-database', 'node-on-sqlite', 'commands'])
   expect(exitCode).toBe(0);
 });
 
+test('export finds its list of words', async () => {
+  const record = join(root, 'fixtures/records/0.99.87-healthy.ndjson');
+  const { stderr, exitCode } = await aisbfCheck('export', record, '--out', 'export.ndjson');
+  expect({ stderr, exitCode }).toMatchObject({ exitCode: 0 });
+});
+
 test('nightly keeps its history', async () => {
   await using node = await startTinyNode();
   await writeFile(join(project, 'aisbf-check.yaml'), tinyClusterFile([node]));
