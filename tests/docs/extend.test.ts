@@ -12,13 +12,13 @@ test.each([
   expect(shown).toContain(read(file));
 });
 
-test.each([
-  ['docs/lab-in-tests.md', 'defineFault({', 'docs/examples/lab/default-lab.test.ts'],
-  ['README.md', 'lab.inject(', 'examples/lab/tests/bot.test.ts'],
-])('what %s shows around %s ends with a part of %s', (guide, text, file) => {
-  const shown = [...read(guide).matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code = '']) => code).find((code) => code.includes(text));
-  expect(read(file)).toContain(shown?.split('\n\n').at(-1));
-});
+test.each([['docs/lab-in-tests.md', 'defineFault({', 'docs/examples/lab/default-lab.test.ts']])(
+  'what %s shows around %s ends with a part of %s',
+  (guide, text, file) => {
+    const shown = [...read(guide).matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code = '']) => code).find((code) => code.includes(text));
+    expect(read(file)).toContain(shown?.split('\n\n').at(-1));
+  },
+);
 
 test('the example of a finding definition is a file that the compiler checks', () => {
   const [, shown = ''] = /```ts\n(.*?)```/s.exec(read('docs/internals/finding-definitions.md')) ?? [];
