@@ -5,7 +5,8 @@
 import { destroyLab } from './end-lab.js';
 
 const folder = process.argv[2];
-if (folder === undefined) throw new Error('Failed to start the warden: no folder given. Please start it through startLabWatchdog().');
+if (folder === undefined)
+  throw new Error("Failed to start the lab's watchdog: no folder given. Please start it through startLabWatchdog().");
 
 // Signals from a terminal or a service manager are meant for the lab's process. The watchdog must outlive it to clean up.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
