@@ -3,7 +3,8 @@
 import { omit } from 'es-toolkit';
 import { errorReply } from './error-reply.js';
 import { CANCEL, type Reply, type RunnerMessage, type RunnerRequest } from './protocol.js';
-import { runSpecs, type SpecRun } from './spec-run.js';
+import type { SpecRun } from './run-report.js';
+import { runSpecs } from './spec-run.js';
 
 const controller = new AbortController();
 let run: SpecRun | undefined;
