@@ -1,7 +1,7 @@
 import { DEFAULT_COOLDOWN_SECONDS } from '../contracts/failure-counts.js';
 import { interpretResponse } from '../contracts/reading.js';
 import { ownCooldownsOf } from '../diagnose/facts/own-cooldowns.js';
-import { EXPLAIN_ENABLING } from '../diagnose/phrases/end-cooldown.js';
+import { EXPLAIN_ENABLING } from '../diagnose/phrases/follow-up.js';
 import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
 import { joinAllNames } from '../diagnose/phrases/suspect-names.js';
 import { globalIdentities } from '../engine/nodes.js';

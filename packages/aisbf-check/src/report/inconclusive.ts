@@ -2,7 +2,7 @@ import { countBy, maxBy } from 'es-toolkit';
 import { didYouMean } from '../cluster-file/did-you-mean.js';
 import { readLegacyReason } from '../compat/legacy-reasons.js';
 import { testsDeclaredRoute } from '../diagnose/claims/declared-routes.js';
-import { EXPLAIN_ENABLING } from '../diagnose/phrases/end-cooldown.js';
+import { EXPLAIN_ENABLING } from '../diagnose/phrases/follow-up.js';
 import { requiredChecks, type UnmetCheck, unmetChecks } from '../diagnose/policy/required-checks.js';
 import type { Check } from '../engine/check.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';

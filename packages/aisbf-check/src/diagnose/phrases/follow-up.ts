@@ -14,6 +14,9 @@ import { curlTarget, headerOptions } from './curl.js';
 
 // The commands refer to secrets by variable or file, so they run as printed.
 
+/** Prints how to enable a provider on every node, which also ends its cooldown and clears its count of failures. */
+export const EXPLAIN_ENABLING = 'aisbf-check explain end-a-cooldown';
+
 const urlOf = (view: RunView, node: string): string => view.ctx.cluster.nodes.find(({ id }) => id === node)?.url ?? '';
 
 const BALANCER: Destination = { kind: 'balancer' };

@@ -7,8 +7,7 @@ import { countedFailuresOf, isSafeToSendByHand } from '../facts/cooldown-risk.js
 import { commentOnFirstFailure } from '../facts/expected-status.js';
 import { strayErrorsOf } from '../facts/stray-errors.js';
 import { type CurlOptions, curlCommandFor } from './curl.js';
-import { EXPLAIN_ENABLING } from './end-cooldown.js';
-import { rerunDiagnoseCommand, type Selection } from './follow-up.js';
+import { EXPLAIN_ENABLING, rerunDiagnoseCommand, type Selection } from './follow-up.js';
 import { joinAllNames } from './suspect-names.js';
 
 // Each command that repeats a recorded request or a failed test comes from here, so that following a report starts no cooldown.

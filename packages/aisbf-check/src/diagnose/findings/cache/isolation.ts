@@ -1,7 +1,6 @@
 import { dataFlag, dataObject, dataString, failsWith } from '../../../judge/result-queries.js';
-import { EXPLAIN_ENABLING } from '../../phrases/end-cooldown.js';
 import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures } from '../../phrases/fact-text.js';
-import { scanKeysCommand } from '../../phrases/follow-up.js';
+import { EXPLAIN_ENABLING, scanKeysCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 const strayPrefixes = ({ failures }: Match): readonly string[] =>

@@ -1,4 +1,4 @@
-import { EXPLAIN_ENABLING } from '../../phrases/end-cooldown.js';
+import { EXPLAIN_ENABLING } from '../../phrases/follow-up.js';
 import type { FindingDefinition } from '../definition.js';
 import { providerCallsTitle } from './wording.js';
 
