@@ -108,7 +108,7 @@ const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     return messages.length > 0 && !messages.some((message) => finding.evidence.facts.some((fact) => fact.includes(message)));
   },
   '5: says that either may be wrong, although the provider is known': ({ finding, failures }) =>
-    finding.firstCheck.includes('Either may be wrong') &&
+    finding.firstCheck.includes('accepts this response') &&
     failures.length > 0 &&
     failures.every(
       ({ factors, verdict }) =>

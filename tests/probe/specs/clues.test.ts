@@ -30,7 +30,7 @@ const JSON_MODE = ', response_format: { type: json_object }';
 
 test.each([
   ['with a cut-off reply', JSON_MODE, endsWith('length'), /^Look for max_tokens and default_max_tokens/],
-  ['with a cut-off reply', ', max_tokens: 20', endsWith('stop'), /^Raise max_tokens/],
+  ['with a cut-off reply', ', max_tokens: 20', endsWith('stop'), /^Have the application raise max_tokens/],
   ['with a filtered reply', '', endsWith('content_filter'), /content filter/],
   ['after nodes split its request', '', completion({ content: '' }, { aisbf_chunked: true, aisbf_total_chunks: 3 }), /max_request_tokens/],
   ['with an error of the nodes', '', error('508: Rotation delegation loop detected'), /node's log/],

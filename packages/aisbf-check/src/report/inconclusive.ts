@@ -34,11 +34,11 @@ const HARMLESS_HINTS = {
 /** These say what to write in a spec, so they fit Vitest too. */
 export const SPEC_HINTS: Readonly<Record<string, string>> = {
   'stream-may-harm':
-    'Stream from another route, or write stream: false (in a route, streaming: false). To risk the cooldown, set forceStream: true on the route or spec.',
+    'Take Ollama providers out of the route. To risk the cooldown, set forceStream: true on the route or spec. If your application does not stream from this route, write stream: false (in a route, streaming: false).',
   'only-comments': 'Under require: [specs], each file needs a spec. Restore one, with skip: REASON if it must not run, or remove the file.',
   'endpoint-may-harm': `${HARMLESS_HINTS['endpoint-may-harm']}, or send it anyway with --allow harm.`,
   'slow-pattern': 'Simplify that regular expression.',
-  'not-in-response': 'Remove that expectation from the spec, or use a route whose responses show it.',
+  'not-in-response': 'The responses of this route cannot show it. If your application does not rely on it, remove that expectation from the spec.',
 };
 
 /** A retry is suggested only if the cause is temporary. */

@@ -113,7 +113,7 @@ function evaluateDroppedParts({ ctx }: StepCall, { request, reading }: ExchangeW
   const dropped = droppedForOllama(ctx.contract, request.body, reading.meaning).join(' and ');
   if (dropped === '') return MET;
   return metWithWarning(
-    `the model never saw the ${dropped}, because nodes drop them for the provider type ollama; call a provider of another type, or remove them`,
+    `the model never saw the ${dropped}, because nodes drop them for the provider type ollama; give the route a provider of another type, or remove them if your application sends none`,
   );
 }
 

@@ -12,7 +12,7 @@ import { timeLimitsOf } from './step-timeout.js';
 export function describeTimeout({ ms, key }: Timeout, step: SpecStep): string {
   if (key !== SPEC_KEY || step.timeoutMs !== undefined) return `${key}: ${ms}`;
   const origin = ms !== DEFAULT_CHAT_TIMEOUT_MS && timeLimitsOf(step).length > 0 ? 'the latency limit and a margin' : 'the default';
-  return `${origin}: ${ms} ms; add timeoutMs to change it`;
+  return `${origin}: ${ms} ms; if your application waits longer, add timeoutMs`;
 }
 
 /** Words a step that got no whole response. */
@@ -26,7 +26,7 @@ export function missingResponse(ctx: CheckContext, step: SpecStep, observation: 
   if (wasStreaming)
     return mismatch(
       'the stream to end',
-      `one that was still running at the time limit (${limit}), after about ${tokens} tokens; max_tokens or limits.maxAnswerTokens caps its length`,
+      `one that was still running at the time limit (${limit}), after about ${tokens} tokens; the application can cap its length with max_tokens`,
     );
   return tokens > 0
     ? mismatch('a whole response', `one that stalled after about ${tokens} tokens (${limit})`)

@@ -65,7 +65,7 @@ it.each([
   [
     ', timeoutMs: 70',
     { tokens: 9, wasStreaming: true },
-    /the stream to end, .* running .*\(timeoutMs of the spec: 70\), after about 9 tokens; max_tokens/,
+    /the stream to end, .* running .*\(timeoutMs of the spec: 70\), after about 9 tokens; .*max_tokens/,
   ],
   [', timeoutMs: 70', { tokens: 9 }, /a whole response, got one that stalled after about 9 tokens \(timeoutMs of the spec: 70\)$/],
 ] as const)('a chat with "%s" that ends with %j says how far it got', (keys, partial, reason) => {

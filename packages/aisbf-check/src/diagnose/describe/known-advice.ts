@@ -111,7 +111,7 @@ function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): stri
   });
   return (
     answerer &&
-    `Provider ${answerer} answered. Send the request directly to its endpoint. If the answer is the same, change the prompt, the route's members or the expectation. If not, \`aisbf-check reproduce --config\` shows what the nodes forward.`
+    `Provider ${answerer} answered. Send the request directly to its endpoint. If the answer is the same, change the route's members or the application's prompt. If not, \`aisbf-check reproduce --config\` shows what the nodes forward. Change the expectation only if your application accepts this answer.`
   );
 }
 
@@ -123,7 +123,7 @@ function isSpecWithoutToken(view: RunView, failure: JudgedCase): boolean {
 
 function adviceToNameIdentity({ ctx }: RunView): string {
   const ids = joinNamesShort(ctx.cluster.identities.map(({ id }) => id)) || 'none yet';
-  return `The spec sends no token, which this path needs while auth.enabled is true. Add \`as: IDENTITY\` (the cluster file has ${ids}), or expect \`status: 401\`.`;
+  return `The spec sends no token, which this path needs while auth.enabled is true, so the application must send one. If it does, add \`as: IDENTITY\` (the cluster file has ${ids}). If the refusal is meant, expect \`status: 401\`.`;
 }
 
 /** Returns the first check for the one reason for which nodes turned all these requests away, unless the claim has proved a cause. */

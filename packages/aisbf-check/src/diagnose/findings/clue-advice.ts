@@ -31,7 +31,7 @@ export const CLUE_ADVICE = {
     layer: 'node',
     adviceFits: 'any',
     firstCheck:
-      "Look at feature_controls.prompt_security in aisbf.json: the nodes' scanner rates this prompt as a high risk. Reword the prompt, or switch block_high_risk_prompts off. A provider, model or route can override that setting.",
+      "Look at feature_controls.prompt_security in aisbf.json: the nodes' scanner rates this prompt as a high risk. Have the application reword the prompt, or switch block_high_risk_prompts off. A provider, model or route can override that setting.",
   },
   'own-error': {
     layer: 'node',
@@ -80,7 +80,7 @@ export const CLUE_ADVICE = {
       LIMIT_OF_PROVIDER,
     ],
     firstCheck:
-      "Raise max_tokens of the request. If the application sends none, look for max_tokens and default_max_tokens in the nodes' providers.json, rotations.json and autoselect.json.",
+      "Have the application raise max_tokens of the request, and then do so in the spec. If the application sends none, look for max_tokens and default_max_tokens in the nodes' providers.json, rotations.json and autoselect.json.",
   },
   overlong: {
     layer: null,
@@ -103,7 +103,7 @@ export const CLUE_ADVICE = {
     layer: null,
     fix: null,
     firstCheck:
-      'If the reply may be this long, raise the time limit. If not, cap it with max_tokens in the request, or with limits.maxAnswerTokens in the cluster file.',
+      'Find out why the reply is this long, or have the application cap it with max_tokens. Only if your application waits for such a reply, raise the time limit, or set limits.maxAnswerTokens in the cluster file.',
   },
   filtered: { firstCheck: 'Compare the prompt with the content filter of the account at {answerers}.' },
   spare: {
@@ -157,7 +157,7 @@ export const CLUE_ADVICE = {
       { cause: 'The problem is the model, the prompt or the expectation', check: 'check whether its reply is wrong both times' },
     ],
     firstCheck:
-      "Send the request to the provider's own endpoint, with and without {fields}. If that changes the result, use the prompt or a tool to get the same effect.",
+      "Send the request to the provider's own endpoint, with and without {fields}. If that changes the result, have the application use the prompt or a tool to get the same effect.",
   },
 } as const satisfies Readonly<Record<string, Variant>>;
 

@@ -17,7 +17,7 @@ export const specFails = {
   fix: null,
   adviceFits: [],
   isStockAdvice: true,
-  firstCheck: 'Compare the received response with that line of the spec. Either may be wrong.',
+  firstCheck: 'Compare the received response with that line of the spec. Change the spec only if your application accepts this response.',
   variants: {
     ...CLUE_ADVICE,
     spelling: { ...CLUE_ADVICE.spelling, title: failsWith('on the spelling of its model') },
@@ -42,12 +42,12 @@ export const specFails = {
     'token-scope': TOKEN_SCOPE,
     timestamp: {
       title: failsWith('on a timestamp'),
-      firstCheck: 'Leave the timestamp out of the comparison. Healthy nodes respond at different times too.',
+      firstCheck: 'Healthy nodes respond at different times too. If your application does not rely on that timestamp, leave it out of the comparison.',
     },
     varies: {
       title: { one: 'Spec "{name}" fails intermittently', several: 'Several specs fail intermittently' },
       firstCheck:
-        'Compare a failing response with a passing one. If the application can accept both, loosen the expectation or set `passes: 2 of 3`.',
+        'Compare a failing response with a passing one, and look for the member or setting that differs. Only if your application accepts both, loosen the expectation or set `passes: 2 of 3`.',
     },
     'not-compared': {
       firstCheck:
@@ -63,7 +63,7 @@ export const specUnclear = {
   layer: null,
   symptom: null,
   fix: null,
-  firstCheck: 'Correct that line of the spec, or make its intent explicit.',
+  firstCheck: 'Compare that line with what your application sends and needs. If the line is wrong, correct it, or make its intent explicit.',
   variants: {
     'token-form': {
       title: '{place} has a token in a form that nodes reject',
@@ -76,7 +76,7 @@ export const specUnclear = {
     'call-ids': {
       title: '{place} got tool calls without unique ids',
       firstCheck:
-        'Send the request directly to the provider. If its ids are also empty or duplicated, update that server or use another model.',
+        'Send the request directly to the provider. If its ids are also empty or duplicated, update that server or give the route another model.',
     },
   },
 } as const satisfies FindingDefinition;
@@ -106,7 +106,7 @@ export const specFailsOnComponent = {
     'old-answer': { title: '{specsFailWhere} with an old cached response', fix: 'infrastructure', firstCheck: CLEAR_RESPONSE_CACHE },
     'cache-key': {
       firstCheck:
-        "The key of the nodes' response cache holds only the text of messages, and ignores images. Switch `response_cache` off in aisbf.json, or name each image in the text.",
+        "The key of the nodes' response cache holds only the text of messages, and ignores images. Switch `response_cache` off in aisbf.json, or have the application name each image in the text.",
     },
     'balancer-cache': {
       title: "{specsFail} with the balancer's cache",
@@ -148,7 +148,7 @@ export const specFailsOnComponent = {
       layer: 'provider',
       fix: null,
       firstCheck:
-        'Send the request directly to the endpoint of {suspects}. If it fails there too, change the model or the route. If not, `aisbf-check reproduce --config` shows what the nodes forward.',
+        'Send the request directly to the endpoint of {suspects}. If it fails there too, change the members of the route, or the model that the application calls. If not, `aisbf-check reproduce --config` shows what the nodes forward.',
     },
     late: {
       title: { one: '{specsFail}: provider {suspects} is late', several: '{specsFail}: providers {suspects} are late' },
@@ -171,7 +171,7 @@ export const specFailsOnComponent = {
     'empty-answer': {
       title: '{specsFail}: empty response from {anySuspect}',
       firstCheck:
-        'Send the request directly to the provider. If that response is empty too, raise max_tokens, or change the prompt or the model.',
+        'Send the request directly to the provider. If that response is empty too, give the route another model, or have the application send a higher max_tokens or another prompt.',
     },
     'no-response': {
       title: '{specsFail}: no response from {suspects}',

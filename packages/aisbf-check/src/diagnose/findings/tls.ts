@@ -86,7 +86,7 @@ export const certificateWrongName = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   firstCheck:
-    'Compare the names in the certificate with the address of {places} in the cluster file; declare another name as tls.serverName.',
+    'Compare the names in the certificate with the address of {places} in the cluster file. If applications expect another name, declare it as tls.serverName.',
   outranks: LOST_CONNECTIONS,
   variants: {
     'every-node': { symptom: null },

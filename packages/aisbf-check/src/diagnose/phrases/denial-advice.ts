@@ -7,14 +7,14 @@ export const DENIAL_ADVICE: Readonly<Record<Denial, string>> = {
   'unknown-token':
     'Look for the token in auth.tokens of aisbf.json, which a node reads when it starts, and in user_api_tokens. There its row and its user need is_active = 1.',
   'user-token-on-global-path':
-    "A user's token works only below /api/u/USERNAME and /mcp/u/USERNAME. Call that path, or use a token from auth.tokens in aisbf.json.",
+    "A user's token works only below /api/u/USERNAME and /mcp/u/USERNAME. Have the application call that path, or give it a token from auth.tokens in aisbf.json.",
   'global-token-on-user-path':
-    "The token is in auth.tokens of aisbf.json, so it counts as global and may not use a user's path. Call /api/v1, or remove a user's token from that list and restart.",
+    "The token is in auth.tokens of aisbf.json, so it counts as global and may not use a user's path. Have the application call /api/v1, or remove a user's token from that list and restart.",
   'another-users-path': "Compare the name in the path with users.username of the token's owner. Case must match, also for an admin.",
   'scope-lacks-api':
-    'This token may call only MCP, because its scope in user_api_tokens is `mcp`. Use a token whose scope is `api` or `both`.',
+    'This token may call only MCP, because its scope in user_api_tokens is `mcp`. Give the application a token whose scope is `api` or `both`.',
   'scope-lacks-mcp':
-    'This token may not call MCP, because its scope (user_api_tokens.scope) is `api`, the default. Use a token whose scope is `mcp` or `both`.',
+    'This token may not call MCP, because its scope (user_api_tokens.scope) is `api`, the default. Give the application a token whose scope is `mcp` or `both`.',
   'authentication-off':
     "The node knows no user for this request. Check that auth.enabled is true in aisbf.json, and that the token is a user's.",
   'owner-missing': 'The token is in user_api_tokens, but its user_id has no row in users. Look for a deleted user, or a replica that lags.',

@@ -208,7 +208,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
     isAboutRequest: true,
     firstCheck: ({ reporter, param, isGateway, unsentField }) =>
       unsentField !== undefined
-        ? `The error names ${unsentField}, which the request does not contain. Look for a setting that adds it in providers.json and rotations.json, or add it if the provider requires it.`
+        ? `The error names ${unsentField}, which the request does not contain. Look for a setting that adds it in providers.json and rotations.json. If the provider requires it, have the application send it.`
         : `Compare ${param === undefined ? 'the request' : `the parameter ${param}`} with what the quoted error requires. ${isGateway ? `If the same request used to work, look for a new rule or filter at ${reporter}.` : NODES_SHAPE_REQUEST}`,
   },
   'not-found': {

@@ -30,7 +30,7 @@ function doubtAboutTypes(value: Json, expected: Json): string {
   if (typeof value === 'object') return `${reason}; to look inside it, write contains`;
   if (isJsonList(expected)) return `${reason}; for a choice, write oneOf`;
   if (isJsonObject(expected)) return `${reason}; check the names of the conditions`;
-  return `${reason}; write ${typeNameOf(value)}, ${typeof value === 'string' ? 'in' : 'without'} quotes`;
+  return `${reason}; if your application accepts that type, write ${typeNameOf(value)}, ${typeof value === 'string' ? 'in' : 'without'} quotes`;
 }
 
 interface Compared {
@@ -104,7 +104,7 @@ export function doubtAboutUnequal(compared: Compared, candidates: readonly Json[
   if (candidates.every((candidate) => typeOf(candidate) !== typeOf(value))) return doubtAboutTypes(value, first);
   const spaced = candidates.filter((candidate) => isSame(tidied(value), tidied(candidate), compared.ignoreCase));
   if (spaced.length > 0 && typeof value !== 'string') return SPACING;
-  if (spaced.length > 0) return `${SPACING}; to allow that, write matches: '${patternWithAnySpacing(candidates)}'`;
+  if (spaced.length > 0) return `${SPACING}; if your application accepts that, write matches: '${patternWithAnySpacing(candidates)}'`;
   if (!isNegated) return candidates.map(doubtAboutPlainText).find(Boolean);
   if (candidates.some((candidate) => isPartOf(compared, candidate)))
     return '"not" compares the whole value, and a part of it is what the spec forbids; write not: { contains: ... }';
@@ -113,7 +113,8 @@ export function doubtAboutUnequal(compared: Compared, candidates: readonly Json[
 
 export function doubtAboutAbsentPart(compared: Compared, part: Json): string | undefined {
   const { value } = compared;
-  if (hasPartWithOtherSpacing(compared, part)) return `${SPACING}; to allow that, write matches, with \\s+ between words`;
+  if (hasPartWithOtherSpacing(compared, part))
+    return `${SPACING}; if your application accepts that, write matches, with \\s+ between words`;
   if (isJsonList(value) && part !== null) {
     const item = value.find((candidate) => candidate !== null);
     if (item !== undefined && value.every((candidate) => typeOf(candidate) !== typeOf(part)))

@@ -23,7 +23,7 @@ export function evaluateRejectedRequest(expected: Assertion, { request, http: { 
     const field = invalidFieldOf(request);
     if (field === undefined) return MET;
     return metWithWarning(
-      `the request has no valid ${field}, so even a permitted caller gets a 4xx; correct the request, or write status: ${status}`,
+      `the request has no valid ${field}, so even a permitted caller gets a 4xx; correct the request, or write status: ${status} if that is meant`,
     );
   }
   const { code } = reading.meaning;

@@ -36,7 +36,7 @@ export function evaluateRejectedToken(
   return {
     kind: 'met',
     cause: 'unknown-token',
-    warning: `the node did not recognise the token of "${identity}" and said ${refusalText(refusal)}, so the rights of "${identity}" were not tested. Check the token, or expect that error under json`,
+    warning: `the node did not recognise the token of "${identity}" and said ${refusalText(refusal)}, so the rights of "${identity}" were not tested. Check the token. If that error is meant, expect it under json`,
   };
 }
 
@@ -60,6 +60,6 @@ export function evaluateErrorInBody({ spec, step }: StepCall, { request, http }:
   const error = replies.map(errorIn).find(Boolean);
   if (error === undefined) return MET;
   return metWithWarning(
-    `the status is ${http.status}, but the body reports the error ${quote(error)}. Correct the request, or expect that error under json`,
+    `the status is ${http.status}, but the body reports the error ${quote(error)}. Remove its cause. If that error is meant, expect it under json`,
   );
 }

@@ -97,9 +97,13 @@ function bodyOf(args: readonly Argument[], input: Word | undefined, start: numbe
   if (body === undefined) throw new CommandError(start, 'the command has no -d; each line but the last must end with a backslash');
   if (second !== undefined) throw new CommandError(second.offset, 'the command has two bodies; keep one');
   const method = args.findLast(({ name }) => name === 'request');
-  if (method !== undefined && method.text.toUpperCase() !== 'POST') throw new CommandError(method.offset, 'a chat is a POST; remove -X');
+  if (method !== undefined && method.text.toUpperCase() !== 'POST')
+    throw new CommandError(method.offset, 'a chat is a POST; if the application sends one, remove -X');
   if (method !== undefined && method.text !== 'POST')
-    warn(method.offset, 'nodes reject a method in lower case, but the spec sends POST; write -X POST');
+    warn(
+      method.offset,
+      'nodes reject a method in lower case, but the spec sends POST; have the application send POST, and then write -X POST',
+    );
   if (body.text === '@-' && input !== undefined) {
     if (body.name === 'data-raw') warn(body.offset, '--data-raw sends the text @-, but the spec sends the here-document; use -d');
     return input;

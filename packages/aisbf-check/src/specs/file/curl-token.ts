@@ -51,12 +51,16 @@ function mistakeInAuthorization(value: string): string | undefined {
 /** Warns if a curl command sends its token in a wrong form. The spec sends the token correctly, so it would hide that mistake. */
 export function warnOfCredentials(credentials: readonly Credential[], warn: WarnAt): void {
   const warnOfForm = ({ offset }: Credential, mistake: string): void =>
-    warn(offset, `${mistake}. The spec does not repeat this mistake; send "Authorization: Bearer $TOKEN"`, 'token-form');
+    warn(
+      offset,
+      `${mistake}. The spec does not repeat this mistake; the application must send "Authorization: Bearer $TOKEN"`,
+      'token-form',
+    );
   const [authorization, second] = credentials.filter(isAuthorization);
   const mistake = authorization && mistakeInAuthorization(authorization.text);
   if (authorization !== undefined && mistake !== undefined) warnOfForm(authorization, mistake);
   if (second !== undefined && second.text !== authorization?.text)
-    warn(second.offset, 'nodes read only the first Authorization header; keep one');
+    warn(second.offset, 'nodes read only the first Authorization header; have the application send one, and keep that one');
   for (const credential of credentials) {
     if (holdsToken(credential) || (authorization === undefined && isMisplacedToken(credential))) {
       if (authorization === undefined) warnOfForm(credential, `nodes do not read ${describe(credential)}, and return 401`);

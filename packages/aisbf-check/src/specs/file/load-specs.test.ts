@@ -182,7 +182,10 @@ describe('a chat from a file', () => {
     [`{"body": ${logged}}`, '1:1 not a chat request; keep only the request that is under "body"'],
     ['{"log": {"entries": []}}', '1:1 not a chat request; it is a HAR file'],
     ['{"choices": []}', '1:1 not a chat request; it is a response'],
-    [logged.replace('rotation:agent', 'gpt-4o'), '2:12 model names no route'],
+    [
+      logged.replace('rotation:agent', 'gpt-4o'),
+      '2:12 model names no route; the application must send rotation/ID or PROVIDER/MODEL. Only if',
+    ],
     [logged.replace('"role"', '"rol"'), '4:5 messages[0].role is missing'],
     [logged.replace('{', '{"api_key": "sk-1",'), '1:13 api_key may hold a credential'],
     ['{"model": "a/b", "messages": [{"role": "user", "content": {"file": "a.yaml"}}]}', '1:59 messages[0].content cannot be a map'],

@@ -28,6 +28,10 @@ const requestSchema = chatSchema
 /** Some libraries log their own options beside the fields of the request. */
 const CREDENTIAL_KEY = /^(api[-_]?key|authorization|(extra_|default_)?headers)$/i;
 
+/** A model beside `file` would turn the spec green, while nodes still refuse the application's request. */
+const NO_ROUTE =
+  'names no route; the application must send rotation/ID or PROVIDER/MODEL. Only if its path or a proxy supplies the route, write that route as model beside file';
+
 const literalFields = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).map(([key, value]) => [escapeVariables(key), literal(value)]));
 
@@ -58,7 +62,7 @@ function fieldsOf(file: DataFile | undefined, overridden: readonly string[], pat
   if (credential !== undefined) return file.fail([credential], 'may hold a credential; remove it, and name an identity with as');
   const isNamedByPath = typeof sent['model'] === 'string' && routeInPath(path, sent['model']) !== undefined;
   if (!overridden.includes('model') && !isNamedByPath && !modelNameSchema.safeParse(sent['model']).success)
-    return file.fail(['model'], 'names no route; add model beside file, such as rotation/ID or PROVIDER/MODEL');
+    return file.fail(['model'], NO_ROUTE);
   const fields = file.read(requestSchema, sent);
   return fields && literalFields(fields);
 }

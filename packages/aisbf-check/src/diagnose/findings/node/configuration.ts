@@ -149,7 +149,7 @@ export const notAsDeclared = {
     'spec-no-match': {
       title: 'Spec "{item}": {projection} matches nothing in the response',
       fix: null,
-      firstCheck: 'Compare `project` of the spec "{item}" with the response of one node. Either may be wrong.',
+      firstCheck: 'Compare `project` of the spec "{item}" with the response of one node. Change the spec only if that response is right.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -160,7 +160,7 @@ export const everyNodeSlow = {
   symptom: null,
   fix: null,
   firstCheck:
-    "Time one chat on a node's own machine, and one request to a provider's endpoint from there: which is slow, the link from here, a shared store (MySQL, Redis) or the providers? If the models are that slow, raise expect.maxLatencyMs.",
+    "Time one chat on a node's own machine, and one request to a provider's endpoint from there: which is slow, the link from here, a shared store (MySQL, Redis) or the providers? If the models are that slow and your application can wait, raise expect.maxLatencyMs.",
   detect: {
     component: 'cluster',
     codes: ['too-slow'],
