@@ -33,9 +33,10 @@ export function brokenAdviceRules({ view, document: { findings, remarks = [] } }
   if (failures.length === 0 || allow.includes('harm')) return [];
   const repeats = view.cells.flatMap((testCase) => (testCase.verdict.status === 'pass' ? [] : (repeatCommand(testCase, view) ?? [])));
   const commands = [...findings.map(({ next }) => next), ...repeats];
-  const nodesIn = (sentence: RegExp) => sentence.exec(findings[0]?.firstCheck ?? remarks.join('\n'))?.[1]?.split(/, | and /) ?? [];
-  const nodesToRepair = nodesIn(/, so repair (.+?) first/);
-  const warnedNodes = [...nodesToRepair, ...nodesIn(/has completed a chat on (.+?)\. To end the risk/)];
+  const namesIn = (sentence: RegExp) => sentence.exec(findings[0]?.firstCheck ?? remarks.join('\n'))?.[1]?.split(/, | and /) ?? [];
+  const nodesToRepair = [...namesIn(/, so repair (.+?) first/), ...namesIn(/Repair (?!the cause)([^.]+?) first, and then enable/)];
+  const providersInCooldown = namesIn(/This run has put (.+?) into cooldown/);
+  const warnedNodes = [...nodesToRepair, ...namesIn(/has completed a chat on (.+?)\. To end the risk/)];
   const suspects = findings.flatMap(({ culprits }) => culprits).map(({ level }) => level);
   const needlessRepairs = nodesToRepair
     .filter((node) => !suspects.includes(node))
@@ -47,9 +48,11 @@ export function brokenAdviceRules({ view, document: { findings, remarks = [] } }
     const urls = [nodes.find(({ id }) => id === node)?.url, entry?.url];
     const sendsChat = (command: string): boolean =>
       urls.some((url) => command.includes(`${url}/`)) && overProvider.some(({ model }) => command.includes(model));
+    // Enabling a provider on every node also clears the failures that each node counts.
+    const isWarned = warnedNodes.includes(node) || providers.every((provider) => providersInCooldown.includes(provider));
     return [
       ...(commands.some(sendsChat) ? [`offers a chat over ${providers.join()}, which has failed on ${node}`] : []),
-      ...(workingNodes.length > 0 && !warnedNodes.includes(node) ? [`does not warn of the failure that ${node} still counts`] : []),
+      ...(workingNodes.length > 0 && !isWarned ? [`does not warn of the failure that ${node} still counts`] : []),
     ];
   });
   const offersRun = warnedNodes.length > 0 && commands.some((command) => /aisbf-check (diagnose|gate|replay)/.test(command));

@@ -3,6 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { eventsIn } from '../../../../tools/corpus/pack.js';
 import { diagnosed, named } from '../../testing/stored/diagnosed.js';
+import { type Edit, http, patched, taking } from '../../testing/stored/edits.js';
 import { allChecks } from '../checks/registry.js';
 import { exportRecord } from '../cli/export/export-record.js';
 import { publicWords } from '../cli/export/public-words.js';
@@ -12,13 +13,84 @@ import { recordOf } from '../record/reader.js';
 import { renderShort } from '../report/short.js';
 import { renderTerminal } from '../report/terminal.js';
 import { assess } from '../run/assess.js';
+import { cooldownWarningOf, withoutCooldownWarning } from './phrases/safe-commands.js';
 
-function recordNamed(name: string) {
+function recordNamed(name: string, edit?: Edit) {
   const file = new URL(`../../../../fixtures/records/${name}.ndjson.gz`, import.meta.url);
-  return recordOf(eventsIn(gunzipSync(readFileSync(file)).toString()));
+  const record = recordOf(eventsIn(gunzipSync(readFileSync(file)).toString()));
+  return edit === undefined ? record : { ...record, observations: record.observations.map((one) => ({ ...one, ...edit(one) })) };
 }
 
-const findingsOf = (name: string) => diagnosed(recordNamed(name)).findings;
+const findingsOf = (name: string, edit?: Edit) => diagnosed(recordNamed(name, edit)).findings;
+
+const rewording = (words: string | RegExp, others: string): Edit =>
+  patched(http({ chat: true }), ({ body }) => ({ body: body.replaceAll(words, others) }));
+
+describe('a provider that rejects every chat with 400', () => {
+  const EXPIRED = 'This API key has expired. Create a new one.';
+
+  test('is said to reject the key if that has expired', () => {
+    expect(findingsOf('expired-key')).toMatchObject([{ title: 'Provider beta rejects the API key of every node', fix: 'credentials' }]);
+  });
+
+  test.each(['Your trial has expired.', 'This exceeds the maximum context length.', 'Blocked by our content policy.'])(
+    'leads to what nodes supply, and not to the request, if it says: %s',
+    (words) => {
+      const [finding] = findingsOf('expired-key', rewording(EXPIRED, words));
+      expect(finding?.firstCheck).toContain('what nodes supply: the key, the model and added fields');
+      expect(finding?.firstCheck).not.toMatch(/Compare the (request|size|prompt)/);
+    },
+  );
+});
+
+test('a request that alone is rejected leads to that request', () => {
+  const rejected = findingsOf('request-too-large', rewording(/413 - [^"]*/g, '400 - Invalid messages.'));
+  expect(rejected).toMatchObject([{ firstCheck: expect.stringMatching(/^Compare the request with/) }]);
+  expect(findingsOf('request-too-large')).toMatchObject([{ firstCheck: expect.stringMatching(/^Compare the size of the request/) }]);
+});
+
+test.each([
+  ['expired-key', false],
+  ['request-too-large', true],
+])('the finding of %s says that the run has started a cooldown', (name, countsFailures) => {
+  const { view, findings } = diagnosed(recordNamed(name));
+  const { firstCheck } = findings[0] ?? expect.unreachable();
+  expect(firstCheck).toMatch(/This run has put beta into cooldown on all nodes\. .*end-a-cooldown/);
+  expect(firstCheck).not.toMatch(/Another failing run|restart/);
+  expect(withoutCooldownWarning(view, firstCheck)).not.toContain('cooldown');
+  // `replay` asks before it runs only while a further failure can do harm.
+  expect(cooldownWarningOf(view, findings) !== undefined).toBe(countsFailures);
+});
+
+describe('a node that is starved of CPU', () => {
+  test('is not blamed on new connections, because most reads on kept ones were slow too', () => {
+    expect(findingsOf('starved-node')).toMatchObject([
+      { title: 'aisbf-2 responds too slowly from here', severity: 'error', firstCheck: expect.not.stringContaining('DNS') },
+    ]);
+  });
+
+  test('would be, if those reads were quick', () => {
+    const quick = taking(
+      (request, stored) => http({ node: 'aisbf-2', method: 'GET' })(request, stored) && !('fresh' in request && request.fresh),
+      20,
+    );
+    expect(findingsOf('starved-node', quick)[0]?.title).toBe('aisbf-2 responds too slowly on each new connection');
+  });
+
+  test('is called late by a spec that gets right replies', () => {
+    expect(findingsOf('late-node')).toMatchObject([
+      {
+        title: 'Spec "the bot knows the return policy" fails on aisbf-2 with a late response',
+        firstCheck: expect.stringContaining('7640 ms, and the spec allows 4000 ms'),
+      },
+    ]);
+  });
+
+  test('is not called late if its replies are wrong too', () => {
+    const wrong = patched(http({ node: 'aisbf-2', chat: true }), ({ body }) => ({ body: body.replaceAll('30 days', 'no idea') }));
+    expect(findingsOf('late-node', wrong)).toMatchObject([{ title: 'Spec "the bot knows the return policy" fails on aisbf-2' }]);
+  });
+});
 
 test('a member that is only late is called late, with its time', () => {
   expect(findingsOf('late-member')).toMatchObject([

@@ -134,7 +134,7 @@ const TABLE = [
     id: 'credentials',
     http: [401],
     openAi: ['invalid_api_key', 'authentication_error'],
-    words: /(invalid|incorrect|expired)[_ ](x-)?api[_ -]key|API key (required|not valid)/i,
+    words: /(invalid|incorrect|expired)[_ ](x-)?api[_ -]key|API key (required|not valid)|API[_ -]key (has |is )?expired/i,
   },
   {
     id: 'forbidden',

@@ -1,6 +1,6 @@
 import { mapValues, pick } from 'es-toolkit';
 import { describeFinding } from '../diagnose/claims/describe-finding.js';
-import { cooldownWarningOf } from '../diagnose/phrases/safe-commands.js';
+import { cooldownNoteOf } from '../diagnose/phrases/safe-commands.js';
 import { suspectNames } from '../diagnose/phrases/suspect-names.js';
 import type { Finding, Suspect } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
@@ -49,7 +49,7 @@ function textsFromTemplates(finding: Finding, suspects: readonly Suspect[], { or
   };
   const values = mapValues(wording.values, (value) => (isSafe(value) ? value : TEXT_REMOVED));
   const texts = pick(describeFinding({ ...wording, values }, suspects), ['title', 'likely', 'firstCheck']);
-  const warning = cooldownWarningOf(shareable.view, original.document.findings);
+  const warning = cooldownNoteOf(shareable.view, original.document.findings);
   return warning === undefined ? texts : { ...texts, firstCheck: `${texts.firstCheck} ${warning}` };
 }
 

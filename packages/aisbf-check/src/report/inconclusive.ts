@@ -38,7 +38,8 @@ export const SPEC_HINTS: Readonly<Record<string, string>> = {
   'only-comments': 'Under require: [specs], each file needs a spec. Restore one, with skip: REASON if it must not run, or remove the file.',
   'endpoint-may-harm': `${HARMLESS_HINTS['endpoint-may-harm']}, or send it anyway with --allow harm.`,
   'slow-pattern': 'Simplify that regular expression.',
-  'not-in-response': 'The responses of this route cannot show it. If your application does not rely on it, remove that expectation from the spec.',
+  'not-in-response':
+    'The responses of this route cannot show it. If your application does not rely on it, remove that expectation from the spec.',
 };
 
 /** A retry is suggested only if the cause is temporary. */

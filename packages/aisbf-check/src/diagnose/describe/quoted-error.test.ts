@@ -69,6 +69,11 @@ it.each([
   ["Error code: 429 - {'error': {'message': 'no', 'code': 'insufficient_quota'}}", 'quota'],
   ['Error code: 400 - {"error":{"code":"context_length_exceeded"}}', 'too-large'],
   ['Error code: 418 - tea', undefined],
+  ['Error code: 400 - API key expired. Please renew the API key.', 'credentials'],
+  ['Error code: 403 - This API key has expired.', 'credentials'],
+  ['Error code: 403 - The trial of this API key has ended, and your plan has expired.', 'forbidden'],
+  ['Error code: 400 - Your trial has expired. Add an API key with credit.', 'bad-request'],
+  ['Error code: 504 - Deadline expired before the operation could complete.', 'timeout'],
   ['Error code: 429 - You exceeded your current quota. Limit: requests per minute. Please retry in 21s.', 'rate-limit'],
   ['Error code: 429 - You exceeded your current quota, please check your plan and billing details.', 'quota'],
   ['Error code: 511 - Network Authentication Required', 'proxy'],
@@ -90,7 +95,7 @@ it('an unknown error gets its quote and the log to read, and nothing else', () =
   const [finding] = findingsWith('Error code: 418 - short and stout', ['alice-home']);
   expect(finding).toMatchObject({
     fix: null,
-    firstCheck: expect.stringMatching(/^Look for the quoted error in the log of [\w -]+\.$/),
+    firstCheck: expect.stringMatching(/^Look for the quoted error in the log of [\w -]+\. This run has put alice-home into cooldown/),
     evidence: { quote: expect.stringContaining('short and stout') },
   });
   expect(finding).not.toHaveProperty('likely');

@@ -6,7 +6,8 @@ import { casesWithIds, didNotPass, groupedBy, isFailedCase, unique } from '../..
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
 import type { FactorName, Fix } from '../../model/finding.js';
-import { reachableProvidersOf } from '../facts/chats.js';
+import { isDeclaredChat } from '../facts/built-in-rejections.js';
+import { errorKeyOf, reachableProvidersOf } from '../facts/chats.js';
 import { droppedFieldsNamedIn } from '../facts/dropped-fields.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 import { configuredNames } from '../facts/node-listings.js';
@@ -14,7 +15,14 @@ import { failedCallsTo } from '../facts/provider-calls.js';
 import { isWrongSettingRuledOut } from '../facts/responding-providers.js';
 import { hasError } from '../facts/spec-cases.js';
 import { errorFieldsOf, errorTextOf, majorityErrorClass, unsentFieldOf } from '../facts/stated-error.js';
-import { droppedFieldAdvice, droppedFieldFact, ERROR_ADVICE, type Parties } from '../phrases/error-advice.js';
+import {
+  droppedFieldAdvice,
+  droppedFieldFact,
+  ERROR_ADVICE,
+  type Parties,
+  plainChatAdvice,
+  REQUEST_ERRORS,
+} from '../phrases/error-advice.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import { suspectsOf } from '../resolve/claim-helpers.js';
@@ -31,6 +39,8 @@ interface QuotedError {
   readonly parties: Parties;
   readonly isRelayed: boolean;
   readonly isRuledOut?: boolean;
+  /** True if the provider gave a built-in chat the same error. */
+  readonly hitsPlainChat?: boolean;
   /** The fields that the error names, and that nodes drop from the request. */
   readonly droppedFields?: readonly string[];
   /** True if most responses give no reason, so that they change no advice. */
@@ -118,6 +128,12 @@ const FACTOR_OF_AUTHOR: Readonly<Partial<Record<Author, FactorName>>> = {
   proxy: 'node',
 };
 
+function hitsPlainChat(view: RunView, errors: readonly ExchangeWithResponse[]): boolean {
+  const calls = unique(errors.flatMap(reachableProvidersOf)).flatMap((provider) => failedCallsTo(view, provider));
+  const keys = new Set(errors.map(errorKeyOf));
+  return calls.some((call) => !isDeclaredChat(call) && keys.has(errorKeyOf(call)));
+}
+
 function errorOfResponses(view: RunView, claim: Claim): QuotedError | undefined {
   const { adviceFits = 'any', finding } = claim;
   // Where the cause is proven, the errors of other components are only its effects.
@@ -140,6 +156,7 @@ function errorOfResponses(view: RunView, claim: Claim): QuotedError | undefined 
     fact: `responses: ${quoteResponses(majority === undefined ? errors : responses)}`,
     parties: partiesOf(view, id, errors, suspectsOf(claim, 'node')[0]),
     isRelayed: areRelayed(id, errors),
+    hitsPlainChat: REQUEST_ERRORS.includes(id) && hitsPlainChat(view, errors),
     droppedFields: droppedFieldsNamedIn(view, errors),
     isRuledOut: finding.culprits.every(({ factor }) => factor === 'provider') && isWrongSettingRuledOut(view, errors),
   };
@@ -164,7 +181,7 @@ function errorOfStore(view: RunView, { finding, restsOn, explains }: Claim): Quo
 }
 
 function adviceFor(
-  { errorClass, parties, isRelayed, isRuledOut, droppedFields = [] }: QuotedError,
+  { errorClass, parties, isRelayed, isRuledOut, hitsPlainChat, droppedFields = [] }: QuotedError,
   fix: Fix | null,
 ): Pick<Claim['finding'], 'firstCheck' | 'likely' | 'fix'> {
   // That the infrastructure needs the fix follows from where requests fail. Every other fix is a statement about why.
@@ -175,6 +192,7 @@ function adviceFor(
       fix: fixByPlace,
     };
   if (droppedFields.length > 0) return { firstCheck: droppedFieldAdvice(joinAllNames(droppedFields)), fix: fixByPlace };
+  if (hitsPlainChat) return { firstCheck: plainChatAdvice(parties), fix: fixByPlace };
   if (errorClass === 'unknown')
     return { firstCheck: `Look for the quoted error in the log of ${isRelayed ? parties.caller : parties.reporter}.`, fix: fixByPlace };
   const { firstCheck, likely, isInfrastructure, isAboutRequest } = ERROR_ADVICE[errorClass];

@@ -16,7 +16,9 @@ const isRefusedPreflight = ({ request, http }: ExchangeWithResponse): boolean =>
 function preflightAdvice(refusals: readonly ExchangeWithResponse[]): string {
   const advice =
     'Have the balancer answer OPTIONS requests itself, with the CORS headers and before any login. A browser sends its preflight without a token, and nodes demand one while auth.enabled is true.';
-  return refusals.some(({ request }) => request.to.kind === 'node') ? `${advice} If browsers call only the balancer, give this spec \`on: balancer\`.` : advice;
+  return refusals.some(({ request }) => request.to.kind === 'node')
+    ? `${advice} If browsers call only the balancer, give this spec \`on: balancer\`.`
+    : advice;
 }
 
 /** Returns the first check if all requests of a claim are refused preflights or blocked prompts, which have advice of their own. */

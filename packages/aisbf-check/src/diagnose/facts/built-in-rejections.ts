@@ -13,7 +13,7 @@ import { modelAt, provenResponderOf } from './provider-models.js';
 // A provider may reject the run's built-in chats and still serve the application, for example behind a gateway that enforces a topic.
 
 /** True if a spec or an entry of `routes` sends the chat. Every other chat is a built-in one. */
-const isDeclaredChat = ({ request: { step, chat } }: Exchange): boolean => step !== undefined || chat?.declared !== undefined;
+export const isDeclaredChat = ({ request: { step, chat } }: Exchange): boolean => step !== undefined || chat?.declared !== undefined;
 
 /** True if every rotation of the chat prefers other members, so that the provider is called only when they fail. */
 function isSpareIn(view: RunView, provider: string, chat: Exchange): boolean {

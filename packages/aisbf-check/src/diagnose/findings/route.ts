@@ -231,17 +231,20 @@ export const routeExpectationFails = {
   symptom: null,
   fix: null,
   isStockAdvice: true,
-  firstCheck: 'Compare the received response with `expect` of {suspect} in the cluster file. Change `expect` only if your application accepts this response.',
+  firstCheck:
+    'Compare the received response with `expect` of {suspect} in the cluster file. Change `expect` only if your application accepts this response.',
   variants: {
     limit: {
       title: 'Route {suspect} exceeds its limit of {name}',
       fix: 'route-policy',
-      firstCheck: 'Give {suspect} a model that stays within the limit. Raise its expect.{key} in the cluster file only if your application accepts more.',
+      firstCheck:
+        'Give {suspect} a model that stays within the limit. Raise its expect.{key} in the cluster file only if your application accepts more.',
     },
     member: {
       title: 'Route {suspect} misses its {key} with {members}',
       fix: 'route-policy',
-      firstCheck: 'Replace {members} in the rotation, or lower the weight. If your application accepts such a reply, change `expect` of {suspect}.',
+      firstCheck:
+        'Replace {members} in the rotation, or lower the weight. If your application accepts such a reply, change `expect` of {suspect}.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -42,7 +42,8 @@ export const specFails = {
     'token-scope': TOKEN_SCOPE,
     timestamp: {
       title: failsWith('on a timestamp'),
-      firstCheck: 'Healthy nodes respond at different times too. If your application does not rely on that timestamp, leave it out of the comparison.',
+      firstCheck:
+        'Healthy nodes respond at different times too. If your application does not rely on that timestamp, leave it out of the comparison.',
     },
     varies: {
       title: { one: 'Spec "{name}" fails intermittently', several: 'Several specs fail intermittently' },
@@ -63,7 +64,8 @@ export const specUnclear = {
   layer: null,
   symptom: null,
   fix: null,
-  firstCheck: 'Compare that line with what your application sends and needs. If the line is wrong, correct it, or make its intent explicit.',
+  firstCheck:
+    'Compare that line with what your application sends and needs. If the line is wrong, correct it, or make its intent explicit.',
   variants: {
     'token-form': {
       title: '{place} has a token in a form that nodes reject',
@@ -127,6 +129,11 @@ export const specFailsOnComponent = {
       layer: null,
       fix: null,
       firstCheck: 'Compare the route on {suspects}, and the network path to its providers, with a node on which the spec passes.',
+    },
+    'late-on-node': {
+      title: '{specsFailWhere} with a late response',
+      firstCheck:
+        'A response took {ms} ms, and the spec allows {maxMs} ms. Compare the CPU and memory of {suspects} with a node on which the spec passes. Then time the connections from there to MySQL, Redis and the providers.',
     },
     balancer: {
       title: '{specsFail} through the balancer',

@@ -39,6 +39,15 @@ export const droppedFieldFact = (fields: string): string =>
 export const droppedFieldAdvice = (fields: string): string =>
   `Nodes drop ${fields} before they call the provider, so the application cannot supply it. Give the route a model or mode that works without it, or call the provider directly.`;
 
+/** These errors seem to be about the request. If a plain chat gets one too, no change of a spec's request can avoid it. */
+export const REQUEST_ERRORS: readonly string[] = ['bad-request', 'too-large', 'content-policy'] satisfies QuotedErrorClass[];
+
+export function plainChatAdvice({ param, unsentField }: Parties): string {
+  const field = unsentField === undefined ? '' : ` The error names ${unsentField}, which the request does not contain.`;
+  const named = field === '' && param !== undefined ? ` The error names the parameter ${param}.` : field;
+  return `The run's own plain chat gets this error, so check what nodes supply: the key, the model and added fields. For a shared provider, look in providers.json and rotations.json.${named}`;
+}
+
 export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   tokenizer: {
     name: 'a tokenizer error',

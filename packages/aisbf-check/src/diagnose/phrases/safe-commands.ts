@@ -1,10 +1,11 @@
-import { partition, uniq } from 'es-toolkit';
+import { difference, partition, uniq } from 'es-toolkit';
 import type { RunView } from '../../judge/run-view.js';
 import { wasCompressed } from '../../model/compression.js';
 import type { Finding } from '../../model/finding.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { countedFailuresOf, isSafeToSendByHand } from '../facts/cooldown-risk.js';
 import { commentOnFirstFailure } from '../facts/expected-status.js';
+import { ownCooldownsOf } from '../facts/own-cooldowns.js';
 import { strayErrorsOf } from '../facts/stray-errors.js';
 import { type CurlOptions, curlCommandFor } from './curl.js';
 import { EXPLAIN_ENABLING, rerunDiagnoseCommand, type Selection } from './follow-up.js';
@@ -18,35 +19,63 @@ const MAX_NEXT_LENGTH = 1_500;
 type Suspecting = readonly Pick<Finding, 'culprits'>[];
 
 /** Divides the nodes that still count a failed chat by whether a finding suspects them. Only a suspect has something to repair. */
-export function nodesWithCountedFailures(view: RunView, findings: Suspecting) {
+export function nodesWithCountedFailures(view: RunView, findings: Suspecting, failures = countedFailuresOf(view)) {
   const suspects = findings.flatMap(({ culprits }) => culprits).filter(({ factor }) => factor === 'node');
-  const nodes = uniq(countedFailuresOf(view).map(({ node }) => node)).toSorted();
+  const nodes = uniq(failures.map(({ node }) => node)).toSorted();
   const [suspected, others] = partition(nodes, (node) => suspects.some(({ level }) => level === node));
   return { suspected, others };
 }
 
+const providersInOwnCooldown = (view: RunView): readonly string[] => ownCooldownsOf(view).map(({ provider }) => provider);
+
+/** A cooldown that this run has started is a fact, and no risk of another run. */
+const failuresAtRisk = (view: RunView) =>
+  countedFailuresOf(view).filter(({ provider = '' }) => !providersInOwnCooldown(view).includes(provider));
+
 const providersAtRisk = (view: RunView): readonly string[] =>
-  uniq(countedFailuresOf(view).flatMap(({ provider }) => provider ?? [])).toSorted();
+  uniq(failuresAtRisk(view).flatMap(({ provider }) => provider ?? [])).toSorted();
 
 const riskText = (view: RunView): string =>
   `Another failing run can put ${joinAllNames(providersAtRisk(view)) || 'a provider'} into cooldown on all nodes`;
 
-/** Returns what must happen before another run, or undefined if that run is safe. */
-export function cooldownWarningOf(view: RunView, findings: Suspecting): string | undefined {
-  const { suspected, others } = nodesWithCountedFailures(view, findings);
-  if (suspected.length + others.length === 0) return undefined;
+const startedText = (view: RunView): string => `This run has put ${joinAllNames(providersInOwnCooldown(view))} into cooldown on all nodes`;
+
+function startedSentences(view: RunView, findings: Suspecting): readonly string[] {
+  const providers = providersInOwnCooldown(view);
+  if (providers.length === 0) return [];
+  const { suspected } = nodesWithCountedFailures(view, findings, difference(countedFailuresOf(view), failuresAtRisk(view)));
+  const provider = providers.length > 1 ? 'each provider' : 'the provider';
+  const repair = `Repair ${joinAllNames(suspected) || 'the cause'} first`;
+  return [`${startedText(view)}.`, `${repair}, and then enable ${provider} on every node (${EXPLAIN_ENABLING}).`];
+}
+
+function riskSentences(view: RunView, findings: Suspecting): readonly string[] {
+  const { suspected, others } = nodesWithCountedFailures(view, findings, failuresAtRisk(view));
+  if (suspected.length + others.length === 0) return [];
   const risk = suspected.length === 0 ? `${riskText(view)}.` : `${riskText(view)}, so repair ${joinAllNames(suspected)} first.`;
   const provider = providersAtRisk(view).length > 1 ? 'each provider' : 'the provider';
   const lasts = suspected.length === 0 ? 'lasts' : 'also lasts';
   const duration = others.length === 0 ? [] : [`That risk ${lasts} until ${provider} has completed a chat on ${joinAllNames(others)}.`];
   const nodes = suspected.length + others.length > 1 ? 'those nodes' : 'that node';
-  const areAllStray = countedFailuresOf(view).every(({ chat }) => strayErrorsOf(view).some((error) => error.chat === chat));
+  const areAllStray = failuresAtRisk(view).every(({ chat }) => strayErrorsOf(view).some((error) => error.chat === chat));
   const orRestart = areAllStray ? '' : `, or restart ${nodes}`;
-  return [risk, ...duration, `To end the risk at once, enable ${provider} on ${nodes} (${EXPLAIN_ENABLING})${orRestart}.`].join(' ');
+  return [risk, ...duration, `To end the risk at once, enable ${provider} on ${nodes} (${EXPLAIN_ENABLING})${orRestart}.`];
 }
 
-/** The warning stands at the end of a first check. */
-export const withoutCooldownWarning = (view: RunView, firstCheck: string): string => firstCheck.split(riskText(view), 1).join().trim();
+/** Says which cooldowns this run has started, and which another run can start. It is undefined if there are none. */
+export const cooldownNoteOf = (view: RunView, findings: Suspecting): string | undefined =>
+  [...startedSentences(view, findings), ...riskSentences(view, findings)].join(' ') || undefined;
+
+/** Returns what must happen before another run, or undefined if that run is safe. */
+export const cooldownWarningOf = (view: RunView, findings: Suspecting): string | undefined =>
+  countedFailuresOf(view).length === 0 ? undefined : cooldownNoteOf(view, findings);
+
+/** The note on cooldowns stands at the end of a first check. */
+export const withoutCooldownWarning = (view: RunView, firstCheck: string): string =>
+  firstCheck
+    .split(ownCooldownsOf(view).length > 0 ? startedText(view) : riskText(view), 1)
+    .join()
+    .trim();
 
 /** Such a lab's ports are closed when its report is read, and the lab that a command starts in its place has no failures yet. */
 export const isOfEndedLab = (view: RunView): boolean => view.ctx.cluster.lab?.endsWithCommand === true;

@@ -1,5 +1,5 @@
 import { maxBy } from 'es-toolkit';
-import { dataNumber, failsWith, groupedBy, unique } from '../../judge/result-queries.js';
+import { dataNumber, failsWith, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { mayPrecedeCall } from '../claims/unproven-call.js';
@@ -16,7 +16,7 @@ import type { Clue } from './clue.js';
 import { cacheFacts, expectationFacts, providerFacts, repeatFacts } from './failure-facts.js';
 import type { FailureScope } from './failure-scope.js';
 import { nextCommand } from './next-command.js';
-import { failsSometimes } from './repeat-counts.js';
+import { attemptsOf, failsSometimes } from './repeat-counts.js';
 import { cluesInResponse, cluesInResponseOrRequest } from './response-clues.js';
 import { sameTextClue, sameTextOf } from './same-text.js';
 import { hasWrongReply, possibleServingProviders } from './wrong-replies.js';
@@ -107,6 +107,8 @@ function specificVariantOf(view: RunView, failures: readonly JudgedCase[], { kin
   if (kind === 'provider-error' && failures.every(hasEmptyReply)) return 'empty-answer';
   const errors = failures.flatMap((failure) => decisiveExchange(view, failure) ?? []);
   if (kind === 'provider-error' && mayPrecedeCall(errors)) return 'no-response-quoted';
+  const isOnlyLate = attemptsOf(failures).filter(isFailedCase).every(failsWith('too-slow'));
+  if ((kind === 'node' || kind === 'may-vary') && isOnlyLate) return 'late-on-node';
   // If a node gets wrong replies and no errors, the advice points to its route and providers, and not to its database.
   if (kind === 'node' && failures.every((failure) => hasWrongReply(view, failure))) return 'wrong-replies';
   if (kind === 'provider' && failures.every(failsWith('too-slow'))) return 'late';

@@ -48,10 +48,11 @@ function delayIn(samples: readonly Sample[], controls: readonly Exchange[]): (De
 const readsOnOpenConnections = (exchanges: readonly Exchange[]) =>
   exchanges.filter(({ request }) => request.method === 'GET' && !request.fresh);
 
-/** Returns `slow-to-connect` if some read on an already open connection took less than half the delay. Otherwise the balancer is `slow` in general. */
+/** Returns `slow-to-connect` if most reads on already open connections took less than half the delay. Otherwise the balancer is `slow` in general. */
 function classifySlowness(exchanges: readonly Exchange[], delayMs: number): 'slow' | 'slow-to-connect' {
   const isQuick = (read: Exchange): boolean => 2 * netLengthMs(read) < delayMs - (read.distanceMs ?? 0);
-  return readsOnOpenConnections(exchanges).some(isQuick) ? 'slow-to-connect' : 'slow';
+  const reads = readsOnOpenConnections(exchanges);
+  return 2 * reads.filter(isQuick).length > reads.length ? 'slow-to-connect' : 'slow';
 }
 
 /** Returns what the distance costs a new connection, if the round trips of the handshake explain the delay. A slow balancer delays open connections too. */

@@ -22,6 +22,15 @@ export const SPEED_REQUESTS = CONFIRMATIONS + MIN_WAITS_IF_BUSY;
 /** Chats are excluded, because their duration depends on the provider. */
 const hasComparableDuration = ({ request, http }: Exchange): boolean => request.chat === undefined && http !== undefined;
 
+/** A node that is starved of CPU also has a few quick responses. So connecting is blamed only if most reads on kept connections were quick. */
+function delayOfNewConnections(reads: readonly Exchange[], delayMs: number) {
+  const durations = reads.filter(({ request }) => !request.fresh).map(netLengthMs);
+  const quick = durations.filter((readMs) => !isSlow(readMs, 'response') || isSlow(delayMs, 'response', readMs));
+  return 2 * quick.length > durations.length
+    ? ({ onNewConnections: true, delay: 'slow-to-connect' } as const)
+    : ({ delay: 'slow' } as const);
+}
+
 /** Returns a failure if even the node's quickest response is slow compared with the other nodes. */
 function slowResult(node: string, exchanges: readonly Exchange[], trafficByNode: Traffic): Result | undefined {
   const responses = exchanges.filter(hasComparableDuration);
@@ -38,10 +47,10 @@ function slowResult(node: string, exchanges: readonly Exchange[], trafficByNode:
   const slowness = generalSlowness ?? detectConstantSlowness(onNewConnections, othersOnNewConnections);
   if (slowness === undefined) return undefined;
   const { quickest, of, ms, othersMs, distanceMs } = slowness;
-  const isOnlySlowToConnect = generalSlowness === undefined;
-  const connectionNote = isOnlySlowToConnect ? ' on new connections' : '';
+  const isSeenOnNewConnections = generalSlowness === undefined;
+  const connectionNote = isSeenOnNewConnections ? ' on new connections' : '';
   const reason = `the fastest of ${of} responses from ${node}${connectionNote} took ${ms} ms; another node responds within ${othersMs} ms`;
-  const connectionData = isOnlySlowToConnect ? ({ onNewConnections: true, delay: 'slow-to-connect' } as const) : {};
+  const connectionData = isSeenOnNewConnections ? delayOfNewConnections(reads, ms) : {};
   const data = { ms, othersMs, ...omitUndefined({ distanceMs }), failed: of, of, ...connectionData };
   const evidence = quickest.map(({ request }) => request.key);
   return fail('too-slow', reason, evidence, data);

@@ -87,7 +87,8 @@ export const tokenUnknownEverywhere = {
     },
     deactivated: {
       title: 'The user account for {suspect} is deactivated in the database',
-      firstCheck: 'Find out who deactivated {owner}. Activate the user in the dashboard. If no application has that token, remove {suspect} from the cluster file.',
+      firstCheck:
+        'Find out who deactivated {owner}. Activate the user in the dashboard. If no application has that token, remove {suspect} from the cluster file.',
       detect: { component: 'identity', codes: ['user-deactivated'], explains: effectsOfDeactivation },
     },
     'all-deactivated': {

@@ -90,7 +90,7 @@ export const providerRejectsCalls = {
     request: {
       title: { one: 'Provider {suspect} rejects the request with {error}', several: '{suspects} reject the request with {error}' },
       fix: null,
-      firstCheck: 'Compare the request with what the quoted error from {suspects} requires.',
+      firstCheck: 'Compare the quoted error from {suspects} with what nodes supply: the key, the model and added fields.',
       adviceFits: [],
     },
     'built-in-chat': {
