@@ -12,6 +12,18 @@ const released = join(root, 'fixtures/released');
 /** Versions 0.1.1 to 0.1.5 wrote these folders. The night runs those of 0.1.0. */
 const SAMPLED_RELEASES = ['10939ff9', '96f4c70c', 'c1c22d8e', '01f04a9c', '64514955'];
 
+const WRONG_WEIGHT = { failure: /<failure .*No idea\..*<\/failure>/s, folder: '../aisbf', from: '"weight": 5', to: '"weight": 50' };
+/** This test replays a 401, so only another provider turns it green. */
+const REJECTED_KEY = {
+  failure: /<failure .*Incorrect API key.*<\/failure>/s,
+  folder: 'aisbf',
+  from: /north(.*?)big-a/gs,
+  to: 'south$1big-b',
+};
+
+/** Returns how a regression test fails, and the edit of rotations.json that turns it green. */
+const caseOf = (file: string) => (file.includes('/rejected-key/') ? REJECTED_KEY : WRONG_WEIGHT);
+
 /** Runs the files one after the other in one worker, which loads Vitest and the lab once. Returns the JUnit report of each file. */
 async function runVitest(cwd: string, files: readonly string[]) {
   const report = join(cwd, 'junit.xml');
@@ -68,14 +80,15 @@ export function testWrittenFolders(part: 'samples' | 'others'): void {
     beforeAll(async () => {
       broken = await runVitest(cwd, files);
       for (const file of files) {
-        const rotations = join(cwd, dirname(file), '../aisbf/rotations.json');
-        await writeFile(rotations, (await readFile(rotations, 'utf8')).replace('"weight": 5', '"weight": 50'));
+        const { folder, from, to } = caseOf(file);
+        const rotations = join(cwd, dirname(file), folder, 'rotations.json');
+        await writeFile(rotations, (await readFile(rotations, 'utf8')).replace(from, to));
       }
       repaired = await runVitest(cwd, files);
     });
 
     test.each(files)('%s fails until the files are repaired', (file) => {
-      expect(broken.reportOf(file)).toMatch(/<failure .*No idea\..*<\/failure>/s);
+      expect(broken.reportOf(file)).toMatch(caseOf(file).failure);
       expect(broken.exitCode).toBe(1);
       expectToPass(file, repaired);
     });

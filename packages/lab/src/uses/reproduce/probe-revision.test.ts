@@ -33,3 +33,12 @@ test.each([
 test('a record gets its own probes, unless they are older than those of version 0.1.4', () => {
   expect([undefined, 8, 9, 10, 11].map(revisionForRecord)).toEqual([10, 10, 9, 10, 11]);
 });
+
+test.each([
+  [{ stream: true as const }, true],
+  [{}, undefined],
+])('a replay that states its revision, with the request %j, lists replaced findings: %s', (stream, isListed) => {
+  const kind = { method: 'POST', path: '/', token: true, model: 'rotation/main', ...stream };
+  const replay = { responses: [{ status: 200 }], requests: [{ kind, turns: [0] }], probeRevision: 10 };
+  expect(withProbeRevision(replay).listsReplacedFindings).toBe(isListed);
+});
