@@ -10,7 +10,7 @@ import type { ReleaseModels } from './release-models.js';
 const DEFAULT_COOLDOWN_SECONDS = 300;
 
 /** A node that lacks autoselect.json copies one like this from its package. */
-const SHIPPED_AUTOSELECTS = {
+export const SHIPPED_AUTOSELECTS = {
   autoselect: { model_name: 'autoselect', description: '', selection_model: 'general', fallback: 'general', available_models: [] },
 };
 

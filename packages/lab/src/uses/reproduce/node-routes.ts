@@ -1,6 +1,7 @@
 import type { RunView } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
 import { difference, isEqual, keyBy, maxBy } from 'es-toolkit';
+import { SHIPPED_AUTOSELECTS } from '../../team-files/aisbf-config/lab-copy.js';
 import { listedModels, listedRotations, listingsOfNode, type NodeListings } from '../../team-files/run-record/recorded-listings.js';
 import { type LabSpec, type NodeRoutes, routesOfNode, type SpecAutoselect, type SpecProvider } from '../../topology/spec.js';
 import { memberNamed, unsharedMembers } from './listed-members.js';
@@ -66,6 +67,9 @@ export function preferredMember(spec: LabSpec, node: string, model: string): { p
   return member && { provider: member.provider, model: member.model };
 }
 
+/** A node without autoselect.json has AISBF's empty example, which is no route of the team. */
+const isShippedAutoselect = ({ id, choices }: SpecAutoselect): boolean => choices.length === 0 && Object.hasOwn(SHIPPED_AUTOSELECTS, id);
+
 /** Returns one line for each route in which a node differs, such as `n2 has rotation local with lite/fast (weight 1)`. */
 export function describeNodeRoutes(spec: LabSpec): readonly string[] {
   const contentsOf = ({ providers, rotations, autoselects }: Pick<LabSpec, Kind>) =>
@@ -75,9 +79,15 @@ export function describeNodeRoutes(spec: LabSpec): readonly string[] {
         ({ id, members }) =>
           [`rotation ${id}`, members.map((one) => `${one.provider}/${one.model} (weight ${one.weight})`).join(', ')] as const,
       ),
-      ...autoselects.map(
-        ({ id, choices, fallback = choices[0] }) => [`autoselect ${id}`, `${choices.join(', ')} (fallback ${fallback})`] as const,
-      ),
+      ...autoselects
+        .filter((autoselect) => !isShippedAutoselect(autoselect))
+        .map(
+          ({ id, choices, fallback = choices[0] }) =>
+            [
+              `autoselect ${id}`,
+              `${choices.join(', ') || 'no rotation'}${fallback === undefined ? '' : ` (fallback ${fallback})`}`,
+            ] as const,
+        ),
     ]);
   const usual = contentsOf(spec);
   return (spec.nodeRoutes ?? []).flatMap(({ node }) => {

@@ -1,0 +1,24 @@
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { labFrom } from './lab-file.js';
+import { describeNodeRoutes } from './node-routes.js';
+
+const folder = new URL('../../../../../fixtures/released/64514955/written/streamed-spec', import.meta.url);
+const { spec } = (await labFrom(fileURLToPath(folder))).shape ?? expect.unreachable();
+
+const linesWith = (id: string, choices: readonly string[]) =>
+  describeNodeRoutes({
+    ...spec,
+    nodeRoutes: [{ node: 'n1', autoselects: [...spec.autoselects, { id, selectionModel: 'north/big-a', choices, fallback: 'general' }] }],
+  });
+
+test("AISBF's empty autoselect is no route in which a node differs", () => {
+  expect(linesWith('autoselect', [])).toEqual([]);
+});
+
+test.each([
+  ['autoselect', ['smart'], 'n1 has autoselect autoselect with smart (fallback general)'],
+  ['support', [], 'n1 has autoselect support with no rotation (fallback general)'],
+])("a team's own autoselect %s with %j is one", (id, choices, line) => {
+  expect(linesWith(id, choices)).toEqual([line]);
+});
