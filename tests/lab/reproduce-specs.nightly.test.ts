@@ -1,6 +1,7 @@
-import { cp, readFile } from 'node:fs/promises';
+import { cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { mapValues, omit } from 'es-toolkit';
+import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { labOnFiles, readSpecs, runSpec } from '../../packages/lab/src/uses/reproduce/index.js';
@@ -36,20 +37,84 @@ test('writes a test for a large logged request that was held back because its ro
     { name: 'logged', as: 'ops', chat: { file: 'logged.json' } },
   ];
   await workspace.write('small.yaml', stringify({ nodes: nodes.slice(0, 1), identities, specs, allow: ['spends'] }));
-  await lab.upstreams.behave('beta', { kind: 'status', status: 401 });
+  await lab.upstreams.behave('beta', { kind: 'status', status: 503 });
   const gate = await workspace.runWith(lab.env, 'gate', '--quick', '--cluster', 'small.yaml', '--record', 'run.ndjson');
   await lab.reset();
   expect(gate.stdout, gate.stderr).toMatch(/✗ first.*2 specs: 1 failed/s);
 
   const config = [join(lab.node('aisbf-1').home, '.aisbf')];
   const { stdout, stderr } = await reproduce('--config', ...config);
-  expect(stdout, stderr).toMatch(/^REPLAYED .*the node dropped cache.*returns the recorded 401/s);
+  expect(stdout, stderr).toMatch(/^REPLAYED .*the node dropped cache.*returns the recorded 503/s);
 
   const recorded: unknown = JSON.parse(await readFile(join(workspace.folder, 'repro/regression.json'), 'utf8'));
   const specsOfTest = readSpecs(join(workspace.folder, 'repro'), 'regression.yaml');
   await using written = await startLab(labOnFiles({ config, from: workspace.folder, specs: specsOfTest, recorded, engine: 'native' }));
-  expect(await runSpec(written, 'logged')).toEqual({ status: 'failed', report: expect.stringMatching(/401.*dropped cache/s) });
+  expect(await runSpec(written, 'logged')).toEqual({ status: 'failed', report: expect.stringMatching(/503.*dropped cache/s) });
   expect(JSON.stringify((await written.upstreams.requests('beta')).map(({ body }) => body))).toContain('{{name}} a');
+});
+
+describe('a provider that rejects its key', () => {
+  const files = join(lab.node('aisbf-1').home, '.aisbf');
+  const specOn = (provider: string) => ({
+    name: provider,
+    as: 'ops',
+    chat: { model: `${provider}/chat-model`, prompt: `Which bird does ${provider} know?` },
+    expect: { content: 'heron' },
+  });
+
+  async function record(...providers: readonly string[]): Promise<void> {
+    const { nodes, identities } = parse(lab.clusterFile);
+    await workspace.write('key.yaml', stringify({ nodes: nodes.slice(0, 1), identities, specs: providers.map(specOn), allow: ['spends'] }));
+    const gate = await workspace.runWith(lab.env, 'gate', '--quick', '--cluster', 'key.yaml', '--record', 'run.ndjson');
+    await lab.reset();
+    expect(gate.exitCode, gate.stdout + gate.stderr).toBe(1);
+  }
+
+  async function reproduceInto(folder: string, config: string) {
+    const { exitCode, stdout } = await workspace.run('reproduce', 'run.ndjson', '--out', folder, '--config', config, '--json');
+    const result: unknown = JSON.parse(stdout);
+    return { exitCode, result };
+  }
+
+  const noTest = [expect.stringMatching(/^"beta": .*never has your keys.*aisbf-check replay$/)];
+
+  test('gets no test, and the reason points to replay', async () => {
+    await lab.upstreams.behave('beta', { kind: 'status', status: 401 });
+    await record('beta');
+    expect(await reproduceInto('only-key', files)).toMatchObject({ exitCode: 0, result: { outcome: 'replayed', test: null, noTest } });
+    expect(await readdir(workspace.folder)).not.toContain('only-key');
+  });
+
+  test('leaves another spec its test, which says what it can see', async () => {
+    await lab.upstreams.behave('beta', { kind: 'status', status: 401 });
+    await record('beta', 'gamma');
+    const edit = 'another provider, model or endpoint in place of "gamma/chat-model"';
+    expect(await reproduceInto('beside-key', files)).toMatchObject({
+      exitCode: 0,
+      result: { outcome: 'replayed', noTest, reactsTo: expect.arrayContaining([expect.stringContaining(edit)]) },
+    });
+    const written = await readFile(join(workspace.folder, 'beside-key/regression.test.ts'), 'utf8');
+    expect(written).toContain("const tested = [ 'gamma' ];");
+    expect(written.slice(0, written.indexOf('\nimport'))).toMatch(new RegExp(`${edit}.*sees no other repair`, 's'));
+    expect(await readFile(join(workspace.folder, 'beside-key/regression.json'), 'utf8')).not.toContain('"status": 401');
+  });
+
+  test('keeps the test if the files lack the key', async () => {
+    const node = lab.node('aisbf-1');
+    node.setup.put('no-key', (setup) => ({
+      ...setup,
+      providers: mapValues(setup.providers, (provider, id) =>
+        id === 'beta' ? { ...omit(provider, ['api_key']), api_key_required: true } : provider,
+      ),
+    }));
+    await node.restart();
+    await cp(files, join(workspace.folder, 'keyless'), { recursive: true });
+    await record('beta');
+    node.setup.drop('no-key');
+    await node.restart();
+    const { stdout, stderr } = await reproduce('--config', 'keyless');
+    expect(stdout, stderr).toMatch(/^REPRODUCED .*test it .*fails until your files avoid the failure/s);
+  });
 });
 
 test('follows an autoselect to the rotation that gave the recorded response', async () => {

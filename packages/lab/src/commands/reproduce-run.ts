@@ -16,9 +16,8 @@ import { optionsOf } from '../uses/reproduce/lab-file.js';
 import { minimiseReproduction } from '../uses/reproduce/minimise.js';
 import { describeNodeRoutes } from '../uses/reproduce/node-routes.js';
 import { receivedLines } from '../uses/reproduce/on-files/call-text.js';
-import { noTestLines } from '../uses/reproduce/on-files/check-text.js';
 import { reproduceOnFiles } from '../uses/reproduce/on-files/reproduce-on-files.js';
-import { EXPORT_ADVICE, onFilesLines } from '../uses/reproduce/on-files/result-text.js';
+import { EXPORT_ADVICE, onFilesLines, whyNoTest } from '../uses/reproduce/on-files/result-text.js';
 import { planReproduction, type ReproductionPlan } from '../uses/reproduce/plan-reproduction.js';
 import { replayCommand, searchLines, trialLine } from '../uses/reproduce/result-text.js';
 import { searchFaults } from '../uses/reproduce/search.js';
@@ -152,7 +151,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
     routes: describeNodeRoutes(search.spec),
     ...(onFiles?.best?.calls && { received: receivedLines(onFiles.best.calls) }),
     application: application.map(applicationJson),
-    ...(onFiles && { noTest: noTestLines(onFiles.checks), warnings: onFiles.warnings }),
+    ...(onFiles && { noTest: whyNoTest(onFiles), reactsTo: onFiles.edits, warnings: onFiles.warnings }),
     leftOut,
     madeUp,
     folder: search.test === undefined ? null : folder,

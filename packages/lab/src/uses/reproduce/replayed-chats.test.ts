@@ -98,7 +98,7 @@ describe('a provider that is wrong for about half of the chats', () => {
     expect(plan.requests[0]).toMatchObject({ spec: 'the bot knows the return policy', chatsPerRound: 4 });
   });
 
-  test('is replayed with --config, where no test counts as passed by its luck', () => {
+  test('is replayed with --config, and the lab may also fail the tests of that spec that passed in the record', () => {
     const { passed } = failuresOfSpecs(run.view, plan);
     expect([...passed].filter((id) => id.startsWith('specs/'))).toEqual([]);
     expect(new Set(failed.map((testCase) => outcomeWithProviders(run.view, testCase)))).toEqual(new Set(['replayed']));

@@ -20,7 +20,7 @@ async function writtenFolder(files: Readonly<Record<string, string | Buffer>> = 
   onTestFinished(() => rm(folder, { recursive: true }));
   const spec = { ...labSpec({ nodes: 2 }), specs: [TICKET] };
   const recorded = { version: 1 as const, providers: [], upstreamHeader: true, undeclared: [], spec };
-  await writeRegressionTest(folder, { config: ['aisbf'], engine: 'native', recorded });
+  await writeRegressionTest(folder, { config: ['aisbf'], engine: 'native', recorded, edits: [] });
   for (const [name, content] of Object.entries(files)) await writeFile(join(folder, name), content);
   return folder;
 }

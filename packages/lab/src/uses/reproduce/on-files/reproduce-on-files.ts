@@ -44,11 +44,26 @@ export interface SearchOnFiles extends Search {
   readonly otherNodes: readonly string[];
   /** One item for each finding of checks that no spec of the test shows. */
   readonly checks: readonly CheckOutcome[];
+  /** The specs that get no test, because a provider rejected its key. */
+  readonly needKeys: readonly string[];
+  /** The edits to which the test reacts where a recorded response or an assumption stands in for the cause. */
+  readonly edits: readonly string[];
   /** Sentences on how the test can turn green without a repair. */
   readonly warnings: readonly string[];
 }
 
-const NOTHING_FOUND = { best: undefined, trials: [], untried: 0, missing: [], unscripted: [], otherNodes: [], checks: [], warnings: [] };
+const NOTHING_FOUND = {
+  best: undefined,
+  trials: [],
+  untried: 0,
+  missing: [],
+  unscripted: [],
+  otherNodes: [],
+  checks: [],
+  needKeys: [],
+  edits: [],
+  warnings: [],
+};
 const HEALTHY_PROVIDERS: ProviderBehaviour = { providers: [] };
 
 function nodesWithOtherRotations(view: RunView, files: LabSpec): readonly string[] {
@@ -125,10 +140,12 @@ export async function reproduceOnFiles(
           start: () => startLab({ ...labWith(withFailedSpecs), log }),
           replayOf: (behaviour) => labWith({ ...withFailedSpecs, ...behaviour }).replay,
         });
-  const shown = specs?.shown ?? [];
+  const { shown = [], needKeys = [] } = specs ?? {};
+  const edits = shown.length > 0 ? (specs?.edits ?? []) : [];
 
-  const hasTest = ({ cases }: RecordedFinding): boolean => cases.some((one) => isSpecCase(one) && shown.includes(one.cell.part ?? ''));
-  const ofChecks = { ...plan.recorded, findings: plan.recorded.findings.filter((one) => restsOnChecks(one) && !hasTest(one)) };
+  const isShownBySpec = ({ cases }: RecordedFinding): boolean =>
+    intersection(specNamesOf(cases.filter(isSpecCase)), [...shown, ...needKeys]).length > 0;
+  const ofChecks = { ...plan.recorded, findings: plan.recorded.findings.filter((one) => restsOnChecks(one) && !isShownBySpec(one)) };
   const keptSpecs = plan.failedSpecs.filter(({ name }) => shown.includes(name));
   const withShownSpecs = clusterOf(view, plan, shown);
   const ofRoutes = specsForChecks(view, keptSpecs);
@@ -161,7 +178,9 @@ export async function reproduceOnFiles(
     unscripted: intersection(shown, unscripted),
     otherNodes: nodesWithOtherRotations(view, files),
     checks: checks.outcomes,
+    needKeys,
+    edits,
     warnings: vagueErrors(recorded.providers),
-    test: hasTests ? await writeRegressionTest(folder, { ...options, ...needed, engine: testEngine, recorded }) : undefined,
+    test: hasTests ? await writeRegressionTest(folder, { ...options, ...needed, engine: testEngine, recorded, edits }) : undefined,
   };
 }

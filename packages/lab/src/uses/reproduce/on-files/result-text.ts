@@ -11,6 +11,7 @@ import { ignoredSettingLines } from './node-kind.js';
 import { recordedLines } from './recorded-text.js';
 import type { SearchOnFiles } from './reproduce-on-files.js';
 import { failureLines } from './run-spec.js';
+import { visibleEditLines } from './visible-edits.js';
 
 const WHAT_A_LAB_LACKS =
   "the cause may still be in your files. The lab lacks your applications' traffic, your stored data, your network and real models";
@@ -18,12 +19,12 @@ const WHAT_A_LAB_LACKS =
 export const EXPORT_ADVICE =
   'an export has no texts of specs, and other names than your files, so --config needs the run record. Please name the record that it was exported from, or omit --config';
 
-function whyNotReproduced({ best, test, isExport, checks }: SearchOnFiles): string {
+function whyNotReproduced({ best, test, isExport, checks, needKeys }: SearchOnFiles): string {
   if (isExport) return EXPORT_ADVICE;
   if (best === undefined) return 'the record has no failed spec or check that a lab can run. Please write a spec, or omit --config';
   const { failed } = best.trial;
   if (failed !== undefined) return `the specs could not run in the lab. ${failed.replaceAll(/\s*\n\s*/g, ' ')}`;
-  if (test !== undefined) return "the lab's failures match the record only in part";
+  if (test !== undefined || needKeys.length > 0) return "the lab's failures match the record only in part";
   if (best.view === undefined)
     return areFilesCleared(checks) ? 'your files are not the cause' : 'a lab of your files does not have the recorded finding';
   const hasFailures = best.view?.cells.some(({ verdict }) => verdict.status === 'fail');
@@ -51,6 +52,12 @@ function notes({ best, otherNodes, unscripted, spec, nodeKind, checks }: SearchO
   ];
 }
 
+const keyLine = (spec: string): string =>
+  `"${spec}": a provider rejects its API key, and a lab never has your keys. Please replace the key, and verify that on the cluster with aisbf-check replay`;
+
+/** Says for each spec and finding without a test why it has none. */
+export const whyNoTest = ({ needKeys, checks }: SearchOnFiles): readonly string[] => [...needKeys.map(keyLine), ...noTestLines(checks)];
+
 /** The record and the options that the command was given. */
 interface Invocation {
   readonly record: string;
@@ -61,7 +68,9 @@ interface Invocation {
 }
 
 export function onFilesLines(search: SearchOnFiles, { record, view, config, engine, verify }: Invocation): readonly string[] {
-  const { best, test, nodeKind } = search;
+  const { best, test, nodeKind, edits, needKeys } = search;
+  const testComment = edits.length === 0 ? '   # fails until your files avoid the failure' : '';
+  const isOnlyKey = test === undefined && needKeys.length > 0;
   const folders = config.map((folder) => `--config ${shellQuote(folder)}`).join(' ');
   const withoutFiles = `aisbf-check reproduce ${shellQuote(record)}   # without --config, it looks for a cause outside your files`;
   const outcome = best?.trial.outcome ?? 'not-reproduced';
@@ -72,7 +81,9 @@ export function onFilesLines(search: SearchOnFiles, { record, view, config, engi
   };
   const causes = {
     reproduced: best === undefined ? [] : lostToolsLines(best),
-    replayed: ['not known. It may be the provider, the choice of model, or a setting of the nodes'],
+    replayed: isOnlyKey
+      ? ['a provider rejects its API key']
+      : ['not known. It may be the provider, the choice of model, or a setting of the nodes'],
     'not-reproduced': [],
   };
   return [
@@ -82,12 +93,12 @@ export function onFilesLines(search: SearchOnFiles, { record, view, config, engi
     ...(best?.calls === undefined ? [] : callRows(best.calls)),
     ...(best === undefined ? [] : [...rows('matches', [describeMatch(best.trial)]), ...findingRows(best.trial)]),
     ...failureRows(search, view),
-    ...rows('no test', noTestLines(search.checks)),
+    ...rows('no test', whyNoTest(search)),
     ...rows('warning', search.warnings),
     ...rows('note', notes(search)),
     ...rows('try', outcome === 'not-reproduced' ? [withoutFiles] : []),
     ...rows('start it', test === undefined ? [] : [`${startCommand(test, { engine, nodeKind })} ${folders}   # for your own application`]),
-    ...rows('test it', test === undefined ? [] : [`${testCommand(test)}   # fails until your files avoid the failure`]),
+    ...rows('test it', test === undefined ? [] : [testCommand(test) + testComment, ...visibleEditLines(edits)]),
     ...rows('verify', [`${verify}   # on the cluster, after the repair`]),
   ];
 }

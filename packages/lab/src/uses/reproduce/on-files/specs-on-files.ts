@@ -1,4 +1,5 @@
 import type { RunView } from 'aisbf-check';
+import { classifyError } from 'aisbf-check/runs';
 import { difference, intersection, omit, partition, uniq } from 'es-toolkit';
 import type { Lab } from '../../../api/lab.js';
 import type { Replay } from '../../../components/replay/replay.js';
@@ -14,6 +15,7 @@ import { cutAnswersIn, modelsInUse } from './assumptions.js';
 import { createEndpointFinder, type RecordedCluster, type RecordedProvider } from './lab-on-files.js';
 import { choicesIn } from './recorded-chats.js';
 import { failsOnResponse, forRequestsAsReceived, recordedProviders } from './recorded-providers.js';
+import { visibleEdits } from './visible-edits.js';
 
 /** Describes how the providers of a lab respond. */
 export type ProviderBehaviour = Pick<RecordedCluster, 'providers' | 'assumptions'>;
@@ -33,8 +35,12 @@ export interface SpecsOnFiles {
   readonly trials: readonly ReproductionTrial[];
   /** The recorded failures that the lab did not show. */
   readonly missing: readonly JudgedCase[];
-  /** The names of the specs that failed as recorded. */
+  /** The names of the specs that failed as recorded, and get a test. */
   readonly shown: readonly string[];
+  /** The names of the specs that failed as recorded only because a provider rejected its key. */
+  readonly needKeys: readonly string[];
+  /** The edits to which the test reacts where `behaviour` stands in for the cause. */
+  readonly edits: readonly string[];
   readonly behaviour: ProviderBehaviour;
 }
 
@@ -101,6 +107,9 @@ function withoutUnknownEndpoints(rules: readonly RecordedProvider[], view: RunVi
   return rules.map((rule) => (isUniform(rule) && nodesOf(rule).length === 0 ? omit(rule, ['endpoint']) : rule));
 }
 
+export const rejectsKey = ({ response: { status = 0, body = '' } }: RecordedProvider): boolean =>
+  status >= 400 && classifyError({ text: body, status }) === 'credentials';
+
 /** Runs the failed specs on the team's files: first with providers that return what the specs expect, then with those of the record. */
 export async function trySpecsOnFiles(view: RunView, recorded: RecordedResults, specLab: SpecLab): Promise<SpecsOnFiles> {
   const { config, files, scriptedSpecs } = specLab;
@@ -116,17 +125,27 @@ export async function trySpecsOnFiles(view: RunView, recorded: RecordedResults, 
   const cutAnswers = cutAnswersIn(view, failed, calls);
   const rules = open.length === 0 ? [] : withoutUnknownEndpoints(recordedProviders(view, files, open, calls), view, config, files);
   const replayed = recorded.findings.filter(({ cases }) => intersection(cases, open).length > 0);
-  const replay = rules.length === 0 ? undefined : specLab.replayOf({ providers: rules, assumptions: { cutAnswers, choices } });
-  const best = replay === undefined ? plain : judgeFiles(view, recorded, await runTrial(lab, { ...setup, replay, replayed }, recorded));
+  async function tryWith(providers: RecordedProvider[]): Promise<Attempt> {
+    const replay = providers.length === 0 ? undefined : specLab.replayOf({ providers, assumptions: { cutAnswers, choices } });
+    return replay === undefined ? plain : judgeFiles(view, recorded, await runTrial(lab, { ...setup, replay, replayed }, recorded));
+  }
+  function shownIn(attempt: Attempt): readonly string[] {
+    const failedInLab = (attempt.view?.cells ?? []).filter(({ verdict }) => verdict.status === 'fail');
+    return intersection(specNamesOf(difference(failed, missingIn(recorded, attempt))), specNamesOf(failedInLab));
+  }
+  const best = await tryWith([...rules]);
+  // A lab never has the team's keys, so a test would stay red with a new key. It gets only the specs that fail with working keys too.
+  const testedRules = rules.filter((rule) => !rejectsKey(rule));
+  const tested = testedRules.length === rules.length ? best : await tryWith(testedRules);
 
-  const missing = missingIn(recorded, best);
-  const failedInLab = (best.view?.cells ?? []).filter(({ verdict }) => verdict.status === 'fail');
   const models = modelsInUse(files, [...calls, ...(best.calls ?? [])]);
   return {
     best,
     trials: uniq([plain, best]).map(({ trial }) => trial),
-    missing,
-    shown: intersection(specNamesOf(difference(failed, missing)), specNamesOf(failedInLab)),
-    behaviour: { providers: [...forRequestsAsReceived(rules, best.calls ?? [])], assumptions: { models, cutAnswers, choices } },
+    missing: missingIn(recorded, best),
+    shown: shownIn(tested),
+    needKeys: difference(shownIn(best), shownIn(tested)),
+    edits: visibleEdits(tested.calls ?? [], cutAnswers),
+    behaviour: { providers: [...forRequestsAsReceived(testedRules, tested.calls ?? [])], assumptions: { models, cutAnswers, choices } },
   };
 }

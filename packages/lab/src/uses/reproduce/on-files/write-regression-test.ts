@@ -12,6 +12,7 @@ import { DATA_FILE, type LabOnFilesOptions, type RecordedCluster } from './lab-o
 import type { TestedFinding } from './run-checks.js';
 import { SPEC_FILE, specFiles } from './spec-file.js';
 import { vagueErrors } from './vague-errors.js';
+import { visibleEditLines } from './visible-edits.js';
 
 function portableEntry(entry: string): string {
   const { node, folder } = parseEntry(entry);
@@ -21,6 +22,7 @@ function portableEntry(entry: string): string {
 interface RegressionTest extends Pick<LabOnFilesOptions, 'config' | 'nodeKind'> {
   readonly engine: EngineName | undefined;
   readonly recorded: RecordedCluster;
+  readonly edits: readonly string[];
 }
 
 const VAGUE_ERROR_WARNING = `
@@ -44,7 +46,7 @@ test(${sourceOf(`repaired: ${title}`)}, async ({ lab }) => {
 });
 `;
 
-function renderTest({ config, recorded, engine, nodeKind }: RegressionTest): string {
+function renderTest({ config, recorded, engine, nodeKind, edits }: RegressionTest): string {
   const { needs, imports, option } = testEngine({ engine, nodeKind });
   const specNames = (recorded.spec.specs ?? []).map(({ name }) => name);
   const checkTests = Object.entries(recorded.findings ?? {}).map(renderCheckTest);
@@ -60,8 +62,10 @@ function renderTest({ config, recorded, engine, nodeKind }: RegressionTest): str
     option,
     ...(nodeKind === undefined ? [] : [`nodeKind: '${nodeKind}'`]),
   ];
+  // A name in these lines comes from the record, and must not end the comment.
+  const scope = visibleEditLines(edits).map((line) => `\n// ${line.replaceAll(/\s/g, ' ')}`);
   return `// Written by \`aisbf-check reproduce --config\`. It runs ${subjects} on your AISBF files as they are now.
-${needs}${vagueErrors(recorded.providers).length > 0 ? VAGUE_ERROR_WARNING : ''}
+${needs}${scope.join('')}${vagueErrors(recorded.providers).length > 0 ? VAGUE_ERROR_WARNING : ''}
 import { ${names.join(', ')} } from 'aisbf-check/lab/reproduce';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import { expect } from 'vitest';
