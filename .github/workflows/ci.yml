@@ -89,6 +89,30 @@ jobs:
       - run: npm run demo
       - run: npm test
       - run: AISBF_CHECK_USER_NODE="$(command -v node)" npm test -- tests/package/install/readme.nightly.test.ts
+  # The project has no Windows machine and no Mac on which to try these two jobs, so their failure does not fail the run.
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 30
+    continue-on-error: true
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+      - run: npm ci
+      # `npm test` refuses Windows, because most tests start a lab.
+      - run: node node_modules/vitest/vitest.mjs run tests/package/install/without-lab.test.ts
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 30
+    continue-on-error: true
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+      - run: npm run demo
+      - run: npm test
   coverage:
     runs-on: ubuntu-latest
     timeout-minutes: 15

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { pickBy } from 'es-toolkit';
 import { execa } from 'execa';
 import { z } from 'zod';
+import { npmCommand } from '../../scripts/npm.mjs';
 import { builtOnce } from './run-folder.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -38,7 +39,8 @@ export const npmEnv = (): Readonly<Record<string, string>> => ({ NODE_EXTRA_CA_C
 
 /** Installs packages into a project as a user does: tarballs by path, and others by a version range. */
 export async function install(project: string, ...packages: readonly string[]): Promise<void> {
-  await execa('npm', ['install', ...OFFLINE_FRIENDLY, ...packages], { cwd: project, env: npmEnv() });
+  const { program, args, shell } = npmCommand(['install', ...OFFLINE_FRIENDLY, ...packages]);
+  await execa(program, args, { cwd: project, env: npmEnv(), shell });
 }
 
 const lockFile = z.looseObject({ packages: z.record(z.string(), z.looseObject({ version: z.string().optional() })) });
