@@ -24,9 +24,35 @@ describe('findFault', () => {
     expect(findFault('node-down:aisbf-1', spec)).toMatchObject({ fault: { id: 'node-down' }, target: 'aisbf-1' });
   });
 
-  it('rejects an unknown fault, suggests the closest and lists all', () => {
+  it('rejects an unknown fault, suggests five names, and says where all are listed', () => {
     expect(() => findFault('node-dwon', spec)).toThrow(LabUsageError);
-    expect(() => findFault('node-dwon', spec)).toThrow(/Did you mean node-down\?.*provider-down/);
+    expect(() => findFault('node-dwon', spec)).toThrow(
+      /Did you mean node-down\? Also similar: ([\w-]+, ){3}[\w-]+\. Please choose one that aisbf-check explain faults lists\.$/,
+    );
+  });
+
+  it.each([
+    ['provider-hangs', 'outage-provider-hang'],
+    ['hanging provider', 'outage-provider-hang'],
+    ['providerHangs', 'outage-provider-hang'],
+    ['provider-429', 'outage-provider-429'],
+    ['slow-balancer', 'balancer-slow'],
+    ['balancer-cut-stream', 'balancer-cuts-streams'],
+    ['NODE_DOWN', 'node-down'],
+    ['nodedown', 'node-down'],
+  ])('%s leads to %s', (given, meant) => {
+    expect(() => findFault(given, spec)).toThrow(`Did you mean ${meant}?`);
+  });
+
+  it.each(['banana', ''])('suggests nothing for "%s", which resembles no fault', (given) => {
+    expect(() => findFault(given, spec)).toThrow('there is none of that name. Please choose one that aisbf-check explain faults lists.');
+  });
+
+  it('finds each fault if two letters of its id have changed places', () => {
+    for (const { id } of allFaults) {
+      const typo = id.replace(/(.)(?!\1)(.)(.?)$/, '$2$1$3');
+      expect(() => findFault(typo, spec)).toThrow(`Did you mean ${id}?`);
+    }
   });
 
   it('rejects an unknown target, suggests the closest and lists all', () => {

@@ -1,11 +1,12 @@
 import type { EngineName, FaultRequest, NodeKindName } from '../api/lab-options.js';
-import { chooseById, didYouMean } from '../support/choose-by-id.js';
+import { didYouMean } from '../support/choose-by-id.js';
 import { LabUsageError } from '../support/errors.js';
 import type { LabSpec } from '../topology/spec.js';
 import type { Fault } from './define-fault.js';
 import { UNMET_CONDITION } from './fault-targets.js';
 import { outageFaults } from './helpers/outages.js';
 import { knownFaults } from './registry.js';
+import { similarIds } from './similar-ids.js';
 
 export interface FoundFault {
   readonly fault: Fault;
@@ -23,8 +24,15 @@ export function parseRequest(request: FaultRequest | string): FaultRequest {
 /** @throws LabUsageError for an unknown fault or target, or if this lab cannot show the fault. */
 export function findFault(request: FaultRequest | string, spec: LabSpec): FoundFault {
   const { id, place } = parseRequest(request);
-  const fault = chooseById('fault', id, [...knownFaults, ...outageFaults]);
-  return findTarget(fault, place, spec);
+  const faults = [...knownFaults, ...outageFaults];
+  const fault = faults.find((candidate) => candidate.id === id);
+  if (fault !== undefined) return findTarget(fault, place, spec);
+  const [best, ...others] = similarIds(String(id), faults);
+  const guess = best === undefined ? '' : ` Did you mean ${best}?`;
+  const alternatives = others.length === 0 ? '' : ` Also similar: ${others.join(', ')}.`;
+  throw new LabUsageError(
+    `Failed to find the fault ${id}: there is none of that name.${guess}${alternatives} Please choose one that aisbf-check explain faults lists.`,
+  );
 }
 
 export function findTarget(fault: Fault, target: string | undefined, spec: LabSpec): FoundFault {
