@@ -67,6 +67,15 @@ test('a typo is an error that suggests the nearest valid name', async ({ lab }) 
   expect(() => lab.clientOptions('ops', { on: 'aisbf_1' })).toThrow('Did you mean aisbf-1?');
 });
 
+test("a wrong provider's name is an error that lists the providers", async ({ lab }) => {
+  const message = /^Failed to find the provider alpah: .* Did you mean alpha\? Please choose one of .*\bbeta\b/;
+  await expect(lab.upstreams.requests('alpah')).rejects.toThrow(message);
+  await expect(lab.upstreams.count('alpah')).rejects.toThrow(message);
+  await expect(lab.upstreams.behave('alpah', { kind: 'hang' })).rejects.toThrow(message);
+  await expect(lab.upstreams.select('alpah', null)).rejects.toThrow(message);
+  expect(() => lab.upstreams.endpoint('alpah')).toThrow(message);
+});
+
 test('the deprecated names return the same values as their replacements', ({ lab }) => {
   for (const name of ['secrets', 'warden', 'tables', 'secondMysql', 'cluster', 'expected'] as const) {
     expect(lab[name]).toBe(lab.internals[name]);

@@ -17,6 +17,7 @@ import { request } from 'undici';
 import { type LabChildProcess, startChild } from '../../engines/process/child.js';
 import { fakeAisbfScriptPath } from '../../engines/process/package-files.js';
 import type { LabWatchdog } from '../../engines/process/warden.js';
+import { chooseById } from '../../support/choose-by-id.js';
 import { safeName } from '../../support/safe-name.js';
 import type { Endpoint } from '../net/endpoint.js';
 import { ProviderSettings } from './provider-settings.js';
@@ -73,8 +74,11 @@ export async function startUpstreams(
   });
   const ports = portsSchema.parse(JSON.parse(await readFile(portsFile, 'utf8')));
   const control = (method: 'GET' | 'PUT' | 'POST', path: string, body?: object) => sendControl(ports.control, method, path, body);
+  const providers = Object.entries(ports.providers).map(([id, port]) => ({ id, port }));
+  const findProvider = (name: string) => chooseById('provider', name, providers);
+  const pathOf = (name: string): string => `/providers/${encodeURIComponent(findProvider(name).id)}`;
   const report = async (name: string): Promise<ProviderReport> =>
-    providerReportSchema.parse(JSON.parse(await control('GET', `/providers/${encodeURIComponent(name)}`)));
+    providerReportSchema.parse(JSON.parse(await control('GET', pathOf(name))));
 
   const settings = new ProviderSettings(control);
   const revert = (): Promise<void> => settings.revertBehaviours();
@@ -82,16 +86,11 @@ export async function startUpstreams(
   return {
     child,
     settings,
-    endpoint(name) {
-      const port = ports.providers[name];
-      if (port === undefined)
-        throw new Error(`Failed to find provider ${name}: there is no such one. Please choose one of ${names.join(', ')}.`);
-      return { host: LOOPBACK, port };
-    },
-    behave: async (name, behaviour) => settings.put(`/providers/${encodeURIComponent(name)}/behaviour`, parseBehaviour(behaviour)),
+    endpoint: (name) => ({ host: LOOPBACK, port: findProvider(name).port }),
+    behave: async (name, behaviour) => settings.put(`${pathOf(name)}/behaviour`, parseBehaviour(behaviour)),
     speak: async (dialect) => settings.put('/dialect', { dialect }),
     script: async (rules) => settings.put('/script', parseScript(rules, names)),
-    select: async (name, modelId) => settings.put(`/providers/${encodeURIComponent(name)}/select`, { modelId }),
+    select: async (name, modelId) => settings.put(`${pathOf(name)}/select`, { modelId }),
     count: async (name) => (await report(name)).count,
     requests: async (name) => (await report(name)).requests,
     revert,
