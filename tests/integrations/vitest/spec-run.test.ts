@@ -40,6 +40,8 @@ async function run(spec: string, clusterKeys = '', options: AisbfCheckOptions = 
 }
 
 const WAIVER = 'waivers: [{ finding: spec-fails, culprits: [a], reason: known, expires: 2999-01-01 }]';
+/** A lab writes this into its copy of the cluster file. */
+const UNSCRIPTED = `unscripted: [{ spec: a, line: 1, column: ${`- { ${FAILING}`.indexOf('hello') + 1} }]`;
 
 test.each<[string, string, AisbfCheckOptions, string, RegExp]>([
   [FAILING, '', {}, 'failed', /^expected .*hello.*, got /],
@@ -47,6 +49,7 @@ test.each<[string, string, AisbfCheckOptions, string, RegExp]>([
   [`${FAILING}, severity: warning`, '', { failOn: 'warning' }, 'failed', /^expected /],
   [FAILING, WAIVER, {}, 'skipped', /^waived until 2999-01-01.*known/],
   [`${FAILING}, skip: later`, 'require: [specs]', {}, 'skipped', /later/],
+  [FAILING, UNSCRIPTED, {}, 'broken', /^no result: script this response.*Supply the reply .* lab --script/s],
   [CHAT, '', {}, 'skipped', /spends/],
   [CHAT, 'require: [specs]', {}, 'broken', /^Skipped: .*spends/],
   [CHAT, 'budget: { tokens: 1 }', { allow: ['spends'] }, 'broken', /^Not sent: .*budget/],

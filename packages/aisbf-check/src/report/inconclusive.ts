@@ -31,7 +31,7 @@ const HARMLESS_HINTS = {
   'would-trip-cooldown': 'Fix the earlier provider failure',
 } as const;
 
-/** These say what to write in a spec, so they fit Vitest too. */
+/** These say what to write in a spec or in a lab's script, so they fit Vitest too. */
 export const SPEC_HINTS: Readonly<Record<string, string>> = {
   'stream-may-harm':
     'Take Ollama providers out of the route. To risk the cooldown, set forceStream: true on the route or spec. If your application does not stream from this route, write stream: false (in a route, streaming: false).',
@@ -40,6 +40,7 @@ export const SPEC_HINTS: Readonly<Record<string, string>> = {
   'slow-pattern': 'Simplify that regular expression.',
   'not-in-response':
     'The responses of this route cannot show it. If your application does not rely on it, remove that expectation from the spec.',
+  unscripted: 'Supply the reply with a rule in the file of lab --script, or run that spec on the cluster.',
 };
 
 /** A retry is suggested only if the cause is temporary. */
@@ -50,7 +51,6 @@ const HINTS: Readonly<Record<string, string>> = {
   'sweep-truncated': 'Raise limits.maxScannedKeys in the cluster file.',
   'in-production': 'Set convergence.inProduction: true in the cluster file, or exclude the spec with --tag.',
   'would-freeze-config': 'Change that item in the cluster file.',
-  unscripted: 'Add a rule to the file of lab --script, or run that spec on the cluster.',
   'fake-node': 'The lab then starts real AISBF nodes, which implement it.',
   'would-trip-cooldown': `${HARMLESS_HINTS['would-trip-cooldown']}, or send it anyway with --allow harm.`,
   'would-delete-account': 'Then run it again. No permission allows this login.',
