@@ -67,7 +67,7 @@ function remarkOnSentTokens({ ctx, record }: RunView): readonly string[] {
   if (path === undefined) return [];
   const where = others.length === 0 ? path : `${path} and ${plural(others.length, 'other path')}`;
   return [
-    `on ${where}, AISBF ${ctx.contract.release} sends the caller's token in place of the key to a provider with api_key_required; use a token that the provider may see`,
+    `on ${where}, AISBF ${ctx.contract.release} sends the caller's token in place of the key to a provider with api_key_required; use a token that the provider may see. It also appends /v1 to the provider's endpoint, so an endpoint that ends in /v1 is called at /v1/v1`,
   ];
 }
 
