@@ -3,13 +3,15 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { DEFAULT_RELEASE } from '../releases.js';
 import type { FakeAisbfOptions } from '../standalone/fake-aisbf.js';
 import { BEHAVE_HELP, type ProviderBehaviour, readBehaviour } from './behave-option.js';
+import { readScriptFile } from './script-file.js';
 import { startedJson, startedText } from './started-text.js';
 
 /** Real AISBF listens on this port by default. */
 const DEFAULT_PORT = 17_765;
 
-interface StartOptions extends Pick<FakeAisbfOptions, 'release' | 'contract' | 'home' | 'requestsPerMinute'> {
+interface StartOptions extends Pick<FakeAisbfOptions, 'release' | 'contract' | 'home' | 'config' | 'user' | 'requestsPerMinute'> {
   readonly port: number;
+  readonly script?: string;
   readonly model?: readonly string[];
   readonly behave?: readonly ProviderBehaviour[];
   readonly cache: boolean;
@@ -33,7 +35,8 @@ const waitForStopSignal = (): Promise<unknown> =>
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, resolve);
   });
 
-async function run({ port, model, behave = [], cache, json, ...options }: StartOptions): Promise<void> {
+async function run({ port, model, behave = [], script, cache, json, ...options }: StartOptions): Promise<void> {
+  const rules = script === undefined ? [] : readScriptFile(script);
   const stopSignal = waitForStopSignal();
   const { startFakeAisbf } = await import('../standalone/start-fake-aisbf.js');
   await using node = await startFakeAisbf({
@@ -45,7 +48,10 @@ async function run({ port, model, behave = [], cache, json, ...options }: StartO
     responseCache: cache ? undefined : false,
   });
   for (const { behaviour, provider } of behave) node.behave(behaviour, provider);
-  process.stdout.write(json === true ? startedJson(node) : startedText(node));
+  node.script(rules);
+  const admin = options.user === undefined ? undefined : { name: options.user, token: node.clientOptions(options.user).apiKey };
+  const started = { ...node, admin };
+  process.stdout.write(json === true ? startedJson(started) : startedText(started));
   await stopSignal;
 }
 
@@ -60,6 +66,9 @@ export function withStartAction(command: Command): Command {
         .default('aisbf-0.99'),
     )
     .option('--home <folder>', 'use the configuration in FOLDER/.aisbf, with fake providers; nothing is written there')
+    .option('--config <folder>', 'use your providers.json, rotations.json and autoselect.json in this folder, with fake providers')
+    .option('--user <name>', 'add an administrator, who can call every model below /api/u/NAME/')
+    .option('--script <file>', 'a JSON list of rules for what the providers return: texts, JSON, tool calls, embeddings')
     .option('--model <model>', 'one more model: rotation/ID, autoselect/ID or provider/model (repeatable)', repeatable(String))
     .option('--behave <behaviour>', BEHAVE_HELP, repeatable(readBehaviour))
     .option('--requests-per-minute <count>', 'more requests than this get a 429', integerUpTo(1_000_000))

@@ -1,6 +1,9 @@
 import type { FakeAisbf } from '../standalone/fake-aisbf.js';
 
-type Started = Pick<FakeAisbf, 'url' | 'globalToken' | 'models' | 'user'>;
+interface Started extends Pick<FakeAisbf, 'url' | 'globalToken' | 'models' | 'user'> {
+  /** The administrator that `--user` adds. */
+  readonly admin?: { readonly name: string; readonly token: string } | undefined;
+}
 
 const shellQuote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
@@ -16,13 +19,16 @@ function curlExample({ url, globalToken, models }: Started): string {
   ].join(' \\\n    ');
 }
 
+const adminText = ({ admin }: Started): string =>
+  admin === undefined ? '' : `\n  administrator  ${admin.name}, below /api/u/${admin.name}/\n  admin token    ${admin.token}\n`;
+
 export function startedText(node: Started): string {
   const { url, globalToken, models, user } = node;
   return `Fake AISBF node: ${url}
 
   global token   ${globalToken}
   models         ${models.join('\n                 ')}
-
+${adminText(node)}
   user           ${user.name}, below /api/u/${user.name}/
   user token     ${user.token}
   models         ${user.models.join('\n                 ')}
@@ -33,5 +39,5 @@ Ctrl-C stops it.
 `;
 }
 
-export const startedJson = ({ url, globalToken, models, user }: Started): string =>
-  `${JSON.stringify({ url, globalToken, models, user })}\n`;
+export const startedJson = ({ url, globalToken, models, user, admin }: Started): string =>
+  `${JSON.stringify({ url, globalToken, models, user, admin })}\n`;

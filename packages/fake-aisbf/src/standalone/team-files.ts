@@ -22,6 +22,9 @@ function replaceSecret(name: string, value: unknown): unknown {
 function readFile(path: string): Json | undefined {
   if (!existsSync(path)) return undefined;
   const text = readFileSync(path, 'utf8');
+  // Accepting such a file would let a test pass with a configuration that a real node cannot load.
+  if (text.startsWith('\uFEFF') || text.includes('\0'))
+    throw new Error(`AISBF rejects ${path}, because it is not UTF-8 without a byte order mark`);
   try {
     return JSON.parse(text, replaceSecret);
   } catch {

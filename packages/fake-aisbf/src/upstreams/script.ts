@@ -94,12 +94,14 @@ export function takeDelayMs(script: readonly ScriptRule[], requests: readonly Re
   return first?.delayMs ?? 0;
 }
 
+export const scriptProblems = ({ issues }: z.ZodError): string =>
+  issues.map(({ path, message }) => `${z.core.toDotPath(['script', ...path])}: ${message}`).join('; ');
+
 /** @throws if a rule is malformed or names a provider that is not in `providers` */
 export function parseScript(script: unknown, providers: readonly string[]): readonly ScriptRule[] {
   const parsed = scriptSchema.safeParse(script);
   if (!parsed.success) {
-    const problems = parsed.error.issues.map(({ path, message }) => `${z.core.toDotPath(['script', ...path])}: ${message}`);
-    throw new Error(`Failed to script the providers: ${problems.join('; ')}. Please correct the rules.`, { cause: parsed.error });
+    throw new Error(`Failed to script the providers: ${scriptProblems(parsed.error)}. Please correct the rules.`, { cause: parsed.error });
   }
   const unknownProvider = parsed.data.map(({ when }) => when?.provider).find((id) => id !== undefined && !providers.includes(id));
   if (unknownProvider !== undefined) {

@@ -1,0 +1,29 @@
+import { readFileSync } from 'node:fs';
+import { z } from 'zod';
+import { messageOf } from '../node/http-error.js';
+import { type ScriptRule, scriptProblems, scriptSchema } from '../upstreams/script.js';
+
+/** Windows editors and shells save UTF-16, which the first byte of its byte order mark identifies. */
+const UTF_16_BY_FIRST_BYTE = new Map<number | undefined, string>([
+  [0xff, 'utf-16le'],
+  [0xfe, 'utf-16be'],
+]);
+
+/** The decoder removes a byte order mark. */
+const decode = (bytes: Uint8Array): string => new TextDecoder(UTF_16_BY_FIRST_BYTE.get(bytes[0]) ?? 'utf-8', { fatal: true }).decode(bytes);
+
+/** @throws if the file cannot be read, or is not a JSON list of rules */
+export function readScriptFile(path: string): readonly ScriptRule[] {
+  function attempt<T>(step: () => T, advice: string): T {
+    try {
+      return step();
+    } catch (cause) {
+      const why = cause instanceof z.ZodError ? scriptProblems(cause) : messageOf(cause);
+      throw new Error(`Failed to read the script ${path}: ${why}. Please ${advice}.`, { cause });
+    }
+  }
+  const bytes = attempt(() => readFileSync(path), 'name a file that you can read');
+  const text = attempt(() => decode(bytes), 'save it as UTF-8');
+  const rules = attempt((): unknown => JSON.parse(text), 'write it as JSON, such as [{ "text": "Hello" }]');
+  return attempt(() => scriptSchema.parse(rules), 'write a list of rules, such as [{ "text": "Hello" }]');
+}
