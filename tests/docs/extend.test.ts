@@ -4,15 +4,19 @@ import { cacheLosesKeys } from '../../packages/aisbf-check/testing/example-findi
 
 const read = (name: string): string => readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8');
 
-test.each([
-  ['docs/lab-in-tests.md', 'examples/lab/tests/bot.test.ts'],
-  ['docs/extend.md', 'docs/examples/checks/no-server-banner.ts'],
-])('%s shows the current %s', (guide, file) => {
+test('docs/lab-in-tests.md shows parts of the current examples/lab/tests/bot.test.ts, without its switches for the kind of lab', () => {
+  const [, shown = ''] = /```ts\n(.*?)\n```/s.exec(read('docs/lab-in-tests.md')) ?? [];
+  const example = read('examples/lab/tests/bot.test.ts').replace(/^.*process\.env.*\n/gm, '');
+  expect(shown).toContain('lab.inject(');
+  for (const part of shown.split('\n\n')) expect(example).toContain(part);
+});
+
+test.each([['docs/extend.md', 'docs/examples/checks/no-server-banner.ts']])('%s shows the current %s', (guide, file) => {
   const shown = [...read(guide).matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code);
   expect(shown).toContain(read(file));
 });
 
-test.each([['docs/lab-in-tests.md', 'defineFault({', 'docs/examples/lab/default-lab.test.ts']])(
+test.each([['docs/lab-own-faults.md', 'defineFault({', 'docs/examples/lab/default-lab.test.ts']])(
   'what %s shows around %s ends with a part of %s',
   (guide, text, file) => {
     const shown = [...read(guide).matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code = '']) => code).find((code) => code.includes(text));

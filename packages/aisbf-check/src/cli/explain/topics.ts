@@ -36,7 +36,7 @@ export const TOPICS: Topics = {
   rotation: ['how-it-works#Routes'],
   shards: ['shards', 'deploy#Shards', 'deploy#Shards in Kubernetes', 'incident#Vantage points'],
   specs: ['specs', 'recipes', 'spec-keys'],
-  'start-lab': ['lab-in-tests', 'api#Labs', 'api#Faults'],
+  'start-lab': ['lab-in-tests', 'lab-other-runners', 'lab-own-faults', 'api#Labs', 'api#Faults'],
 };
 
 /** These are short enough for a search to find them by their words. */
