@@ -1,5 +1,6 @@
 import { omitUndefined } from '../model/omit-undefined.js';
 import { Secret } from '../model/secret.js';
+import { percentDecode } from '../model/url-parameters.js';
 import type { ProxyServer, ProxySetting } from './cluster.js';
 import { ADDRESS_TOO_LONG, expandVariables, MAX_ADDRESS_LENGTH, type Resolved, type ValueSources } from './value-sources.js';
 
@@ -24,14 +25,6 @@ export interface WrittenProxy {
 const LITERAL_PASSWORD = /^(\w+:\/\/)?[^/@]*:(?![^@]*\$\{)[^/@]+@/;
 
 const failed = (problem: string): { readonly ok: false; readonly problems: readonly string[] } => ({ ok: false, problems: [problem] });
-
-function percentDecode(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}
 
 /**
  * Error messages never quote the URL, because it may contain a password.

@@ -1,3 +1,4 @@
+import { escapeRegExp } from 'es-toolkit';
 import { findDefinition } from '../diagnose/findings/catalogue.js';
 import { formsOf, PLACEHOLDER } from '../diagnose/findings/definition.js';
 
@@ -12,8 +13,6 @@ function templatesOf(findingId: string): readonly string[] {
   const variantTitles = Object.values(definition.variants ?? {}).flatMap(({ title }) => title ?? []);
   return [definition.title, ...variantTitles].flatMap(formsOf);
 }
-
-const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 
 /** Returns the values that turn the template into the title, or undefined if the title does not fit the template. */
 function matchTemplate(template: string, title: string): Values | undefined {

@@ -74,7 +74,7 @@ export const withData = <K extends ResultKind>(base: TestResult<K>, data: Partia
   data: { ...data, ...base.data },
 });
 
-const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
+export const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
 
 export const isSkippedForMissingSetting = ({ data }: TestResult): boolean => typeof data['declare'] === 'string';
 

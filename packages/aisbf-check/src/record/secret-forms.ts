@@ -1,3 +1,5 @@
+import { percentDecode } from '../model/url-parameters.js';
+
 /** A shorter piece of base64 could match other text by chance. */
 const MIN_PIECE_LENGTH = 11;
 
@@ -43,13 +45,5 @@ function passwordsOf(value: string): readonly string[] {
   if (!value.includes('://') || !URL.canParse(value)) return [];
   const { password } = new URL(value);
   if (password === '') return [];
-  return [password, decoded(password)];
-}
-
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
+  return [password, percentDecode(password)];
 }

@@ -1,3 +1,4 @@
+import { sum } from 'es-toolkit';
 import { groupedBy } from '../judge/result-queries.js';
 import { plural } from '../model/plural.js';
 import { oneLine } from './one-line.js';
@@ -20,8 +21,6 @@ const PROVIDER_KEYS_LINE =
   "The providers' API keys cross the network, because nodes return them with the settings that the run compares. The run stores no key. To skip that comparison, set compareProviderSettings: false.";
 
 const formatMoney = (amount: number): string => String(Number(amount.toFixed(6)));
-
-const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
 
 type PlannedCases = PlanDocument['cells'];
 

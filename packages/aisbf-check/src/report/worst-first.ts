@@ -1,6 +1,5 @@
+import { WORST_FIRST } from '../engine/results.js';
 import type { ResultStatus } from '../model/test-result.js';
-
-const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
 
 export function worstFirst<Row>(rows: readonly Row[], statusesOf: (row: Row) => readonly ResultStatus[]): readonly Row[] {
   const rankOf = (statuses: readonly ResultStatus[]): number => {

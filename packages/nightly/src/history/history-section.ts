@@ -4,7 +4,7 @@ import { differenceWith, groupBy, sortBy } from 'es-toolkit';
 import { html } from 'hono/html';
 import { type DatedRun, type FindingEpisode, trackFindingEpisodes } from './episodes.js';
 import { type CaseFailureCounts, shareWithConfidenceInterval } from './flakiness.js';
-import { findingStateWord } from './history-text.js';
+import { findingStateWord, percent } from './history-text.js';
 import type { RunChange } from './run-summary.js';
 
 type Markup = ReturnType<typeof html>;
@@ -22,8 +22,6 @@ const MAX_FLAKY_CASES = 10;
 const MAX_CHANGES = 50;
 
 const dateAndTime = (isoTime: string): string => isoTime.slice(0, 19).replace('T', ' ');
-
-const percent = (share: number): string => `${Math.round(100 * share)} %`;
 
 const timeBetween = (fromIso: string, toIso: string): string => durationText(Date.parse(toIso) - Date.parse(fromIso));
 

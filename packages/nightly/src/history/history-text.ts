@@ -12,7 +12,7 @@ const STATE_WIDTH = 9;
 const SEVERITY_WIDTH = 8;
 
 const day = (at: string): string => at.slice(0, 10);
-const percent = (share: number): string => `${Math.round(100 * share)} %`;
+export const percent = (share: number): string => `${Math.round(100 * share)} %`;
 
 const overflowLines = (count: number, limit: number): readonly string[] =>
   count > limit ? [`  … and ${count - limit} more (--json has all)`] : [];

@@ -1,7 +1,6 @@
 import { isIP } from 'node:net';
+import { hostOf } from '../../cluster-file/dns-names.js';
 import type { EnteredNode } from './node-list.js';
-
-const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
 
 const areValidUniqueIds = (names: readonly (string | undefined)[]): names is readonly string[] =>
   names.every((name) => name !== undefined && /^[\w.-]+$/.test(name)) && new Set(names).size === names.length;

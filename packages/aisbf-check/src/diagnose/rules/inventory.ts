@@ -17,6 +17,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
+import { isUnknownRoute } from '../facts/case-kinds.js';
 import { type ConfigGap, configGaps } from '../facts/config-gaps.js';
 import {
   balancerChatsExplainedBy,
@@ -36,7 +37,6 @@ const comparisons = memoizePerObject((view: RunView): readonly JudgedCase[] => [
 ]);
 
 const differs = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs', 'differs-no-majority', 'empty');
-const isUnknownRouteOrProvider = (testCase: JudgedCase): boolean => failedWith(testCase, 'route-unknown', 'provider-unknown');
 
 /** A user's routes are rows of the database, so they say nothing about the configuration files of a node. */
 const isOnUserRoute = (testCase: JudgedCase): boolean => dataString(testCase, 'kind')?.startsWith('user-') === true;
@@ -49,7 +49,7 @@ const isUserOnNodeWithoutAuth = (view: RunView, testCase: JudgedCase): boolean =
 const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCase[] =>
   directChatsOn(view, node).filter(
     (testCase) =>
-      isUnknownRouteOrProvider(testCase) &&
+      isUnknownRoute(testCase) &&
       !isOnUserRoute(testCase) &&
       !isUserOnNodeWithoutAuth(view, testCase) &&
       sameChatOnEachNode(view, testCase).some(isPassedCase),
@@ -71,13 +71,13 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
   return [
     ...directCasesOn(view, node).filter(
       (testCase) =>
-        isUnknownRouteOrProvider(testCase) ||
+        isUnknownRoute(testCase) ||
         failedWith(testCase, 'empty') ||
         ((lacksRoutes || isOfCheck(testCase, 'shared-cache')) && isBlockedByOtherFailure(testCase)),
     ),
     ...cacheReadsDependingOn(view, [node]),
     ...cacheCases,
-    ...balancerChatsExplainedBy(view, node, isUnknownRouteOrProvider),
+    ...balancerChatsExplainedBy(view, node, isUnknownRoute),
   ];
 }
 

@@ -3,6 +3,7 @@ import { dataNumber, dataString, failedWith, groupedBy, isPassedCase, providersO
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isTimeout } from '../../model/lost-connection.js';
+import { isThroughBalancer } from '../facts/case-kinds.js';
 import { isOnUnknownNode, nodesOfFailedStep } from '../facts/spec-cases.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { nodesToBlame } from './failing-nodes.js';
@@ -59,8 +60,7 @@ function providersThatSeparate(tests: readonly JudgedCase[]): readonly string[] 
   return passing.length > 0 && intersection(failing, passing).length === 0 ? failing : [];
 }
 
-const isThroughBalancer = ({ cell }: JudgedCase): boolean => cell.entry === 'balancer';
-const isStraightToNode = ({ cell }: JudgedCase): boolean => cell.entry === 'direct';
+export const isStraightToNode = ({ cell }: JudgedCase): boolean => cell.entry === 'direct';
 
 /**
  * Compares the failed and the passed tests of one identity, and blames what separates them: providers, nodes, or else the balancer.

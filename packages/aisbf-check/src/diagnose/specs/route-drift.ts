@@ -1,8 +1,7 @@
 import { isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { nodesOfFailedStep, specOfCase } from '../facts/spec-cases.js';
-
-const goesStraightToNode = ({ cell }: JudgedCase): boolean => cell.entry === 'direct';
+import { isStraightToNode } from './failure-scope.js';
 
 /**
  * Returns the providers (members) that the test's route has on its node, as a comparable text such as "alpha,beta". A route over several
@@ -33,8 +32,8 @@ function differsFromPassingNodes(failure: JudgedCase, passes: readonly JudgedCas
  */
 export function nodesWithOtherMembers(view: RunView, failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly string[] {
   // A test through the balancer lists the members of all nodes, so it cannot show which node differs.
-  const directFailures = failures.filter(goesStraightToNode);
-  const directPasses = tests.filter(goesStraightToNode).filter(isPassedCase);
+  const directFailures = failures.filter(isStraightToNode);
+  const directPasses = tests.filter(isStraightToNode).filter(isPassedCase);
   const hasDrifted = directFailures.every((failure) => callsOneRoute(view, failure) && differsFromPassingNodes(failure, directPasses));
   return hasDrifted ? unique(directFailures.flatMap(nodesOfFailedStep)) : [];
 }

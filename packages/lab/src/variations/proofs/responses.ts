@@ -1,4 +1,5 @@
 import type { Lab } from '../../api/lab.js';
+import { labGlobalToken } from '../../faults/helpers/lab-access.js';
 import { summarizeReply } from '../../faults/observe/chat.js';
 import type { Reply, SendOptions } from '../../support/send.js';
 import type { VariationProof } from '../variation.js';
@@ -6,8 +7,6 @@ import { type Address, CHAT_PATH, clusterEntryAddress, sendAsApplication, unique
 
 const MAX_QUOTED_CHARACTERS = 600;
 const EXTRA_REQUESTS = 10;
-
-const labTokenOf = (lab: Lab): string => lab.internals.secrets.own;
 
 interface RequestAndResponse {
   readonly path: string;
@@ -25,7 +24,7 @@ function responseProof(addressesOf: (lab: Lab) => readonly Address[], exchange: 
   const { path, headers = {}, withoutToken, status, contains = '' } = exchange;
   return {
     async run({ lab }) {
-      const request = { headers, ...(withoutToken ? {} : { token: labTokenOf(lab) }) };
+      const request = { headers, ...(withoutToken ? {} : { token: labGlobalToken(lab) }) };
       const replies = await Promise.all(addressesOf(lab).map((address) => sendAsApplication(address, path, request)));
       return {
         inForce: replies.every((reply) => reply.status === status && headersAndBody(reply).includes(contains)),
@@ -44,7 +43,7 @@ export function chatResponseMatches(pattern: RegExp, { provider = 'beta', stream
   return {
     async run({ lab }) {
       const json = { ...uniqueChatBody(`${provider}/chat-model`), stream };
-      const reply = await sendAsApplication(clusterEntryAddress(lab), CHAT_PATH, { token: labTokenOf(lab), json });
+      const reply = await sendAsApplication(clusterEntryAddress(lab), CHAT_PATH, { token: labGlobalToken(lab), json });
       return {
         inForce: reply.status === 200 && pattern.test(reply.text),
         seen: `${reply.status} ${reply.text.slice(0, MAX_QUOTED_CHARACTERS)}`,

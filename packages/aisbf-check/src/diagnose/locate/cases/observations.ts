@@ -7,7 +7,6 @@ import {
   isFailedCase,
   numberAtKey,
   type ResultCode,
-  servingNodeOf,
   unique,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
@@ -16,6 +15,7 @@ import { isProviderCode } from '../../facts/controls.js';
 import { countedFactors, levelsOf } from '../../facts/factors.js';
 import type { StoresOf } from '../../facts/needed-stores.js';
 import { possibleServingProviders, selfIdentifyingProviders } from '../../facts/served-provider.js';
+import { isOnUnknownNode } from '../../facts/spec-cases.js';
 import type { LevelExposure, Observation } from '../observation.js';
 
 /** The factors by which test cases are compared: the components on their path, and the check, because a cause may affect only one check. */
@@ -69,8 +69,6 @@ function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Path
     { factor: 'check', level: `${check}/${part}` },
   ];
 }
-
-const hasUnknownNode = (testCase: JudgedCase): boolean => testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === undefined;
 
 /** A single request can fail with these result codes by chance. */
 const CHANCE_CODES: readonly ResultCode[] = [
@@ -134,10 +132,10 @@ export function observationsOf(
   storesOf: StoresOf,
 ): readonly { readonly cell: JudgedCase; readonly observation: Observation<ComparedFactor> }[] {
   // If no request through the balancer failed, the balancer may be avoiding a broken node. Its requests then count for no node.
-  const hasFailureOnUnknownNode = cases.some((testCase) => isFailure(testCase) && hasUnknownNode(testCase));
+  const hasFailureOnUnknownNode = cases.some((testCase) => isFailure(testCase) && isOnUnknownNode(testCase));
   const paths = { storesOf, selfIdentifying: selfIdentifyingProviders(cases) };
   return cases.flatMap((testCase) => {
-    const unknownFactors: readonly 'node'[] = hasFailureOnUnknownNode && hasUnknownNode(testCase) ? ['node'] : [];
+    const unknownFactors: readonly 'node'[] = hasFailureOnUnknownNode && isOnUnknownNode(testCase) ? ['node'] : [];
     return toObservations(testCase, unknownFactors, paths).map((observation) => ({ cell: testCase, observation }));
   });
 }
