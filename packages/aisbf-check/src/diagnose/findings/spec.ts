@@ -43,7 +43,7 @@ export const specFails = {
     timestamp: {
       title: failsWith('on a timestamp'),
       firstCheck:
-        'Healthy nodes respond at different times too. If your application does not rely on that timestamp, leave it out of the comparison.',
+        'Healthy nodes respond at different times too. If your application does not rely on that timestamp, exclude it from the comparison.',
     },
     varies: {
       title: { one: 'Spec "{name}" fails intermittently', several: 'Several specs fail intermittently' },
