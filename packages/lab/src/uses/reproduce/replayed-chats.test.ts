@@ -67,6 +67,12 @@ describe('a provider that is wrong for about half of the chats', () => {
     ]);
   });
 
+  test('keeps them without `replaces` only if the finding is about specs', () => {
+    const finding = { ...(run.document.findings[0] ?? expect.unreachable()), replaces: [] };
+    expect(replacedSpecFindings(finding)).toHaveLength(2);
+    expect(replacedSpecFindings({ ...finding, id: 'provider-down' })).toEqual([]);
+  });
+
   test('is replayed for the probes of its record', () => {
     expect(replay.probeRevision).toBe(9);
   });
