@@ -70,14 +70,15 @@ describe('the oracle', () => {
   const behaviours = [{ member: 'oak/small', gives: 500, ifPromptHas: QUESTION }];
 
   test('first says how many gates made an application lose a request, of whatever kind', () => {
-    const [first] = summaryOf([
+    const [first, split] = summaryOf([
       { seed: 1, judgement: 'harmless', lostRequests: 0 },
-      { seed: 2, judgement: 'first direct chat', lostRequests: 12 },
+      { seed: 2, judgement: 'first direct chat', lostRequests: 12, hasPromptError: true },
       { seed: 3, judgement: 'cooldown without the gate', lostRequests: 1 },
       { seed: 4, judgement: 'fails without the gate', lostRequests: 0 },
       { seed: 5, judgement: 'harm', lostRequests: 3 },
     ]);
     expect(first).toBe('3 of 5 gates made an application lose a request');
+    expect(split).toBe("with an error for only the specs' prompts: 1 of 1; with other faults: 2 of 4");
   });
 
   test('counts the first 500 of a second model on an idle route apart', async () => {

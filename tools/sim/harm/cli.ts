@@ -34,7 +34,8 @@ export async function main(args: readonly string[], root: string): Promise<numbe
         throw new Error(`Failed to simulate seed ${seed}. Please see the cause.`, { cause });
       });
       const judgement = judge(scenario, outcome);
-      gates.push({ seed, judgement, lostRequests: harmedRequests(outcome).length });
+      const hasPromptError = scenario.behaviours?.some(({ ifPromptHas }) => ifPromptHas !== undefined) ?? false;
+      gates.push({ seed, judgement, lostRequests: harmedRequests(outcome).length, hasPromptError });
       if (judgement === 'harm' || verbose || requests) descriptions.push(describeOutcome(scenario, outcome, requests));
     }
   } finally {

@@ -1,9 +1,12 @@
+import { partition } from 'es-toolkit';
 import { JUDGEMENTS, type Judgement } from './oracle.js';
 
 export interface JudgedGate {
   readonly seed: number;
   readonly judgement: Judgement;
   readonly lostRequests: number;
+  /** A member fails only for prompts like those of the specs, so no control chat can warn the run. */
+  readonly hasPromptError?: boolean;
 }
 
 /** The kinds of loss restate the runner's own rules, so this number exempts none of them. */
@@ -14,5 +17,8 @@ export function summaryOf(gates: readonly JudgedGate[]): readonly string[] {
     const seeds = gates.filter(({ judgement }) => judgement === kind).map(({ seed }) => seed);
     return `${kind}: ${seeds.length} of ${gates.length}${kind === 'harmless' || seeds.length === 0 ? '' : ` (${seeds.join(' ')})`}`;
   });
-  return [`${lossesAmong(gates)} of ${gates.length} gates made an application lose a request`, ...byKind];
+  const shareOf = (some: readonly JudgedGate[]) => `${lossesAmong(some)} of ${some.length}`;
+  const [withPromptError, others] = partition(gates, ({ hasPromptError }) => hasPromptError === true);
+  const split = `with an error for only the specs' prompts: ${shareOf(withPromptError)}; with other faults: ${shareOf(others)}`;
+  return [`${shareOf(gates)} gates made an application lose a request`, split, ...byKind];
 }
