@@ -29,7 +29,7 @@ export function checkPages(): ReadonlyMap<string, string> {
     const checkId = pagePattern.exec(name)?.[1];
     if (checkId !== undefined) pages.set(checkId, join(folder, name));
   }
-  return new Map([...pages].sort(([a], [b]) => a.localeCompare(b)));
+  return new Map([...pages].sort(([a], [b]) => a.localeCompare(b, 'en')));
 }
 
 interface Manifest {

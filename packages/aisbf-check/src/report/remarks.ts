@@ -39,7 +39,7 @@ function describeFailure({ question, outcome }: Observation): string {
 function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
   if (failures.length === 0) return [];
   const kinds = [...groupedBy(failures, describeFailure)].map(([description, probes]) => ({ description, count: probes.length }));
-  const commonestFirst = kinds.toSorted((a, b) => b.count - a.count || a.description.localeCompare(b.description));
+  const commonestFirst = kinds.toSorted((a, b) => b.count - a.count || a.description.localeCompare(b.description, 'en'));
   const listed = commonestFirst.slice(0, MAX_KINDS).map(({ description, count }) => `${count} x ${description}`);
   if (kinds.length > MAX_KINDS) listed.push('and others');
   return [`${plural(failures.length, 'probe')} failed for reasons that no finding explains: ${listed.join(', ')}`];

@@ -65,7 +65,7 @@ function metPrerequisites(view: RunView): TestsOnNodes {
     return cluster[key] !== undefined && (sent.length === 0 || sent.some(({ outcome }) => outcome.kind === 'answered'));
   });
   const controls = providerControlsOf(view).map((control) => ({ ...control, isGood: control.outcome === 'ok' }));
-  const byProvider = [...groupedBy(controls, ({ provider }) => provider)].toSorted(([a], [b]) => a.localeCompare(b));
+  const byProvider = [...groupedBy(controls, ({ provider }) => provider)].toSorted(([a], [b]) => a.localeCompare(b, 'en'));
   return [
     ...stores.map(({ name }) => prerequisite(name)),
     ...cluster.allow.map((effect) => prerequisite(`--allow ${effect}`)),

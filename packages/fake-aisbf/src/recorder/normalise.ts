@@ -12,7 +12,7 @@ export function recordedHeaders(headers: Iterable<readonly [string, string]>): R
     [...headers]
       .map(([name, value]) => [name.toLowerCase(), value] as const)
       .filter(([name]) => RECORDED_HEADERS.test(name))
-      .sort(([a], [b]) => a.localeCompare(b)),
+      .sort(([a], [b]) => a.localeCompare(b, 'en')),
   );
 }
 

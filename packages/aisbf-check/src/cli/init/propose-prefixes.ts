@@ -16,7 +16,7 @@ function prefixesOf(keys: readonly string[], pattern: RegExp): readonly string[]
     if (prefix !== undefined) counts.set(prefix, (counts.get(prefix) ?? 0) + 1);
   }
   return [...counts]
-    .sort(([prefixA, countA], [prefixB, countB]) => countB - countA || prefixA.localeCompare(prefixB))
+    .sort(([prefixA, countA], [prefixB, countB]) => countB - countA || prefixA.localeCompare(prefixB, 'en'))
     .map(([prefix]) => prefix);
 }
 

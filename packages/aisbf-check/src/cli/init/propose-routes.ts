@@ -57,7 +57,7 @@ export function proposeRoutes(
   const isEmpty = (model: string): boolean => isEmptyEverywhere(model, nodes, tokenResults, user);
   return [...proposalByModel.values()]
     .map((proposal): RouteProposal => (isEmpty(proposal.model) ? { ...proposal, isEmpty: true } : proposal))
-    .sort((a, b) => KIND_ORDER[a.kind] - KIND_ORDER[b.kind] || a.model.localeCompare(b.model));
+    .sort((a, b) => KIND_ORDER[a.kind] - KIND_ORDER[b.kind] || a.model.localeCompare(b.model, 'en'));
 }
 
 const MAX_DEFAULT_ROUTES = 12;

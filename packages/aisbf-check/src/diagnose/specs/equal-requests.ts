@@ -14,7 +14,7 @@ import { assertionsOf, failedAssertionOf } from './wrong-replies.js';
 export function withoutRoute(action: Action): unknown {
   if (action.kind === 'chat') {
     // The model of a chat is in `action.model`, and not among its fields. The fields are sorted, because their order means nothing.
-    const sortedFields = Object.entries(action.fields).toSorted(([a], [b]) => a.localeCompare(b));
+    const sortedFields = Object.entries(action.fields).toSorted(([a], [b]) => a.localeCompare(b, 'en'));
     return [action.path, action.headers, sortedFields];
   }
   // A hand-written `request:` may have the model in its JSON body. Any other step has no model to remove.

@@ -131,6 +131,6 @@ export function* withRepeats<R extends TestResult>(
     if (end === 'each-member') return [];
     return [{ ...one, outcome: end === 'each-turn' ? { ...one.outcome, hadTurn: true } : { kind: 'untested', why: end } }];
   });
-  const tested = uniqBy([...named, ...others], ({ name }) => name).toSorted((a, b) => a.name.localeCompare(b.name));
+  const tested = uniqBy([...named, ...others], ({ name }) => name).toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
   return { tested, failure, hasRightReply };
 }
