@@ -12,7 +12,7 @@ export function reproduceCommand({ Command, InvalidArgumentError, io, Option }: 
     return minutes;
   };
   return new Command('reproduce')
-    .description('rebuild a recorded failure on this machine and write a test; with --config, one that fails until your files are repaired')
+    .description('rebuild a recorded failure on this machine and write a test; with --config, one that runs on your own AISBF files')
     .argument('<record>', 'run record of diagnose or gate; the cluster itself is not needed')
     .option('--out <dir>', 'folder for the test, lab.json and README.md (default: reports/reproduce-NAME)')
     .addOption(configOption({ Option }).conflicts(['minimise', 'byComparison', 'anonymise']))
