@@ -195,5 +195,5 @@ test('a script survives the revert of behaviours, until another replaces it', as
 
 test('an unknown provider is an error', async () => {
   expect(() => upstreams.endpoint('green')).toThrow('Please choose one of red, blue.');
-  await expect(upstreams.behave('green', { kind: 'hang' })).rejects.toThrow(/green.*404/);
+  await expect(upstreams.behave('green', { kind: 'hang' })).rejects.toThrow(/green.*Please choose one of red, blue/);
 });
