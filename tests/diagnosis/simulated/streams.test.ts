@@ -50,6 +50,13 @@ describe('a streamed spec', () => {
     ['has a late first token', IN_TURN, [late('elm')], ['elm'], streams(2, FIRST_TOKEN)],
     ['has a late first token, and the turn on every node', IN_TURN, [late('oak')], ['oak'], { ...streams(1, FIRST_TOKEN), ...NO_BALANCER }],
     ['is late in one of two attempts', IN_TURN, [late('elm')], ['elm'], streams(1, { ...FIRST_TOKEN, ...TWO_ATTEMPTS })],
+    [
+      'takes twice as long as the other',
+      IN_TURN,
+      [{ ...late('elm'), takesMs: 2000 }],
+      ['elm'],
+      streams(2, { expect: { maxFirstTokenMs: 1500 } }),
+    ],
     ['is wrong', IN_TURN, [wrong('elm')], ['elm']],
     ['is wrong only in streams', IN_TURN, [wrongInStreams('elm')], ['elm']],
     ['is wrong in one of two attempts', IN_TURN, [wrongInStreams('elm')], ['elm'], { ...streams(1, TWO_ATTEMPTS), ...NO_BALANCER }],
@@ -101,6 +108,11 @@ describe('a streamed spec', () => {
     ],
     ['all members are late', IN_TURN, both(late), [], { ...streams(1, FIRST_TOKEN), ...NO_BALANCER }],
   ])('names no component if %s', expectSuspects);
+
+  test('names no member if equal members miss a tight limit by chance', async () => {
+    const tight = streams(3, { expect: { maxFirstTokenMs: 1020 } });
+    for (const seed of [0, 1, 2, 3, 4, 5]) await expectSuspects('', IN_TURN, [], [], { ...tight, seed });
+  });
 
   test('names the preferred member whose outage made a wrong spare reply', async () => {
     const outcome = await gate(WITH_SPARE, [{ member: 'oak', gives: 401 }, wrongInStreams('elm')]);

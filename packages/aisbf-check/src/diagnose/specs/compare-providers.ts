@@ -2,7 +2,7 @@ import { difference, intersection, partition } from 'es-toolkit';
 import { dataNumber, dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { isStream } from '../facts/chats.js';
+import { isStream, reachableProvidersOf } from '../facts/chats.js';
 import { providersOfRightMembers, providersOfWrongMembers } from '../facts/tested-members.js';
 import { comparableTests } from './equal-requests.js';
 import { attemptsOf } from './repeat-counts.js';
@@ -72,6 +72,20 @@ export function repliesToSameRequest(view: RunView, failure: JudgedCase): Replie
   return replies;
 }
 
+/** A control must take at most this share of the time that the late stream took. */
+const MAX_SHARE_OF_LATE_TIME = 0.75;
+
+/** Equal members miss a tight limit for the first token by chance. So a route's member is late only beside a clearly quicker reply. */
+function mayBeLateByChance(view: RunView, failure: JudgedCase): boolean {
+  const expected = failedAssertionOf(view, failure);
+  const reply = decisiveReply(view, failure);
+  if (expected?.kind !== 'maxFirstTokenMs' || reply === undefined || reachableProvidersOf(reply.chat).length < 2) return false;
+  const clearlyQuicker = { ...expected, limit: MAX_SHARE_OF_LATE_TIME * dataNumber(failure, 'ms') };
+  // Variables can give each test a prompt of its own.
+  const ofOtherTests = comparableTests(view, failure).flatMap((test) => decisiveReply(view, test) ?? []);
+  return ![...repliesToEqualChats(view, reply), ...ofOtherTests].some((control) => meets(control, clearlyQuicker));
+}
+
 /**
  * Decides which providers to blame for a wrong reply. A provider is blamed if it may have written this reply, certainly wrote a wrong one,
  * and is not known to have written a right one. Some other provider must have replied rightly, or else the spec itself may be wrong.
@@ -88,5 +102,5 @@ export function providersAtFault(view: RunView, failure: JudgedCase): readonly s
   const certainlyRight = rightFrom.filter((providers) => providers.length === 1).flat();
   const suspects = candidates.filter((provider) => wrongFrom.includes(provider) && !certainlyRight.includes(provider));
   const passesWithoutSuspects = rightFrom.some((providers) => intersection(providers, suspects).length === 0);
-  return passesWithoutSuspects ? suspects : [];
+  return passesWithoutSuspects && !mayBeLateByChance(view, failure) ? suspects : [];
 }
