@@ -16,6 +16,14 @@ test("AISBF's empty autoselect is no route in which a node differs", () => {
   expect(linesWith('autoselect', [])).toEqual([]);
 });
 
+test('a node does not lack that autoselect because the healthy lab has given it a rotation', () => {
+  const filled = { id: 'autoselect', selectionModel: 'north/big-a', choices: ['smart'] };
+  const linesOfNodeWith = (autoselects: readonly (typeof filled)[]) =>
+    describeNodeRoutes({ ...spec, autoselects: [filled], nodeRoutes: [{ node: 'n1', autoselects }] });
+  expect(linesOfNodeWith([{ ...filled, choices: [] }])).toEqual([]);
+  expect(linesOfNodeWith([])).toEqual(['n1 lacks autoselect autoselect']);
+});
+
 test.each([
   ['autoselect', ['smart'], 'n1 has autoselect autoselect with smart (fallback general)'],
   ['support', [], 'n1 has autoselect support with no rotation (fallback general)'],

@@ -79,23 +79,20 @@ export function describeNodeRoutes(spec: LabSpec): readonly string[] {
         ({ id, members }) =>
           [`rotation ${id}`, members.map((one) => `${one.provider}/${one.model} (weight ${one.weight})`).join(', ')] as const,
       ),
-      ...autoselects
-        .filter((autoselect) => !isShippedAutoselect(autoselect))
-        .map(
-          ({ id, choices, fallback = choices[0] }) =>
-            [
-              `autoselect ${id}`,
-              `${choices.join(', ') || 'no rotation'}${fallback === undefined ? '' : ` (fallback ${fallback})`}`,
-            ] as const,
-        ),
+      ...autoselects.map(
+        ({ id, choices, fallback = choices[0] }) =>
+          [`autoselect ${id}`, `${choices.join(', ') || 'no rotation'}${fallback === undefined ? '' : ` (fallback ${fallback})`}`] as const,
+      ),
     ]);
   const usual = contentsOf(spec);
   return (spec.nodeRoutes ?? []).flatMap(({ node }) => {
-    const own = contentsOf(routesOfNode(spec, node));
+    const routes = routesOfNode(spec, node);
+    const own = contentsOf(routes);
+    const shipped = routes.autoselects.filter(isShippedAutoselect).map(({ id }) => `autoselect ${id}`);
     return [
       ...[...usual.keys()].filter((route) => !own.has(route)).map((route) => `${node} lacks ${route}`),
       ...[...own]
-        .filter(([route, content]) => usual.get(route) !== content)
+        .filter(([route, content]) => usual.get(route) !== content && !shipped.includes(route))
         .map(([route, content]) => `${node} has ${route} with ${content}`),
     ];
   });
