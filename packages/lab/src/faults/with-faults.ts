@@ -13,11 +13,13 @@ async function proveWithRetries(fault: TargetedFault, shouldBeActive: boolean): 
 
 /** @param earlierFaults faults that are already injected and may hide this fault */
 export async function assertFaultIsActive(fault: TargetedFault, earlierFaults: readonly TargetedFault[] = []): Promise<void> {
-  const { isActive, observed } = await proveWithRetries(fault, true);
-  if (isActive) return;
   const earlierIds = earlierFaults.map(({ id }) => id);
   const advice = earlierIds.length === 0 ? 'Please report this' : `Please revert ${earlierIds.join(', ')}, which may hide it`;
-  throw new LabNotStarted(`Failed to inject ${fault.id}: it is not in force (${observed}). ${advice}.`);
+  const { isActive, observed } = await proveWithRetries(fault, true).catch((cause: unknown) => {
+    if (earlierIds.length === 0) throw cause;
+    throw new LabNotStarted(`Failed to inject ${fault.id}: its proof ended with ${String(cause)}. ${advice}.`, { cause });
+  });
+  if (!isActive) throw new LabNotStarted(`Failed to inject ${fault.id}: it is not in force (${observed}). ${advice}.`);
 }
 
 /** `when` completes the error message, e.g. "before it is injected". */
