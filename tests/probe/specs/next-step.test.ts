@@ -51,5 +51,5 @@ test('a withheld stream says what to write', async () => {
   const node: Respond = () => ({ json: { providers: [] } });
   const spec = '- { name: a, as: alice, chat: { model: user-rotation/mine, prompt: Hi, stream: true } }';
   const run = await runSpecs(spec, node, { allow: ['spends'] });
-  expect(messageInVitest(run)).toMatch(/was not streamed.*\n.*stream: false.*forceStream: true/);
+  expect(messageInVitest(run)).toMatch(/was not streamed.*\n.*forceStream: true.*does not stream.*stream: false/);
 });
