@@ -27,3 +27,6 @@ const MIN_SLOWDOWN_FACTOR = 5;
  */
 export const isSlow = (ms: number, threshold: SlowThreshold, othersMs = 0, factor = MIN_SLOWDOWN_FACTOR): boolean =>
   ms >= SLOW_THRESHOLDS_MS[threshold] && ms >= factor * othersMs;
+
+/** One of the reads that may reuse a connection has to open it, so that read does not count. */
+export const isMostOfKeptReads = (quickReads: number, reads: number): boolean => quickReads > 0 && 2 * quickReads > reads - 1;

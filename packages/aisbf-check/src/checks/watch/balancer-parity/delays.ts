@@ -13,7 +13,7 @@ import { distanceIn } from '../../../patterns/distance.js';
 import { lateWhileOthersFast, PAUSE_MS } from '../../../patterns/pauses.js';
 import type { Sample } from '../../../patterns/sample.js';
 import { groupRequestsBySite } from '../../../patterns/series.js';
-import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
+import { isMostOfKeptReads, isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
 import { MIN_SLOW_RESPONSES } from '../../../patterns/slowness.js';
 import { countSeparateIncidents, netLengthMs, spanLengthMs } from '../../../patterns/time-spans.js';
 import { maxRepeatedReads, repeatFailedRead, repeatSlowRead, slowReadToRepeat } from '../repeated-reads.js';
@@ -52,7 +52,7 @@ const readsOnOpenConnections = (exchanges: readonly Exchange[]) =>
 function classifySlowness(exchanges: readonly Exchange[], delayMs: number): 'slow' | 'slow-to-connect' {
   const isQuick = (read: Exchange): boolean => 2 * netLengthMs(read) < delayMs - (read.distanceMs ?? 0);
   const reads = readsOnOpenConnections(exchanges);
-  return 2 * reads.filter(isQuick).length > reads.length ? 'slow-to-connect' : 'slow';
+  return isMostOfKeptReads(reads.filter(isQuick).length, reads.length) ? 'slow-to-connect' : 'slow';
 }
 
 /** Returns what the distance costs a new connection, if the round trips of the handshake explain the delay. A slow balancer delays open connections too. */

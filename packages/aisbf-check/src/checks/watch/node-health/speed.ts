@@ -6,7 +6,7 @@ import { fail } from '../../../engine/results.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { TestResult } from '../../../model/test-result.js';
 import type { Distance } from '../../../patterns/distance.js';
-import { isSlow } from '../../../patterns/slow-thresholds.js';
+import { isMostOfKeptReads, isSlow } from '../../../patterns/slow-thresholds.js';
 import { detectConstantSlowness, MIN_WAITS_IF_BUSY } from '../../../patterns/slowness.js';
 import { netLengthMs } from '../../../patterns/time-spans.js';
 import type { NodeHealthKind } from '../../verify/node-health/kind.js';
@@ -26,7 +26,7 @@ const hasComparableDuration = ({ request, http }: Exchange): boolean => request.
 function delayOfNewConnections(reads: readonly Exchange[], delayMs: number) {
   const durations = reads.filter(({ request }) => !request.fresh).map(netLengthMs);
   const quick = durations.filter((readMs) => !isSlow(readMs, 'response') || isSlow(delayMs, 'response', readMs));
-  return 2 * quick.length > durations.length
+  return isMostOfKeptReads(quick.length, durations.length)
     ? ({ onNewConnections: true, delay: 'slow-to-connect' } as const)
     : ({ delay: 'slow' } as const);
 }
