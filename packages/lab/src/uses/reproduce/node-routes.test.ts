@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { labFrom } from './lab-file.js';
 import { describeNodeRoutes } from './node-routes.js';
 
@@ -13,15 +13,24 @@ const linesWith = (id: string, choices: readonly string[]) =>
   });
 
 test("AISBF's empty autoselect is no route in which a node differs", () => {
-  expect(linesWith('autoselect', [])).toEqual([]);
+  expect(describeNodeRoutes(spec)).toEqual([]);
 });
 
-test('a node does not lack that autoselect because the healthy lab has given it a rotation', () => {
+describe('if the healthy lab has given that autoselect a rotation', () => {
   const filled = { id: 'autoselect', selectionModel: 'north/big-a', choices: ['smart'] };
-  const linesOfNodeWith = (autoselects: readonly (typeof filled)[]) =>
-    describeNodeRoutes({ ...spec, autoselects: [filled], nodeRoutes: [{ node: 'n1', autoselects }] });
-  expect(linesOfNodeWith([{ ...filled, choices: [] }])).toEqual([]);
-  expect(linesOfNodeWith([])).toEqual(['n1 lacks autoselect autoselect']);
+  const empty = { ...filled, choices: [] };
+  const linesIf = (nodes: readonly string[], autoselects: readonly (typeof filled)[]) =>
+    describeNodeRoutes({ ...spec, autoselects: [filled], nodeRoutes: nodes.map((node) => ({ node, autoselects })) });
+
+  test('no node differs if all have the empty one', () => {
+    const allNodes = spec.nodes.map(({ id }) => id);
+    expect(linesIf(allNodes, [empty])).toEqual([]);
+  });
+
+  test('a node differs if only that node has the empty one, or none', () => {
+    expect(linesIf(['n1'], [empty])).toEqual(['n1 has autoselect autoselect with no rotation']);
+    expect(linesIf(['n1'], [])).toEqual(['n1 lacks autoselect autoselect']);
+  });
 });
 
 test.each([

@@ -1,6 +1,6 @@
 import type { RunView } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
-import { difference, isEqual, keyBy, maxBy } from 'es-toolkit';
+import { difference, differenceBy, isEqual, keyBy, maxBy, partition } from 'es-toolkit';
 import { SHIPPED_AUTOSELECTS } from '../../team-files/aisbf-config/lab-copy.js';
 import { listedModels, listedRotations, listingsOfNode, type NodeListings } from '../../team-files/run-record/recorded-listings.js';
 import { type LabSpec, type NodeRoutes, routesOfNode, type SpecAutoselect, type SpecProvider } from '../../topology/spec.js';
@@ -85,10 +85,12 @@ export function describeNodeRoutes(spec: LabSpec): readonly string[] {
       ),
     ]);
   const usual = contentsOf(spec);
+  const autoselects = spec.nodes.flatMap(({ id }) => routesOfNode(spec, id).autoselects);
+  // An empty autoselect is a difference if another node has filled it.
+  const [empty, filled] = partition(autoselects, isShippedAutoselect);
+  const shipped = differenceBy(empty, filled, ({ id }) => id).map(({ id }) => `autoselect ${id}`);
   return (spec.nodeRoutes ?? []).flatMap(({ node }) => {
-    const routes = routesOfNode(spec, node);
-    const own = contentsOf(routes);
-    const shipped = routes.autoselects.filter(isShippedAutoselect).map(({ id }) => `autoselect ${id}`);
+    const own = contentsOf(routesOfNode(spec, node));
     return [
       ...[...usual.keys()].filter((route) => !own.has(route)).map((route) => `${node} lacks ${route}`),
       ...[...own]
