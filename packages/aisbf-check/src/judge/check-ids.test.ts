@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkById } from '../checks/registry.js';
+import { allChecks } from '../checks/registry.js';
 import { CHECK_IDS } from './check-ids.js';
 
-it('lists only ids of built-in checks', () => expect(CHECK_IDS.filter((id) => checkById(id) === undefined)).toEqual([]));
+it('lists the ids of the built-in checks', () => expect(CHECK_IDS).toEqual(allChecks.map(({ id }) => id).toSorted()));

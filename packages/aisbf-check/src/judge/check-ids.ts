@@ -1,4 +1,4 @@
-/** The ids of the built-in checks that the diagnosis may refer to. A test compares them with the registry. */
+/** The ids of the built-in checks. A test compares them with the registry. */
 export const CHECK_IDS = [
   'auth-matrix',
   'balancer-parity',

@@ -225,3 +225,31 @@ it('the chat of a declared route is required beside the listed checks, if the ru
   expect(requiredChecks(runWith(cells, { require: ['a'], allow: ['spends'] }), [])).toEqual(['a', 'route-matrix']);
   expect(requiredChecks(runWith(cells, { require: ['a'], allow: [] }), [])).toEqual(['a']);
 });
+
+const withdrawn = (cell: JudgedCase['cell']): JudgedCase => {
+  const testCase = caseWith(cell, 'unknown', { because: 'busy' });
+  return { ...testCase, verdict: { ...testCase.verdict, code: 'observer-failed' } };
+};
+
+it.each<[string, JudgedCase, 'warning' | undefined, number]>([
+  ['a withdrawn failure of an own check', withdrawn({ check: 'own' }), undefined, 2],
+  ['another missing result of an own check', caseWith({ check: 'own' }, 'unknown'), undefined, 0],
+  ['a withdrawn failure of an own warning', withdrawn({ check: 'own-warning' }), undefined, 0],
+  ['the same under --fail-on warning', withdrawn({ check: 'own-warning' }), 'warning', 2],
+  ['a withdrawn failure of a built-in check', withdrawn({ check: 'tls' }), undefined, 0],
+])('if require lists only another check, %s gives the right exit code', (_, testCase, failOn, exitCode) => {
+  const view = viewWith([HEALTH, testCase], { require: ['node-health'] });
+  const checks = [aCheck('own'), { ...aCheck('own-warning'), severity: 'warning' as const }, aCheck('tls')];
+  expect(settle({ view, findings: [], explained: new Set(), checks, failOn }).exitCode).toBe(exitCode);
+});
+
+it.each<[string, Partial<Spec>, string, 'warning' | undefined, boolean]>([
+  ['a used-up budget', {}, 'budget', undefined, true],
+  ['a used-up budget under --fail-on warning', {}, 'budget', 'warning', false],
+  ['a missing permission under --fail-on warning', {}, 'effect-not-allowed', 'warning', true],
+  ['skip under --fail-on warning', { skip: 'later' }, 'skipped', 'warning', true],
+])('%s excuses a warning spec or not', (_, keys, because, failOn, isExpected) => {
+  const [spec = expect.unreachable()] = viewWith([]).ctx.cluster.specs ?? [];
+  const view = viewWith([], { specs: [{ ...spec, severity: 'warning', ...keys }] });
+  expect(isExcused(caseWith(SPEC_ON_N1, 'not-evaluated', { because }), view, failOn)).toBe(isExpected);
+});

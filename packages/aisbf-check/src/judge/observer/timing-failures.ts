@@ -1,7 +1,7 @@
 import type { Responses } from '../../engine/judging.js';
 import { isLostConnection } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
-import { dataObject, failedWith, hasCode, type ResultCode } from '../result-queries.js';
+import { dataFieldIs, dataObject, failedWith, hasCode, type ResultCode } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
 
 /** Checks report these codes when responses arrive too late or too close together, as measured on this machine. */
@@ -9,6 +9,10 @@ const TIMING_CODES: readonly ResultCode[] = ['too-slow', 'buffered', 'slow', 'pa
 
 export const observationsOf = ({ verdict }: JudgedCase, observationsByKey: Responses): readonly Observation[] =>
   verdict.evidence.flatMap((key) => observationsByKey.get(key) ?? []);
+
+/** True if the test case failed, but has no result because this machine was too busy. */
+export const wasWithdrawn = (testCase: JudgedCase): boolean =>
+  hasCode(testCase, 'observer-failed') && dataFieldIs(testCase, 'because', 'busy');
 
 export const failedOnlyByTiming = (testCase: JudgedCase): boolean => failedWith(testCase, ...TIMING_CODES);
 
