@@ -18,8 +18,8 @@ export class Providers {
     readonly reports: Scenario['reports'],
   ) {}
 
-  call(member: string, node: string, prompt: string): ProviderCall {
-    const behaviour = this.behaviours.find((one) => appliesTo(one, member, node, prompt));
+  call(member: string, node: string, { text, stream }: Completion): ProviderCall {
+    const behaviour = this.behaviours.find((one) => appliesTo(one, member, node, text) && (stream || !one.onlyInStreams));
     if (behaviour === undefined) return { member, gave: 'right' };
     const earlierCalls = this.#matches.get(behaviour) ?? 0;
     this.#matches.set(behaviour, earlierCalls + 1);
