@@ -218,3 +218,21 @@ describe('an error that names a field', () => {
     expect(document.findings[0]?.evidence.facts.join()).toContain('the error names reasoning_content, which the request has');
   });
 });
+
+describe('wrong replies through only the balancer, on a route whose members report the same model', () => {
+  const manySpecs = (count: number): string =>
+    Array.from({ length: count }, (_, index) => spec(`s${index}`, { model: 'rotation/turns' })).join('');
+  const rightOnNodes: Answer = ({ isBuiltIn }) => (isBuiltIn ? undefined : right());
+  const suspectsWith = async (count: number, balancer: Answer) =>
+    (await run(manySpecs(count), rightOnNodes, { balancer: respondWith(balancer) })).findings.map(({ suspects }) => suspects);
+
+  test.each([1, 12])('name the balancer once if it spoils each reply to %i specs', async (count) => {
+    expect(await suspectsWith(count, (chat) => reply(`Not ${chat.prompt.slice(0, 8)}`, 4))).toEqual([['balancer']]);
+  });
+
+  test('do not name the balancer if the run cannot repeat the only one', async () => {
+    const balancer = respondWith(() => reply('Not a bird.', 4));
+    const { findings } = await run(manySpecs(1), rightOnNodes, { balancer, disambiguate: false });
+    expect(findings.map(({ suspects }) => suspects)).toEqual([['s0']]);
+  });
+});
