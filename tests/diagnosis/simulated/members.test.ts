@@ -180,3 +180,34 @@ test('one 500 beside a dead spare is one sample, and blames no node', async () =
   expect(exitCode).toBe(0);
   expect(findings.map(({ title }) => title)).toContain('One call from n2 to provider elm failed');
 });
+
+describe('a finding', () => {
+  const IN_TURN = { 'oak/a': 10, 'elm/b': 10 };
+  const LIMIT = { maxLatencyMs: 2000 };
+  const lateOnOneNode: Behaviour = { member: 'elm', gives: 'right', takesMs: 3500, nodes: ['n2'] };
+
+  test.each<[string, Rotation, RegExp]>([
+    ['the member whose model a wrong reply reports', { 'elm/large': 10, 'oak/big': 5 }, /by elm$/],
+    ['both members if they have equal model names', { 'elm/big': 10, 'oak/big': 5 }, /by elm or oak$/],
+  ])('names in its evidence %s', async (_, shop, writers) => {
+    const { findings } = await gate(shop, 1, [onSpecs('elm', 'wrong'), onSpecs('oak', 'wrong')]);
+    expect(findings.flatMap(({ evidence }) => evidence.facts)).toContainEqual(expect.stringMatching(writers));
+  });
+
+  test.each<[string, Behaviour]>([
+    ['every chat', { member: 'elm', gives: 403 }],
+    ["only the specs' chats", onSpecs('elm', 403)],
+  ])('advises no change of route policy if a provider denies %s', async (_, behaviour) => {
+    const { findings } = await gate(IN_TURN, 1, [behaviour]);
+    expect(findings).toMatchObject([{ id: 'provider-rejects-calls', fix: null, firstCheck: expect.not.stringContaining('weight') }]);
+  });
+
+  test.each<[string, Partial<Scenario>]>([
+    ['specs', { specs: specsOn(SHOP, 2, { expect: LIMIT }) }],
+    ['a route', { specs: [], file: { routes: [{ id: 'shop', model: SHOP, expect: LIMIT }] } }],
+  ])('about %s points first to the provider if only one member is late on a node', async (_, declared) => {
+    const { findings } = await gate(IN_TURN, 0, [lateOnOneNode], { ...declared, balancer: 'none' });
+    expect(findings).toMatchObject([{ culprits: [{ factor: 'node', level: 'n2' }] }]);
+    expect(/provider|CPU|load/.exec(findings[0]?.firstCheck ?? '')?.[0]).toBe('provider');
+  });
+});

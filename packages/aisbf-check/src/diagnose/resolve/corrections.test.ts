@@ -168,8 +168,8 @@ describe('what the record knows', () => {
     expect(finding?.firstCheck).toContain(advice);
   });
 
-  it('a 405 that a node writes only behind the balancer leads to the method', () => {
+  it('a 405 that a node writes only behind the balancer leads to the path and the method', () => {
     const wrongMethod = patched(http({ balancer: true, chat: true }), () => ({ status: 405, body: '{"detail":"Method Not Allowed"}' }));
-    expect(findingsWith([wrongMethod])[0]?.firstCheck).toContain('may alter its method');
+    expect(findingsWith([wrongMethod])[0]?.firstCheck).toContain('may alter its path or its method');
   });
 });
