@@ -56,10 +56,87 @@ describe('searching for a page', () => {
   });
 });
 
+describe('searching the guides and the reference', () => {
+  const guidesFor = async (query: string): Promise<readonly string[]> => {
+    const found = await resolveQuery(query, pages);
+    return 'nearest' in found ? (found.guides ?? []).map(({ id }) => id) : [];
+  };
+
+  test.each([
+    ['playwright', 'lab-other-runners'],
+    ['helm', 'kubernetes'],
+    ['pagerduty', 'alerts'],
+    ['slack alert', 'alerts'],
+    ['junit', 'allure'],
+    ['waive a finding', 'known-failures'],
+    ['waiving', 'known-failures'],
+    ['windows', 'compatibility'],
+    ['upgrade', 'updating'],
+    ['test streaming', 'recipes'],
+    ['how do I test tool calls', 'recipes'],
+    ['maxLatencyMs', 'spec-keys'],
+    ['toolCall', 'spec-keys'],
+    ['entry.upstreamHeader', 'cluster-keys'],
+    ['HTTPS_PROXY', 'network'],
+    ['--baseline', 'known-failures'],
+  ])('lists for "%s" the page %s', async (query, id) => {
+    expect(await guidesFor(query)).toContain(id);
+  });
+
+  test.each([
+    ['pytest', 'lab-other-runners'],
+    ['blue-green', 'rollouts'],
+  ])('does not take "%s", which the manual has, for a mistyped id', async (query, id) => {
+    expect((await guidesFor(query))[0]).toBe(id);
+  });
+
+  test('lists first a page that has the whole name of an option', async () => {
+    const [first] = await guidesFor('--fail-on');
+    expect(pages.find(({ kind, id }) => kind === 'guide' && id === first)?.ownText).toContain('--fail-on');
+  });
+
+  test('does not list a guide for the text of another page that it prints too', async () => {
+    const ids = await guidesFor('finishReason');
+    expect(ids).toContain('spec-keys');
+    expect(ids).not.toContain('specs');
+  });
+
+  test('accepts a pasted log of 100 kB', async () => {
+    expect(await guidesFor(`helm ${'- '.repeat(50_000)}`)).toContain('kubernetes');
+  });
+
+  test('prints at most four pages, after the findings', async () => {
+    await using place = await aWorkspace();
+    const { stdout, exitCode } = await place.run('explain', 'waive a finding');
+    const [findings, manual] = stdout.split(/^In the manual.*\n/m);
+    expect(exitCode).toBe(0);
+    expect(findings).toMatch(/^Pages about "waive a finding".*waiver-unused \(finding\)/s);
+    expect(manual).toMatch(/^ {2}known-failures \(guide\).*(\n.+ \(guide\).*){3}$/);
+  });
+
+  test('prints no empty list of findings', async () => {
+    await using place = await aWorkspace();
+    expect((await place.run('explain', 'playwright')).stdout).toMatch(/^In the manual.*\n {2}lab-other-runners /);
+  });
+
+  test('takes an option for a query only if it stands alone and the manual has it', async () => {
+    await using place = await aWorkspace();
+    expect(await place.run('explain', '--baseline')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('known-failures') });
+    expect(await place.run('explain', '--baselin')).toMatchObject({ exitCode: 64, stdout: '' });
+    const beside = await place.run('explain', '--json', 'node-health');
+    expect(beside).toMatchObject({ exitCode: 64, stdout: '', stderr: expect.stringContaining("unknown option '--json'") });
+  });
+});
+
 describe('an unknown page is rejected with a short suggestion', () => {
   test.each([
     ['node-on-sqlit', 'did you mean node-on-sqlite?'],
     ['node-on-databases', 'node-on-other-database'],
+    ['recipies', 'did you mean recipes?'],
+    ['recipe', 'did you mean recipes?'],
+    ['kubernete', 'did you mean kubernetes?'],
+    ['known-failure', 'did you mean known-failures?'],
+    ['lab-other-runers', 'did you mean lab-other-runners?'],
     ['xyzzyplugh', 'aisbf-check explain lists all pages'],
   ])('%s', async (query, said) => {
     const refusal = await resolveQuery(query, pages).catch((error: unknown) => error);

@@ -52,7 +52,7 @@ export function listPages(pages: readonly Page[], width: number, bold: (text: st
     [bold('other findings'), ...rowsOfSymptom(NO_SYMPTOM)].join('\n'),
     [bold('checks'), ...rowsByLayer(checks, width)].join('\n'),
     [bold('guides'), renderRow('', idsOf('guide'), width)].join('\n'),
-    'aisbf-check explain ID prints a page; aisbf-check explain "words of a symptom" finds one.\n',
+    'aisbf-check explain ID prints a page; aisbf-check explain "WORDS" finds one.\n',
   ].join('\n\n');
 }
 

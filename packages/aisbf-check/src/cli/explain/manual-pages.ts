@@ -22,7 +22,7 @@ function readPart(part: string, manual: ReadonlyMap<string, string>): string {
 export function manualPages(manual: ReadonlyMap<string, string>): readonly Page[] {
   const pageOf = (id: string, kind: Page['kind'], parts: readonly string[]): Page => {
     const text = parts.map((part) => readPart(part, manual)).join('\n\n');
-    return { id, kind, summary: `${/^# (.*)$/m.exec(text)?.[1] ?? id}.`, text };
+    return { id, kind, summary: `${/^# (.*)$/m.exec(text)?.[1] ?? id}.`, text, ownText: manual.get(id) };
   };
   const names = [...new Set([...manual.keys(), ...Object.keys(TOPICS)])];
   return [

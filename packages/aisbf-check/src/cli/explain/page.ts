@@ -6,7 +6,7 @@ export const LAB_NEEDED = 'The lab is a package of its own, aisbf-check-lab: see
 
 export interface Page {
   readonly id: string;
-  /** Guides and topics are found only by id, because their long texts would match almost any search. */
+  /** Guides have a search of their own, because their long texts would push the findings out of any list. Topics are found only by id. */
   readonly kind: 'symptom' | 'finding' | 'check' | 'fault' | 'faq' | 'guide' | 'topic';
   /** The summary is one sentence. */
   readonly summary: string;
@@ -15,6 +15,8 @@ export interface Page {
   readonly layer?: string;
   /** The content, as Markdown. */
   readonly text: string;
+  /** The Markdown file of a guide or reference page. Its `text` may add parts of other pages, which a search must not find twice. */
+  readonly ownText?: string | undefined;
 }
 
 /** Returns the first sentence below the first `##` heading, on one line and without Markdown markup. */

@@ -1,3 +1,4 @@
+import { escapeRegExp, uniq } from 'es-toolkit';
 import MiniSearch from 'minisearch';
 import type { Page } from './page.js';
 
@@ -53,11 +54,10 @@ export function searchPages(query: string, pages: readonly Page[]): readonly Hit
   });
 }
 
-const wordsOf = (text: string): readonly string[] =>
-  text
-    .split(/[^\p{L}\p{N}]+/u)
-    .map(normaliseTerm)
-    .filter((word) => word !== null);
+/** Unlike the default of MiniSearch, this also splits at the backticks around a key. */
+const tokenize = (text: string): string[] => text.split(/[^\p{L}\p{N}]+/u);
+
+const wordsOf = (text: string): readonly string[] => tokenize(text).flatMap((word) => normaliseTerm(word) ?? []);
 
 /** Returns the best hit if it is a symptom page and the query contains more than half of the symptom's words. */
 export function matchingSymptom(query: string, hits: readonly Hit[]): Page | undefined {
@@ -67,4 +67,34 @@ export function matchingSymptom(query: string, hits: readonly Hit[]): Page | und
   const symptomWords = wordsOf(best.symptom ?? '');
   const sharedWords = symptomWords.filter((word) => queryWords.has(word));
   return sharedWords.length > symptomWords.length / 2 ? best : undefined;
+}
+
+/** The score multiplier for a section that has the query as it was typed. */
+const EXACT_BOOST = 3;
+/** Nearly every question or guide has these words, so they tell no guide from another. */
+const COMMON_WORDS = /^(how|what|why|where|can|do|does|i|my|we|our|tests?)$/i;
+/** Gives `waive`, `waived` and `waiving` one form. */
+const stemOf = (word: string) => (COMMON_WORDS.test(word) ? null : normaliseTerm(word)?.replace(/(?<=.{3})(ing|ed|e)$/, ''));
+
+/** Returns true if the text has the query as it was typed, apart from case, and not only inside a longer name. */
+export const mentions = (text: string, query: string): boolean =>
+  // A pasted log is too long for a regular expression.
+  query.length <= text.length && new RegExp(`(?<!\\w-?)${escapeRegExp(query)}(?!-?\\w)`, 'i').test(text);
+
+/** Searches the guides and the reference, and returns the best hit first. A page scores as its best section, so a long page gains nothing. */
+export function searchManual(query: string, pages: readonly Page[]): readonly Page[] {
+  const sections = pages.flatMap((page) => (page.ownText?.split(/^#{2,} /m) ?? []).map((text) => ({ page, text })));
+  // The first cell of a table's row defines a key or an option, so it counts like a heading.
+  const headingsOf = (text: string) => text.match(/^.*|(?<=\n\| )`.*?(?= \|)/g)?.join(' ');
+  const index = new MiniSearch({ fields: ['title', 'headings', 'text'], tokenize, processTerm: stemOf });
+  index.addAll(sections.map(({ page, text }, id) => ({ id, title: `${page.id} ${page.summary}`, headings: headingsOf(text), text })));
+  const isExact = sections.map(({ text }) => mentions(text, query));
+  const found = index.search(query, {
+    boost: { title: 2, headings: 2 },
+    boostDocument: (id) => (isExact[Number(id)] ? EXACT_BOOST : 1),
+    prefix: (word) => word.length >= MIN_STEM_LENGTH,
+  });
+  // The parts of a name such as `--fail-on` say little, so the sections with the whole name come first.
+  const withName = /^\S+[-_.]\S+$/.test(query) ? found.filter(({ id }) => isExact[Number(id)]) : [];
+  return uniq([...withName, ...found].flatMap(({ id }) => sections[Number(id)]?.page ?? []));
 }
