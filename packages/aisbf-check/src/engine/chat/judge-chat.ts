@@ -1,5 +1,6 @@
 import type { Expectation } from '../../cluster-file/cluster.js';
 import type { ChatMeaning } from '../../contracts/contract.js';
+import { refusalText } from '../../contracts/refusals.js';
 import { matchEach, orSlowPattern, SlowPatternError } from '../../contracts/user-pattern.js';
 import { failureText } from '../../model/failure-text.js';
 import type { MemberData } from '../../model/member-result.js';
@@ -97,6 +98,9 @@ function originOf(code: ChatMeaning['code']): Pick<Data, 'by'> {
   return code === 'client-rate-limited' ? { by: 'client' } : {};
 }
 
+/** The `detail` of a refusal is our own code for it, which a reader would not find in the node's response. */
+const errorText = ({ refusal, detail }: ChatMeaning): string => (refusal === undefined ? detail : refusalText(refusal));
+
 /** Returns the result of a chat that did not complete. A provider in cooldown was not tried, so that is inconclusive. */
 function judgeFailedChat(
   meaning: ChatMeaning,
@@ -104,7 +108,7 @@ function judgeFailedChat(
   evidence: readonly string[],
   data: Data,
 ): TestResult<ChatKind> {
-  const reason = `the chat did not complete (${failureText(code)}): ${meaning.detail}`;
+  const reason = `the chat did not complete (${failureText(code)}): ${errorText(meaning)}`;
   if (RESULT_CODES[code] === 'in-cooldown') return unknown('in-cooldown', reason, evidence, data);
   return fail(RESULT_CODES[code], reason, evidence, { ...data, ...originOf(code) });
 }

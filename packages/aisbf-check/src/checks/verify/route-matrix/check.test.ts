@@ -128,3 +128,11 @@ test('routes over one model each send their own prompt, unique on every node, an
   expect(results.get('route-matrix/aisbf-3/ops/price/direct/-')?.reason).toMatch(/the response ".+" does not match \^nothing\$/);
   expect(results.get('route-matrix/aisbf-3/ops/hi/direct/-')?.reason).toMatch(/the response was ".+"/);
 });
+
+test("a refused chat quotes the node's error, and keeps our code for it in the data", () => {
+  const { results } = rerun({ checks: [routeMatrix], edits: chatsGet(403, { error: 'Invalid authentication token' }) });
+  expect(results.get(`route-matrix/${DIRECT}`)).toMatchObject({
+    reason: 'direct-alpha as ops through aisbf-3: the chat did not complete (refused): "Invalid authentication token"',
+    data: { refusal: 'unknown-token' },
+  });
+});
