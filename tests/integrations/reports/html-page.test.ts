@@ -9,7 +9,8 @@ import { trackFindingEpisodes } from '../../../packages/nightly/src/history/epis
 import { historySection } from '../../../packages/nightly/src/history/history-section.js';
 import { aWorkspace } from '../../cli/command-line.js';
 
-const record = join(import.meta.dirname, '../../../fixtures/records/0.99.87-n3-on-another-database.ndjson');
+const records = join(import.meta.dirname, '../../../fixtures/records');
+const record = join(records, '0.99.87-n3-on-another-database.ndjson');
 const browser = ['chromium', 'google-chrome'].find((name) => spawnSync(name, ['--version']).error === undefined);
 
 const auditSchema = z.object({
@@ -21,7 +22,7 @@ const auditSchema = z.object({
 /** This script runs axe-core in the browser and stores the result in the page title. */
 const CHECK = `axe.run().then(({ violations }) => { document.title = JSON.stringify({
   isDark: matchMedia('(prefers-color-scheme: dark)').matches,
-  cut: [...document.querySelectorAll('body, .scroll')].filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.ariaLabel ?? 'page'),
+  cut: [...document.querySelectorAll('body, .scroll, pre.frame')].filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.ariaLabel ?? (one.className || 'page')),
   violations: violations.map(({ id, nodes }) => ({ id, where: nodes.slice(0, 3).map(({ html }) => html.slice(0, 200)) })) }); })`;
 
 /** Opens a page in a headless browser and returns what axe-core reports. */
@@ -76,6 +77,38 @@ test.skipIf(browser === undefined)(
       expect(await violationsOn(page, workspace.folder, isDark)).toEqual({ isDark, cut: [], violations: [] });
   },
 );
+
+async function pageOf(workspace: Awaited<ReturnType<typeof aWorkspace>>, name: string): Promise<string> {
+  await workspace.run('judge', join(records, name), '--report', 'html=page.html');
+  return await readFile(join(workspace.folder, 'page.html'), 'utf8');
+}
+
+// On a phone, the table of specs and the lines of a spec may scroll within the page.
+test.skipIf(browser === undefined)('a page with specs has no axe-core violation, and does not scroll sideways', async () => {
+  await using workspace = await aWorkspace();
+  const page = await pageOf(workspace, 'late-member.ndjson.gz');
+  expect(page).toContain('<table class="grid specs">');
+  for (const isDark of [false, true]) {
+    const { cut, violations } = await violationsOn(page, workspace.folder, isDark);
+    expect(violations).toEqual([]);
+    expect(cut).not.toContain('page');
+  }
+});
+
+test.skipIf(browser === undefined)('the rules for print show all of a table and of a spec that scroll on a screen', async () => {
+  await using workspace = await aWorkspace();
+  const narrow = (await pageOf(workspace, 'late-member.ndjson.gz')).replace('</style>', 'body { max-width: 500px }</style>');
+  const cutOn = async (page: string) => (await violationsOn(page, workspace.folder, false)).cut;
+  expect(await cutOn(narrow)).toEqual(expect.arrayContaining(['Results by spec and node', 'frame']));
+  expect(await cutOn(narrow.replaceAll('@media print', '@media all'))).toEqual([]);
+});
+
+test('the heading that counts failed tests says that it leaves out the specs', async () => {
+  await using workspace = await aWorkspace();
+  const page = await pageOf(workspace, 'one-node-with-old-files.ndjson.gz');
+  expect(page).toContain('<h2>Specs: 1 failed');
+  expect(page).toContain('<h2>Checks: 2 tests failed or inconclusive</h2>');
+});
 
 test('failing checks come first, and the timeline has a legend', async () => {
   await using workspace = await aWorkspace();

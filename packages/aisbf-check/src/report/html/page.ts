@@ -56,7 +56,7 @@ function failedTestCases(view: RunView, all: boolean): Markup {
       members.length === 1 ? EMPTY_MARKUP : html`<p class="dim">${members.map(({ id }) => readableCaseId(id)).join(', ')}</p>`;
     return html`<details>${summary}${commandBlock}${memberNames}</details>`;
   });
-  return html`<h2>${plural(unsuccessful.length, 'test')} failed or inconclusive</h2>${groups}`;
+  return html`<h2>Checks: ${plural(unsuccessful.length, 'test')} failed or inconclusive</h2>${groups}`;
 }
 
 const VERDICT_DISPLAY: Readonly<Record<Document['verdict'], { readonly label: string; readonly cssClass: string }>> = {
