@@ -1,7 +1,10 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { labFrom } from './lab-file.js';
+import { packageInfo } from '../../../../aisbf-check/src/model/package-info.js';
+import { labSpec } from '../../topology/lab-spec.js';
+import { labFileSchema, labFrom, optionsOf } from './lab-file.js';
 import { revisionForRecord, withProbeRevision } from './probe-revision.js';
+import { labFileOf } from './write-reproduction.js';
 
 test.each([
   ['a wrong reply for the second chat through a route', '01f04a9c/written/equal-names', 9],
@@ -41,4 +44,24 @@ test.each([
   const kind = { method: 'POST', path: '/', token: true, model: 'rotation/main', ...stream };
   const replay = { responses: [{ status: 200 }], requests: [{ kind, turns: [0] }], probeRevision: 10 };
   expect(withProbeRevision(replay).listsReplacedFindings).toBe(isListed);
+});
+
+test('the stream in a folder of version 0.1.5 lists replaced findings', async () => {
+  const folder = new URL('../../../../../fixtures/released/64514955/written/streamed-spec', import.meta.url);
+  expect((await labFrom(fileURLToPath(folder))).replay?.listsReplacedFindings).toBe(true);
+});
+
+test('a new lab.json names the version, and its stream lists no replaced findings', () => {
+  const kind = { method: 'POST', path: '/', token: true, model: 'rotation/main', stream: true as const };
+  const replay = { responses: [{ status: 200 }], requests: [{ kind, turns: [0] }], probeRevision: 10 };
+  const written = labFileOf({
+    shape: { spec: labSpec({ nodes: 1 }), undeclared: [], upstreamHeader: true, madeUp: [] },
+    trial: { faults: [], replays: true, outcome: 'replayed', likeness: { same: 1, of: 1, more: 0, share: 1 } },
+    replay,
+  });
+  const read = labFileSchema.parse(JSON.parse(JSON.stringify(written)));
+  const { toolVersion, ...ofEarlierVersion } = read;
+  expect(toolVersion).toBe(packageInfo().version);
+  expect(optionsOf(read).replay).toEqual(replay);
+  expect(optionsOf(ofEarlierVersion).replay).toEqual({ ...replay, listsReplacedFindings: true });
 });

@@ -9,7 +9,7 @@ import type { RecordedShape } from '../../team-files/run-record/recorded-shape.j
 import { applicationTests } from './application/application-test.js';
 import type { ApplicationRun } from './application/run-application.js';
 import { howWellKnown, similarFaults, trialName } from './cause-text.js';
-import { LAB_FILE, type LabFile } from './lab-file.js';
+import { installedVersion, LAB_FILE, type LabFile } from './lab-file.js';
 import { stringifyWithReferences } from './large-bodies.js';
 import { isSteadyPattern } from './recorded-findings.js';
 import { describeMatch } from './result-text.js';
@@ -141,6 +141,7 @@ export function labFileOf({ shape, trial, replay }: Pick<Reproduction, 'shape' |
   const { spec, undeclared, upstreamHeader, script = [] } = shape;
   return {
     version: 1,
+    toolVersion: installedVersion(),
     faults: [...trial.faults],
     upstreamHeader,
     undeclared: [...undeclared],

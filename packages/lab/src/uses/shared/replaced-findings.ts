@@ -1,6 +1,6 @@
 import { type Finding, fingerprintOf } from 'aisbf-check';
 
-// This exists only for the tests that earlier versions wrote. They may expect `spec-fails` where today's diagnosis names a provider.
+// This exists only for folders without `toolVersion`. Their tests may expect `spec-fails` where today's diagnosis names a provider.
 
 /** Returns the findings about single specs that a finding about a provider has replaced. */
 export function replacedSpecFindings(finding: Finding): readonly Finding[] {

@@ -5,6 +5,7 @@ import { shortPath } from 'aisbf-check/commands';
 import { omit } from 'es-toolkit';
 import type { EngineName } from '../../../api/lab-options.js';
 import { parseEntry } from '../../../team-files/aisbf-config/with-config.js';
+import { installedVersion } from '../lab-file.js';
 import { testEngine } from '../test-engine.js';
 import { writeTest } from '../test-file.js';
 import { sourceOf } from '../write-reproduction.js';
@@ -87,6 +88,7 @@ export async function writeRegressionTest(folder: string, test: RegressionTest):
   await mkdir(folder, { recursive: true });
   await writeTest(file, renderTest(test));
   for (const [name, text] of specs.length === 0 ? [] : specFiles(specs)) await writeFile(join(folder, name), text);
-  await writeFile(join(folder, DATA_FILE), `${JSON.stringify({ ...recorded, spec: omit(recorded.spec, ['specs']) }, null, 2)}\n`);
+  const data = { toolVersion: installedVersion(), ...recorded, spec: omit(recorded.spec, ['specs']) };
+  await writeFile(join(folder, DATA_FILE), `${JSON.stringify(data, null, 2)}\n`);
   return file;
 }
