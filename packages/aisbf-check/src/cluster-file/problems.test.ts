@@ -52,7 +52,7 @@ describe('a cluster file with many mistakes', () => {
       '16:52 identities[2].harness identities[1] is already the dedicated test user',
       '16:65 identities[2].token cannot read nowhere: there is no such file',
       '18:8 redis.url not a valid address; write redis://HOST:PORT/... or rediss://HOST:PORT/...',
-      '21:12 routes[0].model not a model name; write autoselect/ID, rotation/ID, user-provider/ID, user-rotation/ID, user-autoselect/ID or PROVIDER/MODEL, as your application must too',
+      '21:12 routes[0].model not a model name; write autoselect/ID, rotation/ID, user-provider/ID, user-rotation/ID, user-autoselect/ID or PROVIDER/MODEL; your application must send the same name',
       '22:18 routes[0].identities[0] no identity has the id opps (did you mean ops?)',
       '23:23 routes[0].expect.status must be a number, not a string',
       '23:42 routes[0].expect.maxLatencyMs must be greater than 0',

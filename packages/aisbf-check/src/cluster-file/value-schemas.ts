@@ -24,7 +24,7 @@ export const modelNameSchema = z
   .string()
   .refine(
     (value) => parseModel(value) !== undefined,
-    'not a model name; write autoselect/ID, rotation/ID, user-provider/ID, user-rotation/ID, user-autoselect/ID or PROVIDER/MODEL, as your application must too',
+    'not a model name; write autoselect/ID, rotation/ID, user-provider/ID, user-rotation/ID, user-autoselect/ID or PROVIDER/MODEL; your application must send the same name',
   );
 
 export const getRequestSchema = z.string().regex(/^GET \/\S*$/, 'not a valid request; write GET /path');

@@ -103,7 +103,7 @@ export const CLUE_ADVICE = {
     layer: null,
     fix: null,
     firstCheck:
-      'Find out why the reply is this long, or have the application cap it with max_tokens. Only if your application waits for such a reply, raise the time limit, or set limits.maxAnswerTokens in the cluster file.',
+      'Find out why the reply is this long, or have the application cap it with max_tokens. Only if your application waits for such a reply, raise the time limit.',
   },
   filtered: { firstCheck: 'Compare the prompt with the content filter of the account at {answerers}.' },
   spare: {

@@ -82,8 +82,7 @@ export function readHeaders(args: readonly Argument[], host: string, body: Word,
     if (declaredValue?.match(REFERENCE) && (cannotBeSent || MASK.test(text))) prefersEntryHeaders = true;
     if (cannotBeSent && declaredValue !== undefined) continue;
     if (isCredential) credentials.push({ ...header, place: 'header' });
-    else if (ROUTING_HEADER.test(name))
-      warn(offset, 'the spec does not send this header, which may change the response; if it does not, remove it');
+    else if (ROUTING_HEADER.test(name)) warn(offset, 'the spec does not send this header; remove it, unless it changes the response');
     else addHeader(headers, header, warn);
   }
   if (prefersEntryHeaders && entry !== undefined) warnOfOtherValues(headers.values(), entry, warn);

@@ -212,7 +212,7 @@ it.each([
   ['model: a/small, prompt: Hi', 'ok'],
   [
     'model: small, prompt: Hi',
-    'not a model name; write autoselect/ID, rotation/ID, user-provider/ID, user-rotation/ID, user-autoselect/ID or PROVIDER/MODEL, as your application must too',
+    'not a model name; write autoselect/ID, rotation/ID, user-provider/ID, user-rotation/ID, user-autoselect/ID or PROVIDER/MODEL; your application must send the same name',
   ],
   ['model: "{{node}}", prompt: Hi', 'ok'],
   ['prompt: Hi', 'is missing: which route does the chat call?'],

@@ -34,8 +34,8 @@ export const visibleEdits = (calls: readonly AnsweredCall[], cutAnswers: Assumpt
 export function visibleEditLines(edits: readonly string[]): readonly string[] {
   if (edits.length === 0) return [];
   return [
-    'Where a recorded response or an assumption stands in for the cause, the test reacts to these edits:',
+    'The test does not know the real cause. These edits can turn it green:',
     ...edits.map((edit) => `- ${edit}`),
-    'It sees no other repair there, such as one at the provider, and a pass proves none. Verify the repair on the cluster.',
+    'It sees no other repair of that cause, such as one at the provider, and a pass proves none. Verify the repair on the cluster.',
   ];
 }
