@@ -12,8 +12,8 @@ const fail = (text: string): never => expect.unreachable(text);
 test('the estimate is within 15% of what a healthy lab was sent', () => {
   const ctx = contextOf();
   const { total, purposes } = usualCostOfPlan(planRun(allChecks, ctx, undefined, fail), ctx, { catalogue: checkCatalogue });
-  // The plan says that these chats are not sent if each rotation prefers one member, as those of the lab do.
-  const forMembers = purposes.find(({ purpose }) => purpose.includes('takes turns'))?.completions ?? 0;
+  // These chats are not sent if each rotation prefers one member, as those of the lab do.
+  const forMembers = purposes.find(({ purpose }) => purpose.includes('take turns'))?.completions ?? 0;
   expect(forMembers).toBeGreaterThan(0);
   const { requests = 0, completions = 0 } = healthy().ended?.spent ?? {};
   expect(Math.abs((total.requests - forMembers) / requests - 1)).toBeLessThan(0.15);

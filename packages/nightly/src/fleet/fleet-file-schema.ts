@@ -32,7 +32,7 @@ export function fleetFileSchema({ notify }: SharedLeaves, findFiles: FindFiles) 
     })
     .refine(({ name, file }) => name === undefined || file === undefined || file.length < 2, {
       path: ['name'],
-      message: 'the pattern names several files, which cannot all have this name',
+      message: 'name needs a single file, but this pattern matches several',
     })
     .refine(({ name, file }) => name !== undefined || file !== undefined, 'add file, or name if its records come from elsewhere');
   const shortEntry = files.transform((file): z.output<typeof entry> => ({ file, labels: {} }));

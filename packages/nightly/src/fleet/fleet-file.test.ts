@@ -24,7 +24,7 @@ it.each([
   ['clusters:\n  - us.yaml\n  - asia/*.yaml\n', 'fleet.yaml:3:5 clusters[1]: there is no such file'],
   [
     'clusters:\n  - { file: eu/*, name: eu }\n',
-    'fleet.yaml:2:25 clusters[0].name: the pattern names several files, which cannot all have this name',
+    'fleet.yaml:2:25 clusters[0].name: name needs a single file, but this pattern matches several',
   ],
   ['clusters:\n  - { labels: {} }\n', 'fleet.yaml:2:5 clusters[0]: add file, or name if its records come from elsewhere'],
   ['clusters: [us.yaml]\nnotify: { slack: https://hooks.example }\n', 'fleet.yaml:2:18 notify.slack: never put a token in this file'],

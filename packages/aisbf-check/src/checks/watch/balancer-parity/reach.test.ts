@@ -43,7 +43,7 @@ test('recognizes a node by its unique response if there is no upstream header, a
     edits: [inTurn('aisbf-1', 'aisbf-2', 'aisbf-3'), lacking('aisbf-2', 'rotations'), unnamed],
   });
   expect(results.get('balancer-parity/aisbf-2/-/-/balancer/reach')).toMatchObject({ status: 'pass', data: { by: 'effect' } });
-  expect(results.get('balancer-parity/aisbf-2/-/-/balancer/reach')?.reason).toContain('inferred');
+  expect(results.get('balancer-parity/aisbf-2/-/-/balancer/reach')?.reason).toContain('recognised by its responses');
   // The other nodes respond identically, so they cannot be distinguished.
   expect(results.get('balancer-parity/aisbf-1/-/-/balancer/reach')).toMatchObject({ status: 'not-evaluated', code: 'need-missing' });
   expect(results.get('balancer-parity/-/-/-/balancer/answers')).toMatchObject({

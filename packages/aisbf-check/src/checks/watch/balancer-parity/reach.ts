@@ -12,7 +12,7 @@ import { isAffinityByToken, probeAsFreshClients } from './fresh-clients.js';
 import type { BalancerParityKind } from './kind.js';
 import { noTrafficResult } from './no-traffic.js';
 
-const INFERRED_NOTE = ' (inferred: its responses are unique, and no header names it)';
+const INFERRED_NOTE = ' (recognised by its responses, because no header names the node)';
 
 function countByNode(requests: readonly BalancedRequest[]): Readonly<Record<string, number>> {
   const nodes = requests.flatMap(({ served }) => served?.node ?? []);

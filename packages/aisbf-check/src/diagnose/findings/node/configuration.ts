@@ -145,7 +145,7 @@ export const notAsDeclared = {
     'no-value': { title: 'No node returns a value for {item}' },
     // These variants are for the specs under `consistency` in the cluster file. The item may be wrong, so they name no kind of fix.
     'spec-value': { title: 'Spec "{item}": no node returns the declared value', fix: null },
-    'spec-rows': { title: 'Spec "{item}": no node returns the rows of its query', fix: null },
+    'spec-rows': { title: 'Spec "{item}": every node differs from the rows in MySQL', fix: null },
     'spec-no-match': {
       title: 'Spec "{item}": {projection} matches nothing in the response',
       fix: null,
