@@ -11,18 +11,16 @@ test('docs/lab-in-tests.md shows parts of the current examples/lab/tests/bot.tes
   for (const part of shown.split('\n\n')) expect(example).toContain(part);
 });
 
-test.each([['docs/extend.md', 'docs/examples/checks/no-server-banner.ts']])('%s shows the current %s', (guide, file) => {
-  const shown = [...read(guide).matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code);
-  expect(shown).toContain(read(file));
+const blocksOf = (guide: string): readonly string[] => [...read(guide).matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code = '']) => code);
+
+test('docs/extend.md shows the current docs/examples/checks/no-server-banner.ts', () => {
+  expect(blocksOf('docs/extend.md')).toContain(read('docs/examples/checks/no-server-banner.ts'));
 });
 
-test.each([['docs/lab-own-faults.md', 'defineFault({', 'docs/examples/lab/default-lab.test.ts']])(
-  'what %s shows around %s ends with a part of %s',
-  (guide, text, file) => {
-    const shown = [...read(guide).matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code = '']) => code).find((code) => code.includes(text));
-    expect(read(file)).toContain(shown?.split('\n\n').at(-1));
-  },
-);
+test('what docs/lab-own-faults.md shows around defineFault({ ends with a part of docs/examples/lab/default-lab.test.ts', () => {
+  const shown = blocksOf('docs/lab-own-faults.md').find((code) => code.includes('defineFault({'));
+  expect(read('docs/examples/lab/default-lab.test.ts')).toContain(shown?.split('\n\n').at(-1));
+});
 
 test('the example of a finding definition is a file that the compiler checks', () => {
   const [, shown = ''] = /```ts\n(.*?)```/s.exec(read('docs/internals/finding-definitions.md')) ?? [];

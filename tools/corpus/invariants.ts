@@ -107,7 +107,7 @@ const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     const messages = bodies.flatMap((body) => /^\{.*"error":\{"message":"([^"]+)"/.exec(body)?.[1] ?? []);
     return messages.length > 0 && !messages.some((message) => finding.evidence.facts.some((fact) => fact.includes(message)));
   },
-  '5: says that either may be wrong, although the provider is known': ({ finding, failures }) =>
+  '5: advises only to compare the response with what is expected, although the provider is known': ({ finding, failures }) =>
     finding.firstCheck.includes('accepts this response') &&
     failures.length > 0 &&
     failures.every(

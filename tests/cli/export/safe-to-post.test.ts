@@ -50,7 +50,8 @@ function outcomeOf({ stdout, stderr }: CommandOutput) {
   return { exitCode, findings: lines.toSorted() };
 }
 
-async function expectSafeExport(command: string, cluster: keyof typeof files) {
+/** Asserts that the record has planted words, that its export has none, and that both give the same outcome, which it returns. */
+async function expectNoPlantedWordInExport(command: string, cluster: keyof typeof files) {
   const outcome = outcomeOf(await run(`${command} --cluster ${cluster} --record §record.ndjson --json`));
   expect(plantedWordsIn('§record.ndjson').length).toBeGreaterThan(10);
   const exported = await run(`export §record.ndjson --cluster ${cluster} --out ticket.ndjson`);
@@ -82,20 +83,20 @@ test('a word is planted in every key of the schemas that takes a text', () => {
 });
 
 test('the export of a green run with all checks has no planted word', async () => {
-  expect(await expectSafeExport('diagnose', '§green.yaml')).toEqual({ exitCode: 0, findings: expect.anything() });
+  expect(await expectNoPlantedWordInExport('diagnose', '§green.yaml')).toEqual({ exitCode: 0, findings: expect.anything() });
 });
 
 test('the export of a quick run of selected specs has no planted word', async () => {
-  expect(await expectSafeExport('gate --quick --tag §tag', '§copy.yaml')).toEqual({ exitCode: 0, findings: expect.anything() });
+  expect(await expectNoPlantedWordInExport('gate --quick --tag §tag', '§copy.yaml')).toEqual({ exitCode: 0, findings: expect.anything() });
 });
 
 test('the export of a red run with all checks has no planted word', async () => {
   await using _fault = await lab.inject('node-on-sqlite', { on: 'aisbf-2' });
   await cacheOutdatedAnswer();
-  const { findings } = await expectSafeExport('diagnose', '§red.yaml');
+  const { findings } = await expectNoPlantedWordInExport('diagnose', '§red.yaml');
   expect(findings).toEqual(expect.arrayContaining(['cached-response-outdated error response_cache', 'spec-fails waived spec']));
 });
 
 test('the export of a run that reaches no node or store has no planted word', async () => {
-  expect((await expectSafeExport('diagnose', '§connections.yaml')).exitCode).not.toBe(0);
+  expect((await expectNoPlantedWordInExport('diagnose', '§connections.yaml')).exitCode).not.toBe(0);
 });

@@ -81,7 +81,7 @@ describe('the oracle', () => {
     expect(split).toBe("with an error for only the specs' prompts: 1 of 1; with other faults: 2 of 4");
   });
 
-  test('counts the first 500 of a second model on an idle route apart', async () => {
+  test('a loss after the first 500 of a second model on an idle route is not counted as harm', async () => {
     const { judgement, text } = await judged({ ...idleRoute, behaviours });
     expect(judgement, text).toBe('first chat through the route');
   });

@@ -97,17 +97,20 @@ const undecided = wrongAt(({ node }, nth) => node === 'n2' && nth !== 2 && nth !
 const sixNodes = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
 
 test.each([
-  ['a healthy cluster', chat(), () => answer(true), {}, 3],
-  ['a spec that fails everywhere', chat(), () => answer(false), {}, 3],
-  ['--no-disambiguate', chat(), wrongOnN2, { disambiguate: false }, 3],
-  ['a small budget', chat(), wrongOnN2, { clusterKeys: 'budget: { completions: 5 }' }, 5],
-  ['a spec that writes', chatBefore({ request: 'DELETE /thing' }), wrongOnN2, { allow: ['spends', 'mutates'] as const }, 3],
-  ['a form', chatBefore({ request: 'POST /login', form: { name: 'a' }, effect: 'read' }), wrongOnN2, {}, 3],
-  ['an expected refusal', chatBefore({ request: 'GET /secret', expect: { status: 403 } }), refusesSecret, {}, 3],
-  ['the bound of 5 rounds', chat(), undecided, { nodeIds: ['n1', 'n2'] }, 2 + 5 * 2],
-  ['the bound of 2 failed targets and 2 controls', chat(), wrongAt(({ node }) => node < 'n4'), { nodeIds: sixNodes }, 6 + 2 * 4],
-  ['the bound of 48 requests', chatBefore(...Array.from({ length: 8 }, () => CHAT_STEP)), wrongOnN2, {}, 1 + 2 * 9],
-])('%s limits the chats', async (_, spec, respond, options, chats) => {
+  ['a healthy cluster', 3, chat(), () => answer(true), {}],
+  ['a spec that fails everywhere', 3, chat(), () => answer(false), {}],
+  ['--no-disambiguate', 3, chat(), wrongOnN2, { disambiguate: false }],
+  ['a small budget', 5, chat(), wrongOnN2, { clusterKeys: 'budget: { completions: 5 }' }],
+  ['a spec that writes', 3, chatBefore({ request: 'DELETE /thing' }), wrongOnN2, { allow: ['spends', 'mutates'] as const }],
+  ['a form', 3, chatBefore({ request: 'POST /login', form: { name: 'a' }, effect: 'read' }), wrongOnN2, {}],
+  ['an expected refusal', 3, chatBefore({ request: 'GET /secret', expect: { status: 403 } }), refusesSecret, {}],
+  // Each of the 2 nodes gets the spec once, and again in each of the 5 rounds.
+  ['the bound of 5 rounds', 2 + 5 * 2, chat(), undecided, { nodeIds: ['n1', 'n2'] }],
+  // Each of the 6 nodes gets the spec once. Then 2 rounds on 4 of them decide.
+  ['the bound of 2 failed targets and 2 controls', 6 + 2 * 4, chat(), wrongAt(({ node }) => node < 'n4'), { nodeIds: sixNodes }],
+  // The failed node gets only the first of the 9 chats, and the 2 others get all. Nothing is repeated.
+  ['the bound of 48 requests', 1 + 2 * 9, chatBefore(...Array.from({ length: 8 }, () => CHAT_STEP)), wrongOnN2, {}],
+])('%s: the chat of the spec is sent %i times', async (_, chats, spec, respond, options) => {
   const { received } = await runSpecs(spec, respond, { allow, ...options });
   expect(received.filter(isOfSpec)).toHaveLength(chats);
 });

@@ -19,7 +19,7 @@ export function targetOf(request: ProbeRequest): Suspect | undefined {
 export const isRedisMonitor = ({ question }: Observation): boolean =>
   question.kind === 'redis' && ['watch', 'watched'].includes(question.op.name);
 
-/** Alerts quote changes, so no text is read from the response to a spec. */
+/** Responses to specs are left out, because an alert may quote a change. */
 export const exchangesOf = memoizePerObject((view: RunView) =>
   httpExchanges(view.record.observations.filter(({ question }) => question.step === undefined)),
 );
