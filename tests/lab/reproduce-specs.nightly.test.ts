@@ -113,7 +113,7 @@ describe('a provider that rejects its key', () => {
     node.setup.drop('no-key');
     await node.restart();
     const { stdout, stderr } = await reproduce('--config', 'keyless');
-    expect(stdout, stderr).toMatch(/^REPRODUCED .*test it .*fails until your files avoid the failure/s);
+    expect(stdout, stderr).toMatch(/^REPRODUCED .*test it .*runs on your files as they are now/s);
   });
 });
 

@@ -69,7 +69,7 @@ interface Invocation {
 
 export function onFilesLines(search: SearchOnFiles, { record, view, config, engine, verify }: Invocation): readonly string[] {
   const { best, test, nodeKind, edits, needKeys } = search;
-  const testComment = edits.length === 0 ? '   # fails until your files avoid the failure' : '';
+  const testComment = edits.length === 0 ? '   # runs on your files as they are now' : '';
   const isOnlyKey = test === undefined && needKeys.length > 0;
   const folders = config.map((folder) => `--config ${shellQuote(folder)}`).join(' ');
   const withoutFiles = `aisbf-check reproduce ${shellQuote(record)}   # without --config, it looks for a cause outside your files`;
