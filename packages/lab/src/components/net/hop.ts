@@ -46,7 +46,10 @@ export function withMiddleware(
     const senderIndex = Number(request.headers[markerHeader] ?? Number.POSITIVE_INFINITY);
     delete request.headers[markerHeader];
     const middlewares = getMiddlewares().slice(0, senderIndex);
-    const handler = middlewares.findLast((middleware, index) => middleware(request, response, (passed) => sendPast(index, passed)));
-    if (handler === undefined) balance(request, response);
+    for (const [index, middleware] of [...middlewares.entries()].reverse()) {
+      const isHandled = middleware(request, response, (passed) => sendPast(index, passed));
+      if (isHandled) return;
+    }
+    balance(request, response);
   };
 }
