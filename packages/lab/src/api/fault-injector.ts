@@ -2,13 +2,20 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { limitAsync } from 'es-toolkit';
 import { withReplayPaused } from '../components/replay/replay-fault.js';
 import type { Fault } from '../faults/define-fault.js';
-import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault, findTarget, parseRequest } from '../faults/find-fault.js';
+import {
+  assertFaultSupportsEngine,
+  assertFaultSupportsNodeKind,
+  type FoundFault,
+  findFault,
+  findTarget,
+  parseRequest,
+} from '../faults/find-fault.js';
 import { clearCachesUnlessFaulty } from '../faults/helpers/delete-redis-keys.js';
 import { assertFaultIsActive } from '../faults/with-faults.js';
 import { LabUsageError } from '../support/errors.js';
 import { omitUndefined } from '../support/omit-undefined.js';
-import type { InjectedFault, Lab, TargetedFault, TargetOptions } from './lab.js';
-import { parseOptions, targetOptionsSchema } from './options.js';
+import type { InjectedFault, InjectOptions, Lab, TargetedFault } from './lab.js';
+import { injectOptionsSchema, parseOptions } from './options.js';
 
 const nameOf = ({ id, place }: TargetedFault): string => (place === null ? id : `${id} on ${place}`);
 
@@ -32,8 +39,10 @@ export class FaultInjector {
     this.#lab = lab;
   }
 
-  async inject(fault: string | Fault, options: TargetOptions = {}): Promise<InjectedFault> {
-    const targeted = this.#resolve(fault, parseOptions('inject', targetOptionsSchema, options).on);
+  async inject(fault: string | Fault, options: InjectOptions = {}): Promise<InjectedFault> {
+    const { on, parameters } = parseOptions('inject', injectOptionsSchema, options);
+    const found = this.#resolve(fault, on);
+    const targeted = found.fault.on(this.#lab, found.target, undefined, parameters);
     this.#injectedByCaller.add(targeted);
     await this.injectTargeted(targeted);
     const revert = (): Promise<void> => this.#revert((active) => active === targeted);
@@ -92,7 +101,7 @@ export class FaultInjector {
     });
   }
 
-  #resolve(request: string | Fault, requestedTarget: string | undefined): TargetedFault {
+  #resolve(request: string | Fault, requestedTarget: string | undefined): FoundFault {
     const { spec, nodeKind, engine } = this.#lab;
     const { fault, target } =
       typeof request === 'object'
@@ -100,6 +109,6 @@ export class FaultInjector {
         : findFault({ ...parseRequest(String(request)), ...omitUndefined({ place: requestedTarget }) }, spec);
     assertFaultSupportsNodeKind(fault, nodeKind);
     assertFaultSupportsEngine(fault, engine);
-    return fault.on(this.#lab, target);
+    return { fault, target };
   }
 }

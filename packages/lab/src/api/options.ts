@@ -2,6 +2,8 @@ import { z } from 'zod';
 import { LabUsageError } from '../support/errors.js';
 
 export const targetOptionsSchema = z.strictObject({ on: z.string().optional() });
+/** The fault validates the values, because its error can name their ranges. */
+export const injectOptionsSchema = targetOptionsSchema.extend({ parameters: z.record(z.string(), z.unknown()).optional() });
 
 /**
  * Validates the options of a method. Test runners do not check types, and a misspelt key would silently select the default.

@@ -25,7 +25,14 @@ export interface FaultEvidence {
   readonly observed: string;
 }
 
-type ParameterRanges = Readonly<Record<string, { readonly min: number; readonly max: number }>>;
+export interface ParameterRange {
+  readonly min: number;
+  readonly max: number;
+  /** True if a test may choose only whole numbers. A random value may still have a fraction, which the fault must round. */
+  readonly integer?: boolean;
+}
+
+export type ParameterRanges = Readonly<Record<string, ParameterRange>>;
 
 /**
  * A fault is a defect that the lab can inject into a cluster, prove to be active, and revert.
@@ -47,8 +54,10 @@ export interface FaultDefinition<State> {
   readonly targetKind: TargetKind;
   /** True if diagnosing the fault takes minutes but little CPU, because most requests wait for a timeout. */
   readonly slowToDiagnose?: true;
-  /** Numbers that vary between injections, such as a delay. Each `max` is at least 4 times its `min`. */
+  /** Numbers that vary between injections, such as a delay, and that a test may choose. Each `max` is at least 4 times its `min`. */
   readonly randomParameters?: ParameterRanges;
+  /** Returns the ranges that a test may choose from, where they differ from the random ones. The proof must work with each value. */
+  readonly allowedParameters?: (labSpec: LabSpec, target: string) => ParameterRanges;
   /** A lab that lacks one of these requirements, such as `needs.authentication`, refuses the fault and says why. */
   readonly requires?: readonly Requirement[];
   /** Like `requires`, but the refusal gives no reason. */

@@ -86,6 +86,7 @@ export { isApiUser, need, needs } from './needs.js';
 export { tryTlsHandshake } from './observe/certificate.js';
 export { defaultLabProvider, requestWithUserToken, sendUniqueChat, summarizeReply } from './observe/chat.js';
 export { mysqlAccountsUsedBy } from './observe/database.js';
+export { PROVABLE_DELAYS, proveDelay } from './observe/delay.js';
 export { differsFromSomeNode } from './observe/differs-from-some-node.js';
 export { idsOnDisk, readNodeFile } from './observe/files.js';
 export { statusOfLargeRequest } from './observe/large-request.js';

@@ -6,7 +6,7 @@ export const balancerCutsStreams = defineFault({
   worksOnRealNodes: true,
   targetKind: 'none',
   requires: [needs.streams],
-  randomParameters: { bytes: { min: 100, max: 500 } },
+  randomParameters: { bytes: { min: 100, max: 500, integer: true } },
   injectBeforeNodesStart: ({ lab, parameter }) => addBalancerProxy(lab, { kind: 'cut', afterBytes: Math.round(parameter('bytes')) }),
   revert: ({ lab }, proxy) => removeBalancerProxy(lab, proxy),
   async proveActive({ lab }, proxy) {

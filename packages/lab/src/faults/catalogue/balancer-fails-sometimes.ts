@@ -1,6 +1,6 @@
 import { addBalancerProxy, defineFault, expectedFinding, removeBalancerProxy, send, suspect, symptoms } from '../toolkit.js';
 
-/** The proof sends this many requests. Even if only 10% of requests fail, the chance that it sees no failure is 1 in 40,000. */
+/** The proof sends this many requests. At the lowest share, 1 proof in 170 sees no failure, and all 3 attempts 1 in 5 million. */
 const REQUESTS = 100;
 
 async function countBadGateways(url: string): Promise<number> {
@@ -18,6 +18,7 @@ export const balancerFailsSometimes = defineFault({
   worksOnRealNodes: true,
   targetKind: 'none',
   randomParameters: { share: { min: 0.12, max: 0.6 } },
+  allowedParameters: () => ({ share: { min: 0.05, max: 1 } }),
   injectBeforeNodesStart: ({ lab, parameter }) => addBalancerProxy(lab, { kind: 'fail', share: parameter('share') }),
   revert: ({ lab }, proxy) => removeBalancerProxy(lab, proxy),
   async proveActive({ lab }, proxy) {

@@ -22,7 +22,7 @@ export const balancerKeepsResponses = defineFault({
   requiresLabEngine: 'native',
   targetKind: 'none',
   requires: [needs.authentication],
-  randomParameters: { afterUses: { min: 1, max: 4 }, forSeconds: { min: 2, max: 60 } },
+  randomParameters: { afterUses: { min: 1, max: 4, integer: true }, forSeconds: { min: 2, max: 60 } },
   async injectAfterNodesStart({ lab, parameter }) {
     const cachingMiddleware = urlCachingMiddleware({
       afterUses: Math.round(parameter('afterUses')),

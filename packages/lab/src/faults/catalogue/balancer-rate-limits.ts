@@ -13,7 +13,7 @@ export const balancerRateLimits = defineFault({
   title: 'the edge limits how often clients may send requests',
   worksOnRealNodes: true,
   targetKind: 'none',
-  randomParameters: { burst: { min: 2, max: 8 }, perSecond: { min: 0.5, max: 4 } },
+  randomParameters: { burst: { min: 2, max: 8, integer: true }, perSecond: { min: 0.5, max: 4 } },
   injectBeforeNodesStart: ({ lab, parameter }) =>
     addBalancerProxy(lab, { kind: 'limit', burst: Math.round(parameter('burst')), perSecond: parameter('perSecond'), status: 429 }),
   revert: ({ lab }, proxy) => removeBalancerProxy(lab, proxy),

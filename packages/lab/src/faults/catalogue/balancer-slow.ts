@@ -1,4 +1,4 @@
-import { addBalancerProxy, defineFault, expectedFinding, measureRootLatencyMs, removeBalancerProxy, suspect } from '../toolkit.js';
+import { addBalancerProxy, defineFault, expectedFinding, PROVABLE_DELAYS, proveDelay, removeBalancerProxy, suspect } from '../toolkit.js';
 
 export const balancerSlow = defineFault({
   id: 'balancer-slow',
@@ -7,15 +7,9 @@ export const balancerSlow = defineFault({
   slowToDiagnose: true,
   targetKind: 'none',
   randomParameters: { delayMs: { min: 1100, max: 4400 } },
+  allowedParameters: () => ({ delayMs: PROVABLE_DELAYS }),
   injectBeforeNodesStart: ({ lab, parameter }) => addBalancerProxy(lab, { kind: 'delay', ms: parameter('delayMs') }),
   revert: ({ lab }, proxy) => removeBalancerProxy(lab, proxy),
-  async proveActive({ lab, parameter }, proxy) {
-    const msWithoutProxy = await measureRootLatencyMs(lab.balancer.url);
-    const msWithProxy = await measureRootLatencyMs(proxy?.url ?? lab.balancer.url);
-    return {
-      isActive: msWithProxy - msWithoutProxy >= 0.9 * parameter('delayMs'),
-      observed: `GET / takes ${msWithProxy} ms, and ${msWithoutProxy} ms without that proxy`,
-    };
-  },
+  proveActive: ({ lab, parameter }, proxy) => proveDelay(proxy?.url ?? lab.balancer.url, lab.balancer.url, parameter('delayMs')),
   expectedDiagnosis: () => expectedFinding({ faultyLayer: 'balancer', fixCategory: 'infrastructure', suspects: [suspect.balancer] }),
 });

@@ -8,7 +8,7 @@ export const firewallBansClients = defineFault({
   worksOnRealNodes: true,
   targetKind: 'none',
   requires: [needs.nodes(2)],
-  randomParameters: { requests: { min: 60, max: 240 } },
+  randomParameters: { requests: { min: 60, max: 240, integer: true } },
   injectAndReturnState({ lab, parameter }) {
     // All proxies share these counters.
     const requestCountsByClient = new Map<string, number>();

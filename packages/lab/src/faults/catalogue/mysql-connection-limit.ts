@@ -50,7 +50,7 @@ export const mysqlConnectionLimit = defineFault<FaultState>({
   targetKind: 'none',
   requires: [needs.mysql],
   // MariaDB accepts no limit below 10.
-  randomParameters: { connections: { min: 10, max: 80 } },
+  randomParameters: { connections: { min: 10, max: 80, integer: true } },
   async injectAndReturnState({ lab, parameter }) {
     const sessions = createHeldSessions(lab);
     const originalLimit = await readMaxConnections(lab);

@@ -36,7 +36,7 @@ export const mysqlSlow = defineFault({
   slowToDiagnose: true,
   targetKind: 'none',
   requires: [needs.mysql],
-  randomParameters: { delayMs: { min: 400, max: 1600 } },
+  randomParameters: { delayMs: { min: 400, max: 1600, integer: true } },
   injectAfterNodesStart: ({ lab, parameter }) =>
     lab.mysql.script(`SET GLOBAL init_connect = 'DO SLEEP(${(parameter('delayMs') / 1000).toFixed(3)})'`),
   revert: ({ lab }) => lab.mysql.script("SET GLOBAL init_connect = ''"),

@@ -18,7 +18,7 @@ export const nodeCutsStreams = defineFault({
   requires: [needs.streams],
   // With only 1 node, the diagnosis could not distinguish the node from the provider.
   possibleTargets: allNodesIfAtLeast(2),
-  randomParameters: { bytes: { min: 100, max: 500 } },
+  randomParameters: { bytes: { min: 100, max: 500, integer: true } },
   injectAndReturnState: ({ lab, target, parameter }) =>
     addNodeProxy(lab, target, { kind: 'cut', afterBytes: Math.round(parameter('bytes')) }),
   revert: ({ lab, target }, proxy) => removeNodeProxy(lab, target, proxy),

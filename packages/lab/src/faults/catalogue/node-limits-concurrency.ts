@@ -20,8 +20,9 @@ export const nodeLimitsConcurrency = defineFault<ListeningServer>({
   title: 'a node returns 503 beyond a few requests at once',
   worksOnRealNodes: true,
   targetKind: 'node',
-  // The chosen value is rounded down to 1, 2 or 3.
+  // A random value is rounded down to 1, 2 or 3.
   randomParameters: { limit: { min: 1, max: 4 } },
+  allowedParameters: () => ({ limit: { min: 1, max: MAX_LIMIT, integer: true } }),
   async injectAndReturnState({ lab, target, parameter }) {
     const node = lab.node(target);
     const maxConcurrentRequests = Math.min(MAX_LIMIT, Math.floor(parameter('limit')));

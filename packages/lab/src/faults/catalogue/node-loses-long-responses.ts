@@ -15,7 +15,7 @@ export const nodeLosesLongResponses = defineFault({
   title: 'long responses of a node never arrive',
   worksOnRealNodes: true,
   targetKind: 'node',
-  randomParameters: { bytes: { min: 600, max: 8000 } },
+  randomParameters: { bytes: { min: 600, max: 8000, integer: true } },
   async injectAfterNodesStart({ lab, target, parameter }) {
     const { wires } = lab.node(target);
     for (const proxy of [wires.client, wires.balancer]) proxy.loseLongResponses(Math.round(parameter('bytes')));

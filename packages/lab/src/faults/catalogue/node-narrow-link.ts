@@ -13,7 +13,7 @@ export const nodeNarrowLink = defineFault({
   targetKind: 'node',
   // The diagnosis needs a second node to compare the speed with.
   possibleTargets: allNodesIfAtLeast(2),
-  randomParameters: { bytesPerSecond: { min: 5_000, max: 20_000 } },
+  randomParameters: { bytesPerSecond: { min: 5_000, max: 20_000, integer: true } },
   async injectAfterNodesStart({ lab, target, parameter }) {
     const { wires } = lab.node(target);
     wires.client.throttle(Math.round(parameter('bytesPerSecond')));

@@ -42,7 +42,7 @@ export const nodeOnLaggingReplica = defineFault<SecondMysql>({
   requiresLabEngine: 'native',
   targetKind: 'node',
   requires: [needs.tokenLookups],
-  randomParameters: { lagSeconds: { min: 8, max: 40 } },
+  randomParameters: { lagSeconds: { min: 8, max: 40, integer: true } },
   nodesToRestart: onlyTargetNode,
   async injectBeforeNodesStart({ lab, target }) {
     const replica = await lab.internals.secondMysql(lab.node(target), `replica-${target}`);

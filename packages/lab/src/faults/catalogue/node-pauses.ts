@@ -23,7 +23,7 @@ export const nodePauses = defineFault({
   // With only 1 node, the diagnosis could not distinguish the node from the network.
   possibleTargets: allNodesIfAtLeast(2),
   injectAndReturnState: ({ lab, target, parameter }) =>
-    addNodeProxy(lab, target, { kind: 'pause', ms: Math.round(parameter('ms')), everyMs: PAUSE_PERIOD_MS }),
+    addNodeProxy(lab, target, { kind: 'pause', ms: parameter('ms'), everyMs: PAUSE_PERIOD_MS }),
   revert: ({ lab, target }, proxy) => removeNodeProxy(lab, target, proxy),
   async proveActive({ lab, target, parameter }) {
     const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));

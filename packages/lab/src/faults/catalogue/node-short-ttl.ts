@@ -15,6 +15,7 @@ import {
 
 /** The proof must read an entry before it expires. */
 const MIN_USUAL_TTL_SECONDS = 10;
+const TTL_RANGE = { min: 30, max: 300 };
 
 const usualTtl = (labSpec: LabSpec, node: string): number => plannedSetup(labSpec, node).aisbf.response_cache.ttl;
 
@@ -33,7 +34,11 @@ export const nodeShortTtl = defineFault({
   targetKind: 'node',
   requires: [needs.responsesInRedis, ttlToShorten],
   // The TTL is in seconds. It is at most half of the usual one, which is 600 in the default lab.
-  randomParameters: { ttl: { min: 30, max: 300 } },
+  randomParameters: { ttl: TTL_RANGE },
+  allowedParameters(labSpec, target) {
+    const max = Math.min(TTL_RANGE.max, Math.floor(usualTtl(labSpec, target) / 2));
+    return { ttl: { min: Math.min(TTL_RANGE.min, max), max, integer: true } };
+  },
   // The diagnosis needs 3 nodes to identify the one that differs.
   possibleTargets: allNodesIfAtLeast(3),
   nodesToRestart: onlyTargetNode,

@@ -12,7 +12,7 @@ export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
   targetKind: 'node',
   requires: [needs.apiUser],
   // With `every: 3`, the second worker gets every third connection.
-  randomParameters: { every: { min: 2, max: 8 } },
+  randomParameters: { every: { min: 2, max: 8, integer: true } },
   async injectAndReturnState({ lab, target, parameter }) {
     const node = lab.node(target);
     const worker = await node.startWorker?.((config) => {

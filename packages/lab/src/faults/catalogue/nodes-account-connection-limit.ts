@@ -22,7 +22,7 @@ export const nodesAccountConnectionLimit = defineFault<HeldSessions>({
   worksOnRealNodes: true,
   targetKind: 'none',
   requires: [needs.mysql],
-  randomParameters: { connections: { min: 2, max: 20 } },
+  randomParameters: { connections: { min: 2, max: 20, integer: true } },
   injectBeforeNodesStart: async ({ lab }) => createHeldSessions(lab),
   async injectAfterNodesStart({ lab, parameter }, sessions) {
     const connections = Math.round(parameter('connections'));

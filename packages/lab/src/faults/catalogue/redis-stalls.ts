@@ -11,7 +11,7 @@ export const redisStalls = defineFault<BackgroundTask>({
   worksOnRealNodes: true,
   targetKind: 'none',
   requires: [needs.redis],
-  randomParameters: { stallMs: { min: 250, max: 1_000 }, betweenMs: { min: 200, max: 1_000 } },
+  randomParameters: { stallMs: { min: 250, max: 1_000, integer: true }, betweenMs: { min: 200, max: 1_000 } },
   injectBeforeNodesStart: async ({ lab, parameter }) => {
     const stallMs = Math.round(parameter('stallMs'));
     return repeatInBackground(lab, stallMs + parameter('betweenMs'), () => lab.redis.command('CLIENT', 'PAUSE', String(stallMs), 'ALL'));
