@@ -15,6 +15,7 @@ import { assertFaultIsActive } from '../faults/with-faults.js';
 import { LabUsageError } from '../support/errors.js';
 import { omitUndefined } from '../support/omit-undefined.js';
 import type { InjectedFault, InjectOptions, Lab, TargetedFault } from './lab.js';
+import type { MiddlewareOwners } from './middleware-owners.js';
 import { injectOptionsSchema, parseOptions } from './options.js';
 
 const nameOf = ({ id, place }: TargetedFault): string => (place === null ? id : `${id} on ${place}`);
@@ -29,14 +30,16 @@ async function letClientsSeeClosedConnections(): Promise<void> {
 
 export class FaultInjector {
   readonly #lab: Lab;
+  readonly #middlewareOwners: MiddlewareOwners;
   /** A test that timed out may still be injecting a fault when its cleanup begins. */
   readonly #serialize = limitAsync((change: () => Promise<void>) => change().finally(letClientsSeeClosedConnections), 1);
   /** The faults that came from {@link inject}, unlike the faults that the lab started with. An attempt to revert a fault removes it. */
   readonly #injectedByCaller = new Set<TargetedFault>();
   #isClosed = false;
 
-  constructor(lab: Lab) {
+  constructor(lab: Lab, middlewareOwners: MiddlewareOwners) {
     this.#lab = lab;
+    this.#middlewareOwners = middlewareOwners;
   }
 
   async inject(fault: string | Fault, options: InjectOptions = {}): Promise<InjectedFault> {
@@ -44,6 +47,7 @@ export class FaultInjector {
     const found = this.#resolve(fault, on);
     const targeted = found.fault.on(this.#lab, found.target, undefined, parameters);
     this.#injectedByCaller.add(targeted);
+    if (typeof fault === 'object') this.#middlewareOwners.teamFaults.add(targeted);
     await this.injectTargeted(targeted);
     const revert = (): Promise<void> => this.#revert((active) => active === targeted);
     return { id: targeted.id, on: targeted.place, revert, [Symbol.asyncDispose]: revert };
@@ -61,11 +65,11 @@ export class FaultInjector {
       await clearCachesUnlessFaulty(this.#lab);
       try {
         await withReplayPaused(this.#lab, async () => {
-          await fault.inject();
+          await this.#middlewareOwners.runHooks(fault, 'inject');
           await assertFaultIsActive(fault, active);
         });
       } catch (error) {
-        await fault.revert();
+        await this.#middlewareOwners.runHooks(fault, 'revert');
         throw error;
       }
     });
@@ -91,7 +95,7 @@ export class FaultInjector {
       const failures: Error[] = [];
       for (const fault of [...this.#lab.internals.activeFaults].filter(isSelected).reverse()) {
         this.#injectedByCaller.delete(fault);
-        await fault.revert().catch((cause: unknown) => {
+        await this.#middlewareOwners.runHooks(fault, 'revert').catch((cause: unknown) => {
           const why = cause instanceof Error ? cause.message : String(cause);
           failures.push(new Error(`Failed to revert ${nameOf(fault)}: ${why}. Please start a new lab.`, { cause }));
         });

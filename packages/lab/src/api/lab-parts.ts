@@ -75,6 +75,7 @@ export interface LabBalancer extends Interceptable {
   /**
    * Installs a middleware that sees every request first, or removes it with `undefined`. A lab in Docker does not support this.
    * @param owner has one middleware, beside those of other owners. In the hooks of a fault, the owner is that fault.
+   *   A test that has no middleware removes that of its latest own fault instead.
    */
   interpose(hop: BalancerMiddleware | undefined, owner?: object): void;
   /**

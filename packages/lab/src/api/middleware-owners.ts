@@ -1,0 +1,40 @@
+import type { BalancerMiddleware } from '../components/net/hop.js';
+import type { TargetedFault } from './lab.js';
+import type { LabBalancer } from './lab-parts.js';
+
+/**
+ * Decides whose middleware a call of `interpose` means. The `lab` of a hook names its fault as the owner, but a team's fault may use
+ * the test's `lab` too, which names none. Such a call never means the middleware of a built-in fault.
+ */
+export class MiddlewareOwners {
+  readonly teamFaults = new WeakSet<object>();
+  readonly #balancer: LabBalancer;
+  /** The owners that have a middleware, the oldest first. The test is undefined. */
+  readonly #owners = new Set<object | undefined>();
+  #runningTeamFault: object | undefined;
+
+  constructor(balancer: LabBalancer) {
+    this.#balancer = balancer;
+  }
+
+  async runHooks(fault: TargetedFault, step: 'inject' | 'revert'): Promise<void> {
+    if (this.teamFaults.has(fault)) this.#runningTeamFault = fault;
+    await fault[step]().finally(() => {
+      this.#runningTeamFault = undefined;
+    });
+  }
+
+  readonly interpose = (middleware: BalancerMiddleware | undefined, namedOwner?: object): void => {
+    const owner = namedOwner ?? (middleware === undefined ? this.#ownerToRemove() : this.#runningTeamFault);
+    this.#balancer.interpose(middleware, owner);
+    if (middleware === undefined) this.#owners.delete(owner);
+    else this.#owners.add(owner);
+  };
+
+  #ownerToRemove(): object | undefined {
+    if (this.#runningTeamFault !== undefined) return this.#owners.has(this.#runningTeamFault) ? this.#runningTeamFault : undefined;
+    if (this.#owners.has(undefined)) return undefined;
+    // A team's fault may also end between its hooks, for example after one request.
+    return [...this.#owners].findLast((owner) => owner !== undefined && this.teamFaults.has(owner));
+  }
+}
