@@ -52,5 +52,26 @@ test('a reset that restarts the nodes leaves no requests, and providers go on co
   expect(await lab.upstreams.requests('beta')).toHaveLength(1);
 });
 
+test('in a lab whose release can never use MySQL, a reset restarts only a stopped node', async () => {
+  await using broken = await startLab({ nodes: 2, engine: 'native', release: '0.99.92' });
+  expect(await broken.node('aisbf-1').logSinceStart()).toContain('Failed to initialize database');
+  using start = vi.spyOn(broken.node('aisbf-1'), 'start');
+  await broken.node('aisbf-2').stop();
+  await broken.reset();
+  expect(start).not.toHaveBeenCalled();
+  expect(broken.node('aisbf-2').running()).toBe(true);
+});
+
+test('a reset does not restart a node whose files name an unusable port of Redis', async () => {
+  await using broken = await startLab({ nodes: 1, engine: 'native' });
+  const node = broken.node('aisbf-1');
+  node.setup.put('no port', (setup) => ({ ...setup, aisbf: { ...setup.aisbf, cache: { ...setup.aisbf.cache, redis_port: 0.5 } } }));
+  await node.restart();
+  expect(await node.logSinceStart()).toContain('falling back to SQLite');
+  using start = vi.spyOn(node, 'start');
+  await broken.reset();
+  expect(start).not.toHaveBeenCalled();
+});
+
 resetIsolatesTests(() => lab);
 endCooldownTests(() => lab);

@@ -37,6 +37,53 @@ export function resetIsolatesTests(getLab: () => Lab): void {
     expect(start).not.toHaveBeenCalled();
   });
 
+  async function expectSharedCooldown(): Promise<void> {
+    for (let call = 0; call < 3; call += 1) await failOnce('aisbf-1');
+    expect(await chat('aisbf-2')).toBe(503);
+  }
+
+  test('after redis-down and a reset, the nodes share cooldowns again', async () => {
+    const lab = getLab();
+    // A released node connects to Redis at its first chat, and a fake one at its start.
+    if (lab.nodeKind === 'real') await lab.node('aisbf-2').restart();
+    await lab.inject('redis-down');
+    if (lab.nodeKind === 'fake') await lab.node('aisbf-2').restart();
+    expect(await chat('aisbf-2')).toBe(200);
+    using otherStart = vi.spyOn(lab.node('aisbf-1'), 'start');
+    await lab.reset();
+    expect(otherStart).not.toHaveBeenCalled();
+
+    using secondStart = vi.spyOn(lab.node('aisbf-2'), 'start');
+    await lab.reset();
+    expect(secondStart).not.toHaveBeenCalled();
+    await expectSharedCooldown();
+    await lab.reset();
+  });
+
+  test('a reset returns a node to MySQL that started while MySQL was down, and a revert does not', async () => {
+    const lab = getLab();
+    const { baseURL, apiKey } = lab.clientOptions('alice', { on: 'aisbf-2' });
+    const userStatus = async () => (await send(`${baseURL}/models`, { token: apiKey })).status;
+    await lab.inject('mysql-down');
+    await lab.node('aisbf-2').restart();
+    await lab.revert();
+    expect(await userStatus()).toBe(403);
+    await lab.reset();
+    expect(await userStatus()).toBe(200);
+  });
+
+  test.for(['redis-down', 'mysql-down', 'node-fell-back-to-sqlite', 'cache-left-at-sqlite'] as const)(
+    'a reset restarts no node if none is left on a local store after %s',
+    async (id) => {
+      const lab = getLab();
+      await lab.inject(id);
+      await lab.revert();
+      using start = vi.spyOn(lab.node('aisbf-2'), 'start');
+      await lab.reset();
+      expect(start).not.toHaveBeenCalled();
+    },
+  );
+
   test('a reset clears the count of failures, also if no fault was injected', async () => {
     await failOnce('aisbf-2');
     await failOnce('aisbf-2');

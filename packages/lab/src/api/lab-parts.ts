@@ -44,6 +44,8 @@ export interface LabNode {
   thaw(): void | Promise<void>;
   /** Returns the last lines of the node's log. */
   log(): string;
+  /** Returns all that the node has logged since its last start. */
+  logSinceStart(): Promise<string>;
   /** Counts how often the node has logged this text since the lab started, also before a restart. */
   countInLog(text: string): Promise<number>;
   /**

@@ -18,6 +18,7 @@ export interface LabPlan {
   readonly spec: LabSpec;
   readonly secrets: LabSecrets;
   readonly nodeKind: NodeKind;
+  readonly canUseMysql: boolean;
   /** The response header in which the balancer names the node that responded. By default the balancer sends no such header. */
   readonly upstreamHeader?: string;
   readonly containers?: ContainerChoices;

@@ -47,7 +47,7 @@ async function findTokenProblem(node: LabNode, lab: Lab): Promise<string | undef
       return `the global token of ${globalIdentity.id} gets ${globalResponse.status} ${globalResponse.text}`;
   }
   const testUser = lab.spec.identities.find(({ harness }) => harness === true);
-  if (testUser === undefined) return undefined;
+  if (testUser === undefined || !lab.internals.canUseMysql) return undefined;
   if (node === lab.staging || !auth.enabled || database.type !== 'mysql' || !Number.isInteger(database.mysql_port)) return undefined;
   const userResponse = await send(checkUrl, { token: lab.token(testUser.id) });
   // Users may not access this path. A 403 with this text shows that the node found the token in MySQL.

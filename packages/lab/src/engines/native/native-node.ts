@@ -33,6 +33,9 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
   const { spec, home, own, wires, egress, kind, warden } = options;
   const setup = createEditableValue(options.setup);
   let child: LabChildProcess | undefined;
+  let logLengthAtStart = 0;
+  // Every process of the node appends to the same file.
+  const wholeLog = (): string => child?.logTail(Number.POSITIVE_INFINITY) ?? '';
 
   async function startProcess(id: string, homeFolder: string, port: number, nodeSetup: NodeSetup): Promise<LabChildProcess> {
     await writeHome(homeFolder, nodeSetup, options.sessionSecret);
@@ -52,6 +55,7 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
     egress,
     setup,
     async start() {
+      logLengthAtStart = wholeLog().length;
       child = await startProcess(spec.id, home, own.port, setup.current());
     },
     stop: async () => child?.stop(),
@@ -64,8 +68,8 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
     freeze: () => child?.freeze(),
     thaw: () => child?.thaw(),
     log: () => child?.logTail() ?? '',
-    // Every process of the node appends to the same file.
-    countInLog: async (text) => (child?.logTail(Number.POSITIVE_INFINITY) ?? '').split(text).length - 1,
+    logSinceStart: async () => wholeLog().slice(logLengthAtStart),
+    countInLog: async (text) => wholeLog().split(text).length - 1,
     async startWorker(changeSetup) {
       const portReservation = await holdPort();
       const workerSetup = changeSetup(setup.current());
