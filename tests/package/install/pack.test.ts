@@ -17,6 +17,8 @@ const MAX_PACKAGES = 105;
 const MAX_BYTES = 66 * 2 ** 20;
 
 const lockfile = z.object({ packages: z.record(z.string(), z.unknown()) });
+const typesOfExport = z.union([z.string(), z.object({ types: z.string() }).transform(({ types }) => types)]);
+const manifest = z.object({ exports: z.record(z.string(), typesOfExport), types: z.string().optional(), typesVersions: z.unknown() });
 
 let project: string;
 let node: TinyNode;
@@ -76,6 +78,19 @@ test.each(['aisbf-check', 'aisbf-check-lab', 'aisbf-check-nightly', 'fake-aisbf'
     const local = { cwd: join(root, 'tools', 'test-deps'), preferLocal: true };
     await execa('publint', ['--strict', tarballs[name]], local);
     await execa('attw', [tarballs[name], '--profile', 'esm-only'], local);
+    // With `"module": "commonjs"`, TypeScript 5 resolves as Node.js 10 did, and ignores `exports`.
+    await execa('attw', [tarballs[name], '--profile', 'strict', '--ignore-rules', 'cjs-resolves-to-esm'], local);
+  },
+);
+
+test.each(['.', 'packages/aisbf-check', 'packages/lab', 'packages/nightly', 'packages/fake-aisbf'])(
+  'the package.json in %s names the same types for CommonJS as for ES modules',
+  async (folder) => {
+    const { exports, types, typesVersions } = manifest.parse(JSON.parse(await readFile(join(root, folder, 'package.json'), 'utf8')));
+    const { '.': main, './package.json': _itself, ...subpaths } = exports;
+    expect(types).toBe(main);
+    const expected = Object.entries(subpaths).map(([subpath, file]) => [subpath.slice('./'.length), [file]]);
+    expect(typesVersions).toEqual({ '*': Object.fromEntries(expected) });
   },
 );
 
