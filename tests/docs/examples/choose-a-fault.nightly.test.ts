@@ -1,9 +1,11 @@
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compileFunction } from 'node:vm';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import OpenAI from 'openai';
 import { expect } from 'vitest';
+import { parse } from 'yaml';
 import { createBot } from '../../../examples/lab/src/bot.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -25,6 +27,9 @@ const test = testWithLab({
 async function runShown(code: string, variables: Readonly<Record<string, unknown>>): Promise<void> {
   await compileFunction(`return (async () => { ${code} })();`, Object.keys(variables))(...Object.values(variables));
 }
+
+const blockWith = (text: string): string =>
+  [...guide.matchAll(/```ts\n(.*?)```/gs)].find(([block]) => block.includes(text))?.[1] ?? expect.unreachable();
 
 let chatCount = 0;
 
@@ -72,10 +77,17 @@ const ASSERTIONS: Readonly<Record<string, typeof expectSpare>> = {
     expect(await chat(openai)).toContain('hello from northwind');
     expect(performance.now() - start).toBeGreaterThan(2000);
   },
-  '502 for some requests': async (openai) => expect(new Set(await statusesOfChats(openai, 50))).toEqual(new Set([200, 502])),
+  '502 at random, for about 27 % of the requests': async (openai) =>
+    expect(new Set(await statusesOfChats(openai, 50))).toEqual(new Set([200, 502])),
   'a stream that ends without an error, and without `finish_reason`': (openai) =>
     expect(finishReasonsOfStream(openai)).resolves.toEqual([]),
   '502 whenever the balancer picks that node': (openai) => expect(statusesOfChats(openai, 3)).resolves.toEqual([200, 200, 502]),
+  "500, if the client has a user's token": (openai) => expect(chat(openai)).rejects.toMatchObject({ status: 500 }),
+  async 'the reply, up to about a minute late'(openai) {
+    const start = performance.now();
+    expect(await chat(openai, { timeout: 120_000 })).toContain('hello from northwind');
+    expect(performance.now() - start).toBeGreaterThan(5000);
+  },
 };
 
 test('each row of the table has an assertion', () => {
@@ -94,6 +106,31 @@ test.for(rows)('with $failure, a client that was already running gets $gets', as
 });
 
 test("the guide's assertion on a request's body holds", async ({ lab }) => {
-  const code = [...guide.matchAll(/```ts\n(.*?)```/gs)].find(([block]) => block.includes('toMatchObject'))?.[1] ?? expect.unreachable();
-  await runShown(code, { lab, expect, bot: createBot(lab.clientOptions('helpbot')) });
+  await runShown(blockWith('toMatchObject'), { lab, expect, bot: createBot(lab.clientOptions('helpbot')) });
+});
+
+test("the guide's delay crosses the client's time-out, and a shorter one does not", async ({ lab }) => {
+  const code = blockWith('parameters');
+  await runShown(code, { lab, expect, OpenAI });
+  await lab.reset();
+  await expect(runShown(code.replace('12_000', '5000'), { lab, expect, OpenAI })).rejects.toThrow('instead of rejecting');
+});
+
+test('the cooldown after outage-provider-429 outlasts revert, and reset ends it', async ({ lab }) => {
+  const openai = new OpenAI({ ...lab.clientOptions('helpbot'), maxRetries: 0 });
+  await lab.inject('outage-provider-429', { on: 'northwind' });
+  expect(await chat(openai)).toContain('hello from contoso');
+  await lab.revert();
+  expect(await chat(openai)).toContain('hello from contoso');
+  await lab.reset();
+  expect(await chat(openai)).toContain('hello from northwind');
+});
+
+test("the guide's code reads a file of rules", async ({ lab, onTestFinished }) => {
+  const folder = mkdtempSync(join(tmpdir(), 'rules-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'replies.yaml'), '- text: From the file.\n');
+  const code = blockWith("from 'yaml'").replaceAll(/^import .*$/gm, '');
+  await runShown(code, { lab, parse, readFileSync: (path: string, encoding: 'utf8') => readFileSync(join(folder, path), encoding) });
+  expect(await chat(new OpenAI(lab.clientOptions('helpbot')))).toBe('From the file.');
 });
