@@ -4,6 +4,7 @@ import type { NodeSetup, ProviderJson, RotationJson } from '../../../packages/la
 import { brokenKinds, type Kind, kindName, kinds } from '../../contract/support/kinds.js';
 import { rotationWithSpare, withSpares } from '../../contract/support/spares.js';
 import { Subject } from '../../contract/support/subject.js';
+import { useTypedRoutes } from '../../contract/support/typed-routes.js';
 import { authContract } from '../../contract/topics/auth.js';
 import { cacheContract } from '../../contract/topics/cache.js';
 import { chatContract } from '../../contract/topics/chat.js';
@@ -13,6 +14,7 @@ import { failuresContract } from '../../contract/topics/failures.js';
 import { fallbacksContract } from '../../contract/topics/fallbacks.js';
 import { listingsContract } from '../../contract/topics/listings.js';
 import { mcpContract } from '../../contract/topics/mcp.js';
+import { messagesContract } from '../../contract/topics/messages.js';
 import { otherCallsContract } from '../../contract/topics/other-calls.js';
 import { pathsContract } from '../../contract/topics/paths.js';
 import { readOnlyContract } from '../../contract/topics/read-only.js';
@@ -115,6 +117,10 @@ describe.each([
     if (users === 'users') usageContract(getSubject);
     if (users === 'users') dashboardContract(getSubject);
     if (users === 'no users') withoutMysqlContract(getSubject);
+    describe('with a provider of each type', () => {
+      useTypedRoutes(getSubject);
+      messagesContract(getSubject);
+    });
     settingsContract(getSubject);
     fallbacksContract(getSubject, users);
   });
