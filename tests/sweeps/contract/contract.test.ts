@@ -12,6 +12,7 @@ import { dashboardContract } from '../../contract/topics/dashboard.js';
 import { embeddingsContract } from '../../contract/topics/embeddings.js';
 import { failuresContract } from '../../contract/topics/failures.js';
 import { fallbacksContract } from '../../contract/topics/fallbacks.js';
+import { halfCharactersContract } from '../../contract/topics/half-characters.js';
 import { listingsContract } from '../../contract/topics/listings.js';
 import { mcpContract } from '../../contract/topics/mcp.js';
 import { messagesContract } from '../../contract/topics/messages.js';
@@ -120,6 +121,7 @@ describe.each([
     describe('with a provider of each type', () => {
       useTypedRoutes(getSubject);
       messagesContract(getSubject);
+      halfCharactersContract(getSubject, users);
     });
     settingsContract(getSubject);
     fallbacksContract(getSubject, users);

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { assertEncodable } from './encodable.js';
 import { isList, isObject, type Json, stringOrEmpty } from './json.js';
 import { pythonFloatText, pythonJsonDumps, pythonRepr, roundHalfEven } from './python.js';
 
@@ -17,7 +18,10 @@ export interface CacheKeyInput {
   readonly toolChoice?: Json | undefined;
 }
 
-const md5 = (text: string): string => createHash('md5').update(text, 'utf8').digest('hex');
+export function md5(text: string): string {
+  assertEncodable(text);
+  return createHash('md5').update(text, 'utf8').digest('hex');
+}
 
 /** Images are not part of the key. */
 function contentText(content: Json | undefined): string {

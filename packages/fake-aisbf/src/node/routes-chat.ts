@@ -3,6 +3,7 @@ import type { ChatResult } from './chat/chat-types.js';
 import { failoverHeaders } from './chat/failover.js';
 import { autoselectPathChat, globalChat, providerPathChat, type RouteCall, rotationPathChat } from './chat/global-routes.js';
 import { userChat } from './chat/user-routes.js';
+import { assertEncodable } from './encodable.js';
 import { isObject } from './json.js';
 import { jsonBodyText } from './json-body.js';
 import type { FakeNode } from './node.js';
@@ -29,6 +30,7 @@ function toResponse(result: ChatResult, headers: Readonly<Record<string, string>
     const streamHeaders = { ...headers, ...result.headers, 'content-type': 'text/event-stream; charset=utf-8' };
     return new Response(streamOf(result.chunks), { status: result.status, headers: streamHeaders });
   }
+  assertEncodable(result.body);
   return Response.json(result.body, { status: result.kind === 'failed' ? result.status : 200, headers });
 }
 
@@ -44,7 +46,7 @@ type Route = (call: RouteCall, c: NodeContext) => Promise<ChatResult>;
 function addChatRoute(app: Hono<NodeHonoEnv>, node: FakeNode, path: string, route: Route, options: RouteOptions = {}): void {
   app.post(path, async (c) => {
     const validated = validateChat(await jsonBodyText(c), options.strict ?? true);
-    if (!validated.ok) return Response.json(validated.body, { status: 422 });
+    if (!validated.ok) return toResponse({ kind: 'failed', status: 422, body: validated.body }, {});
     if (node.quirks.has('chat-errors')) throw new Error('chat-errors: every chat fails on this node');
     const { userId, tokenId } = c.var.session;
     const chat = () => route({ node, request: validated.request, caller: { userId, tokenId } }, c);

@@ -1,5 +1,6 @@
 import type { Hono } from 'hono';
 import type { ProviderConfig } from './config.js';
+import { assertEncodable } from './encodable.js';
 import { HttpError, messageOf } from './http-error.js';
 import { isObject, type JsonObject, stringOrEmpty } from './json.js';
 import { jsonBodyText } from './json-body.js';
@@ -56,8 +57,9 @@ function authorizationFor(node: FakeNode, c: NodeContext, { api_key_required, ap
   return api_key_required && key ? { authorization: `Bearer ${key}` } : {};
 }
 
-async function forward(node: FakeNode, call: Pick<UpstreamCall, 'provider' | 'url' | 'headers' | 'body'>): Promise<Response> {
+async function forward(node: FakeNode, call: Pick<UpstreamCall, 'provider' | 'url' | 'headers'> & { body: JsonObject }): Promise<Response> {
   try {
+    assertEncodable(call.body);
     const response = await node.upstream.send({ ...call, method: 'POST', timeoutMs: TIMEOUT_MS });
     const content = tryParseJson(response.text);
     return Response.json(content === undefined ? { detail: response.text } : content, { status: response.status });

@@ -1,5 +1,5 @@
 /** A node splits a prompt that exceeds `max_request_tokens`, and joins the answers. The fake sends it whole, with the same outcome. */
-import { isList, jsonProperty, stringOrEmpty } from '../json.js';
+import { isList, type Json, jsonProperty, stringOrEmpty } from '../json.js';
 import type { ProviderHandler } from '../provider-handler.js';
 import { type ChatRequest, type ChatResponse, estimateTokens, unixNow } from './chat-types.js';
 
@@ -8,11 +8,15 @@ const MAX_UNUSABLE_LIMIT = 300;
 
 export const exceeds = ({ messages }: ChatRequest, limit: number): boolean => limit !== 0 && estimateTokens(messages) > limit;
 
+/** The splitter replaces half a character, so a long prompt does not fail because of one. */
+const wellFormed = (messages: readonly Json[]): readonly Json[] =>
+  JSON.parse(JSON.stringify(messages), (_key, value: Json) => (typeof value === 'string' ? value.toWellFormed() : value));
+
 /** @param limit the `max_request_tokens` that applies, or 0 */
 export async function chatWithinLimit(provider: ProviderHandler, request: ChatRequest, limit: number): Promise<ChatResponse> {
   if (!exceeds(request, limit)) return provider.chat(request);
   if (limit <= MAX_UNUSABLE_LIMIT) throw new Error('chunk_size must be larger than chunk_overlap');
-  const { kind, body } = await provider.chat({ ...request, stream: false });
+  const { kind, body } = await provider.chat({ ...request, messages: wellFormed(request.messages), stream: false });
   // The release reads only the completions that it built itself, so the answer of a provider's SDK is lost.
   const [choice] = kind === 'dict' && isList(body['choices']) ? body['choices'] : [];
   const content = stringOrEmpty(jsonProperty(jsonProperty(choice, 'message'), 'content'));
