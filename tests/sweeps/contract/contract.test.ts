@@ -13,6 +13,7 @@ import { embeddingsContract } from '../../contract/topics/embeddings.js';
 import { failuresContract } from '../../contract/topics/failures.js';
 import { fallbacksContract } from '../../contract/topics/fallbacks.js';
 import { halfCharactersContract } from '../../contract/topics/half-characters.js';
+import { invalidValuesContract } from '../../contract/topics/invalid-values.js';
 import { listingsContract } from '../../contract/topics/listings.js';
 import { mcpContract } from '../../contract/topics/mcp.js';
 import { messagesContract } from '../../contract/topics/messages.js';
@@ -121,6 +122,7 @@ describe.each([
     describe('with a provider of each type', () => {
       useTypedRoutes(getSubject);
       messagesContract(getSubject);
+      invalidValuesContract(getSubject);
       halfCharactersContract(getSubject, users);
     });
     settingsContract(getSubject);
