@@ -8,6 +8,7 @@ import { useTypedRoutes } from '../../contract/support/typed-routes.js';
 import { authContract } from '../../contract/topics/auth.js';
 import { cacheContract } from '../../contract/topics/cache.js';
 import { chatContract } from '../../contract/topics/chat.js';
+import { chunksContract } from '../../contract/topics/chunks.js';
 import { dashboardContract } from '../../contract/topics/dashboard.js';
 import { embeddingsContract } from '../../contract/topics/embeddings.js';
 import { failuresContract } from '../../contract/topics/failures.js';
@@ -123,6 +124,7 @@ describe.each([
       useTypedRoutes(getSubject);
       messagesContract(getSubject);
       invalidValuesContract(getSubject);
+      chunksContract(getSubject);
       halfCharactersContract(getSubject, users);
     });
     settingsContract(getSubject);
