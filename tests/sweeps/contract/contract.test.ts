@@ -22,6 +22,7 @@ import { otherCallsContract } from '../../contract/topics/other-calls.js';
 import { pathsContract } from '../../contract/topics/paths.js';
 import { readOnlyContract } from '../../contract/topics/read-only.js';
 import { releasesContract } from '../../contract/topics/releases.js';
+import { requestLimitContract } from '../../contract/topics/request-limit.js';
 import { rotationContract } from '../../contract/topics/rotation.js';
 import { settingsContract } from '../../contract/topics/settings.js';
 import { shippedContract } from '../../contract/topics/shipped.js';
@@ -125,6 +126,7 @@ describe.each([
       messagesContract(getSubject);
       invalidValuesContract(getSubject);
       chunksContract(getSubject);
+      requestLimitContract(getSubject);
       halfCharactersContract(getSubject, users);
     });
     settingsContract(getSubject);
