@@ -23,6 +23,7 @@ import { pathsContract } from '../../contract/topics/paths.js';
 import { readOnlyContract } from '../../contract/topics/read-only.js';
 import { releasesContract } from '../../contract/topics/releases.js';
 import { requestLimitContract } from '../../contract/topics/request-limit.js';
+import { retryAfterContract } from '../../contract/topics/retry-after.js';
 import { rotationContract } from '../../contract/topics/rotation.js';
 import { settingsContract } from '../../contract/topics/settings.js';
 import { shippedContract } from '../../contract/topics/shipped.js';
@@ -127,6 +128,7 @@ describe.each([
       invalidValuesContract(getSubject);
       chunksContract(getSubject);
       requestLimitContract(getSubject);
+      retryAfterContract(getSubject);
       halfCharactersContract(getSubject, users);
     });
     settingsContract(getSubject);
