@@ -1,13 +1,13 @@
 import type { RunView } from 'aisbf-check';
 import { shellQuote } from 'aisbf-check/commands';
 import type { EngineName } from '../../../api/lab-options.js';
+import { ignoredSettingLines } from '../../../team-files/aisbf-config/ignored-settings.js';
 import { describeNodeRoutes } from '../node-routes.js';
 import { describeMatch, findingRows, lostToolsLines, MAX_LISTED, rows, startCommand } from '../result-text.js';
 import { isSpecCase } from '../spec-failures.js';
 import { testCommand } from '../test-file.js';
 import { callRows } from './call-text.js';
 import { areFilesCleared, checkNotes, noTestLines } from './check-text.js';
-import { ignoredSettingLines } from './node-kind.js';
 import { recordedLines } from './recorded-text.js';
 import type { SearchOnFiles } from './reproduce-on-files.js';
 import { failureLines } from './run-spec.js';

@@ -7,6 +7,7 @@ import { takeProviderCalls } from '../../../components/replay/replay-fault.js';
 import type { AnsweredCall } from '../../../components/replay/replayer.js';
 import { clearResponseCaches } from '../../../faults/helpers/delete-redis-keys.js';
 import { send } from '../../../support/send.js';
+import { ignoredSettingLines } from '../../../team-files/aisbf-config/ignored-settings.js';
 import { standInNote } from '../../../team-files/aisbf-config/provider-types.js';
 import { runChecksOnLab } from '../../shared/diagnose-lab.js';
 import { cacheBypass } from '../application/plain-client.js';
@@ -15,7 +16,6 @@ import { rows } from '../result-text.js';
 import { isSpecCase, type JudgedCase, SPECS_CHECK } from '../spec-failures.js';
 import { callRows } from './call-text.js';
 import { type MissedMember, missedMembers, type RoutedChat, routedChats } from './member-turns.js';
-import { ignoredSettingLines } from './node-kind.js';
 
 export interface SpecResult {
   readonly status: 'passed' | 'failed';
