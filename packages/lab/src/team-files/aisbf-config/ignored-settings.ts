@@ -19,8 +19,8 @@ function ignoredIn(value: unknown): readonly string[] {
 
 export const settingsThatFakesIgnore = ({ config }: LabSpec): readonly string[] => uniq(ignoredIn(config));
 
-/** @param action what the user should do again on released nodes */
-export function ignoredSettingLines(spec: LabSpec, nodeKind: NodeKindName, action = 'reproduce'): readonly string[] {
+/** @param action how the user gets released nodes */
+export function ignoredSettingLines(spec: LabSpec, nodeKind: NodeKindName, action = 'reproduce with --node-kind real'): readonly string[] {
   const settings = settingsThatFakesIgnore(spec);
   const classifiers = settings.filter((setting) => setting.startsWith('classify_'));
   const ofClassifiers =
@@ -29,8 +29,5 @@ export function ignoredSettingLines(spec: LabSpec, nodeKind: NodeKindName, actio
       : [`the lab has no local model for ${classifiers.join(', ')}, so your nodes may route this chat differently. Please read their log`];
   if (nodeKind === 'real' || settings.length === 0) return ofClassifiers;
   const install = installed(spec.release) === true ? '' : 'run `aisbf-check lab --install`, and then ';
-  return [
-    `fake nodes do not apply ${settings.join(', ')} as AISBF does. Please ${install}${action} with --node-kind real`,
-    ...ofClassifiers,
-  ];
+  return [`fake nodes do not apply ${settings.join(', ')} as AISBF does. Please ${install}${action}`, ...ofClassifiers];
 }
