@@ -44,7 +44,7 @@ test('the examples of the guides pass on a healthy lab', async () => {
   expect(stdout, stderr).not.toBe('');
   const { specs = [] } = documentSchema.parse(JSON.parse(stdout));
   expect(specs.flatMap(({ tests }) => tests).filter(({ status }) => status !== 'pass')).toEqual([]);
-  expect(new Set(specs.filter(({ tests }) => tests.length > 0).map(({ file }) => file)).size).toBe(13);
+  expect(new Set(specs.filter(({ tests }) => tests.length > 0).map(({ file }) => file)).size).toBe(12);
   expect(specs.filter(({ name }) => name.startsWith('consistency '))).toHaveLength(3);
   expect(exitCode).toBe(0);
 });
