@@ -49,6 +49,16 @@ export function cacheContract(subject: () => Subject, users: Users = 'users'): v
       expect(text(await subject().chat({ model, prompt: `${prompt}?`, on: second }))).not.toBe(text(first));
     });
 
+    it('chats that differ only in an image share a response, even between callers', async () => {
+      const question = { type: 'text', text: randomUUID() };
+      const replyTo = async (image: string, as: string) => {
+        const content = [question, { type: 'image_url', image_url: { url: `data:image/png;base64,${image}` } }];
+        return text(await subject().chat({ model: 'beta/chat-model', as, more: { messages: [{ role: 'user', content }] } }));
+      };
+      const first = await replyTo('AAAA', 'ops');
+      expect(await replyTo('BBBB', users === 'users' ? 'admin' : 'ops')).toBe(first);
+    });
+
     it('the key holds white space at the end of a prompt, and None for a message without content', async () => {
       const content = `${randomUUID()} \n `;
       const messages = [{ role: 'assistant' }, { role: 'user', content }];
