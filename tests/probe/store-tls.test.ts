@@ -11,7 +11,7 @@ import { clusterOf, LIMITS, outcomesOf } from '../../packages/aisbf-check/testin
 import { holdPort, type PortHold } from '../../packages/fake-aisbf/src/net/port-hold.js';
 import { type Mariadb, startMariadb } from '../../packages/lab/src/components/stores/mariadb.js';
 import { type RedisServer, startRedis } from '../../packages/lab/src/components/stores/redis.js';
-import { type LabWatchdog, startLabWatchdog } from '../../packages/lab/src/engines/process/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../packages/lab/src/processes/warden.js';
 import { certificateFor } from '../support/certificates.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'store-tls-'));

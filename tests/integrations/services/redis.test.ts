@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { parseCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
 import { startRedis } from '../../../packages/lab/src/components/stores/redis.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
 import { startService } from './services.js';
 
 const CHAT = {

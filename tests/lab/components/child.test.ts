@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findBinary } from '../../../packages/lab/src/components/stores/find-binary.js';
-import { type ChildOptions, type LabChildProcess, startChild } from '../../../packages/lab/src/engines/process/child.js';
-import { labScript } from '../../../packages/lab/src/engines/process/package-files.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
+import { type ChildOptions, type LabChildProcess, startChild } from '../../../packages/lab/src/processes/child.js';
+import { labScript } from '../../../packages/lab/src/processes/package-files.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
 import { processesOf } from './support/own-lab.js';
 
 let warden: LabWatchdog;

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { execa } from 'execa';
 import { afterEach, expect, test, vi } from 'vitest';
-import { pidNamespace, startTimeFromPs } from '../../../packages/lab/src/engines/process/process-identity.js';
+import { pidNamespace, startTimeFromPs } from '../../../packages/lab/src/processes/process-identity.js';
 
 afterEach(() => void vi.unstubAllEnvs());
 

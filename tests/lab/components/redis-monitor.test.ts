@@ -4,9 +4,9 @@ import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { portOf } from '../../../packages/fake-aisbf/src/net/port-hold.js';
 import { type RedisServer, startRedis } from '../../../packages/lab/src/components/stores/redis.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
 import { parseMonitorLine } from '../../../packages/lab/src/faults/observe/monitor-line.js';
 import { responseKeysWrittenByHost, watchRedis } from '../../../packages/lab/src/faults/observe/redis-monitor.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
 import { CLOSED_URL } from '../../support/closed-url.js';
 
 describe('a line of MONITOR', () => {

@@ -2,7 +2,7 @@ import { createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Mariadb, startMariadb } from '../../../packages/lab/src/components/stores/mariadb.js';
 import { type RedisServer, startRedis } from '../../../packages/lab/src/components/stores/redis.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
 import { tcpClient } from './support/tcp-client.js';
 
 let warden: LabWatchdog;

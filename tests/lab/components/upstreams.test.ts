@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Behaviour } from '../../../packages/fake-aisbf/src/upstreams/behaviour.js';
 import { startUpstreams, type Upstreams } from '../../../packages/lab/src/components/providers/start-upstreams.js';
-import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
 
 let warden: LabWatchdog;
 let upstreams: Upstreams;

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { startChild } from '../../../packages/lab/src/engines/process/child.js';
-import { identifyProcess, isAlive, pidNamespace } from '../../../packages/lab/src/engines/process/process-identity.js';
-import { cleanUpAbandonedLabs, startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
+import { startChild } from '../../../packages/lab/src/processes/child.js';
+import { identifyProcess, isAlive, pidNamespace } from '../../../packages/lab/src/processes/process-identity.js';
+import { cleanUpAbandonedLabs, startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
 import { ownLab, processesOf } from './support/own-lab.js';
 
 const onLinux = process.platform === 'linux';

@@ -2,7 +2,7 @@ import type { MysqlTarget, RedisTarget } from '../../../packages/aisbf-check/src
 import { Secret } from '../../../packages/aisbf-check/src/model/secret.js';
 import { type Mariadb, startMariadb } from '../../../packages/lab/src/components/stores/mariadb.js';
 import { type RedisServer, startRedis } from '../../../packages/lab/src/components/stores/redis.js';
-import { startLabWatchdog } from '../../../packages/lab/src/engines/process/warden.js';
+import { startLabWatchdog } from '../../../packages/lab/src/processes/warden.js';
 
 export interface Stores extends AsyncDisposable {
   readonly mariadb: Mariadb;

@@ -5,7 +5,7 @@ import { createJiti } from 'jiti';
 
 const then = process.argv[2];
 const lab = createJiti(new URL('../../../../packages/lab/src/', import.meta.url).href);
-const { startLabWatchdog } = await lab.import('./engines/process/warden.js');
+const { startLabWatchdog } = await lab.import('./processes/warden.js');
 const { startMariadb } = await lab.import('./components/stores/mariadb.js');
 const { startRedis } = await lab.import('./components/stores/redis.js');
 

@@ -1,7 +1,7 @@
 import { schemaSql } from 'fake-aisbf/schema';
-import { startChild } from '../../engines/process/child.js';
-import { fakeAisbfScriptPath } from '../../engines/process/package-files.js';
-import { packageMounts } from '../../engines/process/package-mounts.js';
+import { startChild } from '../../processes/child.js';
+import { fakeAisbfScriptPath } from '../../processes/package-files.js';
+import { packageMounts } from '../../processes/package-mounts.js';
 import { send } from '../../support/send.js';
 import type { ContainerNodeStart, NodeKind } from './node-kind.js';
 

@@ -1,6 +1,6 @@
 import type { LabContract, NodeKindName } from '../../api/lab-options.js';
-import type { LabChildProcess } from '../../engines/process/child.js';
-import type { LabWatchdog } from '../../engines/process/warden.js';
+import type { LabChildProcess } from '../../processes/child.js';
+import type { LabWatchdog } from '../../processes/warden.js';
 import type { LabSpec } from '../../topology/spec.js';
 import type { Mariadb } from '../stores/mariadb.js';
 

@@ -1,4 +1,4 @@
-import { startChild } from '../../engines/process/child.js';
+import { startChild } from '../../processes/child.js';
 import { send } from '../../support/send.js';
 import type { NodeKind, NodeStart } from './node-kind.js';
 import { containerLaunchCommand, type LaunchOptions, localLaunchCommand } from './released/launch.js';

@@ -1,8 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { holdPort, LOOPBACK } from 'fake-aisbf/net';
-import { startChild } from '../../engines/process/child.js';
-import type { LabWatchdog } from '../../engines/process/warden.js';
+import { startChild } from '../../processes/child.js';
+import type { LabWatchdog } from '../../processes/warden.js';
 import { safeName } from '../../support/safe-name.js';
 import type { Endpoint } from '../net/endpoint.js';
 import { copyTemplate, mysqlDataTemplate } from './data-template.js';

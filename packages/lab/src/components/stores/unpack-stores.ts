@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { buildAtomically } from '../../engines/process/build-atomically.js';
+import { buildAtomically } from '../../processes/build-atomically.js';
 import type { StoreProgram } from './store-programs.js';
 
 /** Each program's path in the packages, and the options that it needs away from `/usr`. `--force` skips a look-up of the host's name. */

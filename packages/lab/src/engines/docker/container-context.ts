@@ -1,4 +1,4 @@
-import type { LabWatchdog } from '../process/warden.js';
+import type { LabWatchdog } from '../../processes/warden.js';
 import type { HostLink } from './host-link.js';
 import type { ChosenImage } from './images.js';
 import type { LabNetwork } from './networks.js';

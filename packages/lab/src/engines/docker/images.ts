@@ -1,6 +1,6 @@
 import type { ContainerChoices } from '../../api/lab-options.js';
 import { places } from '../../components/nodes/released/places.js';
-import { adviceForRepositoryOrPackage } from '../process/package-files.js';
+import { adviceForRepositoryOrPackage } from '../../processes/package-files.js';
 import type { Docker } from './connect.js';
 
 /** A role is a program for which a lab can need a Docker image. `node` (Node.js) runs fake nodes, and `aisbf` runs real ones. */

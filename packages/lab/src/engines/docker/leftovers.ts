@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isAbandoned } from '../process/lab-folder.js';
+import { isAbandoned } from '../../processes/lab-folder.js';
 import { connectDocker, type Docker } from './connect.js';
 import { listLabFoldersInDocker, removeDockerResourcesOfLab, removeLeftovers } from './remove-labelled.js';
 

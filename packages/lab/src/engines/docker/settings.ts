@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { pathInDockerFolder } from '../process/package-files.js';
+import { pathInDockerFolder } from '../../processes/package-files.js';
 import type { ImageRole } from './images.js';
 
 export function readDockerFolderFile(name: string): string {

@@ -1,4 +1,4 @@
-import { waitUntilReady } from '../process/wait-until-ready.js';
+import { waitUntilReady } from '../../processes/wait-until-ready.js';
 import type { ReadyCheck } from './ready-when.js';
 
 const POLL_INTERVAL_MS = 25;

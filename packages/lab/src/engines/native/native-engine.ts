@@ -9,13 +9,13 @@ import { startMariadb } from '../../components/stores/mariadb.js';
 import { startRedis } from '../../components/stores/redis.js';
 import { missingStorePrograms } from '../../components/stores/store-programs.js';
 import { serverSeed } from '../../generated-files/seed-sql.js';
+import { adviceForRepositoryOrPackage } from '../../processes/package-files.js';
+import { type LabWatchdog, startLabWatchdog } from '../../processes/warden.js';
 import { createEditableValue } from '../../support/edits.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { WINDOWS_REASON } from '../../support/refuse-windows.js';
 import type { LabSpec, SpecNode } from '../../topology/spec.js';
 import type { Engine, LabPlan, RunningLab } from '../engine.js';
-import { adviceForRepositoryOrPackage } from '../process/package-files.js';
-import { type LabWatchdog, startLabWatchdog } from '../process/warden.js';
 import { setUpNativeNode } from './set-up-native-node.js';
 
 /** MariaDB's default connection limit. A large cluster gets a higher one. */

@@ -5,11 +5,11 @@ import type { Endpoint } from '../../components/net/endpoint.js';
 import type { NodeKind } from '../../components/nodes/node-kind.js';
 import type { NodeSetup } from '../../generated-files/node-files.js';
 import { writeHome } from '../../generated-files/write-home.js';
+import type { LabChildProcess } from '../../processes/child.js';
+import type { LabWatchdog } from '../../processes/warden.js';
 import { createEditableValue } from '../../support/edits.js';
 import { safeName } from '../../support/safe-name.js';
 import type { LabSpec, SpecNode } from '../../topology/spec.js';
-import type { LabChildProcess } from '../process/child.js';
-import type { LabWatchdog } from '../process/warden.js';
 
 export interface NativeNodeOptions extends Pick<LabNode, 'home'> {
   readonly own: LabNode['own'];

@@ -8,8 +8,8 @@ import type { Upstreams } from '../../components/providers/start-upstreams.js';
 import { fakeProvidersByHostName } from '../../components/providers/upstream-hosts.js';
 import { buildSetup } from '../../generated-files/build-setup.js';
 import { globalTokensOf, type LabSecrets } from '../../generated-files/secrets.js';
+import type { LabWatchdog } from '../../processes/warden.js';
 import type { LabSpec, SpecNode } from '../../topology/spec.js';
-import type { LabWatchdog } from '../process/warden.js';
 import { createNativeNode, nativeNodeHomeDir } from './native-node.js';
 
 export interface NativeShared {

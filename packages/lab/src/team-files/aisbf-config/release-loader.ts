@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { z } from 'zod';
 import { places } from '../../components/nodes/released/places.js';
-import { pathInDockerFolder } from '../../engines/process/package-files.js';
+import { pathInDockerFolder } from '../../processes/package-files.js';
 import { LabNotStarted } from '../../support/errors.js';
 import { FILE_NAMES, type FileName } from './loader-rules.js';
 import { parseModels, type ReleaseModels } from './release-models.js';

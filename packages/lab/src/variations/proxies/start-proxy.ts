@@ -1,8 +1,8 @@
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { holdPort, LOOPBACK } from 'fake-aisbf/net';
-import { startChild } from '../../engines/process/child.js';
 import { acceptsConnections } from '../../faults/observe/tcp.js';
+import { startChild } from '../../processes/child.js';
 import { type ProgramName, programPath } from '../programs.js';
 import type { VariationContext } from '../variation.js';
 

@@ -3,7 +3,7 @@ import { copyFile, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
-import { buildAtomically } from '../../../engines/process/build-atomically.js';
+import { buildAtomically } from '../../../processes/build-atomically.js';
 import { findPython } from './find-python.js';
 import { type InstallPaths, places, requirementsFile, TOKENIZER_FILE } from './places.js';
 

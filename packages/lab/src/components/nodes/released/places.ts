@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
-import { adviceForRepositoryOrPackage, pathInDockerFolder } from '../../../engines/process/package-files.js';
+import { adviceForRepositoryOrPackage, pathInDockerFolder } from '../../../processes/package-files.js';
 import { safeName } from '../../../support/safe-name.js';
 import { cacheFolder } from './cache-folder.js';
 

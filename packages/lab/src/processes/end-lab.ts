@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
-import { waitUntil } from '../../support/wait-until.js';
-import { removeContainersOfDeadLab } from '../docker/leftovers.js';
+import { removeContainersOfDeadLab } from '../engines/docker/leftovers.js';
+import { waitUntil } from '../support/wait-until.js';
 import { FOLDER_VARIABLE, registeredLabProcesses } from './lab-folder.js';
 import { isAlive, type ProcessIdentity, processesWithEnvVariable } from './process-identity.js';
 

@@ -1,4 +1,4 @@
-import { type WaitOptions, waitUntil } from '../../support/wait-until.js';
+import { type WaitOptions, waitUntil } from '../support/wait-until.js';
 
 /**
  * Waits for a process or container. A rejection of `isReady` counts as "not ready yet".
