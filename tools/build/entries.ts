@@ -35,7 +35,7 @@ export const ENTRIES_BY_FOLDER: Readonly<Record<string, Entries>> = {
     'faults/toolkit': 'faults/toolkit',
     'reproduce/index': 'uses/reproduce/index',
     'scenarios/index': 'uses/scenarios/index',
-    'vitest/index': 'api/vitest/index',
+    'vitest/index': 'vitest/index',
     'process/warden-main': 'processes/warden-main',
     'by-hand/prepare': 'engines/by-hand/prepare',
     'by-hand/providers': 'engines/by-hand/providers',

@@ -3,7 +3,7 @@ import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { testWithLab } from '../../../packages/lab/src/api/vitest/index.js';
+import { testWithLab } from '../../../packages/lab/src/vitest/index.js';
 import { aWorkspace } from '../../cli/command-line.js';
 import { runAction } from './composite-action.js';
 

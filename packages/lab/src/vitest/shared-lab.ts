@@ -1,8 +1,8 @@
 import { Mutex, upperFirst } from 'es-toolkit';
-import { ignoredSettingLines } from '../../team-files/aisbf-config/ignored-settings.js';
-import type { Lab } from '../lab.js';
-import type { LabOptions } from '../lab-options.js';
-import { startLab } from '../start-lab.js';
+import type { Lab } from '../api/lab.js';
+import type { LabOptions } from '../api/lab-options.js';
+import { startLab } from '../api/start-lab.js';
+import { ignoredSettingLines } from '../team-files/aisbf-config/ignored-settings.js';
 
 /** The lab that the tests of one file use one after the other. */
 export class SharedLab implements AsyncDisposable {

@@ -1,8 +1,8 @@
 import { beforeAll, describe, test } from 'vitest';
-import { logInTests } from '../../support/log-in-tests.js';
-import { standInNote } from '../../team-files/aisbf-config/provider-types.js';
-import type { DrillOptions } from '../../uses/drill/plan.js';
-import { type DrillReport, failureText, NO_OUTAGE, testsOf } from '../../uses/drill/report.js';
+import { logInTests } from '../support/log-in-tests.js';
+import { standInNote } from '../team-files/aisbf-config/provider-types.js';
+import type { DrillOptions } from '../uses/drill/plan.js';
+import { type DrillReport, failureText, NO_OUTAGE, testsOf } from '../uses/drill/report.js';
 
 const DRILL_TIMEOUT_MS = 3_600_000;
 
@@ -15,7 +15,7 @@ const DRILL_TIMEOUT_MS = 3_600_000;
  */
 export async function drillTests(options: DrillOptions): Promise<void> {
   // A drill needs the checker, which `testWithLab` does without.
-  const [{ planDrill }, { runDrill }] = await Promise.all([import('../../uses/drill/plan.js'), import('../../uses/drill/run-drill.js')]);
+  const [{ planDrill }, { runDrill }] = await Promise.all([import('../uses/drill/plan.js'), import('../uses/drill/run-drill.js')]);
   const plan = await planDrill(options);
   const accepted = plan.standIns.filter(({ isAccepted }) => isAccepted).map(({ provider }) => provider);
   const assuming = accepted.length === 0 ? '' : `, with stand-ins for ${accepted.join(', ')}`;
