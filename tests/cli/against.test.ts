@@ -4,10 +4,10 @@ import { mapKeys, mapValues, omit, uniq } from 'es-toolkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import type { ClusterDocument } from '../../packages/lab/src/generated-files/cluster-document.js';
 import type { NodeSetup } from '../../packages/lab/src/generated-files/node-files.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { startForwardProxy } from '../support/forward-proxy.js';
 import { aWorkspace, type Workspace } from './command-line.js';
 

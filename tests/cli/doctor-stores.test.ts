@@ -8,8 +8,8 @@ import { examineCluster } from '../../packages/aisbf-check/src/cli/doctor/examin
 import { readGrants, redisAcl, trafficGrant, writeGrants } from '../../packages/aisbf-check/src/cli/doctor/grants.js';
 import { loadCluster } from '../../packages/aisbf-check/src/cluster-file/load.js';
 import { contractFor } from '../../packages/aisbf-check/src/contracts/registry.js';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { makeAccounts, urlsOfThem } from '../probe/support/documented-grants.js';
 
 let lab: Lab;

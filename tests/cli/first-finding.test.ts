@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { aWorkspace, inChildProcess, type Workspace } from './command-line.js';
 
 const TITLE = 'aisbf-3 does not use the shared database';

@@ -5,7 +5,7 @@ import { stageOf } from '../../packages/aisbf-check/src/checks/stages.js';
 import { isInQuickRun } from '../../packages/aisbf-check/src/probe/plan.js';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { testWithLab } from '../../packages/lab/src/vitest/index.js';
 import { aWorkspace } from '../cli/command-line.js';
 

@@ -10,11 +10,11 @@ import { sharedDatabase } from '../../packages/aisbf-check/src/checks/verify/sha
 import { headlineOf } from '../../packages/aisbf-check/src/report/headline.js';
 import type { RunChecksOptions } from '../../packages/aisbf-check/src/run/run-checks.js';
 import { runSpecs } from '../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
-import type { LabNode } from '../../packages/lab/src/api/lab-parts.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import { startMariadb } from '../../packages/lab/src/components/stores/mariadb.js';
 import { startReplication } from '../../packages/lab/src/faults/catalogue/node-on-lagging-replica.js';
 import type { AisbfJson } from '../../packages/lab/src/generated-files/node-files.js';
+import type { LabNode } from '../../packages/lab/src/model/lab-parts.js';
 import { send } from '../../packages/lab/src/support/send.js';
 import { runAndReplay } from '../support/live-and-replay.js';
 import { SPELLINGS, spelledWith, suspectsIn } from './spellings.js';

@@ -1,7 +1,7 @@
 import { pick, uniq } from 'es-toolkit';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import type { Expected } from '../../packages/lab/src/api/lab.js';
+import type { Expected } from '../../packages/lab/src/model/lab.js';
 
 /** The two ways in which a cluster file can declare the same routes. */
 export const SPELLINGS = ['routes', 'specs'] as const;

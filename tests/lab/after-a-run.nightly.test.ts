@@ -1,8 +1,8 @@
 import { difference, pick } from 'es-toolkit';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
 import type { FaultId } from '../../packages/lab/src/faults/fault-id.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { aWorkspace, inChildProcess } from '../cli/command-line.js';
 import { drawOne, seededRandom } from '../diagnosis/simulated/draw.js';
 import { aProject, pluginConfig } from '../integrations/vitest/project.js';

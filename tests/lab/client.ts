@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { type Reply, send } from '../../packages/lab/src/support/send.js';
 import { identityOf } from '../../packages/lab/src/topology/spec.js';
 

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { labSpecForOptions, startLab } from '../../packages/lab/src/api/start-lab.js';
 import { findFault } from '../../packages/lab/src/faults/find-fault.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { provider, rotation, TEAMS, type Team, teamLabOptions } from '../support/team-labs.js';
 import { chatAs } from './client.js';
 

@@ -5,8 +5,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { aWorkspace } from '../cli/command-line.js';
 import { inWorkspace } from './in-workspace.js';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { diagnoseByThem, expectEnough, makeAccounts } from './support/documented-grants.js';
 
 describe('the grants of docs/reference/grants.md, on MariaDB and Redis', () => {

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { runAndReplay } from '../support/live-and-replay.js';
 
 let lab: Lab;

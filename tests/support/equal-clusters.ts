@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { escapeRegExp, sum, uniq } from 'es-toolkit';
 import { expect } from 'vitest';
 import { z } from 'zod';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
-import type { LabOptions } from '../../packages/lab/src/api/lab-options.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
+import type { LabOptions } from '../../packages/lab/src/model/lab-options.js';
 import { send } from '../../packages/lab/src/support/send.js';
 import { harmLabOptions } from '../../packages/lab/src/uses/score/harm.js';
 

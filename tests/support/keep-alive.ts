@@ -1,7 +1,7 @@
 import { Agent, get } from 'node:http';
 import OpenAI from 'openai';
 import { expect, it } from 'vitest';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 
 type ClientOptions = ReturnType<Lab['clientOptions']>;
 

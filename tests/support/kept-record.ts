@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Expected } from '../../packages/lab/src/api/lab.js';
+import type { Expected } from '../../packages/lab/src/model/lab.js';
 
 /**
  * Returns the path for the record of a lab with several faults, if AISBF_CHECK_RECORDS names a folder. It also writes the expected results

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
-import type { LabOptions } from '../../packages/lab/src/api/lab-options.js';
+import type { LabOptions } from '../../packages/lab/src/model/lab-options.js';
 import { planLabFor } from '../../packages/lab/src/team-files/cluster-file/user-lab.js';
 
 export interface Team {

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import type { Expected, Lab, TargetedFault } from '../../packages/lab/src/api/lab.js';
 import { findFault } from '../../packages/lab/src/faults/find-fault.js';
 import { withFaults } from '../../packages/lab/src/faults/with-faults.js';
+import type { Expected, Lab, TargetedFault } from '../../packages/lab/src/model/lab.js';
 import { judgeFault } from '../../packages/lab/src/uses/score/judge-fault.js';
 import { diagnoseLab } from '../diagnosis/clusters/diagnose-lab.js';
 

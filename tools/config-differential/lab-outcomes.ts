@@ -1,6 +1,6 @@
-import type { Lab } from '../../packages/lab/src/api/lab.js';
-import type { NodeKindName } from '../../packages/lab/src/api/lab-options.js';
 import { labSpecForOptions, startLab } from '../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
+import type { NodeKindName } from '../../packages/lab/src/model/lab-options.js';
 import { LabConfigError } from '../../packages/lab/src/support/errors.js';
 import { withProviderTypes } from '../../packages/lab/src/team-files/aisbf-config/provider-types.js';
 import { withConfig } from '../../packages/lab/src/team-files/aisbf-config/with-config.js';

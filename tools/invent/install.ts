@@ -1,8 +1,8 @@
 import { mapValues } from 'es-toolkit';
 import { LOOPBACK } from 'fake-aisbf/net';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
 import type { Endpoint } from '../../packages/lab/src/components/net/endpoint.js';
 import type { StartedTcpFaultProxy } from '../../packages/lab/src/components/net/wire.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { providerOf } from '../../packages/lab/src/topology/spec.js';
 import { type Failure, protocolOf } from './failure.js';
 import type { Gate } from './gate.js';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LOOPBACK } from 'fake-aisbf/net';
 import { createConnection } from 'mysql2/promise';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { sendRedis } from '../../packages/lab/src/components/stores/redis-commands.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { send } from '../../packages/lab/src/support/send.js';
 import { type Failure, protocolOf } from './failure.js';
 import type { Gate } from './gate.js';

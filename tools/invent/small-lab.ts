@@ -1,8 +1,8 @@
 import { retry } from 'es-toolkit';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
-import type { LabOptions } from '../../packages/lab/src/api/lab-options.js';
 import { assertNodeReady } from '../../packages/lab/src/components/nodes/ready.js';
 import { sendUniqueChat } from '../../packages/lab/src/faults/observe/chat.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
+import type { LabOptions } from '../../packages/lab/src/model/lab-options.js';
 import { providerOf } from '../../packages/lab/src/topology/spec.js';
 
 /** A local test cluster (a lab) with every usual component but fewer users and routes, so that a run takes less CPU time. */

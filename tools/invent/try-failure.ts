@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { runChecksOnLab } from '../../packages/lab/src/uses/shared/diagnose-lab.js';
 import type { ReusableLab } from '../../packages/lab/src/uses/shared/reusable-lab.js';
 import { type Failure, isOfProvider } from './failure.js';

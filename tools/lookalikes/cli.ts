@@ -1,7 +1,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { runChecksOnLab } from '../../packages/lab/src/uses/shared/diagnose-lab.js';
 import { ReusableLab } from '../../packages/lab/src/uses/shared/reusable-lab.js';
 import { snapshotOf } from '../corpus/snapshot.js';

@@ -1,12 +1,12 @@
 import { mapValues } from 'es-toolkit';
 import { LOOPBACK } from 'fake-aisbf/net';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
-import type { LabNode } from '../../packages/lab/src/api/lab-parts.js';
 import type { Endpoint } from '../../packages/lab/src/components/net/endpoint.js';
 import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../../packages/lab/src/components/net/wire.js';
 import { repeatInBackground } from '../../packages/lab/src/faults/helpers/repeat-in-background.js';
 import type { ClusterDocument } from '../../packages/lab/src/generated-files/cluster-document.js';
 import type { NodeSetup } from '../../packages/lab/src/generated-files/node-files.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
+import type { LabNode } from '../../packages/lab/src/model/lab-parts.js';
 import { providerOf } from '../../packages/lab/src/topology/spec.js';
 import { forgetFailures } from '../invent/small-lab.js';
 import { type ProxyRule, startRuleProxy } from './rule-proxy.js';

@@ -1,4 +1,4 @@
-import type { Lab, Proof } from '../../packages/lab/src/api/lab.js';
+import type { Lab, Proof } from '../../packages/lab/src/model/lab.js';
 import type { Injector } from './injector.js';
 
 /** A fault that shows the symptoms of a finding, and has another cause than the finding names. */

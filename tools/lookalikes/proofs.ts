@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import type { Lab, Proof } from '../../packages/lab/src/api/lab.js';
 import { queryAsRoot } from '../../packages/lab/src/components/stores/mysql-root.js';
 import { sendRedis } from '../../packages/lab/src/components/stores/redis-commands.js';
 import { sendUniqueChat, summarizeReply } from '../../packages/lab/src/faults/observe/chat.js';
+import type { Lab, Proof } from '../../packages/lab/src/model/lab.js';
 import { type Reply, send } from '../../packages/lab/src/support/send.js';
 
 /** Returns the message of the error behind a failure, without the lab's advice around it. */

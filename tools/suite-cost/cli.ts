@@ -4,8 +4,8 @@ import { join, resolve } from 'node:path';
 import { Argument, Command, Option } from 'commander';
 import { range, sum } from 'es-toolkit';
 import { execaNode } from 'execa';
-import type { Lab } from '../../packages/lab/src/api/lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { QUESTION, RIGHT_REPLY, specsOn } from '../sim/harm/scenario.js';
 import { aisbfFilesOf, PROVIDERS, SETUPS, type Setup } from './setups.js';
 

@@ -1,6 +1,6 @@
 import { mapValues, omit } from 'es-toolkit';
 import { parse, stringify } from 'yaml';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { certificateFor } from '../../support/certificates.js';
 
 /** Every planted word begins with these letters. */

@@ -1,5 +1,5 @@
 import { type AisbfRelease, DEFAULT_RELEASE, RELEASES } from '../../../packages/fake-aisbf/src/releases.js';
-import type { LabOptions, NodeKindName } from '../../../packages/lab/src/api/lab-options.js';
+import type { LabOptions, NodeKindName } from '../../../packages/lab/src/model/lab-options.js';
 import { usesReleasedNodes } from '../../lab/released/released.js';
 
 /** A fake or released node of one release. */

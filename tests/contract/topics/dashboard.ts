@@ -8,8 +8,8 @@ import {
   methodOrder,
   releasedDashboard,
 } from '../../../packages/aisbf-check/src/contracts/dashboard.js';
-import type { LabNode } from '../../../packages/lab/src/api/lab-parts.js';
 import { logInToDashboard } from '../../../packages/lab/src/components/nodes/dashboard.js';
+import type { LabNode } from '../../../packages/lab/src/model/lab-parts.js';
 import { type SendOptions, send } from '../../../packages/lab/src/support/send.js';
 import { identityOf } from '../../../packages/lab/src/topology/spec.js';
 import type { Subject } from '../support/subject.js';

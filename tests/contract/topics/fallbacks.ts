@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import type { LabNode } from '../../../packages/lab/src/api/lab-parts.js';
+import type { LabNode } from '../../../packages/lab/src/model/lab-parts.js';
 import type { Subject } from '../support/subject.js';
 import { itForUsers, type Users } from '../support/users.js';
 

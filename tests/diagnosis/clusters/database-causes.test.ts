@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { parseCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 
 /** These tests use a real server for database faults that look like failures of users, providers or nodes. */

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Allowance } from '../../../packages/aisbf-check/src/model/effect.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 

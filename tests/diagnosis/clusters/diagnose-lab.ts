@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Document } from '../../../packages/aisbf-check/src/report/document.js';
 import type { RunChecksOptions, RunChecksResult } from '../../../packages/aisbf-check/src/run/run-checks.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 import { repeatIfBusy } from '../../support/repeat-if-busy.js';

@@ -7,8 +7,8 @@ import { buffer } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { parseDocument } from 'yaml';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { httpServer, type TestServer } from '../../probe/support/servers.js';
 
 const root = join(import.meta.dirname, '../../..');

@@ -2,10 +2,10 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { parseCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
-import type { SecondMysql } from '../../../packages/lab/src/api/lab-parts.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { startReplication } from '../../../packages/lab/src/faults/catalogue/node-on-lagging-replica.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
+import type { SecondMysql } from '../../../packages/lab/src/model/lab-parts.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { withFault } from '../../support/with-fault.js';
 

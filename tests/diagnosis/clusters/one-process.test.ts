@@ -1,8 +1,8 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the variable syntax of cluster files
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { startTcpFaultProxy } from '../../../packages/lab/src/components/net/wire.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { diagnoseLab } from './diagnose-lab.js';
 
 let lab: Lab;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 import { diagnoseBriefly, runOnLab } from './diagnose-lab.js';

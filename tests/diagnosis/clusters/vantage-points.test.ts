@@ -7,9 +7,9 @@ import { mergeRecords } from '../../../packages/aisbf-check/src/record/merge-rec
 import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
 import type { Document } from '../../../packages/aisbf-check/src/report/document.js';
 import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../../../packages/lab/src/components/net/wire.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { observedBriefly } from '../../support/observed-briefly.js';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { portless } from '../../lab/client.js';
 import { faultNamed } from '../../support/with-fault.js';
 

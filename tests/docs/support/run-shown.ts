@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { mysqlClientOptions, playbookVariables } from '../../../packages/lab/src/commands/playbook-variables.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import type { ShownCommand } from './shown-commands.js';
 
 const tool = fileURLToPath(new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url));

@@ -1,8 +1,8 @@
 // Each test follows what an earlier one printed, so they run in order.
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { anApplication } from './application.js';
 
 const SPECS = `- { name: health, as: ops, request: GET /health }

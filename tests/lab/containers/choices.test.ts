@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { connectDocker } from '../../../packages/lab/src/engines/docker/connect.js';
 import { LAB_LABEL, PART_LABEL } from '../../../packages/lab/src/engines/docker/labels.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { expectEnough } from '../../probe/support/documented-grants.js';
 import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';

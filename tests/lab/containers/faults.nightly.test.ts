@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
 import { expectDiagnosed, faultNamed } from '../../support/with-fault.js';
 import { describeDocker } from './support/when-docker.js';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Document } from '../../../packages/aisbf-check/src/report/document.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
 import { watchRedis } from '../../../packages/lab/src/faults/observe/redis-monitor.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
 import { readOnly } from '../../support/read-only.js';
 import { startHaproxy } from './haproxy.js';

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { holdPort } from '../../../packages/fake-aisbf/src/net/port-hold.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { startChild } from '../../../packages/lab/src/processes/child.js';
 import { send } from '../../../packages/lab/src/support/send.js';
 import { programPath } from '../../../packages/lab/src/variations/programs.js';

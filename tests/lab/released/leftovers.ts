@@ -1,4 +1,4 @@
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 
 /** The stored state of a cluster: the row count of each table in both environments, and the Redis keys. */
 export interface Kept {

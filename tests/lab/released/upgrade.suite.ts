@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Document } from '../../../packages/aisbf-check/src/report/document.js';
 import { DEFAULT_RELEASE, releaseBefore } from '../../../packages/fake-aisbf/src/releases.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
 import { diagnoseBriefly } from '../../diagnosis/clusters/diagnose-lab.js';
 

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { documentSchema } from '../../../packages/aisbf-check/src/report/document-schema.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 import { withFault } from '../../support/with-fault.js';
 import { INIT_FILES, type InitFile } from './support/init-files.js';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll } from 'vitest';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { badInputs } from './bad-inputs.journey.js';
 import { dialog } from './dialog.journey.js';
 import { initFiles } from './init-files.journey.js';

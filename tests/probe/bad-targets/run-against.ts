@@ -9,7 +9,7 @@ import { judgeRecord } from '../../../packages/aisbf-check/src/judge/judge.js';
 import type { JudgedCase, RunView } from '../../../packages/aisbf-check/src/judge/run-view.js';
 import type { HttpRequest, TlsRequest } from '../../../packages/aisbf-check/src/model/probe-request.js';
 import { runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import type { BadPlace } from './servers.js';
 
 /** These limits are short enough to give up soon on a target that hangs, and long enough for one that responds. */

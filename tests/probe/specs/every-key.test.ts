@@ -4,8 +4,8 @@ import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js'
 import { clusterFileSchema } from '../../../packages/aisbf-check/src/cluster-file/cluster-schema.js';
 import { ClusterFileError, loadCluster, type Problem } from '../../../packages/aisbf-check/src/cluster-file/load.js';
 import * as schemas from '../../../packages/aisbf-check/src/specs/file/spec-schema.js';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { completion, type Received, type Reply, runSpecs, startCluster, stream } from './scripted-cluster.js';
 
 /** YAML with `§` in place of the key's value, a value that passes, and one that must fail the test or be refused. */

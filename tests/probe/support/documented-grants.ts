@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { Lab } from '../../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 

@@ -1,6 +1,6 @@
 import { omit } from 'es-toolkit';
-import type { Lab, Proof } from '../../../packages/lab/src/api/lab.js';
 import { logInToDashboard } from '../../../packages/lab/src/components/nodes/dashboard.js';
+import type { Lab, Proof } from '../../../packages/lab/src/model/lab.js';
 import { send } from '../../../packages/lab/src/support/send.js';
 import { identityOf } from '../../../packages/lab/src/topology/spec.js';
 import { FAULTY_NODE, HEALTHY_NODE, type Lookalike } from '../lookalike.js';

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { retry } from 'es-toolkit';
-import type { Lab, Proof } from '../../../packages/lab/src/api/lab.js';
 import { startRedis } from '../../../packages/lab/src/components/stores/redis.js';
 import { deleteRedisKeys } from '../../../packages/lab/src/faults/helpers/delete-redis-keys.js';
 import { keysWrittenBy } from '../../../packages/lab/src/faults/observe/response-keys.js';
+import type { Lab, Proof } from '../../../packages/lab/src/model/lab.js';
 import { FAULTY_NODE, type Lookalike } from '../lookalike.js';
 import { allOf, queryRedis, returns, takesAtLeast } from '../proofs.js';
 

@@ -1,5 +1,5 @@
-import type { Lab, Proof } from '../../../packages/lab/src/api/lab.js';
 import { READ_ONLY_MYSQL_ACCOUNT, WRITING_MYSQL_ACCOUNT } from '../../../packages/lab/src/generated-files/secrets.js';
+import type { Lab, Proof } from '../../../packages/lab/src/model/lab.js';
 import { FAULTY_NODE, type Lookalike } from '../lookalike.js';
 import { allOf, listAsAdmin, queryMysql, responds, returns, takesAtLeast } from '../proofs.js';
 

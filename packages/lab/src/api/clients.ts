@@ -1,9 +1,9 @@
 import type { ClientOptions } from 'fake-aisbf';
 import { findDeclaredIdentity } from '../faults/helpers/edit-identity.js';
 import { tokenOf } from '../generated-files/secrets.js';
+import type { Lab, TargetOptions } from '../model/lab.js';
 import { chooseById } from '../support/choose-by-id.js';
 import type { SpecIdentity } from '../topology/spec.js';
-import type { Lab, TargetOptions } from './lab.js';
 import { parseOptions, targetOptionsSchema } from './options.js';
 
 /** The default is the first global identity, because a global token can call every global route. */

@@ -2,10 +2,10 @@ import type { Finding } from 'aisbf-check/runs';
 import { groupBy, mapValues } from 'es-toolkit';
 import { z } from 'zod';
 import { injectedReplay } from '../components/replay/replay-fault.js';
+import type { DiagnoseOptions, Diagnosis, LabFinding } from '../model/diagnosis.js';
+import type { Lab } from '../model/lab.js';
 import { chooseById } from '../support/choose-by-id.js';
 import { loadWithChecker } from '../support/load-with-checker.js';
-import type { DiagnoseOptions, Diagnosis, LabFinding } from './diagnosis.js';
-import type { Lab } from './lab.js';
 import { parseOptions } from './options.js';
 import { unordered } from './unordered-names.js';
 

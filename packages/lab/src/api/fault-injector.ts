@@ -12,9 +12,9 @@ import {
 } from '../faults/find-fault.js';
 import { clearCachesUnlessFaulty } from '../faults/helpers/delete-redis-keys.js';
 import { assertFaultIsActive } from '../faults/with-faults.js';
+import type { InjectedFault, InjectOptions, Lab, TargetedFault } from '../model/lab.js';
 import { LabUsageError } from '../support/errors.js';
 import { omitUndefined } from '../support/omit-undefined.js';
-import type { InjectedFault, InjectOptions, Lab, TargetedFault } from './lab.js';
 import type { MiddlewareOwners } from './middleware-owners.js';
 import { injectOptionsSchema, parseOptions } from './options.js';
 

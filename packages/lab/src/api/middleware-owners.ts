@@ -1,6 +1,6 @@
 import type { BalancerMiddleware } from '../components/net/hop.js';
-import type { TargetedFault } from './lab.js';
-import type { LabBalancer } from './lab-parts.js';
+import type { TargetedFault } from '../model/lab.js';
+import type { LabBalancer } from '../model/lab-parts.js';
 
 /**
  * Decides whose middleware a call of `interpose` means. The `lab` of a hook names its fault as the owner, but a team's fault may use

@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import type { Lab } from '../api/lab.js';
 import { shellQuote } from '../generated-files/shell-quote.js';
 import { writeClusterFile } from '../generated-files/write-cluster-file.js';
 import { yamlText } from '../generated-files/yaml-text.js';
+import type { Lab } from '../model/lab.js';
 import { type UserClusterFile, writeLabClusterFile } from '../team-files/cluster-file/lab-cluster-file.js';
 import type { LabOrigin } from './lab-origin.js';
 import { mysqlClientOptions, playbookVariables } from './playbook-variables.js';

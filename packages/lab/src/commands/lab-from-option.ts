@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
-import type { LabOptions } from '../api/lab-options.js';
+import type { LabOptions } from '../model/lab-options.js';
 import { LabUsageError } from '../support/errors.js';
 import { LAB_FILE, labFrom } from '../uses/reproduce/lab-file.js';
 import { DATA_FILE, labOnFiles, readRecordedCluster } from '../uses/reproduce/on-files/lab-on-files.js';

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { availableParallelism, freemem } from 'node:os';
 import type { Io } from 'aisbf-check/commands';
 import { onInterrupt, plural, takesColor } from 'aisbf-check/commands';
-import type { EngineName, NodeKindName } from '../api/lab-options.js';
+import type { EngineName, NodeKindName } from '../model/lab-options.js';
 import { omitUndefined } from '../support/omit-undefined.js';
 import { type Allowance, isAllowed } from '../uses/score/allowance.js';
 import { caseName, isFaultCasePassed, isHealthyCasePassed, sizeText } from '../uses/score/case.js';

@@ -1,5 +1,5 @@
 import { setInterval } from 'node:timers/promises';
-import type { Lab } from '../api/lab.js';
+import type { Lab } from '../model/lab.js';
 import { type Reply, send } from '../support/send.js';
 import type { SpecIdentity, SpecRoute } from '../topology/spec.js';
 

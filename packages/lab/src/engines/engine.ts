@@ -1,7 +1,7 @@
-import type { Lab, TargetedFault } from '../api/lab.js';
-import type { ContainerChoices, EngineName, Undeclared } from '../api/lab-options.js';
 import type { NodeKind } from '../components/nodes/node-kind.js';
 import type { LabSecrets } from '../generated-files/secrets.js';
+import type { Lab, TargetedFault } from '../model/lab.js';
+import type { ContainerChoices, EngineName, Undeclared } from '../model/lab-options.js';
 import type { LabSpec } from '../topology/spec.js';
 
 /** The program and arguments with which the native engine starts MySQL or Redis. */

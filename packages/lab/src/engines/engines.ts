@@ -1,4 +1,4 @@
-import type { ContainerChoices, EngineName } from '../api/lab-options.js';
+import type { ContainerChoices, EngineName } from '../model/lab-options.js';
 import { LabNotStarted } from '../support/errors.js';
 import { dockerEngine } from './docker/docker-engine.js';
 import type { Engine } from './engine.js';

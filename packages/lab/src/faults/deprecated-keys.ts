@@ -1,8 +1,8 @@
 import { mapValues, memoize } from 'es-toolkit';
-import type { Expected, Lab, Proof } from '../api/lab.js';
-import type { EngineName } from '../api/lab-options.js';
 import type { ClusterDocument } from '../generated-files/cluster-document.js';
 import type { NodeSetup } from '../generated-files/node-files.js';
+import type { Expected, Lab, Proof } from '../model/lab.js';
+import type { EngineName } from '../model/lab-options.js';
 import { LabUsageError } from '../support/errors.js';
 import { omitUndefined } from '../support/omit-undefined.js';
 import type { LabSpec } from '../topology/spec.js';

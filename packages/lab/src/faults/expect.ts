@@ -1,4 +1,4 @@
-import type { Expected } from '../api/lab.js';
+import type { Expected } from '../model/lab.js';
 import { identityOf, type LabSpec, nodeOf, routeOf } from '../topology/spec.js';
 
 /** The ids of the 4 symptoms in the troubleshooting table of AISBF's playbook, as the diagnosis reports them. */

@@ -1,7 +1,7 @@
-import type { Expected, Lab } from '../api/lab.js';
-import type { EngineName } from '../api/lab-options.js';
 import type { ClusterDocument } from '../generated-files/cluster-document.js';
 import type { NodeSetup } from '../generated-files/node-files.js';
+import type { Expected, Lab } from '../model/lab.js';
+import type { EngineName } from '../model/lab-options.js';
 import type { LabSpec } from '../topology/spec.js';
 import type { Requirement } from './requirement.js';
 import type { TargetKind } from './target-kind.js';

@@ -1,4 +1,4 @@
-import type { Fault } from '../api/lab.js';
+import type { Fault } from '../model/lab.js';
 import type { LabSpec } from '../topology/spec.js';
 import type { FaultDefinition, TargetKind } from './fault-definition.js';
 import { rankedProviders } from './helpers/lab-providers.js';

@@ -1,4 +1,4 @@
-import type { FaultRequest } from '../api/lab-options.js';
+import type { FaultRequest } from '../model/lab-options.js';
 import type { LabSpec } from '../topology/spec.js';
 import { containerFaults } from './catalogue/containers/registry.js';
 import type { Fault } from './define-fault.js';

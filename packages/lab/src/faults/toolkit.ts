@@ -3,8 +3,6 @@
 export { holdPort, type PortHold } from 'fake-aisbf/net';
 export { DEFAULT_RELEASE, releaseBefore } from 'fake-aisbf/releases';
 export { type Behaviour, REVOKED_API_KEY } from 'fake-aisbf/upstreams';
-export type { Expected, Lab } from '../api/lab.js';
-export type { LabNode, NodeWorker, SecondMysql } from '../api/lab-parts.js';
 export { startConcurrencyLimitProxy } from '../components/net/busy-front.js';
 export { urlCachingMiddleware } from '../components/net/caching-hop.js';
 export type { Endpoint } from '../components/net/endpoint.js';
@@ -19,6 +17,8 @@ export { providerJson } from '../generated-files/build-setup.js';
 export { type ClusterIdentity, MAX_BODY_BYTES } from '../generated-files/cluster-document.js';
 export type { NodeSetup, RotationJson } from '../generated-files/node-files.js';
 export { productionSeed, schemaSeed, sqlStringLiteral } from '../generated-files/seed-sql.js';
+export type { Expected, Lab } from '../model/lab.js';
+export type { LabNode, NodeWorker, SecondMysql } from '../model/lab-parts.js';
 export { LabNotStarted } from '../support/errors.js';
 export { type Reply, send } from '../support/send.js';
 export { type WaitOptions, waitUntil } from '../support/wait-until.js';

@@ -1,4 +1,4 @@
-import type { TargetedFault } from '../api/lab.js';
+import type { TargetedFault } from '../model/lab.js';
 import { LabNotStarted } from '../support/errors.js';
 
 /** A proof with an unexpected result is retried, because a brief stall of this machine can spoil a proof that compares times. */

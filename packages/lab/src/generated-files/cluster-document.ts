@@ -1,5 +1,5 @@
-import type { Undeclared } from '../api/lab-options.js';
 import type { Endpoint } from '../components/net/endpoint.js';
+import type { Undeclared } from '../model/lab-options.js';
 import { omitUndefined } from '../support/omit-undefined.js';
 import type { LabSpec, SpecIdentity } from '../topology/spec.js';
 import { DASHBOARD_ACCOUNT } from './build-setup.js';

@@ -1,5 +1,5 @@
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
-import type { LabContract } from '../api/lab-options.js';
+import type { LabContract } from '../model/lab-options.js';
 import type {
   EnvironmentName,
   LabSpec,

@@ -1,6 +1,6 @@
-import type { Lab } from '../api/lab.js';
 import { mapRecordValues } from '../faults/helpers/setup-edits.js';
 import { type DrawnParameters, drawFromRanges, drawnValue } from '../faults/ranges.js';
+import type { Lab } from '../model/lab.js';
 import { LabNotStarted } from '../support/errors.js';
 import { seededRandom } from '../topology/seeded-random.js';
 import { failingRoutes } from './proofs/application.js';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { LabNode } from '../api/lab-parts.js';
 import type { ClusterDocument } from '../generated-files/cluster-document.js';
 import type { AisbfJson, NodeSetup } from '../generated-files/node-files.js';
+import type { LabNode } from '../model/lab-parts.js';
 import type { VariationContext } from './variation.js';
 
 // Each change is undone when the variation is reverted.

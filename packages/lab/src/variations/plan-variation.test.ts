@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { LabOptions } from '../api/lab-options.js';
+import type { LabOptions } from '../model/lab-options.js';
 import { planVariation } from './plan-variation.js';
 
 it.each<[string, LabOptions, string]>([

@@ -1,9 +1,9 @@
-import type { Lab } from '../api/lab.js';
-import type { LabOptions } from '../api/lab-options.js';
 import type { LabPlan, StoreServer } from '../engines/engine.js';
 import { isFaultListed } from '../faults/define-fault.js';
 import { parseRequest } from '../faults/find-fault.js';
 import { allFaults } from '../faults/registry.js';
+import type { Lab } from '../model/lab.js';
+import type { LabOptions } from '../model/lab-options.js';
 import { LabUsageError } from '../support/errors.js';
 import { applyVariation } from './apply-variation.js';
 import { programPath } from './programs.js';

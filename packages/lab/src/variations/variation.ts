@@ -1,6 +1,6 @@
-import type { Lab, Proof } from '../api/lab.js';
-import type { LabOptions } from '../api/lab-options.js';
 import type { FaultParameterRanges } from '../faults/ranges.js';
+import type { Lab, Proof } from '../model/lab.js';
+import type { LabOptions } from '../model/lab-options.js';
 import type { ProgramName } from './programs.js';
 
 export interface VariationContext {

@@ -1,7 +1,7 @@
 import { Mutex, upperFirst } from 'es-toolkit';
-import type { Lab } from '../api/lab.js';
-import type { LabOptions } from '../api/lab-options.js';
 import { startLab } from '../api/start-lab.js';
+import type { Lab } from '../model/lab.js';
+import type { LabOptions } from '../model/lab-options.js';
 import { ignoredSettingLines } from '../team-files/aisbf-config/ignored-settings.js';
 
 /** The lab that the tests of one file use one after the other. */

@@ -1,4 +1,4 @@
-import type { Lab } from '../../../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../../../packages/lab/src/model/lab.js';
 
 type Env = Readonly<Record<string, string>>;
 

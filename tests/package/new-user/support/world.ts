@@ -1,4 +1,4 @@
-import type { Lab } from '../../../../packages/lab/src/api/lab.js';
+import type { Lab } from '../../../../packages/lab/src/model/lab.js';
 import type { Project } from './project.js';
 
 /** The fixtures that all journeys share. Journeys take addresses and tokens from the lab, but never its cluster file. */

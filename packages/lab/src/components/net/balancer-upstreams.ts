@@ -1,4 +1,4 @@
-import type { LabNode } from '../../api/lab-parts.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import type { LabSpec } from '../../topology/spec.js';
 import type { BalancerUpstream } from './balancer.js';
 

@@ -1,5 +1,5 @@
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import { send } from '../../support/send.js';
 import type { SpecIdentity } from '../../topology/spec.js';
 

@@ -1,5 +1,5 @@
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 
 /**
  * A node that cannot connect to Redis or MySQL uses a local store until it restarts, and only its log shows that.

@@ -1,4 +1,4 @@
-import type { LabContract, NodeKindName } from '../../api/lab-options.js';
+import type { LabContract, NodeKindName } from '../../model/lab-options.js';
 import type { LabChildProcess } from '../../processes/child.js';
 import type { LabWatchdog } from '../../processes/warden.js';
 import type { LabSpec } from '../../topology/spec.js';

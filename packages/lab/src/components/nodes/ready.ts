@@ -1,6 +1,6 @@
 import { canBind } from 'fake-aisbf/net';
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import { send } from '../../support/send.js';
 
 /** In the playbook, `/health` needs no token. */

@@ -1,7 +1,7 @@
 import { noop } from 'es-toolkit';
-import type { Lab } from '../../api/lab.js';
 import { defineFault, type Fault } from '../../faults/define-fault.js';
 import { expectedFinding } from '../../faults/expect.js';
+import type { Lab } from '../../model/lab.js';
 import { send } from '../../support/send.js';
 import { routesOfNode } from '../../topology/spec.js';
 import type { Endpoint } from '../net/endpoint.js';

@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { LOOPBACK } from 'fake-aisbf/net';
-import type { LabBalancer } from '../../api/lab-parts.js';
 import type { BalancerUpstream } from '../../components/net/balancer.js';
 import { startTcpFaultProxy } from '../../components/net/wire.js';
+import type { LabBalancer } from '../../model/lab-parts.js';
 import { createEditableValue } from '../../support/edits.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { waitUntil } from '../../support/wait-until.js';

@@ -1,5 +1,5 @@
-import type { ContainerChoices } from '../../api/lab-options.js';
 import { places } from '../../components/nodes/released/places.js';
+import type { ContainerChoices } from '../../model/lab-options.js';
 import { adviceForRepositoryOrPackage } from '../../processes/package-files.js';
 import type { Docker } from './connect.js';
 

@@ -1,10 +1,10 @@
 import path from 'node:path';
 import { holdPort, type PortHold } from 'fake-aisbf/net';
-import type { LabNode } from '../../api/lab-parts.js';
 import type { Endpoint } from '../../components/net/endpoint.js';
 import type { NodeKind } from '../../components/nodes/node-kind.js';
 import type { NodeSetup } from '../../generated-files/node-files.js';
 import { writeHome } from '../../generated-files/write-home.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import type { LabChildProcess } from '../../processes/child.js';
 import type { LabWatchdog } from '../../processes/warden.js';
 import { createEditableValue } from '../../support/edits.js';

@@ -1,5 +1,4 @@
 import { holdPort } from 'fake-aisbf/net';
-import type { LabNode } from '../../api/lab-parts.js';
 import { startOutboundProxy } from '../../components/net/egress.js';
 import type { Endpoint } from '../../components/net/endpoint.js';
 import { startTcpFaultProxy } from '../../components/net/wire.js';
@@ -8,6 +7,7 @@ import type { Upstreams } from '../../components/providers/start-upstreams.js';
 import { fakeProvidersByHostName } from '../../components/providers/upstream-hosts.js';
 import { buildSetup } from '../../generated-files/build-setup.js';
 import { globalTokensOf, type LabSecrets } from '../../generated-files/secrets.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import type { LabWatchdog } from '../../processes/warden.js';
 import type { LabSpec, SpecNode } from '../../topology/spec.js';
 import { createNativeNode, nativeNodeHomeDir } from './native-node.js';

@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LOOPBACK } from 'fake-aisbf/net';
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
 import { type CertificateAuthority, createCertificateAuthority } from '../../components/net/certificate.js';
 import { startTlsFront, type TlsFront } from '../../components/net/tls-front.js';
 import type { ClusterDocument } from '../../generated-files/cluster-document.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import { labTempDir } from './lab-access.js';
 
 /** The certificates of the nodes that the fault does not target are valid for this many days. */

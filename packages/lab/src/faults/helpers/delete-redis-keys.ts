@@ -1,4 +1,4 @@
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 import { redisPrefixes } from './planned-setup.js';
 
 /** Deletes all Redis keys with that prefix. Faults call it when they are reverted, because leftover keys would look like a fault. */

@@ -1,8 +1,8 @@
 import type { Behaviour } from 'fake-aisbf/upstreams';
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
 import type { Endpoint } from '../../components/net/endpoint.js';
 import type { BalancerMiddleware } from '../../components/net/hop.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 
 /** Returns the address on which a node's process itself listens. It bypasses every proxy that the lab puts in front of the node. */
 export const directEndpoint = (node: Pick<LabNode, 'own'>): Endpoint => node.own;

@@ -1,6 +1,6 @@
-import type { Lab } from '../../api/lab.js';
 import type { NodeContainer } from '../../engines/docker/docker-node.js';
 import type { DockerHandles } from '../../engines/docker/handles.js';
+import type { Lab } from '../../model/lab.js';
 import { LabUsageError } from '../../support/errors.js';
 
 export function labContainers(lab: Lab): DockerHandles {

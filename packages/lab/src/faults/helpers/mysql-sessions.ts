@@ -1,5 +1,5 @@
 import { type Connection, createConnection } from 'mysql2/promise';
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 import type { EnvironmentName } from '../../topology/spec.js';
 
 /** MySQL sessions that a fault keeps open, as another client would. */

@@ -1,7 +1,7 @@
 import { uniq } from 'es-toolkit';
 import type { Behaviour } from 'fake-aisbf/upstreams';
-import type { Lab } from '../../api/lab.js';
 import type { NodeSetup, RotationJson } from '../../generated-files/node-files.js';
+import type { Lab } from '../../model/lab.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import type { Reply } from '../../support/send.js';
 import { send } from '../../support/send.js';

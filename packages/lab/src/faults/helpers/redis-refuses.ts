@@ -1,4 +1,4 @@
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 import type { FaultEvidence } from '../fault-definition.js';
 import { sendUniqueChat } from '../observe/chat.js';
 import { readRedisCounter } from '../observe/redis-counters.js';

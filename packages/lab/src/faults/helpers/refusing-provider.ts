@@ -1,5 +1,5 @@
-import type { Expected } from '../../api/lab.js';
 import type { NodeSetup } from '../../generated-files/node-files.js';
+import type { Expected } from '../../model/lab.js';
 import { defineFault, type Fault } from '../define-fault.js';
 import { type Suspect, suspect } from '../expect.js';
 import type { FaultContext } from '../fault-definition.js';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 import { onLabStop } from './lab-access.js';
 
 export interface BackgroundTask {

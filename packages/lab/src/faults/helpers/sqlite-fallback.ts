@@ -1,4 +1,4 @@
-import type { LabNode } from '../../api/lab-parts.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import { deleteSqliteFile } from '../observe/on-sqlite.js';
 
 /** Blocks the nodes' connections to MySQL. A node that starts now falls back to SQLite and stays there until it is restarted. */

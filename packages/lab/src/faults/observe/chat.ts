@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
 import { tokenCheckPath } from '../../components/nodes/ready.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import { type Reply, send } from '../../support/send.js';
 import { labGlobalToken } from '../helpers/lab-access.js';
 import { rankedProviders } from '../helpers/lab-providers.js';

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { LOOPBACK } from 'fake-aisbf/net';
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import { requestWithUserToken, testUserToken } from './chat.js';
 import { watchMysql } from './mysql-log.js';
 

@@ -1,4 +1,4 @@
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 
 /**
  * Returns whether a node has a symptom while at least one other node is free of it. Several nodes may have the symptom, because a fault can

@@ -1,4 +1,4 @@
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 import { rotationsOnDisk } from './files.js';
 
 /** Counts the nodes on which the provider has a fallback, meaning that a rotation has it and another member. */

@@ -1,8 +1,8 @@
 import { access, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 
 // A team's files may hold values of any type.
 const fieldsSchema = z.record(z.string(), z.unknown()).catch({});

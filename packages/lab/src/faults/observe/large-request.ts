@@ -1,4 +1,4 @@
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 import { send } from '../../support/send.js';
 import { labGlobalToken } from '../helpers/lab-access.js';
 

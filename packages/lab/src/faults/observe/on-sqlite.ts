@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import type { FaultEvidence } from '../fault-definition.js';
 import { mysqlAccountsUsedBy, sqliteFile } from './database.js';
 import { nodeHasFile } from './files.js';

@@ -1,4 +1,4 @@
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 
 /**
  * Reads a counter from Redis's INFO: the calls of a command (`commandstats`, e.g. `flushdb`) or the count of an error (`errorstats`, e.g.

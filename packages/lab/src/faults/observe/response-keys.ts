@@ -1,5 +1,5 @@
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import { sendUniqueChat } from './chat.js';
 import { responseKeysWrittenByHost, watchRedis } from './redis-monitor.js';
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Agent, request } from 'undici';
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 import { labGlobalToken } from '../helpers/lab-access.js';
 import { streamingProvider } from '../helpers/lab-providers.js';
 

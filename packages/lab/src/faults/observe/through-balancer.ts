@@ -1,4 +1,4 @@
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 import { send } from '../../support/send.js';
 
 /** A request that gets no response is recorded with this made-up status, so that callers count it among the 5xx failures. */

@@ -1,6 +1,6 @@
 import { uniq } from 'es-toolkit';
-import type { NodeKindName } from '../../api/lab-options.js';
 import { installed } from '../../components/nodes/released/places.js';
+import type { NodeKindName } from '../../model/lab-options.js';
 import type { LabSpec } from '../../topology/spec.js';
 
 /** With these settings, a released node changes, splits, delays or blocks a chat. A fake node passes it on as it is. */

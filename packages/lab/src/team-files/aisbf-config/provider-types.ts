@@ -10,9 +10,9 @@ import {
   releaseLike,
   TYPES_WITH_NAME_ERROR,
 } from 'fake-aisbf/releases';
-import type { NodeKindName } from '../../api/lab-options.js';
 import { LAB_PROVIDER_KEY } from '../../generated-files/build-setup.js';
 import type { ProviderJson, TeamFiles } from '../../generated-files/node-files.js';
+import type { NodeKindName } from '../../model/lab-options.js';
 import type { LabSpec, SpecProvider, StandIn } from '../../topology/spec.js';
 
 /** AISBF ignores the endpoint of the type `google`. Google's library reads one address for all such providers from the environment. */

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { mapValues, memoize, sortBy, uniq, uniqBy } from 'es-toolkit';
-import type { LabConfig, NodeKindName } from '../../api/lab-options.js';
 import type { ProviderJson, TeamFiles } from '../../generated-files/node-files.js';
+import type { LabConfig, NodeKindName } from '../../model/lab-options.js';
 import { chooseById } from '../../support/choose-by-id.js';
 import { LabUsageError } from '../../support/errors.js';
 import type { LabSpec, SpecProvider, SpecRoute } from '../../topology/spec.js';

@@ -1,6 +1,6 @@
 import { durationText } from 'aisbf-check/commands';
 import { sum } from 'es-toolkit';
-import type { NodeKindName } from '../../api/lab-options.js';
+import type { NodeKindName } from '../../model/lab-options.js';
 
 export type StepKind = 'no outage' | 'provider' | 'node' | 'mysql' | 'redis' | 'symptom';
 

@@ -1,5 +1,5 @@
 import type { Route } from 'aisbf-check';
-import type { EngineName, NodeKindName } from '../../api/lab-options.js';
+import type { EngineName, NodeKindName } from '../../model/lab-options.js';
 import type { StandIn } from '../../topology/spec.js';
 
 // The report of a drill is a table. It has a row for each spec or route, and a column for each outage.

@@ -1,9 +1,9 @@
 import { type Finding, suspectsName } from 'aisbf-check';
 import { groupBy, intersection, orderBy, union, uniq, uniqBy } from 'es-toolkit';
-import type { EngineName, NodeKindName } from '../../api/lab-options.js';
 import { type Fault, splitNodeProviderTarget } from '../../faults/define-fault.js';
 import type { Suspect } from '../../faults/expect.js';
 import { knownFaults } from '../../faults/registry.js';
+import type { EngineName, NodeKindName } from '../../model/lab-options.js';
 import type { LabSpec } from '../../topology/spec.js';
 import { faultTraces } from './fault-traces.js';
 import { SPECS_CHECK } from './spec-failures.js';

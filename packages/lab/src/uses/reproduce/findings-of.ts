@@ -1,5 +1,5 @@
 import { allChecks, type Finding } from 'aisbf-check';
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 import { runChecksOnLab } from '../shared/diagnose-lab.js';
 
 /**

@@ -1,7 +1,7 @@
 import { type Finding, fingerprintOf } from 'aisbf-check';
-import type { Lab } from '../../api/lab.js';
-import type { LabOptions } from '../../api/lab-options.js';
 import { startLab } from '../../api/start-lab.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabOptions } from '../../model/lab-options.js';
 import { LabNotStarted, LabUsageError } from '../../support/errors.js';
 import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';
 import { narrowLabSpec } from '../../topology/narrow.js';

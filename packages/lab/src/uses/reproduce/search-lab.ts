@@ -1,7 +1,7 @@
 import { isEqual, omit } from 'es-toolkit';
-import type { Lab } from '../../api/lab.js';
-import type { EngineName, NodeKindName } from '../../api/lab-options.js';
 import { routeFiles } from '../../generated-files/build-setup.js';
+import type { Lab } from '../../model/lab.js';
+import type { EngineName, NodeKindName } from '../../model/lab-options.js';
 import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';
 import { ReusableLab } from '../shared/reusable-lab.js';
 import { faultName, possibleFaults } from './candidates.js';

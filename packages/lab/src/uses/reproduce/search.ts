@@ -1,6 +1,6 @@
 import type { Suspect } from 'aisbf-check';
 import { difference, isEqual, omit, orderBy, union, uniq, uniqBy } from 'es-toolkit';
-import type { EngineName, NodeKindName } from '../../api/lab-options.js';
+import type { EngineName, NodeKindName } from '../../model/lab-options.js';
 import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';
 import type { LabSpec } from '../../topology/spec.js';
 import { type Candidate, faultName, listCandidateFaults, type RecordedSymptoms } from './candidates.js';

@@ -1,6 +1,6 @@
-import type { EngineName, NodeKindName } from '../../api/lab-options.js';
 import { parseRequest } from '../../faults/find-fault.js';
 import { knownFaults } from '../../faults/registry.js';
+import type { EngineName, NodeKindName } from '../../model/lab-options.js';
 
 /** Returns the engine of a fault that only one engine can inject. */
 export const engineOfFault = (id: string): EngineName | undefined => knownFaults.find((fault) => fault.id === id)?.engine;

@@ -1,11 +1,11 @@
 import { type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check';
-import type { Lab } from '../../api/lab.js';
-import type { LabOptions } from '../../api/lab-options.js';
 import { labSpecForOptions, startLab } from '../../api/start-lab.js';
 import { warnOfRouteRules } from '../../components/providers/route-rules.js';
 import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault } from '../../faults/find-fault.js';
 import { clearResponseCaches } from '../../faults/helpers/delete-redis-keys.js';
 import { withFaults } from '../../faults/with-faults.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabOptions } from '../../model/lab-options.js';
 import { logInTests } from '../../support/log-in-tests.js';
 import { failureDifferences, findingDifferences, healthyDifferences, specResultsOf } from './differences.js';
 import { readScenario, type Scenario } from './scenario-file.js';

@@ -1,5 +1,5 @@
 import type { Finding, Suspect } from 'aisbf-check';
-import type { Expected } from '../../api/lab.js';
+import type { Expected } from '../../model/lab.js';
 
 type Suspects = Expected['culprits'];
 

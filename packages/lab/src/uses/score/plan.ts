@@ -1,7 +1,7 @@
-import type { EngineName, LabContract, NodeKindName } from '../../api/lab-options.js';
 import type { TargetKind } from '../../faults/fault-definition.js';
 import { findFault } from '../../faults/find-fault.js';
 import { faultTargets, knownFaults } from '../../faults/registry.js';
+import type { EngineName, LabContract, NodeKindName } from '../../model/lab-options.js';
 import { labSpec } from '../../topology/lab-spec.js';
 import { narrowLabSpec } from '../../topology/narrow.js';
 import { seededRandom } from '../../topology/seeded-random.js';

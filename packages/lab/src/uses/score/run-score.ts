@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import type { LabOptions } from '../../api/lab-options.js';
 import { startLab } from '../../api/start-lab.js';
 import { knownFaults } from '../../faults/registry.js';
+import type { LabOptions } from '../../model/lab-options.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { ReusableLab } from '../shared/reusable-lab.js';
 import type { FaultCase, FaultOutcome, HealthyOutcome } from './case.js';

@@ -1,6 +1,6 @@
-import type { Lab } from '../../api/lab.js';
 import { findFault } from '../../faults/find-fault.js';
 import { withFaults } from '../../faults/with-faults.js';
+import type { Lab } from '../../model/lab.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { seededRandom } from '../../topology/seeded-random.js';
 import { diagnoseLab } from '../shared/diagnose-lab.js';

@@ -1,7 +1,7 @@
 import type { Document } from 'aisbf-check';
-import type { LabOptions } from '../../api/lab-options.js';
 import { startLab } from '../../api/start-lab.js';
 import { suspect } from '../../faults/expect.js';
+import type { LabOptions } from '../../model/lab-options.js';
 import { type DiagnoseOptions, diagnoseLab } from '../shared/diagnose-lab.js';
 import type { HealthyCase, HealthyOutcome } from './case.js';
 

@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type RunRecord, readRecord } from 'aisbf-check';
 import { z } from 'zod';
-import type { Expected } from '../../api/lab.js';
+import type { Expected } from '../../model/lab.js';
 import { LabUsageError } from '../../support/errors.js';
 import type { FaultCase } from './case.js';
 

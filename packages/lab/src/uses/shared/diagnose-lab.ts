@@ -9,10 +9,10 @@ import {
 } from 'aisbf-check/runs';
 import { union } from 'es-toolkit';
 import { parseDocument } from 'yaml';
-import type { Lab } from '../../api/lab.js';
 import { startOtherClients } from '../../components/other-clients.js';
 import { injectedReplay } from '../../components/replay/replay-fault.js';
 import { writeClusterFile } from '../../generated-files/write-cluster-file.js';
+import type { Lab } from '../../model/lab.js';
 import { writeLabClusterFile } from '../../team-files/cluster-file/lab-cluster-file.js';
 
 export interface CheckLabOptions extends Omit<RunChecksOptions, 'cluster' | 'env'> {

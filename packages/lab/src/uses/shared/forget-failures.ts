@@ -1,10 +1,10 @@
 /** A node counts a provider's failures in memory. Its dashboard clears them in a fraction of the time of a restart. */
 
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
 import { logInWith } from '../../components/nodes/dashboard.js';
 import { nodeUrls } from '../../faults/helpers/lab-access.js';
 import { DASHBOARD_ACCOUNT } from '../../generated-files/build-setup.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import { send } from '../../support/send.js';
 
 const cookies = new WeakMap<LabNode, string>();

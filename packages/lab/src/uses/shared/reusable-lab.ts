@@ -1,7 +1,7 @@
-import type { Lab } from '../../api/lab.js';
-import type { LabOptions } from '../../api/lab-options.js';
 import { startLab } from '../../api/start-lab.js';
 import { assertNodeReady } from '../../components/nodes/ready.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabOptions } from '../../model/lab-options.js';
 
 /** A lab that is reused for many faults. It is replaced when a fault leaves it unhealthy. */
 export class ReusableLab implements AsyncDisposable {

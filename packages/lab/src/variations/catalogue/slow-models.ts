@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 import { identityOf } from '../../topology/spec.js';
 import { editClusterFile } from '../changes.js';
 import { type Address, CHAT_PATH, clusterEntryAddress, sendAsApplication, uniqueChatBody } from '../proofs/application.js';

@@ -1,8 +1,8 @@
 import { LOOPBACK } from 'fake-aisbf/net';
-import type { Lab } from '../../api/lab.js';
-import type { LabNode } from '../../api/lab-parts.js';
 import { startTcpFaultProxy, type TcpFaultProxy } from '../../components/net/wire.js';
 import { sendUniqueChat } from '../../faults/observe/chat.js';
+import type { Lab } from '../../model/lab.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import { providerOf } from '../../topology/spec.js';
 import { sendAsApplication } from '../proofs/application.js';
 import type { VariationContext, VariationGroup, VariationProof } from '../variation.js';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import type { Lab } from '../../api/lab.js';
 import { summarizeReply } from '../../faults/observe/chat.js';
+import type { Lab } from '../../model/lab.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { type Reply, type SendOptions, send } from '../../support/send.js';
 import { identityOf, type SpecRoute } from '../../topology/spec.js';

@@ -1,6 +1,6 @@
-import type { Lab } from '../../api/lab.js';
 import { labGlobalToken } from '../../faults/helpers/lab-access.js';
 import { summarizeReply } from '../../faults/observe/chat.js';
+import type { Lab } from '../../model/lab.js';
 import type { Reply, SendOptions } from '../../support/send.js';
 import type { VariationProof } from '../variation.js';
 import { type Address, CHAT_PATH, clusterEntryAddress, sendAsApplication, uniqueChatBody } from './application.js';

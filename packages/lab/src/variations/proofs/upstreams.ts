@@ -1,4 +1,4 @@
-import type { Lab } from '../../api/lab.js';
+import type { Lab } from '../../model/lab.js';
 import type { Reply } from '../../support/send.js';
 import type { VariationProof } from '../variation.js';
 import { clusterEntryAddress, sendAsApplication } from './application.js';

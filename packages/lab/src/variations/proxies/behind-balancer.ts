@@ -1,6 +1,6 @@
-import type { LabNode } from '../../api/lab-parts.js';
 import { UPSTREAM_HEADER } from '../../components/net/balancer-upstreams.js';
 import { type ClusterDocument, MAX_BODY_BYTES } from '../../generated-files/cluster-document.js';
+import type { LabNode } from '../../model/lab-parts.js';
 import { declareNodes, editClusterFile } from '../changes.js';
 import { LAB_BALANCER_FAULTS } from '../fault-families.js';
 import type { ProgramName } from '../programs.js';

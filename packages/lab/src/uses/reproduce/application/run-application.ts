@@ -1,7 +1,7 @@
 import { MARKER_IN_JSON } from 'aisbf-check/runs';
-import type { Lab } from '../../../api/lab.js';
-import type { LabOptions } from '../../../api/lab-options.js';
 import { startLab } from '../../../api/start-lab.js';
+import type { Lab } from '../../../model/lab.js';
+import type { LabOptions } from '../../../model/lab-options.js';
 import { abortAfter } from '../time-limit.js';
 import type { ApplicationRequest } from './application-requests.js';
 import { type ApplicationResult, cacheBypass, resultOf } from './plain-client.js';

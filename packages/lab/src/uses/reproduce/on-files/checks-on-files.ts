@@ -2,7 +2,7 @@ import { type Assessment, allChecks, type Finding, fingerprintOf, type RunView, 
 import { testsThatShow } from 'aisbf-check/runs';
 import { intersection, union, uniq } from 'es-toolkit';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
-import type { Lab } from '../../../api/lab.js';
+import type { Lab } from '../../../model/lab.js';
 import { compareFailures, failureOf, similarityOf } from '../likeness.js';
 import type { RecordedFinding, RecordedResults } from '../recorded-findings.js';
 import { diagnosisKindOf, isSameKind } from '../same-diagnosis.js';

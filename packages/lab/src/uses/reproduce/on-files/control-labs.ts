@@ -1,6 +1,6 @@
 import type { Assessment } from 'aisbf-check';
-import type { LabOptions } from '../../../api/lab-options.js';
 import { startLab } from '../../../api/start-lab.js';
+import type { LabOptions } from '../../../model/lab-options.js';
 import type { RecordedShape } from '../../../team-files/run-record/recorded-shape.js';
 import { runChecksById } from './run-checks.js';
 

@@ -1,5 +1,5 @@
-import type { NodeKindName } from '../../../api/lab-options.js';
 import { installed } from '../../../components/nodes/released/places.js';
+import type { NodeKindName } from '../../../model/lab-options.js';
 import { settingsThatFakesIgnore } from '../../../team-files/aisbf-config/ignored-settings.js';
 import type { LabSpec } from '../../../topology/spec.js';
 

@@ -1,8 +1,8 @@
 import process from 'node:process';
 import { fingerprintOf, type RunView } from 'aisbf-check';
 import { difference, intersection, isEqual, omit } from 'es-toolkit';
-import type { NodeKindName } from '../../../api/lab-options.js';
 import { startLab } from '../../../api/start-lab.js';
+import type { NodeKindName } from '../../../model/lab-options.js';
 import { settingsThatFakesIgnore } from '../../../team-files/aisbf-config/ignored-settings.js';
 import { expectedResponses } from '../../../team-files/cluster-file/expected-responses.js';
 import { unscriptedExpectations } from '../../../team-files/cluster-file/unscripted.js';

@@ -1,6 +1,6 @@
 import type { RunView } from 'aisbf-check';
 import { shellQuote } from 'aisbf-check/commands';
-import type { EngineName } from '../../../api/lab-options.js';
+import type { EngineName } from '../../../model/lab-options.js';
 import { ignoredSettingLines } from '../../../team-files/aisbf-config/ignored-settings.js';
 import { describeNodeRoutes } from '../node-routes.js';
 import { describeMatch, findingRows, lostToolsLines, MAX_LISTED, rows, startCommand } from '../result-text.js';

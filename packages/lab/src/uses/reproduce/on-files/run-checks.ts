@@ -2,7 +2,7 @@ import { type Assessment, allChecks, fingerprintOf } from 'aisbf-check';
 import { readableCaseId } from 'aisbf-check/commands';
 import { areTestedAgain, escapeControls, passedTests } from 'aisbf-check/runs';
 import { z } from 'zod';
-import type { Lab } from '../../../api/lab.js';
+import type { Lab } from '../../../model/lab.js';
 import { LabUsageError } from '../../../support/errors.js';
 import { runChecksOnLab } from '../../shared/diagnose-lab.js';
 import { MAX_LISTED, rows } from '../result-text.js';

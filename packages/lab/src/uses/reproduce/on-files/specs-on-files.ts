@@ -1,8 +1,8 @@
 import type { RunView } from 'aisbf-check';
 import { classifyError } from 'aisbf-check/runs';
 import { difference, intersection, omit, partition, uniq } from 'es-toolkit';
-import type { Lab } from '../../../api/lab.js';
 import type { Replay } from '../../../components/replay/replay.js';
+import type { Lab } from '../../../model/lab.js';
 import { listingsOfNode } from '../../../team-files/run-record/recorded-listings.js';
 import type { LabSpec } from '../../../topology/spec.js';
 import { failsOnOwnCooldown } from '../cooldowns.js';

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { shortPath } from 'aisbf-check/commands';
 import { omit } from 'es-toolkit';
-import type { EngineName } from '../../../api/lab-options.js';
+import type { EngineName } from '../../../model/lab-options.js';
 import { parseEntry } from '../../../team-files/aisbf-config/with-config.js';
 import { installedVersion } from '../lab-file.js';
 import { testEngine } from '../test-engine.js';

@@ -1,5 +1,5 @@
 import type { Document, Finding } from 'aisbf-check';
-import type { Expected } from '../../../api/lab.js';
+import type { Expected } from '../../../model/lab.js';
 import type { Variation } from '../../../variations/variation.js';
 import { judgeFault } from '../judge-fault.js';
 

@@ -1,6 +1,6 @@
 import type { Document } from 'aisbf-check';
-import type { Expected } from '../../../api/lab.js';
 import type { DrawnParameters } from '../../../faults/ranges.js';
+import type { Expected } from '../../../model/lab.js';
 import { drawVariationValues } from '../../../variations/apply-variation.js';
 import { findVariation } from '../../../variations/registry.js';
 import { judgeVariation, VARIATION_RESULTS, type VariationResult } from './judge-variation.js';

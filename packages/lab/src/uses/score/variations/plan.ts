@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { sortBy } from 'es-toolkit';
-import type { NodeKindName } from '../../../api/lab-options.js';
 import { isFaultListed } from '../../../faults/define-fault.js';
 import { findFault } from '../../../faults/find-fault.js';
 import { allFaults, faultTargets } from '../../../faults/registry.js';
+import type { NodeKindName } from '../../../model/lab-options.js';
 import { labSpec } from '../../../topology/lab-spec.js';
 import { allVariations, findVariation } from '../../../variations/registry.js';
 import type { Variation } from '../../../variations/variation.js';

@@ -1,8 +1,8 @@
 import type { RunChecksResult } from 'aisbf-check';
-import type { Lab } from '../../../api/lab.js';
 import { startLab } from '../../../api/start-lab.js';
 import { findFault } from '../../../faults/find-fault.js';
 import { withFaults } from '../../../faults/with-faults.js';
+import type { Lab } from '../../../model/lab.js';
 import { applyVariation } from '../../../variations/apply-variation.js';
 import { watchRoutes } from '../../../variations/proofs/application.js';
 import { findVariation } from '../../../variations/registry.js';

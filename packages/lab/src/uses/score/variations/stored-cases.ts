@@ -3,7 +3,7 @@ import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { allChecks, assessOnItsDay, readRecord } from 'aisbf-check';
 import { z } from 'zod';
-import type { Expected } from '../../../api/lab.js';
+import type { Expected } from '../../../model/lab.js';
 import { LabUsageError } from '../../../support/errors.js';
 import { storedFaultSchema } from '../stored-faults.js';
 import { scoreVariationDiagnosis, type VariationOutcome } from './outcome.js';
