@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { runChecksOnLab } from '../../packages/lab/src/api/diagnose/diagnose-lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
-import { runChecksOnLab } from '../../packages/lab/src/uses/shared/diagnose-lab.js';
 
 const tokenRows = (lab: Lab) => lab.mysql.root(`SELECT COUNT(*) AS n FROM ${lab.spec.environments.production.schema}.user_api_tokens`);
 

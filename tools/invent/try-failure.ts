@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
+import { runChecksOnLab } from '../../packages/lab/src/api/diagnose/diagnose-lab.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
-import { runChecksOnLab } from '../../packages/lab/src/uses/shared/diagnose-lab.js';
 import type { ReusableLab } from '../../packages/lab/src/uses/shared/reusable-lab.js';
 import { type Failure, isOfProvider } from './failure.js';
 import { Gate } from './gate.js';

@@ -1,8 +1,8 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { runChecksOnLab } from '../../packages/lab/src/api/diagnose/diagnose-lab.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
-import { runChecksOnLab } from '../../packages/lab/src/uses/shared/diagnose-lab.js';
 import { ReusableLab } from '../../packages/lab/src/uses/shared/reusable-lab.js';
 import { snapshotOf } from '../corpus/snapshot.js';
 import { cleanUpScript, SMALL_LAB, untilReady } from '../invent/small-lab.js';

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { runChecksOnLab } from '../../packages/lab/src/api/diagnose/diagnose-lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
-import { runChecksOnLab } from '../../packages/lab/src/uses/shared/diagnose-lab.js';
 import { judgeText } from '../corpus/judge-text.js';
 import { recordsIn } from '../corpus/new-records.js';
 import { writePack } from '../corpus/store.js';

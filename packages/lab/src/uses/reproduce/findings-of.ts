@@ -1,6 +1,6 @@
 import { allChecks, type Finding } from 'aisbf-check';
+import { runChecksOnLab } from '../../api/diagnose/diagnose-lab.js';
 import type { Lab } from '../../model/lab.js';
-import { runChecksOnLab } from '../shared/diagnose-lab.js';
 
 /**
  * Diagnoses a lab and returns the findings.

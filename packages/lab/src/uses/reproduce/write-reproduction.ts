@@ -3,7 +3,7 @@ import { join, relative, resolve } from 'node:path';
 import process from 'node:process';
 import type { Finding } from 'aisbf-check';
 import { findUpSync } from 'find-up-simple';
-import { withSuspects } from '../../api/diagnose.js';
+import { withSuspects } from '../../api/diagnose/diagnose.js';
 import type { Replay } from '../../components/replay/replay.js';
 import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';
 import { applicationTests } from './application/application-test.js';

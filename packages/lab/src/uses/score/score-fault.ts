@@ -1,9 +1,9 @@
+import { diagnoseLab } from '../../api/diagnose/diagnose-lab.js';
 import { findFault } from '../../faults/find-fault.js';
 import { withFaults } from '../../faults/with-faults.js';
 import type { Lab } from '../../model/lab.js';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import { seededRandom } from '../../topology/seeded-random.js';
-import { diagnoseLab } from '../shared/diagnose-lab.js';
 import type { FaultCase, FaultOutcome } from './case.js';
 import { judgeFault } from './judge-fault.js';
 import type { ScoreOptions } from './plan.js';

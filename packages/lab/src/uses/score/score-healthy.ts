@@ -1,8 +1,8 @@
 import type { Document } from 'aisbf-check';
+import { type DiagnoseOptions, diagnoseLab } from '../../api/diagnose/diagnose-lab.js';
 import { startLab } from '../../api/start-lab.js';
 import { suspect } from '../../faults/expect.js';
 import type { LabOptions } from '../../model/lab-options.js';
-import { type DiagnoseOptions, diagnoseLab } from '../shared/diagnose-lab.js';
 import type { HealthyCase, HealthyOutcome } from './case.js';
 
 const MISSING_USER_SUSPECT = suspect.setting('identities');

@@ -1,4 +1,5 @@
 import type { RunChecksResult } from 'aisbf-check';
+import { runChecksOnLab } from '../../../api/diagnose/diagnose-lab.js';
 import { startLab } from '../../../api/start-lab.js';
 import { findFault } from '../../../faults/find-fault.js';
 import { withFaults } from '../../../faults/with-faults.js';
@@ -6,7 +7,6 @@ import type { Lab } from '../../../model/lab.js';
 import { applyVariation } from '../../../variations/apply-variation.js';
 import { watchRoutes } from '../../../variations/proofs/application.js';
 import { findVariation } from '../../../variations/registry.js';
-import { runChecksOnLab } from '../../shared/diagnose-lab.js';
 import type { ReusableLab } from '../../shared/reusable-lab.js';
 import { notRunVariationOutcome, scoreVariationDiagnosis, type VariationOutcome } from './outcome.js';
 import type { VariationCase } from './plan.js';
