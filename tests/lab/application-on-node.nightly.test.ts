@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import type { Replay } from '../../packages/lab/src/components/replay/replay.js';
-import { replayFault } from '../../packages/lab/src/components/replay/replay-fault.js';
+import { replayFault } from '../../packages/lab/src/faults/replay-fault.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { send } from '../../packages/lab/src/support/send.js';
 import { applicationGets, DISK_FULL, fillDisk, reproducedLab } from '../support/application-oracle.js';

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
+import { acceptsConnections } from '../../packages/lab/src/components/net/tcp.js';
 import { balancerRejectsEveryone } from '../../packages/lab/src/faults/catalogue/balancer-rejects-everyone.js';
-import { acceptsConnections } from '../../packages/lab/src/faults/observe/tcp.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
 
 /** Returns the processes whose environment or command line contains the lab's folder. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
-import { replayFault } from '../../packages/lab/src/components/replay/replay-fault.js';
+import { replayFault } from '../../packages/lab/src/faults/replay-fault.js';
 import { send } from '../../packages/lab/src/support/send.js';
 import { cacheBypass, labFrom } from '../../packages/lab/src/uses/reproduce/index.js';
 import { aWorkspace, type Workspace } from '../cli/command-line.js';

@@ -1,8 +1,8 @@
 import { labSpecForOptions, startLab } from '../../packages/lab/src/api/start-lab.js';
+import { withProviderTypes } from '../../packages/lab/src/components/providers/provider-types.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
 import type { NodeKindName } from '../../packages/lab/src/model/lab-options.js';
 import { LabConfigError } from '../../packages/lab/src/support/errors.js';
-import { withProviderTypes } from '../../packages/lab/src/team-files/aisbf-config/provider-types.js';
 import { withConfig } from '../../packages/lab/src/team-files/aisbf-config/with-config.js';
 import { labSpec } from '../../packages/lab/src/topology/lab-spec.js';
 import type { LabSpec } from '../../packages/lab/src/topology/spec.js';

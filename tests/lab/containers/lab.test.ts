@@ -1,10 +1,10 @@
 import { basename } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
+import { acceptsConnections } from '../../../packages/lab/src/components/net/tcp.js';
 import { connectDocker } from '../../../packages/lab/src/engines/docker/connect.js';
 import { LAB_LABEL } from '../../../packages/lab/src/engines/docker/labels.js';
 import { labContainers } from '../../../packages/lab/src/faults/helpers/lab-containers.js';
-import { acceptsConnections } from '../../../packages/lab/src/faults/observe/tcp.js';
 import type { Lab } from '../../../packages/lab/src/model/lab.js';
 import { send } from '../../../packages/lab/src/support/send.js';
 import { runningClientsMeetFaults } from '../../support/keep-alive.js';

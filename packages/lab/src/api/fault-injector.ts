@@ -1,6 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { limitAsync } from 'es-toolkit';
-import { withReplayPaused } from '../components/replay/replay-fault.js';
 import type { Fault } from '../faults/define-fault.js';
 import {
   assertFaultSupportsEngine,
@@ -11,6 +10,7 @@ import {
   parseRequest,
 } from '../faults/find-fault.js';
 import { clearCachesUnlessFaulty } from '../faults/helpers/delete-redis-keys.js';
+import { withReplayPaused } from '../faults/replay-fault.js';
 import { assertFaultIsActive } from '../faults/with-faults.js';
 import type { InjectedFault, InjectOptions, Lab, TargetedFault } from '../model/lab.js';
 import { LabUsageError } from '../support/errors.js';

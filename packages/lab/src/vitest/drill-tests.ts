@@ -1,6 +1,6 @@
 import { beforeAll, describe, test } from 'vitest';
+import { standInNote } from '../components/providers/provider-types.js';
 import { logInTests } from '../support/log-in-tests.js';
-import { standInNote } from '../team-files/aisbf-config/provider-types.js';
 import type { DrillOptions } from '../uses/drill/plan.js';
 import { type DrillReport, failureText, NO_OUTAGE, testsOf } from '../uses/drill/report.js';
 

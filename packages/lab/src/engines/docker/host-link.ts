@@ -1,6 +1,6 @@
 import { LOOPBACK } from 'fake-aisbf/net';
 import type { Endpoint } from '../../components/net/endpoint.js';
-import { acceptsConnections } from '../../faults/observe/tcp.js';
+import { acceptsConnections } from '../../components/net/tcp.js';
 import type { LabNetwork } from './networks.js';
 
 /** The target of a proxy while its container has no address. */

@@ -1,3 +1,4 @@
+import { acceptsConnections } from '../../components/net/tcp.js';
 import type { NodeSetup } from '../../generated-files/node-files.js';
 import type { Expected } from '../../model/lab.js';
 import { defineFault, type Fault } from '../define-fault.js';
@@ -5,7 +6,6 @@ import { type Suspect, suspect } from '../expect.js';
 import type { FaultContext } from '../fault-definition.js';
 import { needs } from '../needs.js';
 import { countNodesWithFallback } from '../observe/fallback-providers.js';
-import { acceptsConnections } from '../observe/tcp.js';
 import type { Requirement } from '../requirement.js';
 import { providerEndpoint, restoreProvider, setProviderBehaviour } from './lab-access.js';
 import { clearProviderCooldown } from './provider-fault.js';

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { mapValues, memoize, sortBy, uniq, uniqBy } from 'es-toolkit';
+import { GEMINI_HOST } from '../../components/providers/provider-types.js';
 import type { ProviderJson, TeamFiles } from '../../generated-files/node-files.js';
 import type { LabConfig, NodeKindName } from '../../model/lab-options.js';
 import { chooseById } from '../../support/choose-by-id.js';
@@ -10,7 +11,6 @@ import { configNotes } from './config-notes.js';
 import { hasDoubledPath } from './endpoint-paths.js';
 import { labCopy, type ProviderAddress } from './lab-copy.js';
 import type { WrittenFiles } from './loader-rules.js';
-import { GEMINI_HOST } from './provider-types.js';
 import { readFolder } from './read-folder.js';
 import { modelsOf } from './release-models.js';
 import { rotationMembers } from './route-members.js';

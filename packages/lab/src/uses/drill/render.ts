@@ -1,6 +1,6 @@
 import { markdownText, terminalText } from 'aisbf-check/commands';
 import { newJUnit, plainTable } from 'aisbf-check/runs';
-import { standInNote } from '../../team-files/aisbf-config/provider-types.js';
+import { standInNote } from '../../components/providers/provider-types.js';
 import { type DrillReport, failureText, testsOf } from './report.js';
 import {
   commandLines,

@@ -1,6 +1,6 @@
 import { durationText, plural } from 'aisbf-check/commands';
 import { difference, groupBy, uniq } from 'es-toolkit';
-import { standInNote } from '../../team-files/aisbf-config/provider-types.js';
+import { standInNote } from '../../components/providers/provider-types.js';
 import { type DrillCell, type DrillReport, type DrillRow, NO_OUTAGE, testsOf } from './report.js';
 import { quote } from './show-command.js';
 import { isOwnResult, measuredRows, shortList } from './table.js';

@@ -1,7 +1,7 @@
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { holdPort, LOOPBACK } from 'fake-aisbf/net';
-import { acceptsConnections } from '../../faults/observe/tcp.js';
+import { acceptsConnections } from '../../components/net/tcp.js';
 import { startChild } from '../../processes/child.js';
 import { type ProgramName, programPath } from '../programs.js';
 import type { VariationContext } from '../variation.js';

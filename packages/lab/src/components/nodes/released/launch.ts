@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import process from 'node:process';
 import { execa } from 'execa';
-import { GEMINI_HOST } from '../../../team-files/aisbf-config/provider-types.js';
+import { GEMINI_HOST } from '../../providers/provider-types.js';
 import { findBinary } from '../../stores/find-binary.js';
 import type { ContainerLaunch, ContainerNodeStart, NodeStart } from '../node-kind.js';
 import { launcherFile, places } from './places.js';
