@@ -119,10 +119,14 @@ describe('searching the guides and the reference', () => {
     expect((await place.run('explain', 'playwright')).stdout).toMatch(/^In the manual.*\n {2}lab-other-runners /);
   });
 
-  test('takes an option for a query only if it stands alone and the manual has it', async () => {
+  test('takes an option for a query only after --, and if the manual has it', async () => {
     await using place = await aWorkspace();
-    expect(await place.run('explain', '--baseline')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('known-failures') });
-    expect(await place.run('explain', '--baselin')).toMatchObject({ exitCode: 64, stdout: '' });
+    expect(await place.run('explain', '--', '--baseline')).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringContaining('known-failures'),
+    });
+    expect(await place.run('explain', '--', '--baselin')).toMatchObject({ exitCode: 64, stdout: '' });
+    expect(await place.run('explain', '--', 'gate', '--quick')).toMatchObject({ exitCode: 0 });
     const beside = await place.run('explain', '--json', 'node-health');
     expect(beside).toMatchObject({ exitCode: 64, stdout: '', stderr: expect.stringContaining("unknown option '--json'") });
   });
