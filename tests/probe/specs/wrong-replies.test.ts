@@ -230,9 +230,13 @@ describe('wrong replies through only the balancer, on a route whose members repo
     expect(await suspectsWith(count, (chat) => reply(`Not ${chat.prompt.slice(0, 8)}`, 4))).toEqual([['balancer']]);
   });
 
-  test('do not name the balancer if the run cannot repeat the only one', async () => {
+  test.each<[string, string, string[][]]>([
+    ['one reply names no component', manySpecs(1), [['s0']]],
+    ['three specs name the balancer', manySpecs(3), [['balancer']]],
+    ['one reply of a member with a spare names the balancer', spec('a', { model: 'rotation/east-first' }), [['balancer']]],
+  ])('without repeats, %s', async (_, file, suspects) => {
     const balancer = respondWith(() => reply('Not a bird.', 4));
-    const { findings } = await run(manySpecs(1), rightOnNodes, { balancer, disambiguate: false });
-    expect(findings.map(({ suspects }) => suspects)).toEqual([['s0']]);
+    const { findings } = await run(file, rightOnNodes, { balancer, disambiguate: false });
+    expect(findings.map((finding) => finding.suspects)).toEqual(suspects);
   });
 });

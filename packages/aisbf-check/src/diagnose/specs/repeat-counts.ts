@@ -7,6 +7,9 @@ import { timedOut } from '../facts/node-states.js';
 // A model may give one wrong reply on any node. To tell a bad node from bad luck, a run repeats the failed tests of a spec, and some of
 // its passed tests as controls. The attempts of a test are its first result and its repeats. It counts as failed if any attempt failed.
 
+/** If this many specs fail alike, chance is ruled out without any repeat. */
+export const SPECS_THAT_RULE_OUT_CHANCE = 3;
+
 /** True for a failure that a healthy cluster can have too: the chat completed with a wrong reply, or the response came late. */
 export const mayVary = (test: JudgedCase): boolean => dataString(test, 'meaning') === 'completed' || failedWith(test, 'too-slow');
 

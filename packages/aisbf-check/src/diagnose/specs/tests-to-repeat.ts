@@ -4,15 +4,12 @@ import type { Repetition } from '../../record/events.js';
 import type { Cause } from '../diagnosis.js';
 import { casesBySpec, specCases } from '../facts/spec-cases.js';
 import { cachedResponseOf } from './cached-responses.js';
-import { isConfirmedByRepeats, mayBeChance } from './repeat-counts.js';
+import { isConfirmedByRepeats, mayBeChance, SPECS_THAT_RULE_OUT_CHANCE } from './repeat-counts.js';
 import { roundOnMembers } from './repeat-on-members.js';
 import { roundWithControls } from './repeat-with-controls.js';
 
 // A cause is a finding with the ids of the test cases (`cells`) that it explains. It is uncertain if other components (rivals) fit the
 // failures equally well, or if only failure rates point to it (`isCorrelation`). Repeating the user's tests (specs) can settle that.
-
-/** If this many specs fail alike, chance is ruled out without any repeat. */
-const SPECS_THAT_RULE_OUT_CHANCE = 3;
 
 type FailuresOfSpec = readonly JudgedCase[];
 
