@@ -75,6 +75,14 @@ test("a fault can end itself with the test's lab after one request", async () =>
   expect(await middlewaresInForce()).toEqual(['built-in']);
 });
 
+test("a fault that replaces its middleware between its hooks, with the test's lab, leaves none behind", async () => {
+  const fault = await lab.inject(teamFault('first', 'test', 'test'));
+  lab.balancer.interpose(respondsAt('second'));
+  expect(await middlewaresInForce()).toEqual(['second']);
+  await fault.revert();
+  expect(await middlewaresInForce()).toEqual([]);
+});
+
 test("a test that removes its middleware leaves that of its team's fault", async () => {
   lab.balancer.interpose(respondsAt('test'));
   await lab.inject(teamFault('first', 'hook', 'hook'));

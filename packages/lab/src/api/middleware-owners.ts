@@ -11,6 +11,8 @@ export class MiddlewareOwners {
   readonly #balancer: LabBalancer;
   /** The owners that have a middleware, the oldest first. The test is undefined. */
   readonly #owners = new Set<object | undefined>();
+  /** The faults that have set a middleware through the test's `lab`. They may replace it in the same way between their hooks. */
+  readonly #usersOfTestLab = new WeakSet<object>();
   #runningTeamFault: object | undefined;
 
   constructor(balancer: LabBalancer) {
@@ -25,11 +27,17 @@ export class MiddlewareOwners {
   }
 
   readonly interpose = (middleware: BalancerMiddleware | undefined, namedOwner?: object): void => {
-    const owner = namedOwner ?? (middleware === undefined ? this.#ownerToRemove() : this.#runningTeamFault);
+    const owner = namedOwner ?? (middleware === undefined ? this.#ownerToRemove() : this.#ownerToSet());
     this.#balancer.interpose(middleware, owner);
     if (middleware === undefined) this.#owners.delete(owner);
     else this.#owners.add(owner);
   };
+
+  #ownerToSet(): object | undefined {
+    if (this.#runningTeamFault === undefined) return [...this.#owners].findLast((owner) => owner && this.#usersOfTestLab.has(owner));
+    this.#usersOfTestLab.add(this.#runningTeamFault);
+    return this.#runningTeamFault;
+  }
 
   #ownerToRemove(): object | undefined {
     if (this.#runningTeamFault !== undefined) return this.#owners.has(this.#runningTeamFault) ? this.#runningTeamFault : undefined;
