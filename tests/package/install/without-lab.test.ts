@@ -23,7 +23,14 @@ let fakeNode: z.infer<typeof fakeNodeSchema>;
 const node = (...args: readonly string[]) =>
   execa(process.execPath, args, {
     cwd: project,
-    env: { NO_COLOR: '1', GITHUB_ACTIONS: '', AISBF_CHECK_TOKEN: fakeNode?.globalToken, XDG_CACHE_HOME: join(project, '.cache') },
+    env: {
+      NO_COLOR: '1',
+      GITHUB_ACTIONS: '',
+      AISBF_CHECK_TOKEN: fakeNode?.globalToken,
+      XDG_CACHE_HOME: join(project, '.cache'),
+      // Vitest leaves its temporary files behind if a signal ends watch mode. It does not watch this folder.
+      TMPDIR: join(project, 'node_modules'),
+    },
     stdin: 'ignore',
     all: true,
     reject: false,
