@@ -171,8 +171,8 @@ describe.skipIf(own === undefined)('proxy environment variables, for a node that
   /** Starts a node on that address and a proxy, and returns the environment variables that name the proxy. */
   async function beside() {
     const node = await startTinyNode({ address: own ?? '' });
-    const { host, port } = new URL(node.url);
-    const proxy = await startForwardProxy({ hosts: { [host]: Number(port) } });
+    const { host, hostname, port } = new URL(node.url);
+    const proxy = await startForwardProxy({ hosts: { [host]: Number(port) }, targetAddress: hostname });
     const place = await aWorkspace(inChildProcess);
     await place.write('aisbf-check.yaml', fileOf([node.url]));
     const all = ['HTTP_PROXY', 'http_proxy', 'HTTPS_PROXY', 'https_proxy', 'ALL_PROXY', 'all_proxy'];
@@ -196,13 +196,15 @@ describe.skipIf(own === undefined)('proxy environment variables, for a node that
 
   it('are used with --proxy env, except for hosts in NO_PROXY', async () => {
     await using here = await beside();
-    const { proxy, place, env } = here;
+    const { node, proxy, place, env } = here;
     await place.runWith({ ...env, NO_PROXY: `elsewhere.example,${own}` }, ...DIAGNOSE, '--proxy', 'env');
     expect(proxy.requests).toEqual([]);
     const exempt = await place.runWith({ ...env, NO_PROXY: `${own}/24` }, 'doctor', '--proxy', 'env');
     expect(exempt.stdout).toMatch(/– proxy +the declared proxy \(--proxy env\) applies to no target; directly: node-1/);
+    const sentDirectly = node.requests.length;
     await place.runWith({ ...env, NO_PROXY: 'elsewhere.example' }, ...DIAGNOSE, '--proxy', 'env');
     expect(proxy.requests.length).toBeGreaterThan(0);
+    expect(node.requests.slice(sentDirectly)).toHaveLength(proxy.requests.length);
   });
 
   it('never apply to loopback addresses', async () => {

@@ -9,6 +9,8 @@ import type { Pems } from './certificates.js';
 export interface ForwardProxyOptions {
   /** Maps each host, such as `node-1.example.test:80`, to a local port. The proxy responds 502 for other hosts. */
   readonly hosts: Readonly<Record<string, number>>;
+  /** The address of this machine on which those ports listen. The default is loopback. */
+  readonly targetAddress?: string;
   /** The `user:password` that the proxy requires. */
   readonly login?: string;
   /** If set, the proxy rejects every request with this status. */
@@ -30,7 +32,7 @@ export interface ForwardProxy extends AsyncDisposable {
 type Status = number | undefined;
 
 export async function startForwardProxy(options: ForwardProxyOptions): Promise<ForwardProxy> {
-  const { hosts, login, refuses, errorHeaders: says = {}, tls } = options;
+  const { hosts, targetAddress = '127.0.0.1', login, refuses, errorHeaders: says = {}, tls } = options;
   const receivedRequests: string[] = [];
   const sockets = new Set<Duplex>();
   const expectedAuthorization = login === undefined ? undefined : `Basic ${Buffer.from(login).toString('base64')}`;
@@ -52,7 +54,7 @@ export async function startForwardProxy(options: ForwardProxyOptions): Promise<F
     const path = `${url.pathname}${url.search}`;
     // The standard requires a proxy to replace the Host header with the host of the URL.
     const forwarded = send(
-      { host: '127.0.0.1', port, path, method: request.method, headers: { ...headers, host: url.host }, agent: false },
+      { host: targetAddress, port, path, method: request.method, headers: { ...headers, host: url.host }, agent: false },
       (received) => {
         response.writeHead(received.statusCode ?? 502, received.headers);
         received.pipe(response);
@@ -72,7 +74,7 @@ export async function startForwardProxy(options: ForwardProxyOptions): Promise<F
       client.end(`HTTP/1.1 ${status ?? 502} No\r\n${headerLines.join('')}content-length: 0\r\nconnection: close\r\n\r\n`);
       return;
     }
-    const target = connect(port, '127.0.0.1', () => {
+    const target = connect(port, targetAddress, () => {
       client.write('HTTP/1.1 200 Connection established\r\n\r\n');
       target.write(head);
       target.pipe(client).pipe(target);
