@@ -1,6 +1,7 @@
 import { createServer, type RequestListener } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { holdPort } from 'fake-aisbf/net';
 
 export const TINY_TOKEN = 'tiny-global-token-9b1e';
 
@@ -63,6 +64,8 @@ export interface TinyNodeOptions {
   readonly tls?: { readonly cert: string; readonly key: string };
   /** The local address to listen on. The default is loopback. */
   readonly address?: string;
+  /** A port that the caller has reserved. The default is any free port. */
+  readonly port?: number;
   /** Headers of every response. */
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -102,7 +105,7 @@ export async function startTinyNode(options: TinyNodeOptions = {}): Promise<Tiny
     response.end(JSON.stringify(options.models === false && body === LISTING ? { data: 'none' } : shown));
   };
   const server = options.tls === undefined ? createServer(respond) : createTlsServer(options.tls, respond);
-  await new Promise<void>((resolve) => server.listen(0, options.address ?? '127.0.0.1', resolve));
+  await new Promise<void>((resolve) => server.listen(options.port ?? 0, options.address ?? '127.0.0.1', resolve));
   const address: AddressInfo | string | null = server.address();
   if (address === null || typeof address === 'string') throw new Error('the server has no port');
   return {
@@ -114,6 +117,14 @@ export async function startTinyNode(options: TinyNodeOptions = {}): Promise<Tiny
       await new Promise((resolve) => server.close(resolve));
     },
   };
+}
+
+/** Starts a tiny node that a test can stop. Its port stays reserved, because another test's server could take a free one. */
+export async function startStoppableNode(): Promise<TinyNode & { stop(): Promise<void> }> {
+  const { port, release } = await holdPort();
+  const node = await startTinyNode({ port });
+  const stop = async (): Promise<void> => node[Symbol.asyncDispose]();
+  return { ...node, stop, [Symbol.asyncDispose]: () => stop().finally(release) };
 }
 
 /** Returns the text of a cluster file for these nodes. The token comes from `$TINY_TOKEN`. */

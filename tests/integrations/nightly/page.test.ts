@@ -2,14 +2,14 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { inThisProcess } from '../../cli/command-line.js';
-import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
+import { startStoppableNode, startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
 import { aProject, pluginConfig } from '../vitest/project.js';
 
 const SPEC = '- { name: root, request: GET / }\n';
 
 test('the page of two nights has the grid of specs below the findings, each change once, and no run of Vitest', async () => {
   await using first = await startTinyNode();
-  const second = await startTinyNode();
+  await using second = await startStoppableNode();
   const env = { TINY_TOKEN };
   const project = await aProject(
     {
@@ -20,14 +20,11 @@ test('the page of two nights has the grid of specs below the findings, each chan
     env,
   );
   const night = async () => (await inThisProcess(['nightly'], project.folder, env)).exitCode;
-  try {
-    expect(await night()).toBe(0);
-    await project.write('a.yaml', `${SPEC}- { name: draft, request: GET /, expect: { status: 201 } }`);
-    expect((await project.vitest('run')).exitCode).toBe(1);
-    await project.write('a.yaml', SPEC);
-  } finally {
-    await second[Symbol.asyncDispose]();
-  }
+  expect(await night()).toBe(0);
+  await project.write('a.yaml', `${SPEC}- { name: draft, request: GET /, expect: { status: 201 } }`);
+  expect((await project.vitest('run')).exitCode).toBe(1);
+  await project.write('a.yaml', SPEC);
+  await second.stop();
   expect(await night()).toBe(1);
 
   expect(readdirSync(join(project.folder, 'reports')).filter((name) => name.endsWith('.ndjson'))).toHaveLength(3);

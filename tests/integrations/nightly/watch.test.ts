@@ -4,14 +4,14 @@ import { expect, test } from 'vitest';
 import { watch } from '../../../packages/nightly/src/commands/watch-run.js';
 import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { inTerminal } from '../../cli/terminal.js';
-import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
+import { startStoppableNode, startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
 
 const CTRL_C = '\x03';
 
 test('watch shows the state, prints each change, and writes a record on exit', async () => {
   await using workspace = await aWorkspace(inChildProcess);
   await using one = await startTinyNode();
-  const two = await startTinyNode();
+  await using two = await startStoppableNode();
   await workspace.write('aisbf-check.yaml', tinyClusterFile([one, two]));
   const terminal = inTerminal(
     workspace.folder,
@@ -24,7 +24,7 @@ test('watch shows the state, prints each change, and writes a record on exit', a
   await terminal.until('next run');
   expect(changes()).toMatch(/^\d\d:\d\d:\d\d {2}watching tiny\n$/);
 
-  await two[Symbol.asyncDispose]();
+  await two.stop();
   await terminal.until('✗');
   await terminal.until('next run');
   expect(changes()).toMatch(/^\d\d:\d\d:\d\d {2}NEW +.*n2/m);
@@ -40,13 +40,13 @@ test('watch shows the state, prints each change, and writes a record on exit', a
 test('watch keeps 3 of 7 records: the last healthy run, the run with the change and the last run', async () => {
   await using workspace = await aWorkspace(inChildProcess);
   await using one = await startTinyNode();
-  await using two = await startTinyNode();
+  await using two = await startStoppableNode();
   const cluster = await workspace.write('aisbf-check.yaml', tinyClusterFile([one, two]));
   let [run, requests] = [1, 0];
   // Watch reads its clock only between runs, so the node never stops during a run. The minute is the number of the run.
   function now(): Date {
     if (one.requests.length > requests) {
-      if (run === 4) void two[Symbol.asyncDispose]();
+      if (run === 4) void two.stop();
       if (run === 7) process.listeners('SIGINT').at(-1)?.('SIGINT');
       [run, requests] = [run + 1, one.requests.length];
     }
