@@ -77,7 +77,8 @@ async function countRotations(): Promise<number> {
 
 /** Starts a command in a process group of its own, and returns while the response to its save is held back. */
 async function startUntilSaved(args: readonly string[], program = process.execPath) {
-  const env = { ...lab.env, PATH: process.env['PATH'] ?? '', HOME: folder };
+  // A Vitest that is interrupted does not remove its temporary files.
+  const env = { ...lab.env, PATH: process.env['PATH'] ?? '', HOME: folder, TMPDIR: join(folder, 'node_modules') };
   const child = execa(program, args, { cwd: folder, env, extendEnv: false, reject: false, detached: true });
   onTestFinished(() => void child.kill('SIGKILL'));
   const endedEarly = child.then(({ stderr }) => Promise.reject(new Error(`The command ended without a save: ${stderr}`)));
