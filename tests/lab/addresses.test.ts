@@ -69,6 +69,14 @@ describe("with the lab's own balancer", () => {
     });
   });
 
+  it.for([
+    { fault: 'balancer-limits-request-size', url: () => lab.balancer.url },
+    { fault: 'node-limits-request-size', url: () => lab.node('aisbf-2').url },
+  ] as const)('$fault gives 413, and no reset, to a client whose body exceeds the buffers of its socket', async ({ fault, url }) => {
+    await lab.inject(fault);
+    expect(await chatStatus(url(), 'x'.repeat(16_000_000))).toBe(413);
+  });
+
   it('a fault that has not kept its proxy removes only its own', async () => {
     await lab.inject('balancer-rejects-everyone');
     const forgetful = await lab.inject(

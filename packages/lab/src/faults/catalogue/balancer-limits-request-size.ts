@@ -12,14 +12,15 @@ import {
 /** The proof's payload stays this far below the declared limit, which leaves room for the rest of the request body. */
 const MARGIN_BYTES = 1000;
 
+const ERROR_PAGE =
+  '<html><head><title>413 Request Entity Too Large</title></head><body><h1>413 Request Entity Too Large</h1></body></html>\n';
+
 const limitBodySize =
   (maxBytes: number): BalancerMiddleware =>
   (request, response) => {
     if (Number(request.headers['content-length'] ?? 0) <= maxBytes) return false;
-    request.resume();
-    response
-      .writeHead(413, { 'content-type': 'text/html' })
-      .end('<html><head><title>413 Request Entity Too Large</title></head><body><h1>413 Request Entity Too Large</h1></body></html>\n');
+    // A connection that closes with unread data is reset, and the client then loses the response.
+    request.resume().on('end', () => response.writeHead(413, { 'content-type': 'text/html' }).end(ERROR_PAGE));
     return true;
   };
 
