@@ -41,3 +41,11 @@ test('the rows of the drill.json of 2711c907 still give its exit code', () => {
   expect(rows).toHaveLength(4);
   expect(exitCodeOf(rows)).toBe(exitCode);
 });
+
+test('the project that init of 15449fc5 wrote loads with its spec and its route', async () => {
+  const env = { AISBF_TOKEN_OPS: 'token-of-ops', AISBF_TOKEN_ADMIN: 'token-of-admin' };
+  expect(await loadCluster(join(RELEASED, '15449fc5/written/init/aisbf-check.yaml'), env)).toMatchObject({
+    specs: [{ name: 'the node serves its index' }],
+    routes: [{ model: 'autoselect/coding-default' }],
+  });
+});

@@ -9,8 +9,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 const root = join(import.meta.dirname, '../../..');
 const released = join(root, 'fixtures/released');
 
-/** Versions 0.1.1 to 0.1.6 wrote these folders. The night runs those of 0.1.0. */
-const SAMPLED_RELEASES = ['10939ff9', '96f4c70c', 'c1c22d8e', '01f04a9c', '64514955', 'df569f8e'];
+/** Versions 0.1.1 to 0.1.7 wrote these folders. The night runs those of 0.1.0. */
+const SAMPLED_RELEASES = ['10939ff9', '96f4c70c', 'c1c22d8e', '01f04a9c', '64514955', 'df569f8e', '15449fc5'];
 
 const WRONG_WEIGHT = { failure: /<failure .*No idea\..*<\/failure>/s, folder: '../aisbf', from: '"weight": 5', to: '"weight": 50' };
 /** This test replays a 401, so only another provider turns it green. */

@@ -18,7 +18,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test.each(['87fd6f3', '6247466b', '275df384', '10939ff9', '96f4c70c', 'c1c22d8e', '01f04a9c', '64514955', 'df569f8e'])(
+test.each(['87fd6f3', '6247466b', '275df384', '10939ff9', '96f4c70c', 'c1c22d8e', '01f04a9c', '64514955', 'df569f8e', '15449fc5'])(
   'a history written by %s opens with all its findings',
   (commit) => {
     const file = join(folder, 'history.sqlite');
