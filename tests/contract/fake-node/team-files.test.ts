@@ -87,6 +87,14 @@ describe('the option config', () => {
     expect(await chatText(node.clientOptions('helpbot'), 'rotation/helpdesk')).toBe('hello from northwind n=1 model=large');
   });
 
+  test('returns 500 for the listing of rotations, and for the one rotation that has a member without models', async () => {
+    const rotations = { ...TEAM.rotations.rotations, short: { model_name: 'short', providers: [{ provider_id: 'northwind' }] } };
+    await using node = await startFakeAisbf({ config: await folderWith({ ...TEAM, rotations: { rotations } }) });
+    const headers = { authorization: `Bearer ${node.globalToken}` };
+    const responses = await Promise.all(['', '/short', '/helpdesk'].map((end) => fetch(`${node.url}/api/rotations${end}`, { headers })));
+    expect(responses.map(({ status }) => status)).toEqual([500, 500, 200]);
+  });
+
   test('shows no secret and no address of the files, and accepts none of their tokens', async () => {
     const lines: string[] = [];
     const config = await folderWith({ ...TEAM, aisbf: SETTINGS });

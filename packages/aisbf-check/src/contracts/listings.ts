@@ -34,6 +34,16 @@ const rotationSchema = z.looseObject({
 export const providersWithoutModels = (json: unknown): readonly string[] =>
   (parseListing(rotationSchema, json)?.providers ?? []).filter(({ models }) => !models?.length).map(({ provider_id }) => provider_id);
 
+const memberSchema = z.object({ name: z.string(), weight: z.number().optional().catch(undefined) });
+
+/** Returns the members of one rotation, from `GET /api/rotations/ID`, or undefined if the JSON is not a rotation. */
+export const membersOfRotation = (json: unknown): readonly Member[] | undefined =>
+  parseListing(rotationSchema, json)?.providers.flatMap(({ provider_id: provider, models }) =>
+    (models ?? [])
+      .flatMap((entry) => parseListing(memberSchema, entry) ?? [])
+      .map(({ name, weight }) => ({ provider, model: name, ...(weight !== undefined && { weight }) })),
+  );
+
 const CONTENT_FLAGS = ['privacy', 'nsfw'] as const;
 
 const memberSettingsSchema = z.object({

@@ -12,7 +12,7 @@ import { assessmentFor } from '../privacy/assessment-for.js';
 import { recordOf } from '../record/reader.js';
 import { renderShort } from '../report/short.js';
 import { renderTerminal } from '../report/terminal.js';
-import { assess } from '../run/assess.js';
+import { assess, assessOnItsDay } from '../run/assess.js';
 import { cooldownWarningOf, withoutCooldownWarning } from './phrases/safe-commands.js';
 
 function recordNamed(name: string, edit?: Edit) {
@@ -152,5 +152,19 @@ describe('one stuck server behind the address of a provider', () => {
       fingerprint: `spec-fails: spec ${name}`,
     }));
     expect(document.findings.flatMap((finding) => knownFormsOf(identify(finding), open))).toEqual(open);
+  });
+});
+
+describe('a member without models', () => {
+  const { document } = assessOnItsDay(recordNamed('member-without-models'), allChecks);
+
+  test('gives one error, which names the listing and both of its causes', () => {
+    expect(document.findings.filter(({ severity }) => severity === 'error')).toMatchObject([
+      { title: 'Every node fails GET /api/rotations', firstCheck: expect.stringMatching(/without `models`.*without `weight`/) },
+    ]);
+  });
+
+  test('fails no stream, because none was sent', () => {
+    expect(document.specs?.map(({ status }) => status)).toEqual(['unknown', 'not-evaluated', 'pass']);
   });
 });

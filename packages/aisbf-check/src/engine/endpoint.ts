@@ -66,15 +66,17 @@ export function* readerOf(ctx: CheckContext, node: string, endpoint: EndpointId)
   return asIdentity(value);
 }
 
-/** Reads one of AISBF's known endpoints from a node. */
-export function* nodeEndpoint(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Reading<unknown>> {
-  const bearer = yield* readerOf(ctx, node, endpoint);
-  return yield* fetchJsonBody(ctx, getRequest(ctx, { to: toNode(node), bearer, path: ctx.contract.endpoints[endpoint].path }), endpoint);
+/** Returns the credentials for an endpoint of any destination. A neighbour is read with the identity declared for it. */
+export function* readerAt(ctx: CheckContext, to: Destination, endpoint: EndpointId): Judging<Bearer> {
+  if (to.kind === 'node') return yield* readerOf(ctx, to.id, endpoint);
+  return to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : asNobody;
 }
 
-/** Reads a known endpoint from any destination. A neighbour is read with the identity declared for it. */
+/** Reads one of AISBF's known endpoints from any destination. */
 export function* fetchEndpoint(ctx: CheckContext, to: Destination, endpoint: EndpointId): Judging<Reading<unknown>> {
-  if (to.kind === 'node') return yield* nodeEndpoint(ctx, to.id, endpoint);
-  const bearer: Bearer = to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : asNobody;
+  const bearer = yield* readerAt(ctx, to, endpoint);
   return yield* fetchJsonBody(ctx, getRequest(ctx, { to, bearer, path: ctx.contract.endpoints[endpoint].path }), endpoint);
 }
+
+export const nodeEndpoint = (ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Reading<unknown>> =>
+  fetchEndpoint(ctx, toNode(node), endpoint);

@@ -13,15 +13,20 @@ interface RotationModel {
   readonly rate_limit: Json;
 }
 
-/** @throws the message of Python's KeyError, as real nodes do, if a provider has no `models` or a model has no `weight` */
+/** @throws the message of Python's KeyError, as real nodes do, if the provider has no `models` */
+function writtenModelsOf({ models }: RotationConfig['providers'][number]) {
+  if (models === undefined) throw new Error("'models'");
+  return models;
+}
+
+/** @throws the message of Python's KeyError, as real nodes do, if a model has no `weight` */
 export function rotationModels(rotation: RotationConfig): readonly RotationModel[] {
-  return rotation.providers.flatMap((provider) => {
-    if (provider.models === undefined) throw new Error("'models'");
-    return modelsOfMember(provider.models).map(({ name, weight, rate_limit }) => {
+  return rotation.providers.flatMap((provider) =>
+    modelsOfMember(writtenModelsOf(provider)).map(({ name, weight, rate_limit }) => {
       if (name === undefined || weight === undefined) throw new Error(name === undefined ? "'name'" : "'weight'");
       return { name, provider_id: String(provider.provider_id), weight, rate_limit: rate_limit ?? null };
-    });
-  });
+    }),
+  );
 }
 
 export function rotationsListing(node: FakeNode): JsonObject {
@@ -56,7 +61,7 @@ export function rotationListing(node: FakeNode, id: string): JsonObject {
   return {
     id,
     model_name: rotation.model_name,
-    providers: rotation.providers.map(({ provider_id, models }) => ({ provider_id, models: asJson(models) })),
+    providers: rotation.providers.map((provider) => ({ provider_id: provider.provider_id, models: asJson(writtenModelsOf(provider)) })),
   };
 }
 

@@ -1,3 +1,4 @@
+import { isEqual } from 'es-toolkit';
 import { dataString, directChatsOn, isChat, isFailedCase, isOfCheck, isPassedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { isCacheRead, providerOf } from '../../facts/case-kinds.js';
@@ -155,6 +156,13 @@ export const nodeListingFails = {
     facts: noFacts,
   },
   values: { listing: (match) => requestPaths(match)[0] },
+  variants: {
+    rotations: {
+      when: (match) => isEqual(requestPaths(match), ['/api/rotations']) && match.failures.every(({ basis }) => basis?.status === 500),
+      firstCheck:
+        'In rotations.json, look for a member without `models`, and for a model without `weight`. Either breaks this listing, even in a rotation that nobody calls.',
+    },
+  },
   adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
