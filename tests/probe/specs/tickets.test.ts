@@ -71,11 +71,11 @@ const OTHER_PATHS = [
   ['/v1', 'alice', '/api/u/alice'],
 ];
 
-test.each(OTHER_PATHS)('%s as %s is a warning if only the balancer serves it', async (base, as, right) => {
+test.each(OTHER_PATHS)('%s as %s has no result if only the balancer serves it', async (base, as, right) => {
   const { document, results, view } = await run(base, { as, balancer: servesAll });
   expect(renderTerminal(view, document, { color: false, width: 100 })).toMatch(/specs( +1 untested){3} +✓/);
   const facts = [expect.stringMatching(`nodes were not tested.*${right}/chat/completions`)];
-  expect(document).toMatchObject({ exitCode: 0, findings: [{ id: 'spec-unclear', evidence: { facts } }] });
+  expect(document).toMatchObject({ exitCode: 2, findings: [{ id: 'spec-unclear', evidence: { facts } }] });
   expect(results.filter(({ status }) => status === 'pass')).toHaveLength(1);
 });
 
@@ -95,7 +95,7 @@ test.each<[string, string, Ticket]>([
 test.each([
   ['names no upstream', '', '', 'fail'],
   ['names an undeclared node', 'old-1', '', 'fail'],
-  ['names a declared node', 'n2', '', 'warn'],
+  ['names a declared node', 'n2', '', 'unknown'],
   ['is its only target', '', 'on: balancer', 'pass'],
 ])('a written path that only the balancer serves, which %s', async (_, upstream, keys, verdict) => {
   const balancer: Respond = () => ({ headers: { 'x-upstream': upstream } });

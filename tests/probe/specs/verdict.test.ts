@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { specs } from '../../../packages/aisbf-check/src/checks/verify/specs/check.js';
 import { junitReporter } from '../../../packages/aisbf-check/src/report/junit.js';
-import { runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
+import { runAndFollow, runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
 import { runSpecs as runPlugin } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
 import { completion, type Respond, startCluster } from './scripted-cluster.js';
 
@@ -11,7 +11,7 @@ import { completion, type Respond, startCluster } from './scripted-cluster.js';
 
 const FACTORS = {
   result: ['pass', 'fail', 'warning', 'none', 'skip'],
-  permission: ['given', 'lacking'],
+  permission: ['given', 'lacking', 'lacking-mutates'],
   require: ['nothing', 'specs'],
   filter: ['none', 'bot', 'home'],
   tolerance: ['none', 'waiver', 'baseline'],
@@ -29,37 +29,42 @@ const TABLE: readonly Row[] = [
   [{ result: 'skip', require: 'specs' }, 2, 'red', 'red'],
   [{ result: 'skip' }, 2, 'red', 'green'],
   [{ permission: 'lacking', filter: 'bot' }, 2, 'red', 'red'],
-  [{ permission: 'lacking', require: 'nothing' }, 0, 'green', 'green', 'lacks a permission, such as `--allow spends`'],
+  [{ permission: 'lacking-mutates', filter: 'bot' }, 2, 'red', 'red'],
+  [{ permission: 'lacking-mutates', require: 'nothing' }, 0, 'green', 'green', 'lacks only `mutates`'],
+  [{ permission: 'lacking-mutates' }, 2, 'red', 'red', 'lacks only `mutates`, under `require: [specs]`'],
   [{ result: 'warning' }, 0, 'green', 'green', 'fails, and has `severity: warning`'],
-  [{ permission: 'lacking' }, 2, 'red', 'red', 'lacks a permission, under `require: [specs]`'],
+  [{ permission: 'lacking' }, 2, 'red', 'red', 'lacks `--allow spends`'],
   [{ result: 'none' }, 2, 'red', 'red', 'has no result, for example because the budget is used up'],
   [{ result: 'fail', tolerance: 'none' }, 1, 'red', 'red', 'fails'],
   [{ result: 'fail' }, 0, 'green', 'green', 'fails, and a waiver or baseline covers it'],
   [{ result: 'pass' }, 0, 'green', 'green', 'passes'],
 ];
 
-const SITUATIONS: readonly Situation[] = FACTORS.result.flatMap((result) =>
-  FACTORS.permission.flatMap((permission) =>
-    FACTORS.require.flatMap((require) =>
-      FACTORS.filter.flatMap((filter) => FACTORS.tolerance.map((tolerance) => ({ result, permission, require, filter, tolerance }))),
+const SITUATIONS: readonly Situation[] = FACTORS.result
+  .flatMap((result) =>
+    FACTORS.permission.flatMap((permission) =>
+      FACTORS.require.flatMap((require) =>
+        FACTORS.filter.flatMap((filter) => FACTORS.tolerance.map((tolerance) => ({ result, permission, require, filter, tolerance }))),
+      ),
     ),
-  ),
-);
+  )
+  .filter(({ permission, result, tolerance }) => permission !== 'lacking-mutates' || (result === 'pass' && tolerance === 'none'));
 
 const rowOf = (situation: Readonly<Record<string, string>>): Row | undefined =>
   TABLE.find(([when]) => Object.entries(when).every(([factor, level]) => situation[factor] === level));
 
-const specFile = ({ result }: Situation): string => `
+const specFile = ({ result, permission }: Situation): string => `
 - name: bot
-  as: ops
+  as: ${permission === 'lacking-mutates' ? 'probe' : 'ops'}
   chat: { model: beta/m, prompt: Hello }
   expect: { content: { contains: ${result === 'pass' ? 'Hi' : 'Regards'} } }
   ${result === 'warning' ? 'severity: warning' : ''}
+  ${permission === 'lacking-mutates' ? 'effect: mutates' : ''}
   ${result === 'skip' ? 'skip: later' : ''}
 - { name: home, request: GET /home }`;
 
 const clusterKeys = ({ result, permission, require, tolerance }: Situation): string => `
-${permission === 'given' ? 'allow: [spends]' : ''}
+${permission === 'lacking' ? '' : 'allow: [spends]'}
 ${require === 'specs' ? 'require: [specs]' : ''}
 ${result === 'none' ? 'budget: { tokens: 1 }' : ''}
 ${tolerance === 'waiver' ? 'waivers: [{ finding: spec-fails, culprits: [bot], reason: known, expires: 2999-01-01 }]' : ''}`;
@@ -74,7 +79,7 @@ async function verdictsIn(situation: Situation) {
   const record = join(folder, 'monday.ndjson');
   const monday = tolerance === 'baseline' ? await runChecks({ ...options, record }) : undefined;
   const baseline = monday && { name: record, findings: monday.document.findings, view: monday.view };
-  const run = await runChecks({ ...options, baseline, specs: filter === 'none' ? undefined : [filter] });
+  const run = await runAndFollow({ ...options, requiresSpends: true, baseline, specs: filter === 'none' ? undefined : [filter] });
 
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
   onTestFinished(() => void vi.unstubAllEnvs());

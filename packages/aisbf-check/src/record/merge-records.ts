@@ -14,8 +14,9 @@ function merge(by: 'shard' | 'vantage', parts: readonly RunRecord[], started: Ru
   const ended = mergedEnd(parts);
   const storedResults = parts.flatMap((part) => part.judged ?? []);
   const compared = parts.find((part) => part.started.compared !== undefined)?.started.compared;
+  const requiresSpends = parts.find((part) => part.started.requiresSpends)?.started.requiresSpends;
   return {
-    started: { ...started, at: earliest?.started.at ?? started.at, ...omitUndefined({ compared }) },
+    started: { ...started, at: earliest?.started.at ?? started.at, ...omitUndefined({ compared, requiresSpends }) },
     observations: parts.flatMap(({ observations }) => observations),
     merged: { by, parts },
     ...omitUndefined({ decided: contractDecision, planned }),

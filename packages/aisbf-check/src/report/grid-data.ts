@@ -34,9 +34,11 @@ export function columnOf({ cell }: JudgedCase): string {
   return cell.node ?? CLUSTER_COLUMN;
 }
 
-/** A spec does not apply to a node if, for example, only the balancer serves its path. */
+/** True if only the balancer serves the path of a spec. In an older record, such a test does not apply. */
 export const leavesNodeUntested = (testCase: JudgedCase): boolean =>
-  isSpecCase(testCase) && testCase.cell.entry === 'direct' && testCase.verdict.status === 'not-applicable';
+  isSpecCase(testCase) &&
+  testCase.cell.entry === 'direct' &&
+  (testCase.verdict.data['because'] === 'balancer-path' || testCase.verdict.status === 'not-applicable');
 
 export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
   const status = mergeStatuses(cases.map(({ verdict }) => verdict.status));

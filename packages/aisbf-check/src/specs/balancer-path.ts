@@ -1,8 +1,9 @@
+import { predatesRevision } from '../compat/probe-revision.js';
 import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../contracts/exchange.js';
 import { isUnservedPath } from '../contracts/unserved-path.js';
 import { destinationOf } from '../engine/chat/route-chat.js';
 import { type Judging, observe, together } from '../engine/judging.js';
-import { notApplicable } from '../engine/results.js';
+import { notApplicable, notEvaluated } from '../engine/results.js';
 import { sharedAcrossCases } from '../engine/shared.js';
 import { destinationName } from '../model/key.js';
 import { NOBODY } from '../model/spec.js';
@@ -61,7 +62,7 @@ function withRemark(failure: SpecResult, remark: string): SpecResult {
 
 /**
  * Revises the result of a node's test whose path only the balancer serves. The balancer may rewrite the path, such as `/v1/` to `/api/v1/`,
- * but it may also lead to an older deployment. So the test is skipped only if the path is from a ticket, or a declared node responded.
+ * but it may also lead to an older deployment. So the test has no result, instead of failing, only if the path is from a ticket, or a declared node responded.
  */
 export function* reviseForBalancerPath(
   test: SpecTest,
@@ -82,5 +83,8 @@ export function* reviseForBalancerPath(
   const example = step.action.kind === 'chat' ? `, such as ${ctx.contract.chatPath(usernameOf(ctx, step.as ?? identity))}` : '';
   const message = `only the balancer serves this path, so the nodes were not tested; write the path that it passes on${example}, or add on: balancer`;
   const { line, column } = step.at;
-  return withWarnings(notApplicable('inconclusive', message), [{ line, column, message, cause: 'balancer-path' }]);
+  const untested = predatesRevision(ctx, 12)
+    ? notApplicable('inconclusive', message)
+    : notEvaluated('inconclusive', message, [], { because: 'balancer-path' });
+  return withWarnings(untested, [{ line, column, message, cause: 'balancer-path' }]);
 }

@@ -2,7 +2,7 @@ import { describeFinding } from '../../diagnose/claims/describe-finding.js';
 import type { NamedFinding } from '../../diagnose/claims/named-finding.js';
 import type { Finding } from '../../model/finding.js';
 import { shellQuote } from '../../model/shell-quote.js';
-import { toolCommand } from '../../model/tool-command.js';
+import { permissionsOfRun, toolCommand } from '../../model/tool-command.js';
 import type { RunStarted } from '../../record/events.js';
 import { type Comparison, unacceptedDifferences } from './comparison.js';
 import { gapLines } from './gaps.js';
@@ -13,8 +13,8 @@ const NO_TEST_CASES = { failed: 0, of: 0 };
 export function comparisonFindings(comparison: Comparison, { cluster, compared }: RunStarted): readonly Finding[] {
   const { candidate, reference, source, shared, notCompared } = comparison;
   const fileArgument = cluster.file === undefined ? '' : ` ${shellQuote(cluster.file)}`;
-  const against = `--against ${shellQuote(source)}`;
-  const next = cluster.lab === undefined ? `aisbf-check gate${fileArgument} ${against}` : toolCommand(cluster, 'gate', against);
+  const options = ['--against', shellQuote(source), ...permissionsOfRun(cluster)].join(' ');
+  const next = cluster.lab === undefined ? `aisbf-check gate${fileArgument} ${options}` : toolCommand(cluster, 'gate', options);
   const findingOf = (named: NamedFinding, about: string, facts: readonly string[]): Finding => ({
     ...describeFinding(named, []),
     culprits: [],

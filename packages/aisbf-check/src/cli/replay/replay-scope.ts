@@ -7,7 +7,7 @@ import type { RunStarted } from '../../record/events.js';
 import { isFilteredOrShard } from '../../record/gaps.js';
 import type { Assessment } from '../../report/assessment.js';
 import { onlyCases } from '../../run/only-cases.js';
-import type { RunChecksOptions, Subject } from '../../run/run-checks.js';
+import type { FollowOptions, RunChecksOptions, Subject } from '../../run/run-checks.js';
 import { casesOfFinding, testNameOf } from '../../run/tested-again.js';
 import { specNameOfCachedAnswer } from '../../specs/cached-answer-case.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
@@ -56,7 +56,7 @@ export async function clusterToReplay(
   cluster: Cluster,
   { compared, cluster: recorded }: RunStarted,
   signal: AbortSignal,
-): Promise<Pick<RunChecksOptions, 'cluster' | 'compared'>> {
+): Promise<Pick<FollowOptions, 'cluster' | 'compared' | 'requiresSpends'>> {
   if (compared === undefined) return { cluster };
   const wasProbed = (name: string): boolean => recorded.neighbours.some((one) => one.name === name && one.probe !== undefined);
   const neighbours = cluster.neighbours.map((neighbour) => (wasProbed(neighbour.name) ? neighbour : omit(neighbour, ['probe'])));

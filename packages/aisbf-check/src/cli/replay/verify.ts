@@ -1,6 +1,7 @@
 import { intersectionWith, isEqual, minBy, pick, uniqBy } from 'es-toolkit';
 import { joinAllNames } from '../../diagnose/phrases/suspect-names.js';
 import { failsRun } from '../../diagnose/policy/exit-code.js';
+import { isResultOwed } from '../../diagnose/policy/owed-tests.js';
 import { isSkippedForMissingSetting } from '../../engine/results.js';
 import { casesWithIds, dataString, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
@@ -9,6 +10,7 @@ import type { Finding } from '../../model/finding.js';
 import { fingerprintOf, identify, standsFor } from '../../model/fingerprint.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { Assessment } from '../../report/assessment.js';
+import { describeMissingResults, type Inconclusive } from '../../report/inconclusive.js';
 import { chosenRun, earlierFinding, type FindingState, findingStateIn } from '../../run/repair/finding-state.js';
 import type { NodeChanges } from '../../run/repair/node-changes.js';
 import {
@@ -16,11 +18,13 @@ import {
   areTestedAgain,
   casesOfFinding,
   controlsThatShow,
+  isLeftOpen,
   passedTests,
   showsRepair,
+  testNameOf,
   testsOnNodes,
 } from '../../run/tested-again.js';
-import type { ChosenFinding } from './chosen-findings.js';
+import { type CaseFilters, type ChosenFinding, isWanted } from './chosen-findings.js';
 import { type ReplayedCase, replayedCase } from './replayed-case.js';
 import { nodeChangesBetween, successorsOf } from './successors.js';
 
@@ -32,6 +36,8 @@ export interface Verification {
   readonly findings: readonly ReplayedFinding[];
   /** The errors in tests that the recorded run did not fail. */
   readonly newErrors: readonly Pick<Finding, 'id' | 'title'>[];
+  /** The declared tests that have no result, by check. It is absent if there are none. */
+  readonly inconclusive?: readonly Inconclusive[];
 }
 
 interface Runs {
@@ -60,7 +66,7 @@ function isSkippedWhenHealthy({ cell }: JudgedCase, repeat: JudgedCase | undefin
   const isOfSameTarget = (other: JudgedCase): boolean =>
     targets.some((target) => TARGET_FIELDS.every((field) => other.cell[field] === target[field]));
   if (repeat === undefined) return replay.view.cells.filter(isOfSameTarget).some(showsRepair);
-  if (showsRepair(repeat)) return false;
+  if (showsRepair(repeat) || isResultOwed(repeat, replay.view)) return false;
   const { allow } = replay.view.ctx.cluster;
   const because = dataString(repeat, 'because');
   if (because === 'effect-not-allowed') return recorded.view.ctx.cluster.allow.every((effect) => allow.includes(effect));
@@ -110,6 +116,9 @@ function missingProof({ finding, cases }: ChosenFinding, found: FindingState | u
   const missing = needed.find((test) => !areTestedAgain([test], passedTests(replay)));
   if (missing !== undefined) return `this run could not use all that the recorded one did ${missing.spec}`;
   if (recurrence !== undefined) return `it may have passed by chance: ${recurrence}`;
+  const names = new Set(cases.map(({ cell }) => testNameOf(recorded.view, cell)));
+  const open = replay.view.cells.find((test) => isUntested && isLeftOpen(test, replay) && names.has(testNameOf(replay.view, test.cell)));
+  if (open !== undefined) return `${testNameOf(replay.view, open.cell)} has no result on ${open.cell.node ?? 'the balancer'}`;
   const { exitCode, findings } = replay.document;
   if (cases.length > 0 || exitCode === 0) return undefined;
   return `only a green run shows this repair: ${findings.find((later) => failsRun(later))?.title ?? 'this one is inconclusive'}`;
@@ -121,7 +130,7 @@ function outcomeOf(found: FindingState): Outcome {
   return { outcome: 'cannot-replay', why: 'a replacement counts only if the tests pass on all that remains in the same cluster file' };
 }
 
-function verifyFinding(chosen: ChosenFinding, runs: Runs): Omit<Verification, 'newErrors'> {
+function verifyFinding(chosen: ChosenFinding, runs: Runs): Pick<Verification, 'cases' | 'findings'> {
   const { finding } = chosen;
   const found = chosen.isPartial ? undefined : stateOf(chosen, runs);
   const recurrence = found && recurrenceOf(finding, found, runs);
@@ -152,23 +161,35 @@ function newErrorsOf({ recorded, replay, nodes }: Runs): readonly Finding[] {
     .filter((finding) => casesOfFinding(finding, replay).some((testCase) => isFailedCase(testCase) && !knownIds.has(testCase.id)));
 }
 
+function missingResultsOf({ view, standings }: Assessment, filters: CaseFilters): readonly Inconclusive[] {
+  const owed = view.cells.filter((test) => standings?.get(test.id) === 'noResult' && isResultOwed(test, view) && isWanted(test, filters));
+  return describeMissingResults(view, view.checks ?? [], owed);
+}
+
 /** @param otherCases failed test cases that belong to no finding */
 export function verify(
   chosen: readonly ChosenFinding[],
   otherCases: readonly JudgedCase[],
   { recorded, replay }: Omit<Runs, 'nodes'>,
+  filters: CaseFilters = {},
 ): Verification {
   const runs = { recorded, replay, nodes: nodeChangesBetween(recorded.view.ctx.cluster, replay.view.ctx.cluster) };
   const parts = chosen.map((one) => verifyFinding(one, runs));
   const cases = [...parts.flatMap((part) => part.cases), ...otherCases.map((testCase) => replayedCase(testCase, repeatOf(testCase, runs)))];
+  const inconclusive = missingResultsOf(replay, filters);
   return {
     cases: uniqBy(cases, ({ id }) => id),
     findings: parts.flatMap(({ findings }) => findings),
     newErrors: newErrorsOf(runs).map((finding) => pick(finding, ['id', 'title'])),
+    ...(inconclusive.length > 0 && { inconclusive }),
   };
 }
 
 export const isFixed = ({ outcome }: Pick<ReplayedCase, 'outcome'>): boolean => outcome === 'fixed';
 
-export const exitCodeOf = ({ cases, findings, newErrors }: Verification): 0 | 1 =>
-  [...cases, ...findings].every(isFixed) && newErrors.length === 0 ? 0 : 1;
+export function exitCodeOf({ cases, findings, newErrors, inconclusive = [] }: Verification): 0 | 1 | 2 {
+  const unfixed = [...cases, ...findings].filter((one) => !isFixed(one));
+  const isBroken = newErrors.length > 0 || unfixed.some(({ outcome }) => outcome !== 'cannot-replay');
+  if (!isBroken && inconclusive.length > 0) return 2;
+  return isBroken || unfixed.length > 0 ? 1 : 0;
+}

@@ -22,6 +22,7 @@ export const STARTED_FIELDS = {
   quick: KEEP,
   shard: KEEP,
   vantage: KEEP,
+  requiresSpends: KEEP,
   savedBy: KEEP,
   unknownChecks: KEEP,
   rollout: KEEP,

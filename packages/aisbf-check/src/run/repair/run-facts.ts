@@ -8,7 +8,7 @@ import { memoizePerObject } from '../../model/once.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { Assessment } from '../../report/assessment.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
-import { casesThatShow, testNameOf } from '../tested-again.js';
+import { casesThatShow, isLeftOpen, testNameOf } from '../tested-again.js';
 import { type Components, componentsOf } from './components.js';
 import { type DisputedValue, majorityValuesOf, oddValuesOf } from './disputed-values.js';
 import { failedMembersOf, type MemberInTest, unprovenMembersOf } from './member-proof.js';
@@ -61,12 +61,13 @@ export interface FindingFacts {
 const isOpen = ({ cell, verdict: { status } }: JudgedCase): boolean =>
   status === 'fail' || status === 'unknown' || (status === 'not-evaluated' && cell.check === SPECS_CHECK);
 
-export const runFactsOf = memoizePerObject(({ view, causes }: Assessment): RunFacts => {
+export const runFactsOf = memoizePerObject((run: Assessment): RunFacts => {
+  const { view, causes } = run;
   const { cluster } = view.ctx;
   const tested = new Set(view.cells.filter((one) => isPassedCase(one) || isFailedCase(one)).map(({ cell }) => cell.node));
   const isTolerated = ({ id }: JudgedCase): boolean => causes.get(id)?.every((cause) => !failsRun(cause)) === true;
   const open = view.cells
-    .filter((one) => isOpen(one) && !isTolerated(one))
+    .filter((one) => (isOpen(one) && !isTolerated(one)) || isLeftOpen(one, run))
     .map(({ id, cell }) => ({ spec: testNameOf(view, cell), cause: causes.get(id)?.map(fingerprintOf).join('\n') }));
   const majorityValues = majorityValuesOf(view);
   const dashboards = (cluster.dashboards ?? []).map(({ id }) => id);

@@ -1,14 +1,17 @@
-import { once, upperFirst } from 'es-toolkit';
+import { once, uniq, upperFirst } from 'es-toolkit';
 import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
 import { cooldownWarningOf, isOfEndedLab } from '../../diagnose/phrases/safe-commands.js';
 import { failsRun } from '../../diagnose/policy/exit-code.js';
+import { isResultOwed, lacksPermission } from '../../diagnose/policy/owed-tests.js';
 import type { Settlement, SettleOptions } from '../../diagnose/policy/settle.js';
 import { failureFact } from '../../diagnose/specs/failure-facts.js';
+import { dataString } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
+import { decodePermissionSets } from '../../model/permission-sets.js';
 import { runnable } from '../../model/runnable.js';
 import type { ShortForm, Spec } from '../../model/spec.js';
 import type { SpecKind } from '../../model/spec-result.js';
@@ -16,7 +19,7 @@ import type { Standing } from '../../model/standing.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Assessment } from '../../report/assessment.js';
 import { waivedText } from '../../report/finding-text.js';
-import { SPEC_HINTS } from '../../report/inconclusive.js';
+import { PROVIDER_HINTS, SPEC_HINTS } from '../../report/inconclusive.js';
 import { reasonOf } from '../../report/specs/short-form-mismatch.js';
 import { hasSpecResult, specOrShortFormOf } from '../../report/specs/spec-cases.js';
 import { caseFailure, type FailureDetails, failureDetails } from '../../report/specs/spec-failures.js';
@@ -39,6 +42,8 @@ export interface OutcomeOptions extends SettleOptions {
   readonly showsEveryFinding?: boolean;
   /** Returns the command by which Vitest itself runs a spec again. Only the plugin has one. */
   readonly commandForSpec?: (file: string, line: number) => string;
+  /** The function whose options a hint shows. The default is `clusterTests`. */
+  readonly caller?: 'aisbfCheck' | 'clusterTests';
 }
 
 export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: the run did not include this test' };
@@ -46,8 +51,10 @@ export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: t
 /** The reason of a withheld test already says why it has no result. */
 const withoutResult = (code: string, reason: string): string => (code === 'withheld' ? upperFirst(reason) : `no result: ${reason}`);
 
+const HINTS: Readonly<Record<string, string>> = { ...SPEC_HINTS, ...PROVIDER_HINTS, budget: 'Raise the budget in the cluster file.' };
+
 function hintsFor({ verdict }: JudgedCase): readonly string[] {
-  const hint = SPEC_HINTS[String(verdict.data['because'])];
+  const hint = HINTS[String(verdict.data['because'])];
   return hint === undefined ? [] : [hint];
 }
 
@@ -87,6 +94,13 @@ export class CaseOutcomes {
     return this.#findingsOf(id).find((finding) => failsRun(finding, this.options.failOn));
   }
 
+  /** Returns the call that would run these tests. It keeps the present permissions, so that it can be copied. */
+  callThatAllows(testCases: readonly JudgedCase[]): string {
+    const missing = testCases.flatMap((testCase) => decodePermissionSets(dataString(testCase, 'allow') ?? 'spends')[0] ?? []);
+    const permissions = uniq([...this.assessment.view.ctx.cluster.allow, ...missing]).map((permission) => `'${permission}'`);
+    return `${this.options.caller ?? 'clusterTests'}({ allow: [${permissions.join(', ')}] })`;
+  }
+
   #findingsOf(id: CaseId): readonly Finding[] {
     return (this.assessment.causes.get(id) ?? []).flatMap((finding) => this.#findings.get(fingerprintOf(finding)) ?? []);
   }
@@ -96,9 +110,20 @@ export class CaseOutcomes {
     if (judged === undefined) return NOT_IN_RUN;
     const spec = specOrShortFormOf(judged, this.assessment.view);
     const outcome =
-      hasSpecResult(judged) && spec !== undefined ? this.#specOutcome(judged, judged.verdict, spec) : this.#checkOutcome(judged);
+      this.#forbiddenOutcome(judged) ??
+      (hasSpecResult(judged) && spec !== undefined ? this.#specOutcome(judged, judged.verdict, spec) : this.#checkOutcome(judged));
     const allure = this.options.withAllure ? caseDetails(judged, this.assessment) : undefined;
     return { ...outcome, ...omitUndefined({ allure, block: outcome.state === 'skipped' ? undefined : this.#blocks().get(id) }) };
+  }
+
+  /** The message names no test, so that Vitest prints it once. */
+  #forbiddenOutcome(judged: JudgedCase): TestOutcome | undefined {
+    const isOwed = lacksPermission(judged) && isResultOwed(judged, this.assessment.view, this.options);
+    if (!isOwed || this.#standings.get(judged.id) !== 'noResult') return undefined;
+    return {
+      state: 'broken',
+      message: `Failed to run the test: it sends chats, which need a permission. Please use ${this.callThatAllows([judged])}.`,
+    };
   }
 
   #checkOutcome(judged: JudgedCase): TestOutcome {
@@ -123,7 +148,7 @@ export class CaseOutcomes {
     if (declaredSpecNameOf(view.ctx.cluster, judged.cell) !== undefined) {
       return {
         state,
-        message: this.#message(judged, status === 'fail' ? reason : withoutResult(code, reason)),
+        message: this.#message(judged, status === 'fail' ? reason : withoutResult(code, reason), ...hintsFor(judged)),
       };
     }
     if (status === 'not-evaluated') return { state: 'skipped', message: terminalText(reason) };

@@ -1,31 +1,21 @@
-import { uniq } from 'es-toolkit';
-import { lacksPermission } from '../../diagnose/policy/settle.js';
-import { dataString, groupedBy, hasCode } from '../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { decodePermissionSets } from '../../model/permission-sets.js';
+import { isResultOwed, lacksPermission } from '../../diagnose/policy/owed-tests.js';
+import { groupedBy, hasCode } from '../../judge/result-queries.js';
+import type { JudgedCase } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { declaredSpecNameOf, specNameOf } from '../../specs/short-forms.js';
 import type { CaseOutcomes } from './case-outcomes.js';
 import type { FindingTest } from './test-outcome.js';
 
-type Caller = 'aisbfCheck' | 'clusterTests';
-
-/** Returns the call that would run these tests. It keeps the present permissions, so that it can be copied. */
-function callThatAllows(testCases: readonly JudgedCase[], { ctx }: RunView, caller: Caller): string {
-  // The results of routes do not name their permission.
-  const missing = testCases.flatMap((testCase) => decodePermissionSets(dataString(testCase, 'allow') ?? 'spends')[0] ?? []);
-  const permissions = uniq([...ctx.cluster.allow, ...missing]).map((permission) => `'${permission}'`);
-  return `${caller}({ allow: [${permissions.join(', ')}] })`;
-}
-
 /** Counts the skipped specs by what would run them, because Vitest's default reporter prints no reason for a skipped test. */
-export function skippedSpecNotices(selected: readonly JudgedCase[], view: RunView, caller: Caller): readonly string[] {
+export function skippedSpecNotices(selected: readonly JudgedCase[], outcomes: CaseOutcomes): readonly string[] {
+  const { view } = outcomes.assessment;
   const skipped = selected
     .filter((testCase) => lacksPermission(testCase) || hasCode(testCase, 'skipped-by-spec'))
-    .filter(({ cell }) => declaredSpecNameOf(view.ctx.cluster, cell) !== undefined);
+    .filter(({ cell }) => declaredSpecNameOf(view.ctx.cluster, cell) !== undefined)
+    .filter((testCase) => !isResultOwed(testCase, view, outcomes.options));
   const remedyOf = (testCase: JudgedCase): string =>
-    lacksPermission(testCase) ? `use ${callThatAllows([testCase], view, caller)}` : 'remove the key skip';
+    lacksPermission(testCase) ? `use ${outcomes.callThatAllows([testCase])}` : 'remove the key skip';
   return [...groupedBy(skipped, remedyOf)].map(([remedy, testCases]) => {
     const count = new Set(testCases.map(({ cell }) => specNameOf(cell))).size;
     return `${plural(count, 'spec')} skipped. To run ${count === 1 ? 'it' : 'them'}, ${remedy}.`;
@@ -41,11 +31,9 @@ export function withheldTestNotices(selected: readonly JudgedCase[], outcomes: C
 }
 
 /** Returns a failing test if no selected test ran for lack of a permission. Vitest itself passes a run of only skipped tests. */
-export function nothingSentTests(
-  { settlement: { forbidden }, assessment: { view } }: CaseOutcomes,
-  caller: Caller,
-): readonly FindingTest[] {
+export function nothingSentTests(outcomes: CaseOutcomes): readonly FindingTest[] {
+  const { forbidden } = outcomes.settlement;
   if (forbidden.length === 0) return [];
-  const message = `Failed to run a spec: every selected test was skipped. Please use ${callThatAllows(forbidden, view, caller)}.`;
+  const message = `Failed to run a spec: every selected test was skipped. Please use ${outcomes.callThatAllows(forbidden)}.`;
   return [{ name: 'at least one spec was sent', outcome: { state: 'broken', message }, cases: forbidden.map(({ id }) => id) }];
 }

@@ -62,7 +62,7 @@ async function probeAndStore(
     events.push(event);
     runOptions.onEvent?.(event);
   };
-  const result = await runInSession(folder, { ...runOptions, cluster: subject.cluster, onEvent, cancellation });
+  const result = await runInSession(folder, { ...runOptions, cluster: subject.cluster, onEvent, cancellation, requiresSpends: true });
   // A cancelled run is not stored, so that no other file and no re-run judges it.
   if (cancellation.aborted)
     throw errorOf({ state: 'broken', message: 'Failed to test the cluster: the run was cancelled. Please run it again.' });

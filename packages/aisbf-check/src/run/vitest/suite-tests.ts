@@ -4,6 +4,7 @@ import { SPECS_CHECK } from '../../model/spec.js';
 import { isCaseSelected } from '../../probe/plan.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { specOf } from '../../specs/spec-of.js';
+import { settleAssessment } from '../assess.js';
 import { onlyCases } from '../only-cases.js';
 import { CaseOutcomes } from './case-outcomes.js';
 import { defineCaseTest, defineFindingTest } from './define-tests.js';
@@ -38,10 +39,12 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   );
   for (const finding of findingTests(outcomes)) defineFindingTest(finding, retry);
   // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.
-  if (document.verdict === 'unknown') test('every required check was evaluated', () => expectNoFindings(document));
-  for (const notice of skippedSpecNotices(selected, view, 'clusterTests')) process.stderr.write(`${notice}\n`);
+  // A test that lacks `spends` fails by itself, and only in the files that select it.
+  const isInconclusive = document.verdict === 'unknown' && settleAssessment(run.result, { failOn, mayOnlyRead: true }).exitCode === 2;
+  if (isInconclusive) test('every required check was evaluated', () => expectNoFindings(document));
+  for (const notice of skippedSpecNotices(selected, outcomes)) process.stderr.write(`${notice}\n`);
   for (const notice of remarkNotices(run.result)) process.stderr.write(`${notice}\n`);
-  for (const failing of nothingSentTests(outcomes, 'clusterTests')) defineFindingTest(failing, retry);
+  for (const failing of nothingSentTests(outcomes)) defineFindingTest(failing, retry);
   const ordered = sortBy(selected, [({ cell }) => filters['check']?.indexOf(cell.check) ?? 0]);
   for (const { id, cell } of ordered) {
     const name = namingStyle === 'sentence' ? terminalText(readableCaseName(cell, plan.subject.cluster)) : id;

@@ -18,7 +18,7 @@ goesRed(cost, [
   {
     fault: 'a response without token usage',
     cell: DIRECT,
-    status: 'not-applicable',
+    status: 'not-evaluated',
     code: 'inconclusive',
     data: { because: 'no-usage' },
     cluster: limited({ maxTokens: 50 }),

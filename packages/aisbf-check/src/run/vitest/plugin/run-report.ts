@@ -87,7 +87,7 @@ export function finishedRun(scope: RunScope, job: RunJob, warnings: readonly str
   const { ended } = result.view.record;
   const selectedIds = selectedIdsOf(scope);
   const selectedCases = result.view.cells.filter(({ id }) => selectedIds.has(id));
-  const runTests = [...findingTests(outcomes), ...inconclusiveTests(outcomes), ...nothingSentTests(outcomes, 'aisbfCheck')];
+  const runTests = [...findingTests(outcomes), ...inconclusiveTests(outcomes), ...nothingSentTests(outcomes)];
   runTests.push(...unshownVerdictTests(outcomes, runTests));
   const findingsByFile = groupBy(runTests, (finding) => fileOfFinding(finding, scope, outcomes));
   const checkTests = selectedChecks.map((check) => checkTest(check, outcomes, runTests));
@@ -98,7 +98,7 @@ export function finishedRun(scope: RunScope, job: RunJob, warnings: readonly str
       ...remarkNotices(result).map(inPluginTerms),
       ...(ended?.certain === undefined ? coverageNotices(result, scope, checkTests) : [`The run ended ${ended.interrupted} (--bail).`]),
       ...filterNotices(scope, job),
-      ...skippedSpecNotices(selectedCases, result.view, 'aisbfCheck'),
+      ...skippedSpecNotices(selectedCases, outcomes),
       ...withheldTestNotices(selectedCases, outcomes),
     ],
     causes: runTests.flatMap(({ outcome }) => (outcome.state === 'failed' && outcome.position === undefined ? [outcome.message] : [])),

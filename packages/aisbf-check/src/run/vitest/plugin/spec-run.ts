@@ -60,7 +60,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal, onUpdate: (upda
   const noProbeLocation = undefined;
   const currentRun = { cluster, checks, allChecks: checks, narrowedTo: narrowedBy(scope.narrowed, noProbeLocation) };
   const baseline = await readBaseline(job.options.baseline, currentRun, process.cwd());
-  const runOptions = { cluster, rollout, ...scope.narrowed, record, failOn, timeoutMs, baseline, signal };
+  const runOptions = { cluster, rollout, ...scope.narrowed, record, failOn, timeoutMs, baseline, signal, requiresSpends: true as const };
   using updates = new RunUpdates(onUpdate, signal);
   const { run, events } = await sendRun(job, runOptions, updates);
   const { ended } = run.view.record;
@@ -76,7 +76,13 @@ export async function runSpecs(job: RunJob, signal: AbortSignal, onUpdate: (upda
   const recordPath = run.recordPath === undefined ? savedIfRed() : pathForUser(run.recordPath, job);
   const result = { ...run, document: { ...run.document, record: recordPath ?? null } };
   const commandForSpec = (file: string, line: number): string => commandForFile(job, file, line);
-  const outcomes = new CaseOutcomes(result, { ...settleOptions, withAllure: job.withAllure, commandForSpec, showsEveryFinding: true });
+  const outcomes = new CaseOutcomes(result, {
+    ...settleOptions,
+    withAllure: job.withAllure,
+    commandForSpec,
+    showsEveryFinding: true,
+    caller: 'aisbfCheck',
+  });
 
   const retry = createRetry(outcomes, async (cases) => {
     const retryResult = await runInSession(job.sessionFolder, {

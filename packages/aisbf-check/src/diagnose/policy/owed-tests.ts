@@ -1,0 +1,36 @@
+import { predatesRevision } from '../../compat/probe-revision.js';
+import { dataString } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { decodePermissionSets } from '../../model/permission-sets.js';
+import type { Severity } from '../../model/test-case.js';
+import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { specOfCase } from '../facts/spec-cases.js';
+
+export const lacksPermission = (testCase: JudgedCase): boolean =>
+  testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'effect-not-allowed';
+
+const lacksSpends = (testCase: JudgedCase): boolean =>
+  decodePermissionSets(dataString(testCase, 'allow') ?? '').every((permissions) => permissions.includes('spends'));
+
+export interface OwedOptions {
+  /** With `warning`, warnings fail the run too. */
+  readonly failOn?: Severity | undefined;
+  /** A test that lacks `spends` is skipped, even if the record says otherwise. */
+  readonly mayOnlyRead?: boolean;
+}
+
+/**
+ * True for a declared test that has neither passed nor failed, although the team has not released it with `skip` or `severity: warning`.
+ * Only a waiver or a baseline then lets the run pass. A filter or a drain releases a test earlier, by keeping it out of the run.
+ */
+export function isResultOwed(testCase: JudgedCase, view: RunView, { failOn, mayOnlyRead = false }: OwedOptions = {}): boolean {
+  const { cell, verdict } = testCase;
+  if (verdict.status !== 'unknown' && verdict.status !== 'not-evaluated') return false;
+  if (predatesRevision(view.ctx, 12) || declaredSpecNameOf(view.ctx.cluster, cell) === undefined) return false;
+  // The route does not list this identity, and another one calls it.
+  if (dataString(testCase, 'because') === 'not-a-caller') return false;
+  const spec = specOfCase(view, testCase);
+  if (spec?.skip !== undefined || (spec?.severity === 'warning' && failOn !== 'warning')) return false;
+  if (!lacksPermission(testCase)) return true;
+  return view.record.started.requiresSpends === true && !mayOnlyRead && lacksSpends(testCase);
+}
