@@ -288,6 +288,29 @@ describe('a mail server', () => {
     expect(await sendNotifications(emailAt(`smtp://${host}`), [finding])).toContain(expected);
   });
 
+  // This address reaches the server on loopback, but is not a loopback address.
+  const ELSEWHERE = '0.0.0.0';
+
+  test.each([
+    [`me:secret@${ELSEWHERE}`, '', false],
+    [`me:secret@${ELSEWHERE}`, '?ignoreTLS=true', false],
+    [ELSEWHERE, '?secure=true', false],
+    [`me:secret@${ELSEWHERE}`, '?requireTLS=false', true],
+    ['me:secret@127.0.0.1', '', true],
+    [ELSEWHERE, '', true],
+  ])('without TLS, at smtp://%s%s, gets the login and the mail: %s', async (authority, query, isSent) => {
+    let logins = 0;
+    const host = await startSmtp({
+      onAuth(_login, _session, done) {
+        logins += 1;
+        done(null, { user: 'me' });
+      },
+    });
+    const stderr = await sendNotifications(emailAt(`smtp://${host.replace('127.0.0.1', authority)}${query}`), [finding]);
+    expect(stderr).toContain(isSent ? '1 message sent' : 'add ?requireTLS=false');
+    expect(logins).toBe(isSent && authority.includes('@') ? 1 : 0);
+  });
+
   test('that rejects the login gets no second attempt', async () => {
     let logins = 0;
     const host = await startSmtp({

@@ -36,7 +36,7 @@ test.each([
   [`${NODES}n\0a\0`, /^2:2 .*partly UTF-16/],
   [`${NODES}myslq: {}`, /^2:1 .*did you mean mysql\?/],
   [`${NODES}mysql: { url: "myslq://db/a" }`, /^2:.*did you mean mysql\?/],
-  [`${NODES}mysql: { url: "mysql://db/a?ssl=true" }`, /^2:15 mysql.url \?ssl=true .* tls: \{\}/],
+  [`${NODES}mysql: { url: "mysql://db/a?ssl=true" }`, /^2:15 mysql.url \?ssl .* tls: \{\}/],
   [`${NODES}redis: redis://cache`, /^2:.*write \{ url: ADDRESS \}/],
   ['nodes: [http://n1:177655]', /^1:9 .*not a valid port/],
   ['nodes: [http://n1:1776S]', /^1:9 .*not a valid port/],
@@ -50,13 +50,39 @@ test.each([
   [`${NODES}entry: { url: "https://ai/gateway" }`, []],
   ['nodes:\n- http://a:17765\n- http://b:17756', ['3 is port 17756 a typo?']],
   ['nodes:\n- http://a:17765\n- http://a:17766', []],
-  [`${NODES}mysql: { url: "mysql://db/a?ssl-mode=REQUIRED" }`, ['2 ?ssl-mode=REQUIRED does not enable TLS']],
   [`${NODES}mysql: { url: "mysql://db/a?ssl=true", tls: {} }`, []],
   [`${NODES}redis: { url: "redis://:\${QUOTED}@cache" }`, ['2 the password is in quotes']],
 ])('%j: warns of %j', (text, expected) => {
   const warnings: string[] = [];
   parseCluster(text, { file: 'c.yaml', env: ENV, readFile: () => '', warn: ({ line, message }) => warnings.push(`${line} ${message}`) });
   expect(warnings).toEqual(expected.map((start) => expect.stringContaining(start)));
+});
+
+const withStore = (url: string): string => `${NODES}${url.slice(0, 5)}: { url: '${url}' }`;
+
+test.each([
+  'mysql://db/a?ssl-mode=REQUIRED',
+  'mysql://db/a?charset=utf8&sslmode=verify-full',
+  'mysql://db/a?useSSL=true',
+  'mysql://db/a?sslaccept=strict',
+  'mysql://db/a?ssl_ca=/etc/ca.pem',
+  'mysql://db/a?ssl={"rejectUnauthorized":false}',
+  'mysql://db/a?tls=skip-verify',
+  'redis://cache?ssl=true',
+  'redis://cache?ssl_cert_reqs=required',
+])('%s asks for TLS, so it is refused without the key tls', (url) => {
+  expect(linesOf(problemsOf(withStore(url), ENV))).toEqual([expect.stringMatching(/does not enable TLS .* tls: \{\}/)]);
+});
+
+test.each([
+  'mysql://db/a?ssl-mode=DISABLED',
+  'mysql://db/a?sslmode=prefer',
+  'mysql://db/a?ssl=false',
+  'mysql://db/a?ssl_disabled=true',
+  'mysql://db/ssl?charset=utf8',
+  'rediss://cache?ssl_cert_reqs=required',
+])('%s is accepted', (url) => {
+  expect(() => parse(withStore(url), ENV)).not.toThrow();
 });
 
 const SOURCES = ['"${T}"', '{ file: t }'];

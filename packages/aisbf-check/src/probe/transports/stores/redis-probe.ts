@@ -147,7 +147,7 @@ export class RedisProbe {
 
   /** A `rediss://` URL without TLS settings trusts the system's certificate authorities. */
   #tlsOf(url: Secret): Tls | undefined {
-    return this.cluster.redis?.tls ?? (url.reveal().startsWith('rediss:') ? {} : undefined);
+    return this.cluster.redis?.tls ?? (new URL(url.reveal()).protocol === 'rediss:' ? {} : undefined);
   }
 
   #sharedClient(url: Secret): Promise<Redis> {
