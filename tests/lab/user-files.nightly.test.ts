@@ -86,7 +86,6 @@ describe('aisbf-check lab --cluster FILE', () => {
   });
 
   test.each([
-    ['-- gate --cluster=./aisbf-check.yaml', 'Please remove its --cluster.'],
     ['--variation slow-model', 'the options cluster and variation contradict each other'],
     ['--write-cluster aisbf-check.yaml', 'it would replace aisbf-check.yaml'],
   ])('refuses %s before it starts anything', async (words, message) => {

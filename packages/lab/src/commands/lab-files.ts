@@ -42,9 +42,9 @@ export async function writeLabFiles(lab: Lab, origin: LabOrigin, userFile?: User
     : writeLabClusterFile(lab, userFile, { origin }));
   const envFile = join(labFolder(lab), 'lab.env');
   const mysqlLogin = join(labFolder(lab), 'my.cnf');
-  // The variables of the user's real cluster file are emptied, so that a command cannot load that file by mistake.
+  // The variables of the user's real cluster file are emptied, so that an application cannot reach the real cluster with them.
   const emptied = Object.fromEntries((userFile?.variables ?? []).map((name) => [name, '']));
-  // The second variable keeps this temporary path out of the commands that a report suggests.
+  // The second variable tells commands that they are inside a lab, even if the user changes the first.
   const clusterVariables = { AISBF_CHECK_CLUSTER: clusterFile, AISBF_LAB_CLUSTER: clusterFile };
   const env = { ...emptied, ...lab.env, ...playbookVariables(lab, userFile?.variables), MYSQL_LOGIN: mysqlLogin, ...clusterVariables };
   const lines = Object.entries(env).map(([name, value]) => `export ${name}=${shellQuote(value)}\n`);

@@ -1,7 +1,8 @@
 import satisfies from 'semver/functions/satisfies.js';
 import { loadOwnChecks } from '../../checks/own/load-own-checks.js';
 import { allChecks } from '../../checks/registry.js';
-import { CLUSTER_VARIABLE, findClusterFile } from '../../cluster-file/find-cluster-file.js';
+import { CLUSTER_VARIABLE } from '../../cluster-file/find-cluster-file.js';
+import { findFileToTest } from '../../cluster-file/inside-lab.js';
 import { loadClusterFile } from '../../cluster-file/load.js';
 import { ClusterFileError, formatProblem } from '../../cluster-file/problem.js';
 import { withProxy } from '../../cluster-file/with-proxy.js';
@@ -54,7 +55,7 @@ async function checkLabPrerequisites({ cwd }: Io): Promise<readonly Complaint[]>
 
 async function findOptionalClusterFile(options: DoctorOptions, io: Io): Promise<string | undefined> {
   try {
-    return await findClusterFile({ option: options.cluster, env: io.env, cwd: io.cwd });
+    return await findFileToTest({ option: options.cluster, env: io.env, cwd: io.cwd });
   } catch (error) {
     const wasNamed = options.cluster !== undefined || (io.env[CLUSTER_VARIABLE] ?? '') !== '';
     if (error instanceof ClusterFileError && !wasNamed) return undefined;

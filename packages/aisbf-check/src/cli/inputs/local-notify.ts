@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import type { Notify } from '../../cluster-file/cluster.js';
 import { sharedLeaves } from '../../cluster-file/configuration-file.js';
-import { findClusterFile } from '../../cluster-file/find-cluster-file.js';
+import { findFileToTest } from '../../cluster-file/inside-lab.js';
 import { readConfigurationText, readTokenText } from '../../cluster-file/read-text.js';
 import { DEFAULT_NAME, withLongWebhook } from '../../cluster-file/short-forms.js';
 import { idSchema } from '../../cluster-file/value-schemas.js';
@@ -33,7 +33,7 @@ export interface LocalName {
 /** Reads the name in the local cluster file, whatever mistakes the rest of it has. Returns undefined if that cannot be read. */
 export async function nameHere({ env, cwd }: Pick<Io, 'env' | 'cwd'>, option?: string): Promise<LocalName | undefined> {
   try {
-    const text = await readConfigurationText(await findClusterFile({ option, env, cwd }));
+    const text = await readConfigurationText(await findFileToTest({ option, env, cwd }));
     const { name } = z.object({ name: idSchema.optional() }).parse(readableValue(text));
     // A file in JSON has no sections, so a syntax error hides its name.
     const isHidden = name === undefined && readYaml(text).broken && (sectionsOf(text, /^name *:/).length > 0 || /^\s*\{/.test(text));
@@ -47,7 +47,7 @@ export async function nameHere({ env, cwd }: Pick<Io, 'env' | 'cwd'>, option?: s
 /** Reads whom the local cluster file notifies, whatever mistakes the rest of it has. Returns undefined if that cannot be read. */
 export async function notifyHere({ env, cwd }: Pick<Io, 'env' | 'cwd'>, option?: string): Promise<LocalNotify | undefined> {
   try {
-    const file = await findClusterFile({ option, env, cwd });
+    const file = await findFileToTest({ option, env, cwd });
     const { notify } = sharedLeaves({ env, folder: dirname(file), readFile: readTokenText });
     const value = withLongWebhook(readableValue(await readConfigurationText(file)));
     return { file, ...z.object({ name: z.string().catch(DEFAULT_NAME), notify }).parse(value) };

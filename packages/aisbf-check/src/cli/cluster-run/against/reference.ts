@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { configurationSnapshotOf } from '../../../changes/against/snapshot.js';
 import { allChecks } from '../../../checks/registry.js';
 import type { Cluster } from '../../../cluster-file/cluster.js';
+import { HOW_TO_LEAVE_LAB, labCopyOf } from '../../../cluster-file/inside-lab.js';
 import { loadClusterFile } from '../../../cluster-file/load.js';
 import { whyUnreadable } from '../../../cluster-file/read-text.js';
 import { withProxy } from '../../../cluster-file/with-proxy.js';
@@ -11,6 +12,7 @@ import { withForwardSlashes } from '../../../model/paths.js';
 import { readStart } from '../../../record/reader.js';
 import { assessOnItsDay } from '../../../run/assess.js';
 import { UsageError } from '../../../run/exit-codes.js';
+import { assertStaysInLab } from '../../../run/stay-in-lab.js';
 import { readNamedRecord } from '../../../run/stored/named-record.js';
 import { isExport } from '../../../run/stored/stored-runs.js';
 import type { RunCommandOptions } from '../../options/run-options.js';
@@ -50,11 +52,16 @@ async function recordedReference(source: string, io: Io): Promise<Reference> {
   return { source, cluster, recorded: snapshot };
 }
 
-export async function loadReference(option: string, { proxy, record }: RunCommandOptions, io: Io): Promise<Reference> {
+export async function loadReference(option: string, { proxy, record, plan }: RunCommandOptions, io: Io): Promise<Reference> {
   const source = withForwardSlashes(option);
   if (record !== undefined && resolve(io.cwd, record) === resolve(io.cwd, source))
     throw new UsageError(`Failed to compare with ${source}: --record would overwrite it. Please name another file with --record FILE.`);
   if (await isRecord(source, io)) return recordedReference(source, io);
+  if ((await labCopyOf(source, io)) !== undefined)
+    throw new UsageError(
+      `Failed to compare with ${source}: this command runs in a lab, for which that file stands. Please name a run record of the real cluster, or ${HOW_TO_LEAVE_LAB}.`,
+    );
   const cluster = await loadClusterFile(shortPath(resolve(io.cwd, source), io.cwd), io);
+  if (!plan) assertStaysInLab({ ...cluster, file: source }, io.env);
   return { source, cluster: withProxy(cluster, proxy, io.env) };
 }

@@ -47,7 +47,9 @@ export async function loadRun(job: RunJob, signal: AbortSignal) {
   const { cluster, allow, proxy, wait } = job.options;
   const warnings: string[] = [];
   const onWarning = (text: string): void => void warnings.push(terminalText(`Warning: ${text}`));
-  const declared = await subjectOf({ cluster, allow, proxy, onWarning }).catch(throwWithEnvAdvice);
+  // `vitest list` announces no file.
+  const isDryRun = job.files.length === 0 && wait === undefined;
+  const declared = await subjectOf({ cluster, allow, proxy, onWarning, isDryRun }).catch(throwWithEnvAdvice);
   const subject = await afterRollout(await withShortForms(declared, cluster), wait, signal);
   const rolloutNote = rolloutText(subject.rollout);
   if (rolloutNote !== undefined) warnings.push(rolloutNote);
