@@ -12,7 +12,11 @@ const TITLE = /default key prefix/;
 
 let project: Workspace;
 const path = (name: string): string => join(project.folder, name);
-const reproduce = (record = 'bug.ndjson') => project.run('reproduce', record, '--config', 'aisbf', '--out', 'ticket');
+
+async function reproduce(record = 'bug.ndjson') {
+  await rm(path('ticket'), { recursive: true, force: true });
+  return project.run('reproduce', record, '--config', 'aisbf', '--out', 'ticket');
+}
 
 const provider = (id: string) => ({
   id,

@@ -1,3 +1,5 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterAll, expect } from 'vitest';
 import { stringify } from 'yaml';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
@@ -30,6 +32,10 @@ export async function aProjectWithSpecs() {
     expect(exitCode, stdout + stderr).toBe(1);
   }
 
-  const reproduce = (...words: readonly string[]) => workspace.run('reproduce', 'run.ndjson', '--out', 'repro', ...words);
+  async function reproduce(...words: readonly string[]) {
+    await rm(join(workspace.folder, 'repro'), { recursive: true, force: true });
+    return workspace.run('reproduce', 'run.ndjson', '--out', 'repro', ...words);
+  }
+
   return { lab, workspace, recordFailure, reproduce };
 }

@@ -55,7 +55,9 @@ test('watch keeps 3 of 7 records: the last healthy run, the run with the change 
   const silent = { write: () => true };
   const io = { stdout: silent, stderr: silent, env: { TINY_TOKEN }, cwd: workspace.folder, now, end: () => undefined };
   await watch({ cluster, every: 0, check: ['node-models'] }, io);
-  const kept = readdirSync(join(workspace.folder, 'reports')).map((name) => Number(/T00-(\d+)/.exec(name)?.[1]));
+  const kept = readdirSync(join(workspace.folder, 'reports'))
+    .flatMap((name) => /T00-(\d+)/.exec(name)?.[1] ?? [])
+    .map(Number);
   expect(kept).toEqual([4, 5, 7]);
 });
 

@@ -6,6 +6,10 @@ const prefixOf = (clusterName: string): string => `${clusterName.replace(/[^A-Za
 export const recordFileName = (clusterName: string, now: Date): string =>
   `${prefixOf(clusterName)}${now.toISOString().replace(/[:.]/g, '-')}.ndjson`;
 
+const TIME_AND_EXTENSION = /\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-\d{3}Z\.ndjson$/;
+
+export const hasRecordTime = (name: string): boolean => TIME_AND_EXTENSION.test(name);
+
 /** Returns false for a name that a user chose, for example by renaming a record or with `--record`. */
 export const isRecordFileName = (clusterName: string, name: string): boolean =>
-  name.replace(/\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-\d{3}Z\.ndjson$/, '') === prefixOf(clusterName);
+  name.replace(TIME_AND_EXTENSION, '') === prefixOf(clusterName);

@@ -205,5 +205,6 @@ export const junitReporter = {
   id: 'junit',
   title: 'JUnit report',
   writesTo: { file: 'reports/junit.xml' },
+  signature: /<testsuites name="aisbf-check [^>]*>\s*<testsuite name="findings"/,
   render: ({ view, document, causes }) => renderJUnit(view, document, causes),
 } satisfies Reporter;

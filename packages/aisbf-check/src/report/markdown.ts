@@ -175,5 +175,6 @@ export const markdownReporter = {
   id: 'markdown',
   title: 'Markdown report',
   writesTo: { file: 'reports/summary.md' },
+  signature: /^## aisbf-check .+: /,
   render: ({ view, document }) => renderMarkdown(view, document),
 } satisfies Reporter;

@@ -158,12 +158,15 @@ export function renderUnstartedRun(run: UnstartedRun): Promise<string> {
   return registry.metrics();
 }
 
+const SIGNATURE = /^# HELP aisbf_check_/;
+
 const SUMMARY_METRICS = [registerRunMetrics, registerFindings, registerTestCaseCounts] as const;
 
 export const openmetricsReporter = {
   id: 'openmetrics',
   title: 'OpenMetrics text',
   writesTo: { file: 'reports/aisbf-check.prom' },
+  signature: SIGNATURE,
   render: createRenderer([...SUMMARY_METRICS, registerTestCases]),
 } satisfies Reporter;
 
@@ -172,5 +175,6 @@ export const openmetricsSummaryReporter = {
   id: 'openmetrics-summary',
   title: 'OpenMetrics summary',
   writesTo: { file: 'reports/aisbf-check.prom' },
+  signature: SIGNATURE,
   render: createRenderer(SUMMARY_METRICS),
 } satisfies Reporter;

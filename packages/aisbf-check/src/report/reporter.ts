@@ -28,6 +28,8 @@ export interface Reporter {
   readonly title: string;
   /** Its default destination, which applies if the user names no file. */
   readonly writesTo: Destination;
+  /** Matches the beginning of this report, also from earlier versions. Only such a file is replaced at the default destination. */
+  readonly signature?: RegExp;
   /** Returns the full text, ending with a newline. It has no side effects, but may return a promise because some libraries do. */
   render(assessment: Assessment, context: ReportContext): string | Promise<string>;
   /** Sends the report to an outside service, such as an OpenTelemetry collector. Returns a message about what was sent, or throws. */

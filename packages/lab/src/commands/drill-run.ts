@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { checkWritable, type Io, onInterrupt, terminalText } from 'aisbf-check/commands';
+import { checkWritable, freeReportPath, type Io, keepOutOfGit, onInterrupt, terminalText } from 'aisbf-check/commands';
 import { scriptSchema } from 'fake-aisbf/upstreams';
 import { omitUndefined } from '../support/omit-undefined.js';
 import { readDataFile } from '../team-files/cluster-file/read-data-file.js';
@@ -21,7 +21,11 @@ export interface DrillCommandOptions
 const EXIT_INTERRUPTED = 130;
 
 const renderJson = (report: DrillReport): string => `${JSON.stringify(report, null, 2)}\n`;
-const FILES = { 'drill.json': renderJson, 'drill.xml': renderJUnit, 'drill.md': renderMarkdown };
+const FILES = [
+  { name: 'drill.json', render: renderJson, signature: /^\{\s*"exitCode": \d,\s*"lab": / },
+  { name: 'drill.xml', render: renderJUnit, signature: /<properties>\s*<property name="lab" / },
+  { name: 'drill.md', render: renderMarkdown, signature: /^## Drill\n/ },
+];
 
 /** Implements `aisbf-check drill`, and returns its exit code. */
 export async function drill({ script, tag, hang, out, json, ...options }: DrillCommandOptions, io: Io): Promise<number> {
@@ -36,11 +40,14 @@ export async function drill({ script, tag, hang, out, json, ...options }: DrillC
     log,
     signal,
   });
-  const files = Object.entries(FILES).map(([name, render]) => ({ path: join(out, name), render }));
+  const files = FILES.map(({ name, render, signature }) => ({ path: freeReportPath(join(out, name), signature, io), render }));
   for (const { path } of files) checkWritable('report', '--out DIR', path);
   try {
     const report = await runDrill(plan);
-    for (const { path, render } of files) await writeFile(path, render(report));
+    for (const { path, render } of files) {
+      keepOutOfGit(path, io.cwd);
+      await writeFile(path, render(report));
+    }
     log(`Wrote ${files.map(({ path }) => path).join(', ')}.`);
     io.stdout.write(
       json === true ? renderJson(report) : renderText(report, { showsSymptoms: options.only?.includes('symptoms') === true }),

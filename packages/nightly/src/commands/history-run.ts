@@ -36,7 +36,8 @@ export async function history(path: string, { clusterName, since, keep, json }: 
   using store = await openHistory(isFolder ? join(absolutePath, HISTORY_FILE) : absolutePath);
   const added = isFolder ? await addNewRecords(store, absolutePath, io) : 0;
   const forgotten = keep === undefined ? 0 : store.forget(daysBefore(io.now(), keep));
-  io.stderr.write(`${plural(added, 'run')} added${forgotten === 0 ? '' : `, ${forgotten} forgotten`}\n`);
+  if (added > 0) io.stderr.write(`${plural(added, 'run')} added\n`);
+  if (forgotten > 0) io.stderr.write(`${plural(forgotten, 'run')} forgotten\n`);
   const cutoff = daysBefore(io.now(), since);
   const allSeries = store.series(cutoff);
   const seriesId = clusterName ?? (await chooseDefaultSeries(store, allSeries, io))?.id;

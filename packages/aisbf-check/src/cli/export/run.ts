@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { plural } from '../../model/plural.js';
+import { keepOutOfGit } from '../../record/keep-out-of-git.js';
 import { messageOf } from '../../record/record-error.js';
 import { OutputError } from '../../run/exit-codes.js';
 import { readNamedRecord } from '../../run/stored/named-record.js';
@@ -34,6 +35,7 @@ export async function runExport(path: string, { out, cluster }: ExportOptions, i
     now: io.now(),
   });
   try {
+    keepOutOfGit(file, io.cwd);
     await writeFile(file, text, { mode: OWNER_ONLY_MODE });
   } catch (cause) {
     throw new OutputError(`Failed to write the export ${file}: ${messageOf(cause)}. Please name a file that can be written (--out FILE).`, {

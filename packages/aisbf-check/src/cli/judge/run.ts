@@ -39,7 +39,7 @@ export async function judgeAndReport(record: RunRecord, path: string | undefined
   await writeFiles(outputs, assessment, { all }, io);
   if (outputs.allure !== undefined) {
     const { writeAllureResults } = await import('../output/allure-results.js');
-    await writeAllureResults(outputs.allure, assessment, checks);
+    await writeAllureResults(outputs.allure, assessment, checks, io.cwd);
   }
   await printReports(outputs, assessment, all, io);
   await putReports(outputs, assessment, { all }, io);

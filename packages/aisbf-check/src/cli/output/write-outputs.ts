@@ -2,6 +2,7 @@ import { appendFile } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
 import { withForwardSlashes } from '../../model/paths.js';
 import { runnable } from '../../model/runnable.js';
+import { keepOutOfGit } from '../../record/keep-out-of-git.js';
 import { makeFolder } from '../../record/make-folder.js';
 import { messageOf } from '../../record/record-error.js';
 import type { Assessment } from '../../report/assessment.js';
@@ -9,6 +10,7 @@ import type { ReportAdditions, ReportContext } from '../../report/reporter.js';
 import { OutputError } from '../../run/exit-codes.js';
 import { type Io, reportStyle } from '../process/io.js';
 import { checkAllureFolder } from './allure-folder.js';
+import { freeReportPath } from './free-report-path.js';
 import { assessmentForGithub } from './job-summary.js';
 import { fileOf, type Output, type Outputs } from './outputs.js';
 import { replaceFile } from './replace-file.js';
@@ -44,15 +46,18 @@ async function assessmentIn(output: Output, assessment: Assessment, io: Io): Pro
   return isForGithub ? assessmentForGithub(assessment) : assessment;
 }
 
+/** @returns the path that the report got */
 export async function writeReport(
-  { reporter, option }: Output,
-  file: string,
+  { reporter, option, signature }: Output,
+  wantedFile: string,
   text: string,
   io: Io,
   onFailure: OnReportLost,
-): Promise<void> {
+): Promise<string> {
+  const file = signature === undefined ? wantedFile : freeReportPath(wantedFile, signature, io);
   try {
     makeFolder(dirname(file));
+    keepOutOfGit(file, io.cwd);
     const write = isJobSummary(file, io) ? appendFile : replaceFile;
     await write(file, runnable(text));
   } catch (cause) {
@@ -60,22 +65,26 @@ export async function writeReport(
     const message = `Failed to write the ${reporter.title} ${withForwardSlashes(file)}: ${why}. Please name a file that can be written (${option}).`;
     onFailure(new OutputError(message, { cause }), file);
   }
+  return file;
 }
 
+/** @returns the outputs, with the paths that the reports got */
 export async function writeFiles(
-  { reports }: Outputs,
+  outputs: Outputs,
   assessment: Assessment,
   context: Pick<ReportContext, 'all'> & ReportAdditions,
   io: Io,
   onFailure = throwError,
-): Promise<void> {
+): Promise<Outputs> {
   const fullContext = { color: false, folderInRepository: folderInRepository(io), ...context };
-  for (const output of reports) {
+  const reports = [...outputs.reports];
+  for (const [index, output] of reports.entries()) {
     const file = fileOf(output);
     if (file === undefined) continue;
     const text = await output.reporter.render(await assessmentIn(output, assessment, io), fullContext);
-    await writeReport(output, file, text, io, onFailure);
+    reports[index] = { ...output, to: { file: await writeReport(output, file, text, io, onFailure) } };
   }
+  return { ...outputs, reports };
 }
 
 export async function printReports(

@@ -26,7 +26,7 @@ import { findingSection, withoutEarlierChanges, withoutUnsentSpecs } from './fin
 import type { Markup } from './markup.js';
 import { EMPTY_MARKUP } from './markup.js';
 import { specsSection } from './specs.js';
-import { STYLE } from './style.js';
+import { PAGE_SIGNATURE, STYLE } from './style.js';
 import { timelinePicture } from './timeline.js';
 
 function gridTable(view: RunView, document: Document): Markup {
@@ -112,5 +112,6 @@ export const htmlReporter = {
   id: 'html',
   title: 'HTML report',
   writesTo: { file: 'reports/report.html' },
+  signature: PAGE_SIGNATURE,
   render: ({ view, document, causes }, { all, sections = [] }) => renderPage({ view, document, causes }, all, sections),
 } satisfies Reporter;

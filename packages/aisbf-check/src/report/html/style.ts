@@ -32,3 +32,6 @@ table:not(.grid) { width: 100%; overflow-wrap: anywhere } table:not(.grid) tr { 
 table:not(.grid) :is(th, td) { border: 0; max-width: 100% } table:not(.grid) tbody th { width: 100%; font-weight: 600 } table:not(.grid) thead tr { background: var(--soft); font-size: .8rem }
 }
 `;
+
+/** Matches the beginning of each page that has this style. */
+export const PAGE_SIGNATURE = /<\/title><style>\s*:root \{ color-scheme: light dark; --back: /;

@@ -1,6 +1,6 @@
-import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { shellQuote } from 'aisbf-check/commands';
+import { writeNewFile } from './output-folder.js';
 
 /** The name `vitest.config` could overwrite the user's own file, or match a pattern of their `projects`. */
 const configOf = (test: string): string => test.replace(/\.test\.ts$/, '.config.mjs');
@@ -19,6 +19,6 @@ export async function writeTest(test: string, source: string): Promise<void> {
   const config = `// Runs ${name} alone, without the projects, include and setup files of your own Vitest configuration.
 export default { test: { dir: import.meta.dirname, include: ['${name}'] } };
 `;
-  await writeFile(test, withoutDirectives(source));
-  await writeFile(configOf(test), config);
+  await writeNewFile(test, withoutDirectives(source));
+  await writeNewFile(configOf(test), config);
 }

@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import process from 'node:process';
 import type { Finding } from 'aisbf-check';
@@ -11,6 +11,7 @@ import type { ApplicationRun } from './application/run-application.js';
 import { howWellKnown, similarFaults, trialName } from './cause-text.js';
 import { installedVersion, LAB_FILE, type LabFile } from './lab-file.js';
 import { stringifyWithReferences } from './large-bodies.js';
+import { writeNewFile } from './output-folder.js';
 import { isSteadyPattern } from './recorded-findings.js';
 import { describeMatch } from './result-text.js';
 import type { SearchOptions } from './search.js';
@@ -159,9 +160,9 @@ export async function writeReproduction(folder: string, reproduction: Reproducti
   const texts = trial.replays ? REPLAY_TEXTS : similarFaults(trial).length > 0 ? { ...REPLAY_TEXTS, title: SIMILAR_TITLE } : first;
   await mkdir(folder, { recursive: true });
   const ofApplication = testsOfApplication(reproduction);
-  for (const { name, text } of ofApplication.files) await writeFile(join(folder, name), text);
-  await writeFile(join(folder, LAB_FILE), `${stringifyWithReferences(labFileOf(reproduction), ofApplication.files)}\n`);
+  for (const { name, text } of ofApplication.files) await writeNewFile(join(folder, name), text);
+  await writeNewFile(join(folder, LAB_FILE), `${stringifyWithReferences(labFileOf(reproduction), ofApplication.files)}\n`);
   await writeTest(join(folder, 'repro.test.ts'), renderTest(texts.title, reproduction, ofApplication));
-  await writeFile(join(folder, 'compose.yaml'), renderCompose(folder, projectFolder(process.cwd())));
-  await writeFile(join(folder, 'README.md'), renderReadme(texts, reproduction));
+  await writeNewFile(join(folder, 'compose.yaml'), renderCompose(folder, projectFolder(process.cwd())));
+  await writeNewFile(join(folder, 'README.md'), renderReadme(texts, reproduction));
 }

@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { shortPath } from 'aisbf-check/commands';
@@ -6,6 +6,7 @@ import { omit } from 'es-toolkit';
 import type { EngineName } from '../../../model/lab-options.js';
 import { parseEntry } from '../../../team-files/aisbf-config/with-config.js';
 import { installedVersion } from '../lab-file.js';
+import { writeNewFile } from '../output-folder.js';
 import { testEngine } from '../test-engine.js';
 import { writeTest } from '../test-file.js';
 import { sourceOf } from '../write-reproduction.js';
@@ -87,8 +88,8 @@ export async function writeRegressionTest(folder: string, test: RegressionTest):
   const file = join(folder, 'regression.test.ts');
   await mkdir(folder, { recursive: true });
   await writeTest(file, renderTest(test));
-  for (const [name, text] of specs.length === 0 ? [] : specFiles(specs)) await writeFile(join(folder, name), text);
+  for (const [name, text] of specs.length === 0 ? [] : specFiles(specs)) await writeNewFile(join(folder, name), text);
   const data = { toolVersion: installedVersion(), ...recorded, spec: omit(recorded.spec, ['specs']) };
-  await writeFile(join(folder, DATA_FILE), `${JSON.stringify(data, null, 2)}\n`);
+  await writeNewFile(join(folder, DATA_FILE), `${JSON.stringify(data, null, 2)}\n`);
   return file;
 }
