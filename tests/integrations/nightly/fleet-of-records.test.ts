@@ -24,6 +24,7 @@ it('reports a release bug in 12 of 50 clusters once, with their names', async ()
   const { exitCode, stdout } = await workspace.run('fleet', '--from', 'records');
   expect(exitCode).toBe(1);
   expect(stdout.split('\n').filter((line) => / (?:FAIL|PASS) /.test(line))).toHaveLength(50);
+  expect(stdout).toMatch(/ shop-1 +FAIL .* \d{4}-\d\d-\d\d /);
   const [first, second] = stdout.split(/^#\d {2}/m).slice(1);
   const twelve = numbers.slice(0, 12).map((at) => `shop-${at}`);
   expect(first?.replaceAll(/\s+/g, ' ')).toMatch(/^CRITICAL No node uses the shared database /);

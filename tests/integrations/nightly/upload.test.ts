@@ -70,6 +70,6 @@ it('fleet evaluates the records in the bucket, with labels for clusters that hav
   const { exitCode, stdout } = await workspace.runWith(server.env, 'fleet', 'fleet.yaml', '--from', `s3://${BUCKET}/nights`);
   expect({ exitCode, stdout }).toMatchObject({
     exitCode: 2,
-    stdout: expect.stringMatching(/\n +other +NOT RUN +us +the folder has no run record of it\n +tiny +PASS +eu\n/),
+    stdout: expect.stringMatching(/\n +other +NOT RUN +us +the folder has no run record of it\n +tiny +PASS +eu +\d{4}-\d\d-\d\d\n/),
   });
 });

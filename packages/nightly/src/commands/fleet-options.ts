@@ -5,7 +5,8 @@ export const FLEET_REPORT_FORMATS = ['html', 'json'] as const;
 
 export interface FleetReport {
   readonly format: (typeof FLEET_REPORT_FORMATS)[number];
-  readonly file: string;
+  /** Undefined if the user has named none. */
+  readonly file: string | undefined;
 }
 
 export interface FleetOptions extends UploadOptions {

@@ -16,7 +16,7 @@ export function fleetCommand({ Command, InvalidArgumentError, Option, io }: Comm
   const parseReports = (text: string, earlierReports: readonly FleetReport[] = []): readonly FleetReport[] => [
     ...earlierReports,
     ...list(text).map((item): FleetReport => {
-      const [name, file = `reports/fleet.${name}`] = item.split('=');
+      const [name, file] = item.split('=');
       const format = FLEET_REPORT_FORMATS.find((one) => one === name);
       if (format === undefined)
         throw new InvalidArgumentError(`There is no format '${name}'; choose from ${FLEET_REPORT_FORMATS.join(', ')}.`);

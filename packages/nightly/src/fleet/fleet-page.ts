@@ -36,7 +36,7 @@ function causeSection(cause: FleetCause, index: number): Markup {
 }
 
 function clusterTable(clusters: readonly ClusterRow[]): Markup {
-  const { columns } = splitLabels(clusters);
+  const { columns } = splitLabels(clusters, { showsDates: true });
   const rows = clusters.map((row) => {
     const { cluster, verdict, causes, reason, record } = row;
     const links = causes.map((index) => html`<a href="#cause-${index + 1}">#${index + 1}</a> `);

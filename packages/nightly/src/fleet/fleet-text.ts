@@ -25,21 +25,29 @@ const DATE_LABEL = 'run of';
 export const shownLabels = ({ labels, at }: ClusterRow): ClusterRow['labels'] =>
   at === null ? labels : { ...labels, [DATE_LABEL]: at.slice(0, ISO_DATE_LENGTH) };
 
+interface TableOptions {
+  /** Shows the dates of the runs even if they are all equal. */
+  readonly showsDates?: boolean;
+}
+
 /**
  * Splits the labels into two groups. A label whose value differs between clusters becomes a table column; `columns` has its name.
  * A label with only one value is in `common`, as text such as `region eu`. The date of the run is never in `common`.
  */
-export function splitLabels(clusters: readonly ClusterRow[]): { readonly columns: readonly string[]; readonly common: readonly string[] } {
+export function splitLabels(
+  clusters: readonly ClusterRow[],
+  { showsDates }: TableOptions,
+): { readonly columns: readonly string[]; readonly common: readonly string[] } {
   const labelsOfClusters = clusters.map(shownLabels);
   const names = [...new Set(labelsOfClusters.flatMap((labels) => Object.keys(labels)))];
   const valuesOf = (name: string): ReadonlySet<string> => new Set(labelsOfClusters.flatMap((labels) => labels[name] ?? []));
-  const columns = names.filter((name) => valuesOf(name).size > 1);
+  const columns = names.filter((name) => valuesOf(name).size > 1 || (showsDates && name === DATE_LABEL));
   const commonNames = names.filter((name) => name !== DATE_LABEL && !columns.includes(name));
   return { columns, common: commonNames.map((name) => `${name} ${[...valuesOf(name)][0]}`) };
 }
 
-function tableOf({ clusters }: FleetDocument): string {
-  const { columns, common } = splitLabels(clusters);
+function tableOf({ clusters }: FleetDocument, options: TableOptions): string {
+  const { columns, common } = splitLabels(clusters, options);
   const rows = clusters.map((row) => [
     row.cluster,
     RESULT_WORDS[row.verdict],
@@ -103,7 +111,7 @@ export function fleetHeadline({ verdict, clusters, causes }: FleetDocument): str
 }
 
 /** Formats the terminal report: a line for each cluster, each cause once, and the summary last, where it stays visible. It ends with a newline. */
-export function fleetText(document: FleetDocument, style: Style, width: number): string {
+export function fleetText(document: FleetDocument, style: Style, width: number, options: TableOptions = {}): string {
   const causes = document.causes.map((cause, index) => causeText(cause, index, style, width));
-  return terminalText(`${[tableOf(document), ...causes, fleetHeadline(document)].join('\n\n')}\n`);
+  return terminalText(`${[tableOf(document, options), ...causes, fleetHeadline(document)].join('\n\n')}\n`);
 }

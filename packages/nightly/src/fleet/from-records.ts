@@ -1,9 +1,14 @@
-import { resolve } from 'node:path';
+import { mkdir } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 import { assess } from 'aisbf-check';
-import { type Io, messageOf, shortPath, UsageError } from 'aisbf-check/commands';
-import { checksHere, readNamedRecord } from 'aisbf-check/runs';
+import { type Io, keepOutOfGit, messageOf, RECORDS_FOLDER, shortPath, UsageError } from 'aisbf-check/commands';
+import { causeAndAdvice, checksHere, readNamedRecord } from 'aisbf-check/runs';
+import { uniq } from 'es-toolkit';
 import { summariseRun } from '../history/run-summary.js';
+import { openBucket } from '../storage/s3-bucket.js';
+import { parseS3Location } from '../storage/s3-location.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
+import { downloadLatestRuns } from './download-runs.js';
 import { latestRun, type StoredRun, storedRunsIn } from './latest-records.js';
 import type { FleetMember } from './load-fleet.js';
 
@@ -16,7 +21,7 @@ async function outcomeOf(
   io: Io,
 ): Promise<ClusterOutcome> {
   try {
-    const latest = await latestRun(runs, addresses);
+    const latest = await latestRun(runs, name, addresses);
     if (latest === undefined) return { cluster: name, labels, failure: 'the folder has no run record of it' };
     const runRecord = await readNamedRecord(latest.path, io.cwd);
     const checks = await checksHere(file, io);
@@ -33,26 +38,42 @@ async function outcomeOf(
   }
 }
 
-/** @throws {UsageError} if the folder is unreadable or there is no cluster */
+/** Records from a bucket are downloaded to this folder, so that other commands can read them later. */
+const DOWNLOADS_FOLDER = join(RECORDS_FOLDER, 'from-s3');
+
+/** @throws {UsageError} if the folder or bucket is unreadable */
+async function runsFrom(from: string, members: readonly ClusterToEvaluate[] | undefined, io: Io): Promise<readonly StoredRun[]> {
+  const location = parseS3Location(from);
+  if (location === undefined)
+    return storedRunsIn(resolve(io.cwd, from)).catch((cause: unknown) => {
+      throw new UsageError(`Failed to read the run records in ${from}: ${messageOf(cause)}. Please name a folder that has some.`, {
+        cause,
+      });
+    });
+  using bucket = await openBucket(location, 'fleet --from', io.env);
+  const folder = resolve(io.cwd, DOWNLOADS_FOLDER, location.bucket, location.prefix);
+  try {
+    await mkdir(folder, { recursive: true });
+    keepOutOfGit(DOWNLOADS_FOLDER, io.cwd);
+    return await downloadLatestRuns(bucket, folder, members);
+  } catch (cause) {
+    throw new UsageError(`Failed to read ${from}: ${causeAndAdvice(cause, 'check the bucket and the AWS variables')}.`, { cause });
+  }
+}
+
+/** @throws {UsageError} if the folder or bucket is unreadable, or there is no cluster */
 export async function evaluateLatestRecords(
-  folder: string,
+  from: string,
   members: readonly ClusterToEvaluate[] | undefined,
   failOn: 'error' | 'warning',
   io: Io,
 ): Promise<readonly ClusterOutcome[]> {
-  const runsByCluster = await storedRunsIn(resolve(io.cwd, folder)).catch((cause: unknown) => {
-    throw new UsageError(`Failed to read the run records in ${folder}: ${messageOf(cause)}. Please name a folder that has some.`, {
-      cause,
-    });
-  });
-  const recordedClusters = Object.keys(runsByCluster)
-    .toSorted()
-    .map((name) => ({ name, labels: {} }));
-  const clusters = members ?? recordedClusters;
+  const runs = await runsFrom(from, members, io);
+  const clusters = members ?? uniq(runs.map(({ name }) => name)).map((name) => ({ name, labels: {} }));
   if (clusters.length === 0)
-    throw new UsageError(`Failed to read the run records in ${folder}: there is none. Please name a folder that has some.`);
+    throw new UsageError(`Failed to read the run records in ${from}: there is none. Please name a folder that has some.`);
   const outcomes: ClusterOutcome[] = [];
   // Records are evaluated one at a time, because each takes a lot of memory.
-  for (const member of clusters) outcomes.push(await outcomeOf(member, runsByCluster[member.name] ?? [], failOn, io));
+  for (const member of clusters) outcomes.push(await outcomeOf(member, runs, failOn, io));
   return outcomes;
 }

@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readRecord } from 'aisbf-check';
 import { addressesOf, readStart } from 'aisbf-check/runs';
-import { groupBy, orderBy } from 'es-toolkit';
+import { compact, orderBy } from 'es-toolkit';
 import { areAllAddressesLocal } from '../history/is-local.js';
 
 export interface StoredRun {
@@ -15,30 +15,33 @@ export interface StoredRun {
   readonly isReplay: boolean;
   /** True if the run was split into parts (shards), and the record holds either one shard or all of them merged. */
   readonly isOfShards: boolean;
+  readonly isOfLab: boolean;
 }
 
-/** Returns a folder's run records by cluster name, latest first. It reads only their first lines, because a folder may hold a year of runs. */
-export async function storedRunsIn(folder: string): Promise<Readonly<Record<string, readonly StoredRun[]>>> {
-  const runs: StoredRun[] = [];
-  for (const file of (await readdir(folder)).filter((one) => one.endsWith('.ndjson'))) {
-    const path = join(folder, file);
-    const start = await readStart(path);
-    if (start === undefined) continue;
-    const { at, cluster, selection, replayOf, shard } = start;
-    runs.push({
-      path,
-      at,
-      name: cluster.name,
-      addresses: addressesOf(cluster),
-      isNarrowed: selection !== undefined || start.quick === true,
-      isReplay: replayOf !== undefined,
-      isOfShards: shard !== undefined,
-    });
-  }
-  return groupBy(orderBy(runs, ['at'], ['desc']), ({ name }) => name);
+/** It reads only the first line, because a folder may hold a year of runs. Returns undefined if the file is not a run record. */
+export async function storedRunAt(path: string): Promise<StoredRun | undefined> {
+  const start = await readStart(path);
+  if (start === undefined) return undefined;
+  const { at, cluster, selection, replayOf, shard } = start;
+  return {
+    path,
+    at,
+    name: cluster.name,
+    addresses: addressesOf(cluster),
+    isNarrowed: selection !== undefined || start.quick === true,
+    isReplay: replayOf !== undefined,
+    isOfShards: shard !== undefined,
+    isOfLab: cluster.lab !== undefined,
+  };
 }
 
-const overlap = (left: readonly string[], right: readonly string[]): boolean => left.some((address) => right.includes(address));
+export async function storedRunsIn(folder: string): Promise<readonly StoredRun[]> {
+  const runs: (StoredRun | undefined)[] = [];
+  for (const file of (await readdir(folder)).filter((one) => one.endsWith('.ndjson'))) runs.push(await storedRunAt(join(folder, file)));
+  return compact(runs);
+}
+
+export const overlap = (left: readonly string[], right: readonly string[]): boolean => left.some((address) => right.includes(address));
 
 /** Different clusters may have the same name. Given all runs under one name, latest first, this returns the runs of the intended cluster. */
 function runsOfCluster(runs: readonly StoredRun[], addresses: readonly string[]): readonly StoredRun[] {
@@ -52,18 +55,23 @@ function runsOfCluster(runs: readonly StoredRun[], addresses: readonly string[])
   return runs.filter((run) => overlap(run.addresses, oldestAddresses));
 }
 
+/** Whether a run has tested the whole cluster. */
+export async function isFullRun({ path, isNarrowed, isReplay, isOfShards }: StoredRun): Promise<boolean> {
+  return !isNarrowed && !isReplay && (!isOfShards || (await readRecord(path)).merged !== undefined);
+}
+
 /**
  * Returns a cluster's latest unfiltered run, or else its latest filtered run or shard. Replays are ignored.
  *
- * @param runs the runs of all clusters with its name, latest first
  * @param addresses the cluster's addresses; empty if they are unknown
  */
-export async function latestRun(runs: readonly StoredRun[], addresses: readonly string[]): Promise<StoredRun | undefined> {
-  const candidates = runsOfCluster(runs, addresses).filter(({ isReplay }) => !isReplay);
-  for (const run of candidates) {
-    if (run.isNarrowed) continue;
-    const isSingleShard = run.isOfShards && (await readRecord(run.path)).merged === undefined;
-    if (!isSingleShard) return run;
-  }
+export async function latestRun(runs: readonly StoredRun[], name: string, addresses: readonly string[]): Promise<StoredRun | undefined> {
+  const latestFirst = orderBy(
+    runs.filter((run) => run.name === name),
+    ['at'],
+    ['desc'],
+  );
+  const candidates = runsOfCluster(latestFirst, addresses).filter(({ isReplay }) => !isReplay);
+  for (const run of candidates) if (await isFullRun(run)) return run;
   return candidates[0];
 }
