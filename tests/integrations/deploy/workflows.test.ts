@@ -50,7 +50,7 @@ test('no input is interpolated into a script', () => {
 });
 
 const reusableWorkflowSchema = z.object({
-  on: z.object({ workflow_call: z.object({ inputs: z.record(z.string(), z.object({ default: z.string() })) }) }),
+  on: z.object({ workflow_call: z.object({ inputs: z.record(z.string(), z.object({ default: z.coerce.string() })) }) }),
   jobs: z.object({ check: z.object({ steps: z.array(z.object({ id: z.string().optional(), with: z.record(z.string(), z.unknown()) })) }) }),
 });
 

@@ -12,7 +12,7 @@ const read = (file: string): unknown => parse(readFileSync(join(root, file), 'ut
 const workflow = z.object({
   on: z.object({
     workflow_call: z.object({
-      inputs: z.record(z.string(), z.object({ default: z.string() })),
+      inputs: z.record(z.string(), z.object({ default: z.coerce.string() })),
       secrets: z.record(z.string(), z.unknown()),
     }),
   }),
@@ -36,6 +36,7 @@ test('gate.yml passes its inputs and secrets to the action that it checks out', 
   expect(Object.fromEntries(Object.entries(inputs).map(([name, input]) => [name, input.default]))).toEqual({
     cluster: 'aisbf-check.yaml',
     allow: '',
+    'upload-if-public': 'false',
   });
   const folder = jobs.gate.steps.find(({ with: { path } }) => path !== undefined)?.with['path'];
   const step = jobs.gate.steps.find(({ uses }) => uses?.startsWith(`./${folder}/`));
