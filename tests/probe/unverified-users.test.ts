@@ -60,22 +60,24 @@ const narrow = { url: `\${NARROW}` };
 const noLogin = (words: string) => ({ hasLoggedIn: false, warns: true, exitCode: 2, reasons: [expect.stringContaining(words)] });
 const PASSED = { hasLoggedIn: true, warns: false, exitCode: 0 };
 
-it.for([{ allow: [] }, { allow: ['mutates'] }])('an unverified account of 2 days gets no login with $allow', async ({ allow }) => {
+it.for([{ allow: [] }, { allow: ['mutates', 'harm'] }])('an unverified account of 2 days gets no login with $allow', async ({ allow }) => {
   await addUser('desk', 48, false);
   expect(await run({ mysql, allow })).toEqual(noLogin('unverified user desk'));
 });
 
-it("somebody else's stale sign-up does not stop a login", async () => {
+it("somebody else's stale sign-up stops a login, unless harm is allowed", async () => {
   await addUser('desk', 48, true);
   await addUser('passer-by', 15 * 24, false);
-  expect(await run({ mysql })).toMatchObject(PASSED);
+  const skipped = await run({ mysql, allow: ['mutates'] }, ['dashboard-session', 'specs', 'node-models']);
+  expect(skipped).toMatchObject({ hasLoggedIn: false, exitCode: 0, notTested: expect.stringMatching(/users holds 1.*--allow harm/) });
+  expect(await run({ mysql, allow: ['harm'] })).toMatchObject(PASSED);
 });
 
 it('no account logs in while AISBF would delete the stale sign-up of another declared user', async () => {
   await addUser('desk', 48, true);
   await addUser('customer', 15 * 24, false);
   const customer = { id: 'customer', kind: 'user', username: 'customer', token: `\${AISBF_TOKEN_ALICE}` };
-  expect(await run({ mysql, identities: [DESK, customer] })).toEqual(noLogin('the cluster file declares 1'));
+  expect(await run({ mysql, identities: [DESK, customer], allow: ['harm'] })).toEqual(noLogin('the cluster file declares 1'));
 });
 
 it('a skipped login is a warning, unless a spec or a required check needs it', async () => {
@@ -103,14 +105,14 @@ it.for([
 it.for([
   ['declare mysql', {}],
   ['grant mysql.url SELECT (email_verified', { mysql: narrow }],
-] as const)('if MySQL cannot tell, a login needs mutates, or: %s', async ([remedy, keys]) => {
+] as const)('if MySQL cannot tell, a login needs harm, or: %s', async ([remedy, keys]) => {
   await addUser('desk', 48, true);
-  expect(await run(keys)).toEqual({ ...noLogin(remedy), notTested: expect.stringContaining(remedy) });
+  expect(await run({ ...keys, allow: ['mutates'] })).toEqual({ ...noLogin(remedy), notTested: expect.stringContaining(remedy) });
   expect(await run(keys, ['dashboard-session', 'specs', 'node-models'])).toMatchObject({ hasLoggedIn: false, exitCode: 0 });
-  expect(await run({ ...keys, allow: ['mutates'] })).toMatchObject(PASSED);
+  expect(await run({ ...keys, allow: ['harm'] })).toMatchObject(PASSED);
 });
 
-it('the admin account of aisbf.json logs in without the grant on email_verified', async () => {
+it('the admin account of aisbf.json needs the grant too, because its login deletes sign-ups', async () => {
   const [admin] = parse(lab.clusterFile).identities.filter(({ kind }: { kind: string }) => kind === 'dashboard');
-  expect(await run({ mysql: narrow, identities: [{ ...admin, id: 'desk' }] })).toMatchObject(PASSED);
+  expect(await run({ mysql: narrow, identities: [{ ...admin, id: 'desk' }] })).toMatchObject(noLogin('grant mysql.url'));
 });

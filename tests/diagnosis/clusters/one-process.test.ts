@@ -25,7 +25,7 @@ const portOf = (url: string): number => Number(new URL(url).port);
 it.each([
   ['a user token', 'read only', USER, ''],
   ['a global token', 'read only', GLOBAL, ''],
-  ['a global token', 'with failed logins', GLOBAL, 'allow: [mutates]'],
+  ['a global token', 'with failed logins', GLOBAL, 'allow: [mutates, harm]'],
 ])('detects one node declared by address, by name and through a proxy with %s (%s), and excludes the other node', async (...given) => {
   const [, , identity, allow] = given;
   const [one = '', two = ''] = lab.nodes.map(({ url }) => url);

@@ -34,7 +34,10 @@ const PAGES: Readonly<Record<string, object>> = {
 };
 
 function healthyOutcome(request: ProbeRequest): Outcome {
-  if (request.kind === 'sql') return { kind: 'answered', answer: { kind: 'sql', rows: [] } };
+  if (request.kind === 'sql') {
+    const rows = request.sql.includes('email_verified = 0') ? [{ own: 0, stale: 0, total: 0 }] : [];
+    return { kind: 'answered', answer: { kind: 'sql', rows } };
+  }
   if (request.kind !== 'http') return { kind: 'answered', answer: { kind: 'redis', keys: [], ttl: 5 } };
   if (request.path === '/dashboard/login') return answered(303, '', { headers: { location: '/dashboard' } });
   return request.chat === undefined ? answered(200, PAGES[request.path] ?? { status: 'ok' }) : chatAnswer('ok');
