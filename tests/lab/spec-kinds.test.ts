@@ -69,11 +69,9 @@ function withWrongRotations(setup: NodeSetup): NodeSetup {
 
 // The tests run in this order, and each leaves the lab as the next one needs it. AISBF_CHECK_REAL=1 runs them on released nodes.
 describe('one spec of each kind', () => {
-  test('passes in a healthy lab, with one remark on the token and the path with which embeddings are passed on', async () => {
+  test('passes in a healthy lab, with one remark on the path with which embeddings are passed on', async () => {
     const { results, document } = await runSpecs();
-    expect(document.remarks?.filter((remark) => /embeddings, AISBF \S+ sends the caller's token.* at \/v1\/v1$/.test(remark))).toHaveLength(
-      1,
-    );
+    expect(document.remarks?.filter((remark) => /embeddings, AISBF \S+ appends .* at \/v1\/v1$/.test(remark))).toHaveLength(1);
     expect(new Set(results.map(({ spec }) => spec)).size).toBe(14);
     expect(healthyDifferences(results)).toEqual([]);
   });

@@ -64,6 +64,7 @@ const OPTIONS: Rows = {
   passes: [`${GET}, passes: §`, '1 of 2', '3 of 2'],
   survives: [`${GET}, survives: §`, '[node]', '[flood]'],
   mayFreezeConfig: ['as: alice, request: GET /api/u/alice/models, mayFreezeConfig: §', 'true', 'false'],
+  mayForwardToken: ['as: ops, request: "GET /api/v1/files?provider=alpha", mayForwardToken: §', 'true', 'false'],
 };
 
 const SPEC: Rows = {

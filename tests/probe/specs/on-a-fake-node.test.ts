@@ -66,6 +66,9 @@ test('an error that the spec means gives no warning', async () => {
 });
 
 test('an unknown token that also fails a test gives one finding', async () => {
-  const { findings } = await run(`as: bob, ${ALICE}, expect: { status: 403 }`, 'as: bob, request: GET /api/u/bob/rotations');
+  const { findings } = await run(
+    `as: bob, ${ALICE}, expect: { status: 403 }`,
+    'as: bob, request: GET /api/u/bob/rotations, mayFreezeConfig: true',
+  );
   expect(findings).toMatchObject([{ severity: 'error' }]);
 });

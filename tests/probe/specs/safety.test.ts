@@ -109,7 +109,7 @@ test('a spec that expects an error of the provider waits for the other chats', a
 
 test('the endpoint that puts a provider into cooldown needs harm, and the path of a user does not', async () => {
   const specFile = `- { name: global, as: ops, request: POST /api/v1/embeddings, json: { model: alpha/e, input: a } }
-- { name: user, as: alice, request: POST /api/u/alice/embeddings, json: { model: alpha/e, input: a } }`;
+- { name: user, as: alice, mayForwardToken: true, request: POST /api/u/alice/embeddings, json: { model: alpha/e, input: a } }`;
   const { received, results, document } = await runSpecs(specFile, () => ({ json: { data: [] } }), { allow: ['spends'] });
   expect(new Set(received.map(({ url }) => url))).toEqual(new Set(['/api/u/alice/embeddings']));
   expect(results[0]?.reason).toContain('always returns 500');

@@ -37,7 +37,7 @@ const originals = [
   // Longer time limits keep the originals green on a busy machine, and polling would only delay the mutants.
   const relaxed = text.replaceAll(/(max\w+Ms): \d+/g, '$1: 60000').replaceAll(/^ +within: .*\n/gm, '');
   // The lab's test user has no model, and an empty list has no field to misspell or change.
-  const file = parse(relaxed.replace(/as: probe(\n +request: GET ).*\/models/, 'as: ops$1/api/v1/models'));
+  const file = parse(relaxed.replace(/as: probe(\n +request: GET ).*\/models(?=\n +expect: \{ schema)/, 'as: ops$1/api/v1/models'));
   return Array.isArray(file) ? file : file.specs.map((spec: WrittenSpec) => ({ ...file.defaults, ...spec }));
 });
 

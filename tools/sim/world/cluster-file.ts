@@ -11,7 +11,7 @@ import { BALANCER_PORT } from './world.js';
 const SPECS = [
   { name: 'the rotation answers', as: 'ops', chat: { model: 'rotation:chat', prompt: 'Say hello.' } },
   { name: 'beta streams', as: 'ops', chat: { model: 'beta/chat-model', prompt: 'Say hello.', stream: true } },
-  { name: 'alice lists her providers', as: 'alice', request: 'GET /api/u/alice/providers' },
+  { name: 'alice lists her providers', as: 'alice', request: 'GET /api/u/alice/providers', mayFreezeConfig: true },
   { name: 'nodes list the same models', as: 'ops', request: 'GET /api/v1/models', expect: { sameOnAllNodes: 'sort(data[].id)' } },
 ];
 

@@ -25,6 +25,12 @@ export function isLoopback(hostname: string): boolean {
   return isIP(host) !== 0 && (host === '::1' || isWithin(host, '127.0.0.0/8'));
 }
 
+/** Whether nobody on the network can read the traffic with this address. A run never reaches loopback through a proxy. */
+export function isProtectedAddress(url: string): boolean {
+  const { protocol, hostname } = new URL(url);
+  return protocol === 'https:' || isLoopback(hostname);
+}
+
 function parseEntry(text: string): { readonly host: string; readonly port?: string } {
   if (isIP(text) === 6) return { host: text };
   const [, host, port] = /^(.*):(\d+)$/.exec(text) ?? [];

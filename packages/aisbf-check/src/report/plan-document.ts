@@ -50,7 +50,5 @@ export interface PlanDocument {
     /** Whether the run can detect that a provider failed, even if the route fell back to another provider and returned 200. */
     readonly failoverShows: boolean;
   };
-  /** Present if the run asks nodes for their provider settings, which come with the API keys. */
-  readonly fetchesProviderKeys?: true;
   readonly problems: readonly string[];
 }

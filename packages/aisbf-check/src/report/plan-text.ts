@@ -17,9 +17,6 @@ const CASE_COUNT_WIDTH = 9;
 /** Aligns the wrapped lines of a problem with the text after `  ! `. */
 const PROBLEM_INDENT = 4;
 
-const PROVIDER_KEYS_LINE =
-  "The providers' API keys cross the network, because nodes return them with the settings that the run compares. The run stores no key. To skip that comparison, set compareProviderSettings: false.";
-
 const formatMoney = (amount: number): string => String(Number(amount.toFixed(6)));
 
 type PlannedCases = PlanDocument['cells'];
@@ -180,7 +177,6 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
       ...(document.proxy === undefined ? [] : [`proxy: ${proxyText(document.proxy)}`]),
       ...unknownProvidersLine(document),
       ...repeatsLine(document),
-      ...(document.fetchesProviderKeys ? [PROVIDER_KEYS_LINE] : []),
       ...rangeLine(document),
       ...(showsBound ? [BOUND_LINE] : []),
       ...(showAll ? [] : [ALL_LINE]),

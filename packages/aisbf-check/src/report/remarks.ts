@@ -56,8 +56,8 @@ export function remarksOnSlowProviders(view: RunView, findings: readonly Finding
     });
 }
 
-/** A node that passes on the caller's token responds as usual, so no test case can show it. */
-function remarkOnSentTokens({ ctx, record }: RunView): readonly string[] {
+/** A lab's providers accept the doubled path, so no test case there can show it. */
+function remarkOnDoubledPath({ ctx, record }: RunView): readonly string[] {
   if (!ctx.contract.quirks.has('proxy-sends-token')) return [];
   const paths = record.observations.flatMap(({ question }) => {
     const isInference = question.kind === 'http' && question.chat !== undefined && question.bearer.kind === 'identity';
@@ -67,7 +67,7 @@ function remarkOnSentTokens({ ctx, record }: RunView): readonly string[] {
   if (path === undefined) return [];
   const where = others.length === 0 ? path : `${path} and ${plural(others.length, 'other path')}`;
   return [
-    `on ${where}, AISBF ${ctx.contract.release} sends the caller's token in place of the key to a provider with api_key_required; use a token that the provider may see. It also appends /v1 to the provider's endpoint, so an endpoint that ends in /v1 is called at /v1/v1`,
+    `on ${where}, AISBF ${ctx.contract.release} appends /v1 to the provider's endpoint, so an endpoint that ends in /v1 is called at /v1/v1`,
   ];
 }
 
@@ -76,7 +76,7 @@ export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[
   ...remarksOnCooldowns(view, diagnosis.findings),
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
   ...remarksOnSlowProviders(view, diagnosis.findings),
-  ...remarkOnSentTokens(view),
+  ...remarkOnDoubledPath(view),
   ...remarkOnSpelling(view),
   ...remarkOnBypassedCache(view),
   ...remarkOnUntestedMembers(view),

@@ -18,6 +18,7 @@ import { isStoreAction } from './send/store-request.js';
 import type { SpecTest } from './step-call.js';
 import { stepTargets } from './targets.js';
 import { isSingleStepReadSpec } from './test-run.js';
+import { maxCostOfTokenGuard } from './token-forwarding.js';
 
 /** A chat may be sent twice, under 2 route names: as a global route, and as the user's own route. */
 const MAX_ROUTE_NAMES = 2;
@@ -105,6 +106,7 @@ export function maxCostParts(test: SpecTest): readonly CostPart[] {
   return [
     ...steps.flatMap((step, index) => maxCostOfStep(test, step, index)),
     costOfReads(reloadsAndLogins),
+    ...maxCostOfTokenGuard(test),
     ...accounts.flatMap((account) => (account === undefined ? [] : costOfReads(LOGIN_SAFETY_READS, `safe login of ${account.id}`))),
   ];
 }

@@ -44,7 +44,7 @@ it.each(['steps', 'cleanup'])('a write under %s runs in production only if the c
 });
 
 it('any user may read and chat in production', () => {
-  expect(reasonFor({ steps: [READ, CHAT] }, { environment: 'production' }, 'root1')).toBeUndefined();
+  expect(reasonFor({ steps: [READ, CHAT], mayFreezeConfig: true }, { environment: 'production' }, 'root1')).toBeUndefined();
 });
 
 it.each<[string, Partial<Cluster>]>([
@@ -57,7 +57,7 @@ it.each<[string, Partial<Cluster>]>([
 });
 
 it('the test user may write in the dashboard, while another user reads', () => {
-  expect(reasonFor({ steps: [READ, { ...WRITE, as: 'alice-desk' }] }, {}, 'root1')).toBeUndefined();
+  expect(reasonFor({ steps: [READ, { ...WRITE, as: 'alice-desk' }], mayFreezeConfig: true }, {}, 'root1')).toBeUndefined();
 });
 
 it('a consistency item freezes the configuration of a real user only if it says so', () => {

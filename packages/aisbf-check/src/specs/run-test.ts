@@ -89,6 +89,7 @@ interface Attempt {
 export function* runAttempt(test: SpecTest, attempt: number | string): Judging<Attempt> {
   const { spec } = test;
   const testRun = new TestRun(test, attempt);
+  yield* testRun.refuseUnsafeSteps();
   yield* testRun.logIn();
   const steps: StepResult[] = [];
   for (const step of spec.steps) {

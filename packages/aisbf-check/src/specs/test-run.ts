@@ -19,6 +19,7 @@ import { poll } from './poll.js';
 import { pathOf } from './send/http-request.js';
 import { dashboardAccountOf, logInAndReturnFailure } from './send/login.js';
 import { planReloadAfter, sendReload } from './send/reload.js';
+import { refuseUnsafeRequest } from './send/send-step.js';
 import type { SpecTest, StepCall } from './step-call.js';
 import { timeLimitsOf, timeoutOf } from './step-timeout.js';
 import { stepTargets } from './targets.js';
@@ -67,6 +68,13 @@ export class TestRun {
 
   get hasSent(): boolean {
     return this.#lastEndMs !== undefined;
+  }
+
+  /** A test that cannot finish sends nothing, because it would pay for chats in vain, or could not clean up. */
+  *refuseUnsafeSteps(): Judging<void> {
+    const { ctx, spec, origin } = this.#test;
+    for (const step of allStepsOf(spec).filter(({ action }) => action.kind === 'request'))
+      for (const to of stepTargets(ctx, step, origin)) yield* refuseUnsafeRequest(this.#call(step, to, 0, undefined));
   }
 
   /** Logs in before the first step. A later login would count against a step's deadline, and a cleanup after Ctrl-C could not log in. */

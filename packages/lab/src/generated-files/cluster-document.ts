@@ -13,6 +13,7 @@ export interface ClusterDocument {
   readonly contract: string;
   readonly release?: string;
   readonly authentication?: false;
+  readonly isLab: true;
   /** The load balancer. */
   readonly entry: {
     readonly url: string;
@@ -178,6 +179,7 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
     contract: spec.contract,
     ...(spec.contract === 'aisbf-0.99' ? { release: spec.release } : {}),
     ...omitUndefined({ authentication: spec.authentication }),
+    isLab: true,
     entry: {
       url: addresses.entry,
       ...omitUndefined({ upstreamHeader: addresses.upstreamHeader }),

@@ -63,7 +63,7 @@ export async function askForUser(
   );
   const acceptingNode = reachableNodes.find(({ url }) => url === firstAccepted.url);
   const role = proposeRole(userListing, acceptingNode);
-  dialog.say(userListing.problem === undefined ? 'good' : 'bad', userListing.problem ?? userLine(username, role, userListing.routes));
+  dialog.say(userListing.problem === undefined ? 'good' : 'bad', userListing.problem ?? userLine(username, role, userListing));
   const withRole = { ...answer, ...omitUndefined({ role }) };
   save(withRole);
   return { answer: withRole, listing: userListing };

@@ -118,7 +118,7 @@ async function readUserRoutes(context: Context, user: UserAnswer, url: string): 
   const node = nodes.find((candidate) => candidate.url === url);
   const role = proposeRole(listing, node);
   if (listing.problem !== undefined) report('bad', `routes of "${user.username}": ${listing.problem}`);
-  else report('good', userLine(user.username, role, listing.routes));
+  else report('good', userLine(user.username, role, listing));
   return { routes: listing.routes, emptyRoutes: listing.emptyRoutes ?? [], ...omitUndefined({ role }) };
 }
 

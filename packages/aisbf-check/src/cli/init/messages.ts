@@ -1,4 +1,4 @@
-import type { BalancerResponse, DiscoveredNode, TokenResult } from './discovery/observations.js';
+import type { BalancerResponse, DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
 import type { UpstreamProposal } from './propose-upstream.js';
 
 export const countWithNoun = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
@@ -18,9 +18,12 @@ export const NO_GLOBAL_TOKEN = 'The file has no global token, so a run cannot li
 
 export const quotedList = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(', ');
 
-export function userLine(username: string, role: string | undefined, routes: readonly string[]): string {
+export function userLine(username: string, role: string | undefined, { routes, lacksProviders }: UserListing): string {
   const ownRoutes = routes.length === 0 ? 'no route' : quotedList(routes);
-  return `user "${username}" has ${role === undefined ? 'an unknown role' : `the role ${role}`}, and owns ${ownRoutes}`;
+  const gap = lacksProviders
+    ? ". Its own providers were not read, because an administrator's listing would carry API keys over plain HTTP"
+    : '';
+  return `user "${username}" has ${role === undefined ? 'an unknown role' : `the role ${role}`}, and owns ${ownRoutes}${gap}`;
 }
 
 export function balancerProblem(responses: readonly BalancerResponse[]): string | undefined {

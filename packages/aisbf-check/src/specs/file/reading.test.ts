@@ -149,10 +149,7 @@ it.each([
   ['on: nodes, steps: [{ request: GET /, on: balancer }]', 'the first step runs where its spec does; keep only one of the two on keys'],
   ['on: nodes, steps: [{ request: GET /, on: same }, { sql: SELECT 1 }]', 'ok'],
   ['steps: [{ request: GET /, capture: { v: v } }, { request: "GET /{{v}}" }]', 'ok'],
-  [
-    'as: shop, request: GET /api/u/shop/rotations',
-    'warn: this listing freezes the configuration of shop on a released node; later changes stay invisible there until a reload. List as the dedicated test user, or add mayFreezeConfig: true to the spec',
-  ],
+  ['as: shop, request: GET /api/u/shop/rotations', 'ok'],
   ['as: shop, request: HEAD /api/u/shop/models', 'ok'],
   ['as: probe, request: GET /api/u/probe/models', 'ok'],
   ['request: POST /mcp, as: ops, body: "{}", effect: read', 'ok'],

@@ -107,7 +107,7 @@ function writtenStep(step: Step, failed: readonly Assertion[]): WrittenSpec {
 
 /** Turns the spec of a run record back into the keys of a spec file. */
 export function writtenSpec(spec: Spec, failed: readonly Assertion[] = []): WrittenSpec {
-  const { name, identities, on, steps, cleanup, severity, passes, mayFreezeConfig } = spec;
+  const { name, identities, on, steps, cleanup, severity, passes, mayFreezeConfig, mayForwardToken } = spec;
   const callsNodes = [...steps, ...cleanup].some(({ action }) => action.kind === 'chat' || action.kind === 'request');
   return omitUndefined({
     name,
@@ -116,6 +116,7 @@ export function writtenSpec(spec: Spec, failed: readonly Assertion[] = []): Writ
     severity: severity === 'error' ? undefined : severity,
     passes: passes && `${passes.needed} of ${passes.attempts}`,
     mayFreezeConfig,
+    mayForwardToken,
     steps: steps.map((step) => writtenStep(step, failed)),
     cleanup: cleanup.length === 0 ? undefined : cleanup.map((step) => writtenStep(step, failed)),
   });

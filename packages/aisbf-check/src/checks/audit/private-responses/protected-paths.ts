@@ -2,6 +2,7 @@ import type { Identity } from '../../../cluster-file/cluster.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { globalIdentities, userIdentities } from '../../../engine/nodes.js';
 import { asIdentity, asNobody, getRequest } from '../../../engine/probes/http.js';
+import { mayFetchProviderKeys } from '../../../engine/provider-keys.js';
 import { saltedSeed } from '../../../model/cache-marker.js';
 import { digest } from '../../../model/key.js';
 import type { Bearer, HttpRequest } from '../../../model/probe-request.js';
@@ -23,14 +24,17 @@ function protectedPath(path: string, owner: Identity, otherIdentity: Identity | 
  * Listings are used because they return 200, which caches store. The listings of real users are never read: after such a read, a node
  * ignores changes to that user's configuration until it restarts.
  */
-export function protectedPaths({ cluster, contract }: CheckContext): readonly ProtectedPath[] {
+export function protectedPaths(ctx: CheckContext): readonly ProtectedPath[] {
+  const { cluster, contract } = ctx;
   const [globalIdentity] = globalIdentities(cluster);
   const users = userIdentities(cluster);
   const testUser = users.find(({ harness }) => harness === true);
   const paths: ProtectedPath[] = [];
   if (globalIdentity !== undefined) paths.push(protectedPath(contract.endpoints.rotations.path, globalIdentity, users[0]));
+  // The providers of an administrator come with API keys.
+  const listing = mayFetchProviderKeys(ctx, cluster.entry?.url) ? 'providers' : 'autoselects';
   if (testUser?.username !== undefined)
-    paths.push(protectedPath(`/api/u/${encodeURIComponent(testUser.username)}/providers`, testUser, globalIdentity));
+    paths.push(protectedPath(`/api/u/${encodeURIComponent(testUser.username)}/${listing}`, testUser, globalIdentity));
   return paths;
 }
 

@@ -1,24 +1,16 @@
 import { mapKeys, mapValues, uniq } from 'es-toolkit';
 import { acceptLine } from '../../../cluster-file/acceptances.js';
-import { PROVIDER_SETTINGS_CALL, type ProviderSettings, providerSettingsIn, type Settings } from '../../../contracts/provider-settings.js';
-import { providersSchema } from '../../../contracts/schemas.js';
+import { PROVIDER_SETTINGS_CALL, type ProviderSettings, type Settings } from '../../../contracts/provider-settings.js';
 import type { CheckContext } from '../../../engine/check.js';
-import { nodeEndpoint, type Reading, readerOf } from '../../../engine/endpoint.js';
-import { attempt, end, type Judging, together } from '../../../engine/judging.js';
+import { attempt, type Judging, together } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
-import { factorsOf, toNode } from '../../../engine/probes/http.js';
-import { answered } from '../../../engine/responses.js';
-import { notApplicable } from '../../../engine/results.js';
+import { notCompared, type Providers, readSettings, SETTINGS } from '../../../engine/provider-settings.js';
 import { sharedAcrossCases } from '../../../engine/shared.js';
-import { requestKey } from '../../../model/key.js';
-import type { Bearer, HttpRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { comparisonOf, judgeAgainstMajority, type NodeValue } from '../agreement/compare.js';
 import { entriesToAccept } from '../agreement/intended-differences.js';
 import type { AgreementItem } from '../agreement/items.js';
 import type { AgreementKind } from '../agreement/kind.js';
-
-export const SETTINGS = 'provider-settings';
 
 /** `acceptedDifferences` names a setting as a field of a provider. */
 const ITEM: AgreementItem = {
@@ -26,38 +18,6 @@ const ITEM: AgreementItem = {
   reader: { kind: 'global' },
   endpoint: 'providers',
 };
-
-type Providers = ReadonlyMap<string, ProviderSettings>;
-
-function settingsRequest(node: string, bearer: Bearer): HttpRequest {
-  const parts = { to: toNode(node), bearer, method: 'POST' as const, ...PROVIDER_SETTINGS_CALL };
-  const key = requestKey({ ...parts, nth: SETTINGS });
-  return {
-    kind: 'http',
-    key,
-    effect: 'read',
-    factors: factorsOf(parts.to, bearer),
-    ...parts,
-    readsProviderSettings: true,
-    afterChats: true,
-  };
-}
-
-const notCompared = (reason: string, evidence: readonly string[]) =>
-  notApplicable('inconclusive', reason, evidence, { item: SETTINGS, because: 'settings-unread' });
-
-function* readSettings(ctx: CheckContext, node: string): Judging<Reading<Providers>> {
-  const loaded = providersSchema.safeParse((yield* nodeEndpoint(ctx, node, 'providers')).value).data?.providers ?? {};
-  const request = settingsRequest(node, yield* readerOf(ctx, node, 'providers'));
-  const evidence = [request.key];
-  const { view } = yield* answered(request);
-  const inFile = providerSettingsIn(view.json);
-  if (inFile === undefined) end(notCompared(`${node} returns ${view.status} and no settings to POST ${ITEM.item.path}`, evidence));
-  // Without a file in its home folder, a node returns the example that the release ships.
-  const value = new Map([...inFile].filter(([id]) => Object.hasOwn(loaded, id)));
-  if (value.size === 0) end(notCompared(`the providers.json that ${node} returns has none of its providers`, evidence));
-  return { value, evidence };
-}
 
 /** Maps each provider that all nodes have to the models that all of them have. Other test cases report what a node lacks. */
 function commonModels(all: readonly Providers[]): ReadonlyMap<string, readonly string[]> {

@@ -94,7 +94,7 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
     userToken: (user, urls) => onEachNode(urls, { user }, (get, id, url) => tryUserToken(get, id, url, user)),
     role: async (user, url) => (await onEachNode([url], { user }, (get, id) => readRole(get, id, user)))[0],
     listings: async (user, url) => {
-      const [listing] = await onEachNode([url], { user }, (get, id) => readUserListing(get, id, user));
+      const [listing] = await onEachNode([url], { user }, (get, id) => readUserListing(get, id, url, user));
       return listing ?? { problem: 'it was not sent', routes: [] };
     },
     redisKeys: (variable) =>

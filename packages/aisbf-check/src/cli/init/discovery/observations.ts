@@ -35,6 +35,8 @@ export interface UserListing {
   /** The model groups that have no members, such as `user-rotation/ID`. Global groups are included if the user can see them. */
   readonly emptyRoutes?: readonly string[];
   readonly role?: 'user' | 'admin';
+  /** True if the user's providers were not read, because that would have sent API keys over plain HTTP. */
+  readonly lacksProviders?: true;
 }
 
 export interface RedisScan {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isProtectedAddress } from '../../../cluster-file/no-proxy.js';
 import { chatPath, userAccessProbe } from '../../../contracts/chat-target.js';
 import { denialOf } from '../../../contracts/denials.js';
 import { modelIdsOf } from '../../../contracts/listings.js';
@@ -74,21 +75,39 @@ const LISTINGS = [
   { listing: 'rotations', kind: 'rotation' },
   { listing: 'autoselects', kind: 'autoselect' },
 ] as const;
+/** An administrator's providers and rotations come with the API keys of the global ones. */
+const LISTINGS_WITHOUT_KEYS = [
+  { listing: 'models', kind: 'rotation' },
+  { listing: 'autoselects', kind: 'autoselect' },
+] as const;
 
 const listingPath = (username: string, listing: string): string => chatPath(username).replace(/chat\/completions$/, listing);
 
+/** A user's models name the rotations without their members, and so without the members' keys. */
+const modelsSchema = z
+  .looseObject({ data: z.array(z.looseObject({ id: z.string(), source: z.string().optional().catch(undefined) })) })
+  .transform(({ data }) => data.filter(({ id }) => id.startsWith('rotation/')))
+  .transform((rotations) => Object.fromEntries(rotations.map(({ id, source }) => [id.slice('rotation/'.length), { source }])));
+
+function entriesIn(json: unknown, listing: string): z.infer<typeof entriesSchema> | undefined {
+  if (listing === 'models') return modelsSchema.safeParse(json).data;
+  return z.looseObject({ [listing]: entriesSchema }).safeParse(json).data?.[listing];
+}
+
 /** Reads a user's routes from one node, and infers the role: only admins see global routes (measured in docs/internals/aisbf 1.4). */
-export async function readUserListing(get: HttpGet, nodeId: string, { username }: UserAnswer): Promise<UserListing> {
+export async function readUserListing(get: HttpGet, nodeId: string, url: string, user: UserAnswer): Promise<UserListing> {
+  const { username } = user;
+  const isProtected = isProtectedAddress(url);
+  const knownRole = isProtected ? undefined : await readRole(get, nodeId, user);
+  const mayListAll = isProtected || knownRole === 'user';
   const routes: string[] = [];
   const emptyRoutes: string[] = [];
   let seesGlobalRoutes = false;
-  for (const { listing, kind } of LISTINGS) {
+  for (const { listing, kind } of mayListAll ? LISTINGS : LISTINGS_WITHOUT_KEYS) {
     const result = await get({ kind: 'node', id: nodeId }, listingPath(username, listing), { kind: 'identity', id: username });
-    const bodySchema = z.looseObject({ [listing]: entriesSchema });
-    const listed = result.ok ? bodySchema.safeParse(result.answer.json).data?.[listing] : undefined;
-    const parsed = entriesSchema.safeParse(listed);
-    if (!parsed.success) return { problem: `the node did not list the ${listing} (${failureReason(result)})`, routes };
-    for (const [name, entry] of Object.entries(parsed.data)) {
+    const entries = result.ok ? entriesIn(result.answer.json, listing) : undefined;
+    if (entries === undefined) return { problem: `the node did not list the ${listing} (${failureReason(result)})`, routes };
+    for (const [name, entry] of Object.entries(entries)) {
       const isGlobal = entry.source === 'global';
       const model = isGlobal ? `${kind}/${name}` : `user-${kind}/${name}`;
       if (isGlobal) seesGlobalRoutes = true;
@@ -97,5 +116,5 @@ export async function readUserListing(get: HttpGet, nodeId: string, { username }
       if (members?.length === 0) emptyRoutes.push(model);
     }
   }
-  return { routes, emptyRoutes, role: seesGlobalRoutes ? 'admin' : 'user' };
+  return { routes, emptyRoutes, role: knownRole ?? (seesGlobalRoutes ? 'admin' : 'user'), ...(!mayListAll && { lacksProviders: true }) };
 }
