@@ -44,8 +44,8 @@ specs:
         expect: { status: [200, 500] }
       - on: others
         as: probe
-        request: GET /api/u/{{username}}/rotations
+        request: GET /api/u/{{username}}/models
         within: 2s
-        expect: { json: { "keys(rotations)": { contains: "canary-{{unique}}" } } }
+        expect: { json: { "data[].id": { contains: "rotation/canary-{{unique}}" } } }
     cleanup:
       - request: DELETE /dashboard/api/rotation/canary-{{unique}}
