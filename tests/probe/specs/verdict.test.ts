@@ -53,13 +53,17 @@ const SITUATIONS: readonly Situation[] = FACTORS.result
 const rowOf = (situation: Readonly<Record<string, string>>): Row | undefined =>
   TABLE.find(([when]) => Object.entries(when).every(([factor, level]) => situation[factor] === level));
 
+const WRITE = `as: probe
+  request: DELETE /api/u/probe/config/rotations/old`;
+
+const chatThatExpects = (text: string): string => `as: ops
+  chat: { model: beta/m, prompt: Hello }
+  expect: { content: { contains: ${text} } }`;
+
 const specFile = ({ result, permission }: Situation): string => `
 - name: bot
-  as: ${permission === 'lacking-mutates' ? 'probe' : 'ops'}
-  chat: { model: beta/m, prompt: Hello }
-  expect: { content: { contains: ${result === 'pass' ? 'Hi' : 'Regards'} } }
+  ${permission === 'lacking-mutates' ? WRITE : chatThatExpects(result === 'pass' ? 'Hi' : 'Regards')}
   ${result === 'warning' ? 'severity: warning' : ''}
-  ${permission === 'lacking-mutates' ? 'effect: mutates' : ''}
   ${result === 'skip' ? 'skip: later' : ''}
 - { name: home, request: GET /home }`;
 
