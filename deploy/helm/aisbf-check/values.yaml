@@ -35,7 +35,7 @@ gate:
   enabled: false
   # post-upgrade tests the new nodes, and pre-upgrade the old ones. Also: post-install, test (`helm test`).
   hooks: [pre-upgrade]
-  # More options of the command: [--quick, --allow, spends, --wait, 5m]. Without --allow spends it sends no chat.
+  # More options of the command: [--quick, --allow, spends, --wait, 5m]. Without --allow spends, a spec or route that chats fails the gate.
   args: []
   # A PersistentVolumeClaim that keeps the records and the JUnit report. Without one, only the log remains.
   existingClaim: ""
