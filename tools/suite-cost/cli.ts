@@ -1,18 +1,23 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { Argument, Command, Option } from 'commander';
 import { range, sum } from 'es-toolkit';
-import { execaNode } from 'execa';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';
 import type { Lab } from '../../packages/lab/src/model/lab.js';
 import { QUESTION, RIGHT_REPLY, specsOn } from '../sim/harm/scenario.js';
+import { ENTRIES, type Entry } from './entries.js';
 import { aisbfFilesOf, PROVIDERS, SETUPS, type Setup } from './setups.js';
 
-const TOOL = 'packages/aisbf-check/bin/aisbf-check.js';
 const ROUTE = 'rotation/shop';
 
-type Options = { readonly specs: number; readonly ms: number; readonly nodeKind: 'fake' | 'real'; readonly checkout: string };
+interface Options {
+  readonly specs: readonly string[];
+  readonly ms: number;
+  readonly nodeKind: 'fake' | 'real';
+  readonly entry: readonly Entry[];
+  readonly checkout: readonly string[];
+}
 
 async function costOf(lab: Lab, work: () => Promise<unknown>) {
   const countCalls = async (): Promise<number> => sum(await Promise.all(PROVIDERS.map((id) => lab.upstreams.count(id))));
@@ -27,7 +32,11 @@ async function costOf(lab: Lab, work: () => Promise<unknown>) {
 async function sendPlainly(lab: Lab, url: string, { chat }: Setup, specs: number): Promise<void> {
   const headers = { authorization: `Bearer ${lab.token('admin')}`, 'content-type': 'application/json' };
   for (const number of range(specs)) {
-    const body = JSON.stringify({ model: ROUTE, messages: [{ role: 'user', content: `${QUESTION} ${number} at ${url}` }], ...chat });
+    const body = JSON.stringify({
+      model: ROUTE,
+      messages: [{ role: 'user', content: `${QUESTION} ${number} of ${specs} at ${url}` }],
+      ...chat,
+    });
     const response = await fetch(`${url}/api/u/admin/chat/completions`, { method: 'POST', headers, body });
     const text = await response.text();
     if (!response.ok)
@@ -46,33 +55,45 @@ function clusterFileOf(lab: Lab, { hasBalancer, hasGlobalToken, chat }: Setup, s
   };
 }
 
-async function compare(setup: Setup, { specs, ms, nodeKind, checkout }: Options, cwd: string): Promise<string> {
+async function* compare(
+  setup: Setup,
+  { specs: sizes, ms, nodeKind, entry: entries, checkout: checkouts }: Options,
+  cwd: string,
+): AsyncGenerator<string> {
   for (const [name, content] of Object.entries(aisbfFilesOf(setup))) writeFileSync(join(cwd, name), JSON.stringify(content));
   await using lab = await startLab({ engine: 'native', nodes: 3, nodeKind, config: cwd });
   await lab.upstreams.script([{ when: { contains: QUESTION }, text: RIGHT_REPLY }]);
   for (const id of PROVIDERS) await lab.upstreams.behave(id, { kind: 'slow', ms });
-  writeFileSync(join(cwd, 'aisbf-check.yaml'), JSON.stringify(clusterFileOf(lab, setup, specs)));
   const env = { OPS: lab.token('ops'), ADMIN: lab.token('admin') };
-  const gate = await costOf(lab, () => execaNode(resolve(checkout, TOOL), ['gate', '--quick', '--allow', 'spends'], { cwd, env }));
   const targets = setup.hasBalancer === false ? lab.nodes : [...lab.nodes, lab.balancer];
-  const plain = await costOf(lab, () => Promise.all(targets.map(({ url }) => sendPlainly(lab, url, setup, specs))));
-  return `gate ${gate.text}, plain client ${plain.text}, ${(gate.seconds / plain.seconds).toFixed(1)} times as long`;
+  for (const specs of sizes.map(Number)) {
+    writeFileSync(join(cwd, 'aisbf-check.yaml'), JSON.stringify(clusterFileOf(lab, setup, specs)));
+    const plain = await costOf(lab, () => Promise.all(targets.map(({ url }) => sendPlainly(lab, url, setup, specs))));
+    for (const entry of entries)
+      for (const checkout of checkouts) {
+        const run = await costOf(lab, () => ENTRIES[entry](checkout, { cwd, env }));
+        const origin = checkouts.length === 1 ? '' : ` of ${checkout}`;
+        const ratio = (run.seconds / plain.seconds).toFixed(1);
+        yield `${specs} specs: ${entry}${origin} ${run.text}, plain client ${plain.text}, ${ratio} times as long`;
+      }
+  }
 }
 
-/** Compares a green quick gate with a client that sends each spec's chat once to each node and to the balancer. */
+/** Compares a green quick run with a client that sends each spec's chat once to each node and to the balancer. */
 export async function main(args: readonly string[], root: string): Promise<number> {
   const command = new Command('npm run bench -- suite-cost')
     .addArgument(new Argument('[setups...]', 'all by default').choices(Object.keys(SETUPS)))
-    .option('--specs <n>', 'chat specs', Number, 20)
+    .option('--specs <n...>', 'chat specs', ['20'])
     .option('--ms <n>', 'how long a provider takes', Number, 1000)
     .addOption(new Option('--node-kind <kind>', 'the kind of the three nodes').choices(['fake', 'real']).default('fake'))
-    .option('--checkout <folder>', 'the built checkout whose gate is measured', root)
+    .addOption(new Option('--entry <name...>', 'what runs the specs').choices(Object.keys(ENTRIES)).default(['gate']))
+    .option('--checkout <folder...>', 'the built checkouts that are measured', [root])
     .parse(args, { from: 'user' });
   const chosen = Object.entries(SETUPS).filter(([name]) => command.args.length === 0 || command.args.includes(name));
   for (const [name, setup] of chosen) {
     const cwd = mkdtempSync(join(tmpdir(), 'aisbf-check-bench-'));
     try {
-      process.stdout.write(`${name}: ${await compare(setup, command.opts<Options>(), cwd)}\n`);
+      for await (const line of compare(setup, command.opts<Options>(), cwd)) process.stdout.write(`${name}, ${line}\n`);
     } finally {
       rmSync(cwd, { recursive: true, force: true });
     }
