@@ -60,7 +60,7 @@ export interface ClusterDocument {
     readonly identities: readonly string[];
     readonly forceStream?: boolean;
     /** A `maxLatencyMs` of `Infinity` is omitted from the file. */
-    readonly expect: { readonly status: number; readonly maxLatencyMs: number; readonly maxTokens: number };
+    readonly expect: { readonly status: number; readonly maxLatencyMs: number; readonly maxTokens?: number };
   }[];
   /** How soon a change in the database must reach every node, and whether that may be tested in production. */
   readonly convergence: { readonly withinSeconds: number; readonly inProduction: boolean };

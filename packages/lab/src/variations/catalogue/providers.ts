@@ -1,4 +1,6 @@
+import { omit } from 'es-toolkit';
 import type { Dialect } from 'fake-aisbf/upstreams';
+import { editClusterFile } from '../changes.js';
 import { chatResponseMatches } from '../proofs/responses.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
@@ -45,7 +47,14 @@ export const providers: VariationGroup = {
     {
       id: 'no-usage',
       title: 'providers report no usage',
-      apply: useDialect('no-usage'),
+      async apply(context) {
+        await useDialect('no-usage')(context);
+        // Without usage, a route's `maxTokens` has no result.
+        editClusterFile(context, (document) => ({
+          ...document,
+          routes: document.routes.map((route) => ({ ...route, expect: omit(route.expect, ['maxTokens']) })),
+        }));
+      },
       masks: ['provider-too-expensive'],
       // The pattern matches only a text that contains no `"usage": {`.
       proof: chatResponseMatches(/^(?!.*"usage": ?\{)/s, { stream: true }),
