@@ -128,6 +128,7 @@ test("a staging candidate on production's stores fails and only reads; a product
   expect(canary).toMatchObject({ exitCode: 0, document: { comparison: { shared: [{ isAllowed: true }, { isAllowed: true }] } } });
   const { exitCode, document } = await gate('staging.yaml', 'blue.ndjson', '--check', 'migration-level,route-matrix');
   expect({ exitCode, completions: document.spent.completions }).toEqual({ exitCode: 1, completions: 0 });
+  expect(document.tests?.declared.noResult).toBe(0);
   expect(document.findings.map(({ title }) => title)).toEqual(
     expect.arrayContaining(['staging uses the database of blue', 'Redis key prefixes of staging overlap those of blue']),
   );

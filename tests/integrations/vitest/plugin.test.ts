@@ -53,7 +53,7 @@ test('spec files run beside the tests of the project, and every reporter shows w
   expect(stdout).toContain('✓ own.test.mjs > own');
   expect(stdout).toContain('✓ aisbf-check.yaml > in place > as nobody on n1');
   expect(stdout).toContain('✓ specs/colours (all).yaml > the colours are listed > on n1');
-  expect(stdout).toMatch(/↓ specs\/chat.yaml > a chat > on n1.*spends/);
+  expect(stdout).toMatch(/× specs\/chat.yaml > a chat > on n1.*\n *→ .*spends/);
   expect(stdout).toMatch(/× specs\/colours \(all\).yaml > the colours are listed > on n3.*\n *→ expected .*green.*, got .*blue/);
   expect(all).toMatch(/❯ specs\/colours \(all\).yaml:5:16\n[^❯]*5\| +colours: \[red, green\]\n +\| {16}\^/);
   expect(all).toMatch(/- +"green",\n\+ +"blue",/);

@@ -50,9 +50,9 @@ test.each<[string, string, AisbfCheckOptions, string, RegExp]>([
   [FAILING, WAIVER, {}, 'skipped', /^waived until 2999-01-01.*known/],
   [`${FAILING}, skip: later`, 'require: [specs]', {}, 'skipped', /later/],
   [FAILING, UNSCRIPTED, {}, 'broken', /^no result: script this response.*Supply the reply .* lab --script/s],
-  [CHAT, '', {}, 'skipped', /spends/],
-  [CHAT, 'require: [specs]', {}, 'broken', /^Skipped: .*spends/],
-  [CHAT, 'budget: { tokens: 1 }', { allow: ['spends'] }, 'broken', /^Not sent: .*budget/],
+  [CHAT, '', {}, 'broken', /Please use aisbfCheck\(\{ allow: \['spends'\] \}\)\.$/],
+  [`${CHAT}, severity: warning`, '', {}, 'skipped', /spends/],
+  [CHAT, 'budget: { tokens: 1 }', { allow: ['spends'] }, 'broken', /^Not sent: .*budget.*\nRaise the budget/],
 ])('%s with %j and %j is %s', async (spec, clusterKeys, options, state, message) => {
   const { outcome, findings } = await run(spec, clusterKeys, options);
   expect(outcome).toMatchObject({ state, message: expect.stringMatching(message) });
@@ -60,7 +60,7 @@ test.each<[string, string, AisbfCheckOptions, string, RegExp]>([
 });
 
 test.each<AisbfCheckOptions>([{}, { checks: 'all' }])('with %j, a run fails if permissions skip every test', async (options) => {
-  const { findings, notices } = await run(CHAT, '', options);
+  const { findings, notices } = await run(`${CHAT}, severity: warning`, '', options);
   expect(findings.at(-1)).toMatchObject({ name: 'at least one spec was sent', outcome: { state: 'broken' } });
   expect(notices).toContain("1 spec skipped. To run it, use aisbfCheck({ allow: ['spends'] }).");
 });

@@ -77,7 +77,7 @@ export function testPluginIn(version: VitestVersion): void {
     const project = await projectWith([node], {
       'vitest.config.mjs': pluginConfig("{ checks: 'all' }"),
       'specs/a.yaml': '- { name: a, request: GET /a }',
-      'specs/b.yaml': '- { name: b, request: GET /b }\n- { name: chat, as: ops, chat: { model: p/m, prompt: hi } }',
+      'specs/b.yaml': '- { name: b, request: GET /b }\n- { name: chat, as: ops, severity: warning, chat: { model: p/m, prompt: hi } }',
     });
     const first = await project.vitest('run', '--shard=1/2');
     const listingsOfFirst = count(node, '/models');
@@ -91,7 +91,7 @@ export function testPluginIn(version: VitestVersion): void {
 
   test('one shard gets the cluster file and all files with chats, and a shard without files passes', async () => {
     await using node = await startTinyNode(PAGES);
-    const chatSpec = (name: string) => `- { name: ${name}, as: ops, chat: { model: rotation/${name}, prompt: hi } }`;
+    const chatSpec = (name: string) => `- { name: ${name}, as: ops, severity: warning, chat: { model: rotation/${name}, prompt: hi } }`;
     const project = await projectWith([node], {
       'vitest.config.mjs': pluginConfig("{ checks: ['identities'] }"),
       'specs/a.yaml': `${chatSpec('a')}\n- { name: read, request: GET /a }`,

@@ -152,9 +152,10 @@ describe('clusterTests', async () => {
   const nothingOwn = await call({ checks: ['shared-cache'], run: 'own' });
   const [first, repeated, watched] = [await call(own, SPEC), await call(own, SPEC), await call(own, SPEC, 'WATCH')];
   const probed = await call({ ...own, onRerun: 'probe' }, SPEC, 'WATCH');
-  const forbidden = await call(own, 'specs: [{ name: a, as: ops, chat: { model: p/m, prompt: hi } }]');
+  const forbidden = await call(own, 'specs: [{ name: a, as: ops, severity: warning, chat: { model: p/m, prompt: hi } }]');
   const routes = 'routes: [p/m]\nspecs: [{ name: a, as: ops, chat: { model: p/m, prompt: hi } }]';
-  const withRoute = await call({ checks: ['specs', 'route-matrix'], run: 'own' }, routes);
+  const withoutSpends = await call({ checks: ['specs', 'route-matrix'], run: 'own' }, routes);
+  const withOtherFilter = await call({ checks: ['identities'] }, routes);
   const interrupted = { ...own, seed: 'interrupted' };
   await call({ ...interrupted, signal: AbortSignal.abort('stopped') }, SPEC);
   const resumed = await call(interrupted, SPEC, 'WATCH');
@@ -175,7 +176,17 @@ describe('clusterTests', async () => {
     expect(watched.printed).toContain('no probe is sent');
   });
   test('fails a test if permissions skip every spec', () => {
-    for (const { names } of [forbidden, withRoute]) expect(names).toContain('at least one spec was sent');
+    expect(forbidden.names).toContain('at least one spec was sent');
     expect(forbidden.printed).toContain("use clusterTests({ allow: ['spends'] })");
+  });
+  test('fails each spec and route that lacks spends', async () => {
+    const declared = withoutSpends.tests.filter(({ name }) => name.includes('/'));
+    expect(new Set(declared.map(({ name }) => name.split('/')[0]))).toEqual(new Set(['specs', 'route-matrix']));
+    for (const defined of declared)
+      expect(await attempt(defined)).toEqual([expect.stringContaining("Please use clusterTests({ allow: ['spends'] }).")]);
+  });
+  test('needs no spends for the tests of a shared run that its filters leave out', () => {
+    const names = withOtherFilter.names.filter((name) => !name.startsWith('finding: '));
+    expect(new Set(names.map((name) => name.split('/')[0]))).toEqual(new Set(['identities']));
   });
 });
