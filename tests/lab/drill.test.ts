@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { DRILL_FILES } from '../../packages/lab/src/commands/drill-run.js';
 import type { DrillReport } from '../../packages/lab/src/uses/drill/report.js';
 
 const ROOT = join(import.meta.dirname, '../..');
@@ -81,6 +82,10 @@ test('only the unmet requirement fails the drill, and it gets advice', async () 
   expect(result.stdout).toContain('FAIL  1 of 11 required outage tests failed.\n');
   expect((await read('reports/drill.xml')).match(/<failure/g)).toHaveLength(1);
   expect(await read('reports/drill.md')).toContain('| ✗ streams 429 | ✗ no answer |');
+});
+
+test.each(DRILL_FILES)('the next drill recognises $name as its own, and so replaces it', async ({ name, signature }) => {
+  expect(await read(`reports/${name}`)).toMatch(signature);
 });
 
 test('the table gives a route its own providers, and a spec only where it differs', () => {

@@ -21,7 +21,7 @@ export interface DrillCommandOptions
 const EXIT_INTERRUPTED = 130;
 
 const renderJson = (report: DrillReport): string => `${JSON.stringify(report, null, 2)}\n`;
-const FILES = [
+export const DRILL_FILES = [
   { name: 'drill.json', render: renderJson, signature: /^\{\s*"exitCode": \d,\s*"lab": / },
   { name: 'drill.xml', render: renderJUnit, signature: /<properties>\s*<property name="lab" / },
   { name: 'drill.md', render: renderMarkdown, signature: /^## Drill\n/ },
@@ -40,7 +40,7 @@ export async function drill({ script, tag, hang, out, json, ...options }: DrillC
     log,
     signal,
   });
-  const files = FILES.map(({ name, render, signature }) => ({ path: freeReportPath(join(out, name), signature, io), render }));
+  const files = DRILL_FILES.map(({ name, render, signature }) => ({ path: freeReportPath(join(out, name), signature, io), render }));
   for (const { path } of files) checkWritable('report', '--out DIR', path);
   try {
     const report = await runDrill(plan);
