@@ -23,7 +23,8 @@ export class Providers {
     if (behaviour === undefined) return { member, gave: 'right' };
     const earlierCalls = this.#matches.get(behaviour) ?? 0;
     this.#matches.set(behaviour, earlierCalls + 1);
-    return { member, gave: earlierCalls < (behaviour.afterCalls ?? 0) ? 'right' : behaviour.gives, takesMs: behaviour.takesMs };
+    const { afterCalls = 0, times = Number.POSITIVE_INFINITY, gives, takesMs } = behaviour;
+    return { member, gave: earlierCalls < afterCalls || earlierCalls >= afterCalls + times ? 'right' : gives, takesMs };
   }
 
   replyTo({ member, gave }: ProviderCall, request: Completion): ProviderReply {
