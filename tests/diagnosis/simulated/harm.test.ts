@@ -81,8 +81,10 @@ describe('the oracle', () => {
     expect(split).toBe("with an error for only the specs' prompts: 1 of 1; with other faults: 2 of 4");
   });
 
-  test('a loss after the first 500 of a second model on an idle route is not counted as harm', async () => {
-    const { judgement, text } = await judged({ ...idleRoute, behaviours });
+  test('a loss after the first 500 behind a selection model is not counted as harm', async () => {
+    const rotations = { shop: TWO_MODELS, other: { 'elm/large': 1 } };
+    const selected = { rotations, autoselects: { desk: ['shop', 'other'] }, specs: specsOn('autoselect/desk', 3) };
+    const { judgement, text } = await judged({ ...idleRoute, ...selected, behaviours });
     expect(judgement, text).toBe('first chat through the route');
   });
 
@@ -125,6 +127,7 @@ describe('no request of an application fails because of the gate', () => {
       specs: specsOn(SHOP, 10),
       applications: [{ model: SHOP, asksLikeSpecs: true, everyMs: 500 }],
     },
+    'a second model returns 500': { ...secondModel(500), specs: specsOn(SHOP, 3), applications: [{ model: 'oak/large' }] },
     'a second model returns 401': { ...secondModel(401), specs: specsOn(SHOP, 1), applications: [{ model: SHOP, asksLikeSpecs: true }] },
     'one node is cut off from a member of an inner rotation': {
       rotations: { shop: { 'rotation/inner': 1 }, inner: WITH_SPARE },

@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, test } from 'vitest';
+import { ONLY_USER } from '../../../tools/sim/harm/files.js';
 import type { Outcome } from '../../../tools/sim/harm/outcome.js';
 import { type Behaviour, QUESTION, type Rotation, type Scenario, specsOn } from '../../../tools/sim/harm/scenario.js';
 import { startSimulator } from '../../../tools/sim/harm/simulator.js';
@@ -34,7 +35,9 @@ describe('a healthy suite', () => {
   test.each<[string, Rotation, number, Partial<Scenario>]>([
     ['three members', THREE, 20, {}],
     ['three members with equal model names', EQUAL_NAMES, 10, {}],
-    ['streams', EQUAL_NAMES, 3, { specs: specsOn(SHOP, 3, AS_USER, { stream: true }) }],
+    ['streams', EQUAL_NAMES, 6, { specs: specsOn(SHOP, 6, AS_USER, { stream: true }) }],
+    ['a run without --quick', THREE, 20, { options: { quick: false } }],
+    ['no global token', THREE, 10, { file: ONLY_USER }],
   ])('sends what its plan says, within a tenth: %s', async (_, shop, count, more) => {
     const { exitCode, gateChats, plannedChats } = await gate(shop, count, [], more);
     expect(exitCode).toBe(0);
@@ -52,18 +55,28 @@ describe('a healthy suite', () => {
     expect((await gate(WITH_SPARE, 20)).calls.length).toBeLessThanOrEqual(115);
   });
 
-  test.each<[string, Rotation, number, Partial<Scenario>]>([
-    ['a budget just above its plan', EQUAL_NAMES, 10, { file: { budget: { completions: 100 } } }],
-    ['no budget for the members', EQUAL_NAMES, 1, { balancer: 'none', file: { budget: { completions: 12 } } }],
-    ['no time for the members', { 'oak/a': 10, 'elm/b': 10 }, 10, { balancer: 'none', options: { timeoutMs: 19_000 } }],
-  ])('passes on every target with %s', async (_, shop, count, more) => {
-    const outcome = await gate(shop, count, [], more);
+  test('passes on every target with the budget of its plan', async () => {
+    const { plannedChats } = await gate(EQUAL_NAMES, 10);
+    const outcome = await gate(EQUAL_NAMES, 10, [], { file: { budget: { completions: plannedChats } } });
     expect([outcome.exitCode, unsentTargets(outcome)]).toEqual([0, []]);
   });
 
-  test('sends the prompt of a user to no member before that user has completed a chat through the route', async () => {
-    const [first] = (await gate(THREE, 2)).gateChats.filter(({ prompt }) => prompt.includes(QUESTION));
-    expect(first?.model).toBe(SHOP);
+  test.each<[string, number, Partial<Scenario>, string]>([
+    ['budget', 1, { file: { budget: { completions: 12 } } }, 'Raise the budget'],
+    ['time', 10, { options: { timeoutMs: 19_000 } }, '--timeout'],
+  ])('has no result with no %s for the members', async (_, count, more, hint) => {
+    const { exitCode, document } = await gate(EQUAL_NAMES, count, [], { balancer: 'none', ...more });
+    expect(exitCode).toBe(2);
+    expect(document.inconclusive).toContainEqual(expect.objectContaining({ check: 'specs', hint: expect.stringContaining(hint) }));
+  });
+
+  test('sends the prompt of a user to no member before that user has completed a direct chat', async () => {
+    const { record } = await gate(THREE, 2);
+    const chats = record.observations.filter(({ question }) => question.kind === 'http' && question.chat !== undefined);
+    const ofUser = chats.find(({ question }) => question.factors.identity === 'admin') ?? expect.unreachable();
+    const ofSpec = chats.find(({ question }) => question.step !== undefined) ?? expect.unreachable();
+    expect(ofUser.question).not.toHaveProperty('step');
+    expect(ofSpec.atMs).toBeGreaterThanOrEqual(ofUser.atMs + ofUser.durationMs);
   });
 });
 
@@ -114,7 +127,7 @@ describe('a member that returns an error', () => {
     ['400', EQUAL_NAMES, onSpecs('elm', 400), []],
     ['400 on one node', EQUAL_NAMES, { ...onSpecs('elm', 400), nodes: ['n1'] }, []],
     ['400 before a spare that looks like it', WITH_SPARE, onSpecs('oak', 400), []],
-    ['401, which allows no reset', EQUAL_NAMES, onSpecs('elm', 401), ['n2', 'balancer']],
+    ['401', EQUAL_NAMES, onSpecs('elm', 401), []],
     ['404 for the first of two models', TWO_MODELS, { member: 'oak/a', gives: 404 }, []],
     ['500 as an unused spare', WITH_SPARE, { member: 'elm', gives: 500 }, []],
   ])('enters no cooldown with %s', async (_, shop, behaviour, unsent) => {
@@ -133,15 +146,15 @@ describe('a member that returns an error', () => {
     expect((await gate(THREE, 1, behaviours, { specs: specsOn(SHOP, 1) })).exitCode).toBe(1);
   });
 
-  test('lets a spec reach a dead spare through one node only', async () => {
+  test('lets a spec reach a dead spare through each node', async () => {
     const outcome = await gate(WITH_SPARE, 1, [{ member: 'elm', gives: 500 }, onSpecs('oak', 400)]);
-    expect([outcome.exitCode, unsentTargets(outcome).length]).toEqual([1, 3]);
+    expect([outcome.exitCode, unsentTargets(outcome)]).toEqual([1, ['balancer']]);
   });
 
-  test('gets no direct chat after its 429', async () => {
-    const { gateChats } = await gate(EQUAL_NAMES, 6, [{ member: 'elm', gives: 429, afterCalls: 6 }]);
-    const limited = gateChats.find(({ calls }) => calls.some(({ gave }) => gave === 429)) ?? expect.unreachable();
-    expect(gateChats.filter(({ model, sentMs }) => model === 'elm/a' && sentMs > limited.endMs)).toEqual([]);
+  test('leaves the later specs without a result once its rate limit is used up, and gets one chat more on each node at most', async () => {
+    const { exitCode, cooldowns, gateChats } = await gate(EQUAL_NAMES, 6, [{ member: 'elm', gives: 429, afterCalls: 6 }]);
+    const limited = gateChats.filter(({ calls }) => calls.some(({ gave }) => gave === 429)).map(({ node }) => node);
+    expect({ exitCode, cooldowns, limited: limited.toSorted() }).toEqual({ exitCode: 2, cooldowns: [], limited: ['n1', 'n2', 'n3'] });
   });
 });
 
@@ -174,11 +187,11 @@ describe('a provider with two models whose control chat fails', () => {
 test('one 500 beside a dead spare is one sample, and blames no node', async () => {
   const behaviours = [
     { member: 'fir', gives: 401 },
-    { member: 'elm', gives: 500, nodes: ['n2'] },
+    { member: 'elm', gives: 500, nodes: ['n2'], times: 3 },
   ];
   const { exitCode, findings } = await gate({ ...THREE, 'fir/c': 5 }, 1, behaviours, { balancer: 'none' });
   expect(exitCode).toBe(0);
-  expect(findings.map(({ title }) => title)).toContain('One call from n2 to provider elm failed');
+  expect(findings.flatMap(({ culprits }) => culprits.map(({ factor }) => factor))).not.toContain('node');
 });
 
 describe('a finding', () => {

@@ -19,6 +19,7 @@ const takes = (takesMs: number, where: Partial<Behaviour> = {}): Behaviour => ({
   ...where,
 });
 const timedStreams = (count: number, maxFirstTokenMs: number) => specsOn(SHOP, count, { expect: { maxFirstTokenMs } }, { stream: true });
+const STREAMS = timedStreams(2, 2000);
 const longestMs = (chats: readonly Chat[]): number => Math.max(...chats.map(({ sentMs, endMs }) => endMs - sentMs));
 
 /** By default, a local model serves one chat at a time. It takes 2.2 s for a spec, which allows 5 s, and 0.5 s for any other chat. */
@@ -34,26 +35,28 @@ const gate = (scenario: Partial<Scenario>) =>
     ...scenario,
   });
 
-const conversation = {
+const conversation = (model: string) => ({
   name: 'two turns',
   as: 'ops',
-  steps: [{ chat: { model: SHOP, prompt: 'Hello' } }, { chat: { model: SHOP, prompt: QUESTION }, expect: LIMIT }],
-};
+  steps: [{ chat: { model, prompt: 'Hello' } }, { chat: { model, prompt: QUESTION }, expect: LIMIT }],
+});
 
 test.each<[string, Partial<Scenario>]>([
   ['a rotation', {}],
   ['a direct model', { specs: specsOn('oak/a', 2, { expect: LIMIT }) }],
-  ['streams that last longer than the limit of their first token', { specs: timedStreams(2, 2000) }],
+  ['streams that last longer than the limit of their first token', { specs: STREAMS }],
   ['a long reply after a short one', { behaviours: [takes(REPLY_MS, { ifPromptHas: 'Case 2' })] }],
   ['members that take turns', { rotations: { shop: { 'oak/a': 1, 'elm/a': 1 } } }],
   ['two models of one provider', { rotations: { shop: { 'oak/a': 1, 'oak/b': 1 } } }],
   ['an autoselect', { autoselects: { pick: ['shop'] }, specs: specsOn('autoselect/pick', 2, { expect: LIMIT }) }],
-  ['the second step of a spec', { specs: [conversation] }],
+  ['the second step of a spec', { specs: [conversation(SHOP)] }],
   ['a provider that serves two chats at once', { slots: { oak: 2 }, specs: specsOn(SHOP, 2, { expect: { maxLatencyMs: 3000 } }) }],
 ])('no timed chat waits behind another of the run: %s', async (_, scenario) => {
   const { exitCode, findings, gateChats } = await gate(scenario);
   expect({ exitCode, findings }).toEqual({ exitCode: 0, findings: [] });
-  expect(longestMs(gateChats)).toBeLessThan(1.5 * REPLY_MS);
+  // The direct chat of a streamed spec is not streamed, and so has no limit.
+  const timed = scenario.specs === STREAMS ? gateChats.filter(({ model }) => model === SHOP) : gateChats;
+  expect(longestMs(timed)).toBeLessThan(1.5 * REPLY_MS);
 });
 
 test('a timed spec passes after a spec without a limit', async () => {
@@ -74,7 +77,7 @@ const FIVE_NODES = { nodes: 5, behaviours: [takes(1500)] };
 
 test.each<[string, Partial<Scenario>]>([
   ['on five nodes', FIVE_NODES],
-  ['in the second step of a spec', { ...FIVE_NODES, specs: [conversation] }],
+  ['in the second step of a spec', { ...FIVE_NODES, specs: [conversation('oak/a')] }],
   ['in a short stream', { behaviours: [takes(400)], specs: timedStreams(2, 400) }],
 ])('a chat that is late behind others of the run is repeated alone, once: %s', async (_, scenario) => {
   const { exitCode, findings, record } = await gate(scenario);

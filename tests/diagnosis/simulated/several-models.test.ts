@@ -11,7 +11,7 @@ const gate = (scenario: Omit<Scenario, 'specs'>) =>
   simulator.run({ balancer: 'plain', specs: specsOn('rotation/shop', 4, { as: 'admin' }), ...scenario });
 
 test.each([{ file: { budget: { completions: 50 } } }, { options: { timeoutMs: 36_000 } }])(
-  'repeats displace no spec: %j',
+  'the chats of the members fit into a small limit: %j',
   async (limit) => {
     expect((await gate({ rotations: TWO_MODELS, ...limit })).exitCode).toBe(0);
   },
@@ -100,11 +100,16 @@ describe('providers with a big and a small model in different rotations', () => 
 
   test.each<[string, Partial<Scenario>]>([
     ['its model is retired', { behaviours: [{ member: 'elm/big', gives: 404 }] }],
-    ['`routes` gives the control chat another model', { file: { routes: [{ id: 'small', model: 'elm/small', identities: ['ops'] }] } }],
     ['an autoselect chooses among rotations', { autoselects: { desk: ['smart', 'fast'] }, specs: specsOn('autoselect/desk', 2) }],
   ])('a member gets no direct chat of a spec if %s', async (_, more) => {
     const outcome = await simulator.run({ ...team, ...more });
     expect([outcome.exitCode, outcome.cooldowns, specChatsTo('elm/big', outcome)]).toEqual([0, [], []]);
+  });
+
+  test('a member gets the direct chats of the specs although `routes` gives the control chat another model', async () => {
+    const file = { routes: [{ id: 'small', model: 'elm/small', identities: ['ops'] }] };
+    const outcome = await simulator.run({ ...team, file, behaviours: [{ ...onSpecs, gives: 500 }] });
+    expect([outcome.exitCode, outcome.cooldowns, specChatsTo(SMART, outcome)]).toEqual([1, [], []]);
   });
 
   test.each([410, 413, 500])('a route is not called if it prefers a model that returns %i, which it would retry', async (gives) => {

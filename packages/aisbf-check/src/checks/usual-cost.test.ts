@@ -11,13 +11,12 @@ const fail = (text: string): never => expect.unreachable(text);
 
 test('the estimate is within 15% of what a healthy lab was sent', () => {
   const ctx = contextOf();
-  const { total, purposes } = usualCostOfPlan(planRun(allChecks, ctx, undefined, fail), ctx, { catalogue: checkCatalogue });
-  // These chats are not sent if each rotation prefers one member, as those of the lab do.
-  const forMembers = purposes.find(({ purpose }) => purpose.includes('take turns'))?.completions ?? 0;
-  expect(forMembers).toBeGreaterThan(0);
+  // Each rotation of the lab prefers one member.
+  const options = { catalogue: checkCatalogue, prefersOneMember: true };
+  const { total } = usualCostOfPlan(planRun(allChecks, ctx, undefined, fail), ctx, options);
   const { requests = 0, completions = 0 } = healthy().ended?.spent ?? {};
-  expect(Math.abs((total.requests - forMembers) / requests - 1)).toBeLessThan(0.15);
-  expect(Math.abs((total.completions - forMembers) / completions - 1)).toBeLessThan(0.15);
+  expect(Math.abs(total.requests / requests - 1)).toBeLessThan(0.15);
+  expect(Math.abs(total.completions / completions - 1)).toBeLessThan(0.15);
 });
 
 test('doubles the upper bound for twice as many nodes', () => {

@@ -66,8 +66,8 @@ function isTurnedDownByNode(request: HttpRequest, { outcome }: Observation): boo
 }
 
 /** A step that no result cites is an early poll or the like. A spec's chat to one member of its route is a control, and stays. */
-function isComparable({ to, step, chat }: HttpRequest, isCited: boolean): boolean {
-  if (to.kind === 'neighbour') return false;
+function isComparable({ to, step, chat, listsProvider }: HttpRequest, isCited: boolean): boolean {
+  if (to.kind === 'neighbour' || listsProvider !== undefined) return false;
   if (step === undefined || isCited) return true;
   return chat?.kind === 'direct' && step.mayFailProvider !== true;
 }

@@ -32,8 +32,8 @@ it.each<[keys: string, maxReads: number, maxChats: number, usualRequests: number
   [steps(chat('alpha/{{node}}'), chat('alpha/{{node}}')), 2 * READS_BEFORE_CHAT, 4, 2, 4],
   [steps(DIRECT, `${DIRECT}, on: others`), 3 * READS_BEFORE_CHAT, 6, 3, 6],
   // tests/diagnosis/simulated/members.test.ts compares the plan of a rotation with what a run sends.
-  [ROTATION, READS_BEFORE_CHAT + 16, 68, 11, 2],
-  ['request: POST /api/v1/chat/completions, json: { model: alpha/m }', READS_BEFORE_CHAT, 20, 6, 2],
+  [ROTATION, READS_BEFORE_CHAT + 16, 68, 12, 2],
+  ['request: POST /api/v1/chat/completions, json: { model: alpha/m }', READS_BEFORE_CHAT, 20, 9, 2],
 ])('the plan for %s has at most %i reads and %i chats, and usually %i requests', (keys, reads, completions, usual, ofRepeat) => {
   const ctx = contextWithSpec(`as: ops, ${keys}`);
   expect({

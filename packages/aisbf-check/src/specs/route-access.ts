@@ -5,25 +5,21 @@ import type { CheckContext } from '../engine/check.js';
 import { attempt, type Judging } from '../engine/judging.js';
 import { sharedAcrossCases } from '../engine/shared.js';
 import { memoizePerObject } from '../model/once.js';
-import type { ProbeRequest } from '../model/probe-request.js';
 import { runAttempt } from './run-test.js';
 import type { SpecTest } from './step-call.js';
 
-// A member gets a user's prompt with the global token. That must not reach a provider which the user may not call.
+// Before probe revision 12, a user's first test went through the route, to show that the members may get the user's prompts.
 
 /** The first node may be broken. In an outage, more tests than these would only hold up the others. */
 const MAX_TRIED_TESTS = 3;
 
 const testsByRoute = memoizePerObject((_ctx: CheckContext) => new Map<string, SpecTest[]>());
 
-const beforeMembers = (probe: ProbeRequest): ProbeRequest =>
-  probe.kind === 'http' && probe.chat !== undefined ? { ...probe, chat: { ...probe.chat, precedesMembers: true } } : probe;
-
 const completesGlobalRoute = sharedAcrossCases(
   ({ key }: { readonly key: string; readonly model: ModelRef }) => key,
   function* (ctx, { key, model }): Judging<boolean> {
     for (const test of testsByRoute(ctx).get(key) ?? []) {
-      const { result: sent, chat } = yield* withOwnProbes(attempt(runAttempt(test, 1)), beforeMembers);
+      const { result: sent, chat } = yield* withOwnProbes(attempt(runAttempt(test, 1)));
       if (chat !== undefined && sent.kind === 'value' && sent.value.result.data.meaning === 'completed')
         return modelOfRequest(ctx, chat)?.kind === model.kind;
     }

@@ -132,7 +132,8 @@ export class TestRun {
     const id = `${this.#id}, step ${allStepsOf(spec).indexOf(step)}, poll ${pollCount}`;
     const source = { spec, step, id, variables: this.#variablesFor(step, to, this.#variables) };
     const options = withFields(this.#options(step, to, pollCount), { source });
-    return withFields(source, { ctx, to, pauseMs, identity: this.#test.sender ?? step.as ?? identity, options });
+    const sender = step.effect === 'spends' ? this.#test.sender : undefined;
+    return withFields(source, { ctx, to, pauseMs, identity: sender ?? step.as ?? identity, options });
   }
 
   #options(step: SpecStep, to: Destination, pollCount: number): StepOptions {

@@ -42,8 +42,9 @@ export function passedOnOtherTarget(view: RunView, { cell: { check, route, ident
   return view.cells.filter(isSameTest).some(isPassedCase);
 }
 
-/** True if a route was not called on this target to protect a member, and the same test passed on another target. */
+/** True if a route was not called on this target to protect a member, and the same test passed on another target, or with a spare. */
 export function wasSpared(view: RunView, testCase: JudgedCase): boolean {
+  if (dataString(testCase, 'because') === 'member-down') return true;
   return isSkippedForProvider(testCase) && observationsOf(testCase, view.seen).some(isRouteCall) && passedOnOtherTarget(view, testCase);
 }
 

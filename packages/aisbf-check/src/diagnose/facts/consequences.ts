@@ -25,6 +25,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 /** The reasons for not sending a request (code `withheld`) that follow from an earlier problem, and not from a permission or the budget. */
 const SKIP_REASONS_AFTER_FAILURE = [
   'would-trip-cooldown', // One more failed chat could make the nodes pause the provider.
+  'member-down', // A first choice of its route is down.
   'need-missing', // A prerequisite is missing.
   'known-slow', // Every earlier response of the target was slow.
   'waited-too-long', // Earlier requests hung.

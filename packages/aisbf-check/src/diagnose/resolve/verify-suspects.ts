@@ -5,6 +5,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { isSkippedForProvider } from '../claims/declared-routes.js';
 import { chatsOf, decisiveChat, reachableProvidersOf } from '../facts/chats.js';
+import { cutLinksOf } from '../facts/cut-links.js';
 import { levelsOf } from '../facts/factors.js';
 import { timedOut } from '../facts/node-states.js';
 import { directCallsToProvider, isCompleted } from '../facts/provider-calls.js';
@@ -125,7 +126,7 @@ function isOtherProviderFailing(blame: Blame): boolean {
 const failedChatsOf = (view: RunView) => chatsOf(view).filter((chat) => !isCompleted(chat));
 
 /**
- * True if the claim explains only skipped tests, and no failed chat involved its suspects. The runner skips tests to protect a provider
+ * True if the claim explains only skipped tests, and no failed chat or cut link involved its suspects. The runner skips tests to protect a provider
  * after a chat with it has failed, so the real cause has such a chat.
  * @example Tests were skipped after a chat with `alpha` failed, and the claim blames `beta`, with which no chat failed.
  */
@@ -134,6 +135,7 @@ function hasNoFailedChat({ view, claim, kind, suspects, failures }: Blame): bool
   if (failures.length > 0 || claim.standsAlone) return false;
   if (!casesWithIds(view, claim.explains).some(isSkippedForProvider)) return false;
   const failedChats = failedChatsOf(view);
+  const usedByCutLinks = cutLinksOf(view).map(({ node, provider }) => (kind === 'provider' ? provider : node));
   const usedByFailedChats = failedChats.flatMap((chat) => (kind === 'provider' ? reachableProvidersOf(chat) : chat.request.factors[kind]));
-  return intersection(usedByFailedChats, suspects).length === 0;
+  return intersection([...usedByFailedChats, ...usedByCutLinks], suspects).length === 0;
 }

@@ -81,6 +81,7 @@ export function usualControlChatsCost({ cluster, contract }: CheckContext, node:
   const otherProviders = USUAL_PROVIDERS - singleProviderRoutes.length;
   return [
     ...['rotations', 'autoselects'].map((listing) => costOfReads(1, `${listing} ${node}`)),
+    costOfReads(globalIdentities(cluster).length > 0 && !cluster.allow.includes('harm') ? USUAL_PROVIDERS : 0, `provider listings ${node}`),
     ...singleProviderRoutes.map(({ id, identities: [identity = ''] }) => usualRouteChatCost({ node, identity, route: id })),
     {
       ...chatsFor(

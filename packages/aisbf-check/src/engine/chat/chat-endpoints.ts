@@ -3,6 +3,7 @@ import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { Refusal } from '../../model/refusal.js';
 import { attempt, type Judging } from '../judging.js';
 import { answered } from '../responses.js';
+import { needMissing } from '../results.js';
 
 // AISBF offers a model under different paths and names, depending on the caller's role.
 
@@ -45,3 +46,5 @@ export function* tryChatEndpoints(
   }
   return firstRejected;
 }
+
+export const NO_CHAT_ENDPOINT = needMissing('a way', 'the contract has no endpoint for it');

@@ -9,9 +9,9 @@ import { replay } from '../check-driver.js';
 import { type Judging, observe } from '../judging.js';
 import { fail, pass } from '../results.js';
 import { type MemberChat, testMember } from './member-chat.js';
-import { resetAfterRejection } from './member-reset.js';
+import { resetsAfter } from './member-reset.js';
 
-const MEMBER = { provider: 'alpha', model: 'm1', controlModel: 'm1', hasFailed: false };
+const MEMBER = { provider: 'alpha', model: 'm1', controlModel: 'm1', hasFailed: false, isDown: false };
 const RESULTS: Readonly<Record<string, TestResult>> = {
   right: pass('right', []),
   wrong: fail('unexpected-content', 'wrong'),
@@ -48,22 +48,22 @@ it.each<[replies: string, outcome: string, passes?: MemberChat<TestResult>['pass
 });
 
 it.each([
-  [400, true],
-  [402, true],
-  [403, true],
-  [404, true],
-  [413, true],
-  [422, true],
-  [401, false],
-  [429, false],
-  [500, false],
-])("a control chat follows a member's status %i: %s", (status, isReset) => {
-  const direct = chat(node('n1'), 'direct', ['alpha']);
+  [400, 'at once'],
+  [401, 'at once'],
+  [402, 'at once'],
+  [403, 'at once'],
+  [404, 'at once'],
+  [413, 'at once'],
+  [422, 'at once'],
+  [429, 'after a witness'],
+  [500, 'after a witness'],
+  [529, 'after a witness'],
+])("a control chat follows a member's status %i %s", (status, when) => {
   const request = {
-    ...direct,
-    factors: { provider: 'alpha' },
+    ...chat(node('n1'), 'direct', ['alpha']),
+    body: { model: 'alpha/m1' },
     chat: { kind: 'direct', providers: ['alpha'], controlModel: 'm1' },
   } as const;
-  const reset = valueWith(resetAfterRejection(context(), request), answered(500, { detail: `Error code: ${status} - no` }));
-  expect(reset !== undefined).toBe(isReset);
+  const resets = valueWith(resetsAfter(context(), request, false), answered(500, { detail: `Error code: ${status} - no` }));
+  expect(resets.map(({ needsWitness }) => (needsWitness ? 'after a witness' : 'at once'))).toEqual([when]);
 });

@@ -8,7 +8,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
 
 /** Returns the model that a chat has called. For a user, that may be the user's own route of the name that a spec gives. */
-export function modelOfRequest({ contract }: CheckContext, { path, body }: HttpRequest): ModelRef | undefined {
+export function modelOfRequest({ contract }: CheckContext, { path, body }: Pick<HttpRequest, 'path' | 'body'>): ModelRef | undefined {
   const name = isPlainObject(body) ? body['model'] : undefined;
   return typeof name === 'string' ? (modelInPath(path, name) ?? contract.parseModel(name)) : undefined;
 }

@@ -21,7 +21,7 @@ function stream(model: string, pages: Readonly<Record<string, Outcome>> = {}, se
 
 describe('if one rotation makes /api/rotations return 500', () => {
   it('a stream to another rotation is sent, and its providers are guarded', () => {
-    expect(stream('rotation/ranked').steps[0]?.chat).toMatchObject({ stream: true, providers: ['alpha', 'beta'] });
+    expect(stream('rotation/ranked').steps.at(-1)?.chat).toMatchObject({ stream: true, providers: ['alpha', 'beta'] });
   });
 
   it('a model without a weight is still a member', () => {

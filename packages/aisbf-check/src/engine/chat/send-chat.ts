@@ -6,16 +6,17 @@ import type { ProbeResult } from '../../model/test-result.js';
 import type { CheckContext } from '../check.js';
 import { attempt, end, type Judging, observe, together } from '../judging.js';
 import { identityOf, probedNodes } from '../nodes.js';
-import { chatRequest, declaredRouteOf, modelName, providerRoutingKind } from '../probes/chat.js';
+import { chatRequest, declaredRouteOf, providerRoutingKind } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
-import { needMissing, skippedForMissingSetting } from '../results.js';
+import { skippedForMissingSetting } from '../results.js';
 import { sharedAcrossCases } from '../shared.js';
 import { soleCallerKey } from '../sole-callers.js';
-import { type ChatAttempt, type ChatRequestBuilder, tryChatEndpoints } from './chat-endpoints.js';
+import { type ChatAttempt, type ChatRequestBuilder, NO_CHAT_ENDPOINT, tryChatEndpoints } from './chat-endpoints.js';
 import { reachableProviders } from './disabled-providers.js';
-import type { Chat } from './identity-chat.js';
+import { type Chat, providerGroupNameOf } from './identity-chat.js';
 import { isIdentityRejected } from './identity-rejected.js';
 import { fetchRouteProviders, type RouteProviders } from './members.js';
+import { rehearseBuiltIn } from './route-rehearsal.js';
 import { sendControlChats } from './send-controls.js';
 import { waitForSentinel } from './sentinel.js';
 import { withStreamEnding } from './streamable.js';
@@ -39,12 +40,6 @@ const chatCacheKey = ({ identity, model, stream, lookTwice, routePrompt }: Chat)
   JSON.stringify([identity.id, model, stream, lookTwice, routePrompt]);
 const addressedChatCacheKey = ({ to, chat }: AddressedChat): string => JSON.stringify([destinationName(to), chatCacheKey(chat)]);
 
-/** Returns a name that is equal for chats with the same providers. All identities share a global route, but each user's routes are separate. */
-export function providerGroupNameOf({ identity, model }: Pick<Chat, 'identity' | 'model'>): string {
-  const ownerPrefix = model.kind.startsWith('user-') ? `${identity.username ?? identity.id}'s ` : '';
-  return `${ownerPrefix}${modelName(model)}`;
-}
-
 export function whyChatIsImpossible(ctx: CheckContext, { identity, model }: Chat): ProbeResult | undefined {
   if (ctx.contract.chatWays(model, identity).length > 0) return undefined;
   return skippedForMissingSetting(
@@ -57,8 +52,6 @@ const requestBuilder =
   (ctx: CheckContext, chat: Chat, providers: readonly string[] | undefined): ChatRequestBuilder =>
   (to, way) =>
     chatRequest(ctx, { to, ...chat, providers, way, ...(providers === undefined ? { sentinel: providerGroupNameOf(chat) } : {}) });
-
-export const NO_CHAT_ENDPOINT = needMissing('a way', 'the contract has no endpoint for it');
 
 const isDirect = ({ model }: Chat): boolean => providerRoutingKind(model) === 'direct';
 
@@ -83,7 +76,11 @@ function* waitForTurn(ctx: CheckContext, { to, chat }: AddressedChat): Judging<C
 }
 
 function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, routeProviders: RouteProviders): Judging<readonly string[]> {
-  if (!isDirect(chat)) return yield* reachableProviders(ctx, to, routeProviders);
+  if (!isDirect(chat)) {
+    const providers = yield* reachableProviders(ctx, to, routeProviders);
+    if (to.kind === 'node') yield* rehearseBuiltIn(ctx, to.id, chat);
+    return providers;
+  }
   if (chat.stream === true) yield* sendControlChats(ctx, to, routeProviders.members);
   return routeProviders.providers;
 }
@@ -107,6 +104,7 @@ export interface PreparedChat {
 /**
  * Prepares a chat so that it cannot put a failing provider into cooldown. Ends the test case if the chat cannot or must not be sent.
  * - Each provider of a rotation, an autoselect or a stream gets a control chat on the same node.
+ * - The members of a route get the chat directly first, unless it is like their control chats.
  * - If the providers are unknown, a single node gets the chat before all other nodes.
  */
 export const prepareChat = sharedAcrossCases(addressedChatCacheKey, function* (ctx, sending: AddressedChat): Judging<PreparedChat> {

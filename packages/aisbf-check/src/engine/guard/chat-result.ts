@@ -1,6 +1,6 @@
 import { difference } from 'es-toolkit';
 import type { ChatMeaning } from '../../contracts/contract.js';
-import { isRateLimitError } from '../../contracts/failure-counts.js';
+import { isRateLimitError, isRejection, rejectsAnyChat } from '../../contracts/failure-counts.js';
 import { interpretResponse } from '../../contracts/reading.js';
 import { asksForStream } from '../../contracts/stream-only.js';
 import { NEVER_SENT } from '../../model/lost-connection.js';
@@ -28,6 +28,8 @@ export interface ChatResponse {
   readonly uncountedProviders?: readonly string[];
   /** True if the provider rejected a chat that was not streamed, and said that its model only streams. */
   readonly needsStream?: boolean;
+  /** Set if a provider rejected the chat. It says whether only this chat was at fault, or its key or model. */
+  readonly rejects?: 'this-chat' | 'any-chat';
   /** True if a provider returned 429. */
   readonly isRateLimited?: boolean;
 }
@@ -61,6 +63,8 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
     ...(countedProviders && { countedProviders }),
     ...(failedProviders && { uncountedProviders: difference(failedProviders, countedProviders ?? []) }),
     ...(needsStream && { needsStream }),
+    ...(meaning.code !== 'completed' &&
+      isRejection(meaning.detail) && { rejects: rejectsAnyChat(meaning.detail) ? 'any-chat' : 'this-chat' }),
     ...(isRateLimitError(meaning) && { isRateLimited: true }),
   };
 }

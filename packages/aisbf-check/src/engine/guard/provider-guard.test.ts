@@ -38,7 +38,7 @@ it.each([
   ['all members work', {}, ['n1', 'n2']],
   ['n1 cannot reach a member', { 'n1/alpha': DOWN }, ['n2']],
   ['n1 has not shown that it reaches a member', { 'n1/beta': undefined }, ['n2']],
-  ['a member fails everywhere', { 'n1/beta': DOWN, 'n2/beta': DOWN }, ['n1']],
+  ['a member fails everywhere', { 'n1/beta': DOWN, 'n2/beta': DOWN }, ['n1', 'n2']],
   ['a member fails everywhere, and n1 cannot reach the other', { 'n1/alpha': DOWN, 'n1/beta': DOWN, 'n2/beta': DOWN }, ['n2']],
   ['each node fails a member that works on the other', { 'n1/alpha': DOWN, 'n2/beta': DOWN }, []],
 ])('if %s, a declared route goes to the nodes that work best', (_, results, expected) => {
@@ -91,7 +91,11 @@ it.each<[string, ChatResult, boolean]>([
   expect(guardWith({ 'n1/alpha': result }).allowsRepeat(direct('n2', 'alpha', 1))).toBe(isRepeated);
 });
 
-const ofMember = (nth: number): HttpRequest => ({ ...direct('n1', 'alpha', nth), testsMember: true });
+const ofMember = (nth: number): HttpRequest => ({
+  ...direct('n1', 'alpha', nth),
+  testsMember: true,
+  chat: { kind: 'direct', providers: ['alpha'], controlModel: 'm' },
+});
 
 it("after a member's test has failed, its node sends the provider nothing more, not even a declared route", () => {
   const guard = guardWith({ 'n2/alpha': DOWN });

@@ -39,6 +39,10 @@ export class UnknownProviderGuard {
     if (state.stopReason === undefined) this.#routes.set(route, stateAfter(state, result));
   }
 
+  hasCompleted(route: string): boolean {
+    return this.#routes.get(route)?.hasCompletedChat === true;
+  }
+
   stop(route: string, stopReason: string): void {
     this.#routes.set(route, { ...UNTRIED_ROUTE, stopReason });
   }

@@ -23,6 +23,7 @@ export const STARTED_FIELDS = {
   shard: KEEP,
   vantage: KEEP,
   requiresSpends: KEEP,
+  sharesMembers: KEEP,
   savedBy: KEEP,
   unknownChecks: KEEP,
   rollout: KEEP,

@@ -64,12 +64,6 @@ export class BudgetLedger {
     return extraChat === undefined ? NO_USAGE : { ...cost, tokens: cost.completions * tokensReserved(extraChat) };
   }
 
-  /** True if the rest of a plan fits. Each of its chats is assumed to need as many tokens as the example, or as the chats so far. */
-  hasRoomFor({ requests, completions }: Cost, example: HttpRequest): boolean {
-    const tokens = completions * Math.max(tokensReserved(example), this.#used.tokens / Math.max(1, this.#used.completions));
-    return this.#shortfallOf(add(this.#used, { requests: requests + this.#closingRequests, completions, tokens })) === undefined;
-  }
-
   shortfallFor(probeRequests: readonly HttpRequest[]): string | undefined {
     return this.#shortfallOf(probeRequests.map(usageOf).reduce(add, add(this.#used, this.#reservedFrom(probeRequests))));
   }

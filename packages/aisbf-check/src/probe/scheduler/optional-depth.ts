@@ -40,8 +40,7 @@ export class OptionalDepth {
   }
 
   skipIfOutOfTime(probe: ProbeRequest): Outcome | undefined {
-    const isRequired = this.#requiredProbes.has(probe.key) && !(probe.kind === 'http' && probe.testsMember);
-    if (isRequired || (probe.kind === 'http' && probe.closesRun)) return undefined;
+    if (this.#requiredProbes.has(probe.key) || (probe.kind === 'http' && probe.closesRun)) return undefined;
     this.#hasGivenWay ||= this.#isTimeShort() && this.#isOnlyBusy();
     return this.#hasGivenWay ? withheldOutcome('interrupted', 'it is optional, and the run was close to its time-out') : undefined;
   }

@@ -15,12 +15,19 @@ export function possibleTargetsOf(request: HttpRequest, cluster: Cluster): reado
 export const bearerKey = (request: HttpRequest): string => `bearer ${JSON.stringify(request.bearer)}`;
 
 /** These locks let each provider get one chat at a time from each node. */
-export function chatLocks(request: HttpRequest, cluster: Cluster, isTokenLocked: boolean): readonly LockRequest[] {
+export function chatLocks(
+  request: HttpRequest,
+  cluster: Cluster,
+  isTokenLocked: boolean,
+  hasRouteCompleted = false,
+): readonly LockRequest[] {
   if (!request.chat) return [];
-  const { sentinel, providers = [] } = request.chat;
+  const { sentinel, providers = sentinel === undefined ? [] : [sentinel] } = request.chat;
   const locks: LockRequest[] = [];
-  // A route with unknown providers gets one chat at a time in the whole cluster.
-  if (sentinel !== undefined) locks.push({ rank: RANK.providerGroup, key: `group ${sentinel}` });
+  // A route with unknown providers gets one chat at a time in the whole cluster, until it has completed one.
+  if (sentinel !== undefined && !hasRouteCompleted) locks.push({ rank: RANK.providerGroup, key: `group ${sentinel}` });
+  // The reset after a member's rejection must not wait behind the chat of another member.
+  if (request.chat.controlModel !== undefined) locks.push({ rank: RANK.providerGroup, key: `members on ${destinationName(request.to)}` });
   if (!isTokenLocked) locks.push({ rank: RANK.token, key: bearerKey(request), group: 'completion' });
   for (const target of possibleTargetsOf(request, cluster)) {
     for (const provider of providers) locks.push({ rank: RANK.provider, key: `provider ${provider} on ${target}` });

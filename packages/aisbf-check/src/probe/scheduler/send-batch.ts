@@ -65,7 +65,7 @@ function needsNoLock(request: SingleRequest): request is HttpRequest {
   if (request.kind !== 'http') return false;
   const isOrderedOrPaced = Boolean(request.inTurn) || request.pauseMs !== undefined;
   const isTimed = request.health === true || request.step?.isTimed === true;
-  return !(isOrderedOrPaced || isTimed || isExpensive(request) || isSpecWrite(request) || request.mayWait);
+  return !(isOrderedOrPaced || isTimed || isExpensive(request) || isSpecWrite(request));
 }
 
 /**

@@ -62,7 +62,8 @@ async function probeAndStore(
     events.push(event);
     runOptions.onEvent?.(event);
   };
-  const result = await runInSession(folder, { ...runOptions, cluster: subject.cluster, onEvent, cancellation, requiresSpends: true });
+  const ofVitest = { requiresSpends: true, sharesMembers: true } as const;
+  const result = await runInSession(folder, { ...runOptions, cluster: subject.cluster, onEvent, cancellation, ...ofVitest });
   // A cancelled run is not stored, so that no other file and no re-run judges it.
   if (cancellation.aborted)
     throw errorOf({ state: 'broken', message: 'Failed to test the cluster: the run was cancelled. Please run it again.' });

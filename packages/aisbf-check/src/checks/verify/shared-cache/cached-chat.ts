@@ -1,6 +1,6 @@
-import { isWrongEndpoint, sendAndClassifyChat } from '../../../engine/chat/chat-endpoints.js';
+import { isWrongEndpoint, NO_CHAT_ENDPOINT, sendAndClassifyChat } from '../../../engine/chat/chat-endpoints.js';
 import type { Chat } from '../../../engine/chat/identity-chat.js';
-import { NO_CHAT_ENDPOINT, prepareChat } from '../../../engine/chat/send-chat.js';
+import { prepareChat } from '../../../engine/chat/send-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { fetchEndpoint, type Reading } from '../../../engine/endpoint.js';
 import { end, type Judging, observe } from '../../../engine/judging.js';

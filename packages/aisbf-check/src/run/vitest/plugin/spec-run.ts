@@ -60,7 +60,8 @@ export async function runSpecs(job: RunJob, signal: AbortSignal, onUpdate: (upda
   const noProbeLocation = undefined;
   const currentRun = { cluster, checks, allChecks: checks, narrowedTo: narrowedBy(scope.narrowed, noProbeLocation) };
   const baseline = await readBaseline(job.options.baseline, currentRun, process.cwd());
-  const runOptions = { cluster, rollout, ...scope.narrowed, record, failOn, timeoutMs, baseline, signal, requiresSpends: true as const };
+  const ofVitest = { requiresSpends: true, sharesMembers: true } as const;
+  const runOptions = { cluster, rollout, ...scope.narrowed, record, failOn, timeoutMs, baseline, signal, ...ofVitest };
   using updates = new RunUpdates(onUpdate, signal);
   const { run, events } = await sendRun(job, runOptions, updates);
   const { ended } = run.view.record;

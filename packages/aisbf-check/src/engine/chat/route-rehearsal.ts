@@ -1,0 +1,100 @@
+import { omit } from 'es-toolkit';
+import type { Route } from '../../cluster-file/cluster.js';
+import { predatesRevision } from '../../compat/probe-revision.js';
+import { memberName } from '../../model/member-result.js';
+import type { Observation } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
+import type { Destination, HttpRequest } from '../../model/probe-request.js';
+import type { TestResult } from '../../model/test-result.js';
+import type { CheckContext } from '../check.js';
+import { attempt, end, type Judging, observe } from '../judging.js';
+import { globalIdentities, nodesOfRun, probedNodes } from '../nodes.js';
+import { type ChatOptions, chatRequest, declaredRouteOf, modelName, STREAM_PROMPT } from '../probes/chat.js';
+import { toNode } from '../probes/http.js';
+import { NO_CHAT_ENDPOINT, tryChatEndpoints } from './chat-endpoints.js';
+import { controlledRoute } from './controlled-route.js';
+import { reachableProviders } from './disabled-providers.js';
+import { type Chat, providerGroupNameOf } from './identity-chat.js';
+import { type ChatKind, sendAndJudgeChat } from './judge-chat.js';
+import type { MemberTest } from './member-probes.js';
+import { blocksRoute, rehearse, withheldFor } from './rehearsal.js';
+import { turnsOnNode } from './turns.js';
+
+// Sends the chat of an entry of `routes`, or of a built-in check, to the members of its route.
+
+/** A control chat already shows that each provider completes a chat, which is all that other routes expect. */
+export function judgesReply(ctx: CheckContext, { expect }: Route): boolean {
+  const hasOwnChat = (expect.prompt !== undefined || expect.streaming === true) && !predatesRevision(ctx, 12);
+  return expect.status === 200 && (hasOwnChat || (expect.content ?? expect.maxLatencyMs) !== undefined);
+}
+
+type Addressed = Pick<ChatOptions, 'identity' | 'model' | 'providers' | 'nth' | 'maxTokens' | 'stream' | 'sentinel'>;
+
+/** One failed stream starts a cooldown, so a member gets the stream's prompt without streaming. */
+function* sendPrompt(ctx: CheckContext, chat: Chat, node: string, options: Addressed): Judging<HttpRequest | undefined> {
+  const routePrompt = chat.routePrompt ?? (chat.stream ? STREAM_PROMPT : undefined);
+  const sent = yield* tryChatEndpoints(toNode(node), ctx.contract.chatWays(options.model, options.identity), (to, way) => {
+    const request = chatRequest(ctx, { ...options, to, way, ...omitUndefined({ routePrompt }) });
+    // After a late chat through the route, the runner would withhold the one that tells a slow member from a cold start.
+    return request?.chat === undefined || request.chat.kind === 'direct'
+      ? request
+      : { ...request, chat: omit(request.chat, ['lateAfterMs']) };
+  });
+  return sent?.question;
+}
+
+export function routeMemberTest<R extends TestResult>(
+  ctx: CheckContext,
+  { route, chat }: { readonly route: Pick<Route, 'id' | 'expect'>; readonly chat: Chat },
+  to: Destination,
+  judge: (chatResult: TestResult<ChatKind>, observation: Observation | undefined) => R,
+): MemberTest<R> {
+  const { model, identity } = chat;
+  const call = `route ${route.id} as ${identity.id}`;
+  const unstreamed = omit(route.expect, chat.stream ? ['streaming', 'schema'] : ['streaming']);
+  const judgeChat = function* (request: HttpRequest | undefined): Judging<R> {
+    if (request === undefined) return judge(NO_CHAT_ENDPOINT, undefined);
+    return judge(yield* sendAndJudgeChat(ctx, request, {}, request.chat?.stream ? route.expect : unstreamed), yield* observe(request));
+  };
+  const allNodes = probedNodes(ctx.cluster).map(({ id }) => id);
+  const position = ctx.cluster.routes.findIndex(({ id }) => id === route.id);
+  return {
+    call,
+    model,
+    identity,
+    to,
+    nodes: nodesOfRun(ctx, allNodes),
+    hasTestOnEachNode: true,
+    position: Math.max(0, position),
+    *send(node, member, tryName, sender) {
+      const direct = { kind: 'provider', id: member.provider, model: member.model } as const;
+      const nth = `${tryName} of ${memberName(member)} in ${route.id}`;
+      const options = { identity: sender, model: direct, providers: [member.provider], nth, maxTokens: member.maxTokens };
+      return yield* judgeChat(yield* sendPrompt(ctx, chat, node, options));
+    },
+    *repeat(node, nth) {
+      const listed = yield* attempt(controlledRoute(ctx, { node, model, identity }));
+      const providers = listed.kind === 'value' ? yield* reachableProviders(ctx, toNode(node), listed.value) : undefined;
+      const isStream = chat.stream === true && !predatesRevision(ctx, 12);
+      const options = { identity, model, providers, nth, sentinel: providerGroupNameOf(chat), ...(isStream && { stream: chat.stream }) };
+      return yield* judgeChat(yield* sendPrompt(ctx, chat, node, options));
+    },
+  };
+}
+
+/** Ends the test case if the chat must not go through its route. A member whose model has had the control chat knows a built-in prompt. */
+export function* rehearseBuiltIn(ctx: CheckContext, node: string, chat: Chat): Judging<void> {
+  const [global] = globalIdentities(ctx.cluster);
+  const declared = declaredRouteOf(ctx, chat);
+  if (global === undefined || predatesRevision(ctx, 12) || (declared?.expect.status ?? 200) !== 200) return;
+  const { model, identity, routePrompt } = chat;
+  const routeAndChat =
+    declared !== undefined && judgesReply(ctx, declared)
+      ? { route: declared, chat }
+      : { route: { id: modelName(model), expect: { status: 200 } }, chat: { identity: global, model } };
+  const test = routeMemberTest(ctx, routeAndChat, toNode(node), (result) => result);
+  const turns = yield* turnsOnNode(ctx, { node, model, identity });
+  const tested = yield* rehearse(ctx, test, turns, (one) => routePrompt === undefined && !one.hasFailed && one.model === one.controlModel);
+  const blocking = tested.find(blocksRoute);
+  if (blocking !== undefined) end(withheldFor(blocking));
+}

@@ -1,0 +1,69 @@
+import { omit, partition } from 'es-toolkit';
+import { predatesRevision } from '../compat/probe-revision.js';
+import type { TurnTaker } from '../engine/chat/turns.js';
+import type { CheckContext } from '../engine/check.js';
+import type { Judging } from '../engine/judging.js';
+import { unknown } from '../engine/results.js';
+import type { SpecCall } from '../engine/spec-calls.js';
+import { isJsonObject } from '../model/json-value.js';
+import { memberName, type WhyUntested } from '../model/member-result.js';
+import { omitUndefined } from '../model/omit-undefined.js';
+import type { ChatAction, Expected, SpecStep } from '../model/spec.js';
+import type { SpecResult } from './call-result.js';
+import { runAttempt } from './run-test.js';
+import type { SpecTest } from './step-call.js';
+
+// Turns the chats of a spec into direct chats with one member of their route.
+
+type Kinds = readonly Expected['kind'][];
+
+/** These say nothing about a member. */
+const NOT_OF_MEMBER: Kinds = ['servedBy', 'sameOnAllNodes', 'header', 'maxFirstTokenMs'];
+/** These see the whole response, to which a route adds fields, and which has another form in a stream. */
+const OF_WHOLE_RESPONSE: Kinds = ['body', 'json', 'schema', 'shippedSchema'];
+
+/** A chat may also be written as a request. */
+function chatOf({ action }: SpecStep): Omit<ChatAction, 'model'> {
+  if (action.kind === 'chat') return omit(action, ['allowsCache', 'isModelLogged', 'modelInBody', 'path']);
+  if (action.kind !== 'request') return { kind: 'chat', fields: {} };
+  const fields = action.body?.kind === 'json' && isJsonObject(action.body.value) ? action.body.value : {};
+  return { kind: 'chat', fields, ...omitUndefined({ headers: action.headers }) };
+}
+
+/** One failed stream starts a cooldown, so a member gets none. */
+function stepForMember(ctx: CheckContext, { step, isStream }: SpecCall, member: TurnTaker): SpecStep {
+  const chat = chatOf(step);
+  const dropped = isStream ? [...NOT_OF_MEMBER, ...OF_WHOLE_RESPONSE] : NOT_OF_MEMBER;
+  const kept = step.expect.filter(({ kind }) => !dropped.includes(kind));
+  // The first unmet expectation decides, and a token count may prove nothing.
+  const [tokenLimits, others] = partition(kept, ({ kind }) => kind === 'maxTokens');
+  const limit = omitUndefined({ max_tokens: chat.fields['max_tokens'] ?? member.maxTokens });
+  return {
+    ...omit(step, ['withinMs']),
+    ...(!predatesRevision(ctx, 12) && { on: 'same' }),
+    action: { ...chat, model: memberName(member), fields: { ...omit(chat.fields, ['model', 'stream', 'stream_options']), ...limit } },
+    expect: [...others, ...tokenLimits],
+  };
+}
+
+const missed = ({ expect }: SpecStep, { status, data }: SpecResult, kinds: Kinds): boolean =>
+  status === 'fail' && expect.some(({ kind, at }) => kinds.includes(kind) && at.line === data.line && at.column === data.column);
+
+/** Returns why the result of a direct chat does not hold for the route, if it does not. */
+function whyNotComparable({ step, isStream }: SpecCall, result: SpecResult): WhyUntested | undefined {
+  // The rotation may limit the length of this member's replies.
+  if (missed(step, result, ['maxTokens']) && chatOf(step).fields['max_tokens'] == null) return 'route-settings';
+  const needsStream = (expected: Expected): boolean =>
+    expected.kind === 'maxFirstTokenMs' ? (result.data.latencyMs ?? 0) > expected.limit : OF_WHOLE_RESPONSE.includes(expected.kind);
+  return isStream && result.status === 'pass' && step.expect.some(needsStream) ? 'stream' : undefined;
+}
+
+export function* sendToMember(test: SpecTest, calls: readonly SpecCall[], member: TurnTaker, attempt: string): Judging<SpecResult> {
+  const steps = test.spec.steps.map((step) => {
+    const call = calls.find((one) => one.step === step);
+    return call === undefined ? step : stepForMember(test.ctx, call, member);
+  });
+  const { result } = yield* runAttempt({ ...test, spec: { ...test.spec, steps } }, attempt);
+  const [whyUntested] = calls.flatMap((call) => whyNotComparable(call, result) ?? []);
+  return whyUntested === undefined ? result : unknown('inconclusive', result.reason, result.evidence, { whyUntested });
+}
