@@ -41,8 +41,8 @@ export const mayQueue = ({ providersWithoutQueue }: Ledgers, { chat }: HttpReque
  */
 function isTimedAlone(ledgers: Ledgers, request: HttpRequest): boolean {
   if (request.step?.isTimed !== true || ledgers.hasChatTimedOut) return false;
-  // The test of a member cannot be repeated if it is late, because the repeat could reach another member.
-  if (request.forCall !== undefined) return true;
+  // The runner does not repeat the test of a member if it is late. Through a route, the repeat could reach another member.
+  if (request.forCall !== undefined && (request.chat?.kind !== 'direct' || mayQueue(ledgers, request))) return true;
   return !ledgers.completedTimedChats.has(mayQueue(ledgers, request) ? stepKeyOf(request) : chatKindOf(request));
 }
 

@@ -10,13 +10,18 @@ type Probes = readonly ProbeRequest[];
 /** Stands for the providers of a probe that is no chat, or whose providers are unknown. The chat that follows it may reach any. */
 const ANY_PROVIDER = '';
 
+/** A small group keeps all nodes busy, and still gives the first results early. */
+const SPECS_PER_NODE = 2;
+
+const isToMember = (probe: ProbeRequest): boolean => probe.kind === 'http' && probe.chat?.controlModel !== undefined;
+
 /** The direct chat to a member is followed by a chat that may reach the other members. */
 const providersOf = (probe: ProbeRequest): readonly string[] =>
-  (probe.kind === 'http' && probe.chat?.controlModel === undefined ? probe.chat?.providers : undefined) ?? [ANY_PROVIDER];
+  (probe.kind === 'http' && !isToMember(probe) ? probe.chat?.providers : undefined) ?? [ANY_PROVIDER];
 
 /**
  * A failed chat can put its provider into cooldown on all nodes. So the chat of a spec waits for the earlier specs of the same provider, and
- * the user can put a risky spec last.
+ * the user can put a risky spec last. A direct chat to a member starts no cooldown, so the nodes share those of a group of specs.
  */
 export class SpecOrder {
   readonly #positions: ReadonlyMap<Spec, number>;
@@ -47,11 +52,14 @@ export class SpecOrder {
       if (position === undefined) return;
       for (const provider of providersOf(probe)) if (position < earliestFor(provider)) earliest.set(provider, position);
     });
+    const groupSize = SPECS_PER_NODE * this.cluster.nodes.length;
+    const endOfGroup = (Math.floor(Math.min(...earliest.values()) / groupSize) + 1) * groupSize;
     return wanted.filter((probe, index) => {
       const position = positions[index];
       // The later steps of a test bypass the queue, so its first step waits in their place.
       const isFirstStep = probe.step !== undefined && probe.step.isFollowUp !== true;
       if (position === undefined || !isFirstStep) return true;
+      if (isToMember(probe)) return position < endOfGroup;
       const providers = providersOf(probe).includes(ANY_PROVIDER) ? [...earliest.keys()] : providersOf(probe);
       return providers.every((provider) => position <= earliestFor(provider) && position <= earliestFor(ANY_PROVIDER));
     });
