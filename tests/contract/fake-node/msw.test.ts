@@ -4,6 +4,7 @@ import { setupServer } from 'msw/node';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { chatText, expectOpenAiWorks, ORDER_SCRIPT } from '../../support/openai-client.js';
 import { chatStatusWith, STATUS_BY_CONTENT_TYPE } from '../support/content-types.js';
+import { scriptedRepliesContract } from '../topics/scripted-replies.js';
 
 const node = await mockAisbf();
 const server = setupServer(
@@ -101,4 +102,9 @@ test('a rule with times fails one chat, and starts anew when it is set again', a
 
 test.each(STATUS_BY_CONTENT_TYPE)('a chat with the content type %s gets %i', async (type, status) => {
   expect(await chatStatusWith(type, node.clientOptions())).toBe(status);
+});
+
+scriptedRepliesContract(() => ({ clientOptions: node.clientOptions(), script: node.script }), {
+  model: 'beta/chat-model',
+  statusAfterBreak: 500,
 });

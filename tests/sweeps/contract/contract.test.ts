@@ -29,6 +29,7 @@ import { settingsContract } from '../../contract/topics/settings.js';
 import { shippedContract } from '../../contract/topics/shipped.js';
 import { streamsContract } from '../../contract/topics/streams.js';
 import { toolsContract } from '../../contract/topics/tools.js';
+import { typedRepliesContract } from '../../contract/topics/typed-replies.js';
 import { usageContract } from '../../contract/topics/usage.js';
 import { verifyContract } from '../../contract/topics/verify.js';
 import { withoutMysqlContract } from '../../contract/topics/without-mysql.js';
@@ -127,6 +128,7 @@ describe.each([
       messagesContract(getSubject);
       invalidValuesContract(getSubject);
       chunksContract(getSubject);
+      typedRepliesContract(getSubject);
       requestLimitContract(getSubject);
       retryAfterContract(getSubject);
       halfCharactersContract(getSubject, users);

@@ -20,6 +20,20 @@ export interface MockAisbf extends FakeNodeControls, AsyncDisposable {
   stop(): Promise<void>;
 }
 
+/** msw 2 does not end a body when its request is aborted, so an application's time-out would never end a stalled stream. */
+function abortableWith(request: Request, response: Response): Response {
+  if (response.body === null || response.headers.get('content-type')?.startsWith('text/event-stream') !== true) return response;
+  // Under msw 3, only the end of the connection would delimit the body, and an abort would then crash the process in `fetch`.
+  const headers = new Headers(response.headers);
+  headers.set('transfer-encoding', 'chunked');
+  const untilAborted = new TransformStream<Uint8Array, Uint8Array>({
+    start: (controller) => request.signal.addEventListener('abort', () => controller.error(request.signal.reason)),
+    // This reference keeps the request alive, without which its signal no longer fires.
+    flush: () => request.signal.throwIfAborted(),
+  });
+  return new Response(response.body.pipeThrough(untilAborted), { status: response.status, headers });
+}
+
 /**
  * Creates the msw request handlers of a fake AISBF node with fake providers. It is the node of `startFakeAisbf`, without a port.
  *
@@ -34,7 +48,9 @@ export async function mockAisbf({ url = 'http://aisbf.test', ...options }: MockA
   let node = await openInProcessNode(options);
   const stop = (): Promise<void> => node.close();
   return {
-    handlers: [http.all(address.pattern, async ({ request }) => node.respond(await address.withoutPrefix(request)))],
+    handlers: [
+      http.all(address.pattern, async ({ request }) => abortableWith(request, await node.respond(await address.withoutPrefix(request)))),
+    ],
     url: address.url,
     globalToken: node.globalToken,
     models: node.models,

@@ -1,4 +1,5 @@
 import type { Hono } from 'hono';
+import { bodyOf } from '../net/body-of.js';
 import type { ChatResult } from './chat/chat-types.js';
 import { failoverHeaders } from './chat/failover.js';
 import { autoselectPathChat, globalChat, providerPathChat, type RouteCall, rotationPathChat } from './chat/global-routes.js';
@@ -10,25 +11,10 @@ import type { FakeNode } from './node.js';
 import type { NodeContext, NodeHonoEnv } from './node-context.js';
 import { validateChat } from './validation.js';
 
-function streamOf(chunks: AsyncIterable<string>): ReadableStream<Uint8Array> {
-  const encoder = new TextEncoder();
-  const iterator = chunks[Symbol.asyncIterator]();
-  return new ReadableStream({
-    async pull(controller) {
-      const next = await iterator.next();
-      if (next.done) controller.close();
-      else controller.enqueue(encoder.encode(next.value));
-    },
-    async cancel() {
-      await iterator.return?.();
-    },
-  });
-}
-
 function toResponse(result: ChatResult, headers: Readonly<Record<string, string>>): Response {
   if (result.kind === 'stream') {
     const streamHeaders = { ...headers, ...result.headers, 'content-type': 'text/event-stream; charset=utf-8' };
-    return new Response(streamOf(result.chunks), { status: result.status, headers: streamHeaders });
+    return new Response(bodyOf(result.chunks), { status: result.status, headers: streamHeaders });
   }
   assertEncodable(result.body);
   return Response.json(result.body, { status: result.kind === 'failed' ? result.status : 200, headers });

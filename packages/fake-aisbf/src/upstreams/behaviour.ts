@@ -31,6 +31,7 @@ const kindSchema = z.union([z.string(), z.object({ kind: z.string() }).transform
 
 /**
  * Validates a behaviour, because test runners do not check types.
+ * The error has no cause, because a test runner would print Zod's issues again, in dozens of lines.
  * @throws if its kind is unknown, or a field is missing, unknown or out of range
  */
 export function parseBehaviour(behaviour: unknown): Behaviour {
@@ -40,11 +41,11 @@ export function parseBehaviour(behaviour: unknown): Behaviour {
   const schema = behaviourSchema.options.find(({ shape }) => shape.kind.value === kind);
   if (schema === undefined) {
     const why = kind === undefined ? 'it has no kind.' : `there is no kind ${kind}. Did you mean ${closestBehaviourKind(kind)}?`;
-    throw new Error(`Failed to set the behaviour: ${why} Please use { kind } with one of ${KINDS.join(', ')}.`, { cause: error });
+    throw new Error(`Failed to set the behaviour: ${why} Please use { kind } with one of ${KINDS.join(', ')}.`);
   }
   const problems = error?.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
   const fields = Object.keys(schema.shape).join(', ');
-  throw new Error(`Failed to set the behaviour ${kind}: ${problems}. Please pass an object of the form { ${fields} }.`, { cause: error });
+  throw new Error(`Failed to set the behaviour ${kind}: ${problems}. Please pass an object of the form { ${fields} }.`);
 }
 
 /** A dialect is a variant of a successful response that some real providers produce. It is set independently of the behaviour. */

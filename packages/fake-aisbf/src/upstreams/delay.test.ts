@@ -46,7 +46,7 @@ test.for<[string, ScriptRule[], Call[], number[]]>([
   ['the last use of its own reply', [{ text: 'x', delayMs: 7, times: 1 }], [chat('a'), chat('a')], [7, 0]],
   ['a selection, but not by the text that it quotes', [{ when: { contains: 'slow' }, delayMs: 9 }, { delayMs: 7 }], [selection], [7]],
 ])('a rule delays %s', async ([, script, calls, expected]) => {
-  using delay = vi.spyOn(ProviderState, 'delay').mockResolvedValue();
+  using delay = vi.spyOn(ProviderState, 'delay').mockResolvedValue(false);
   const { post } = providerWith(script);
   for (const call of calls) await post(call);
   expect(delay.mock.calls.map(([, ms]) => ms)).toEqual(expected);

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { compact, uniq } from 'es-toolkit';
 import { z } from 'zod';
 import type { ProviderState } from './provider-state.js';
-import { countUse, embeddingSizeSchema, matchingRules, takeDelayMs } from './script.js';
+import { countUse, embeddingSizeSchema, matchingRules, type ReplySettings, takeSettings } from './script.js';
 
 const DEFAULT_SIZE = 768;
 
@@ -24,17 +24,20 @@ type EmbeddingAnswer =
   | { readonly errorStatus: number; readonly text: string }
   | { readonly object: 'list'; readonly model: string; readonly data: readonly object[] };
 
-export function embeddingList(state: ProviderState, body: unknown): { readonly answer: EmbeddingAnswer; readonly delayMs: number } {
+export function embeddingList(state: ProviderState, body: unknown): { readonly answer: EmbeddingAnswer; readonly settings: ReplySettings } {
   const { model, input, dimensions, encoding_format } = requestSchema.catch(() => requestSchema.parse({})).parse(body);
   const script = (state.script ?? []).filter(({ embedding, status }) => embedding !== undefined || status !== undefined);
   const requests = input.map((text) => ({ provider: state.name, model, text }));
   const rules = requests.map((request) => matchingRules(script, request).at(0));
   const failing = rules.find((rule) => rule?.status !== undefined);
-  const delayMs = takeDelayMs(state.script ?? [], requests, failing === undefined ? compact(rules) : [failing]);
   if (failing?.status !== undefined) {
     countUse(failing);
-    return { answer: { errorStatus: failing.status, text: failing.text ?? '' }, delayMs };
+    return {
+      answer: { errorStatus: failing.status, text: failing.text ?? '' },
+      settings: takeSettings(state.script ?? [], requests, [failing], ['delayMs']),
+    };
   }
+  const settings = takeSettings(state.script ?? [], requests, compact(rules), ['delayMs', 'usage']);
   for (const rule of uniq(compact(rules))) countUse(rule);
   const data = input.map((text, index) => {
     const vectorOrSize = rules[index]?.embedding ?? { size: dimensions };
@@ -42,5 +45,5 @@ export function embeddingList(state: ProviderState, body: unknown): { readonly a
     // OpenAI's SDKs request base64 by default.
     return { object: 'embedding', index, embedding: encoding_format === 'base64' ? toBase64(vector) : vector };
   });
-  return { answer: { object: 'list', model, data }, delayMs };
+  return { answer: { object: 'list', model, data }, settings };
 }

@@ -14,8 +14,19 @@ export function readGeminiCompletion(body: unknown, path: string): Completion {
   return readCompletion({ model, messages, stream: method === 'streamGenerateContent' });
 }
 
-const response = ({ model, text, usage }: CompletionContent, isLast = true) => ({
-  candidates: [{ index: 0, content: { role: 'model', parts: [{ text }] }, ...(isLast && { finishReason: 'STOP' }) }],
+const FINISH_REASONS = new Map([
+  ['length', 'MAX_TOKENS'],
+  ['content_filter', 'SAFETY'],
+]);
+
+const response = ({ model, text, usage, finishReason = 'stop' }: CompletionContent, isLast = true) => ({
+  candidates: [
+    {
+      index: 0,
+      content: { role: 'model', parts: [{ text }] },
+      ...(isLast && { finishReason: FINISH_REASONS.get(finishReason) ?? finishReason.toUpperCase() }),
+    },
+  ],
   usageMetadata: {
     promptTokenCount: usage.prompt,
     candidatesTokenCount: usage.completion,
@@ -27,6 +38,8 @@ const response = ({ model, text, usage }: CompletionContent, isLast = true) => (
 export const gemini: Protocol = {
   streamType: 'text/event-stream',
   whole: response,
-  stream: (content) =>
-    splitIntoWords(content.text).map((text, index, all) => sse(response({ ...content, text }, index === all.length - 1))),
+  stream: (content, chunks) =>
+    splitIntoWords(content.text)
+      .map((text, index, all) => sse(response({ ...content, text }, chunks === undefined && index === all.length - 1)))
+      .slice(0, chunks),
 };

@@ -1,25 +1,21 @@
-import { chatAnswer, takeChatDelayMs } from './chat-answer.js';
+import { chatAnswer, takeChatSettings } from './chat-answer.js';
 import { type ProtocolName, protocolForDialect, textInDialect, usageInDialect } from './dialects.js';
 import { embeddingList } from './embeddings.js';
 import { GEMINI_CHAT_PATH, readGeminiCompletion } from './gemini.js';
 import { type Completion, firstModelOfferedInPrompt, readCompletion } from './prompt.js';
 import { ProviderState } from './provider-state.js';
 import { rejectionOf } from './request-rules.js';
-import { type CompletionContent, chunkedBody, type Protocol } from './response.js';
+import type { CompletionContent, Protocol } from './response.js';
 import { readResponsesCompletion } from './responses-api.js';
+import type { ReplySettings } from './script.js';
+import { jsonResponse, sendReply } from './send-reply.js';
 
 const MODELS = ['m1', 'm2'] as const;
 const DEFAULT_USAGE = { prompt: 3, completion: 5 } as const;
+const CHUNKS_OF_TRUNCATED_STREAM = 2;
 
 /** The providers accept every other key. */
 export const REVOKED_API_KEY = 'sk-lab-revoked';
-
-/** Providers declare the length of a JSON body, which `Response.json` does not. */
-function jsonResponse(value: unknown, status = 200, headers: Readonly<Record<string, string>> = {}): Response {
-  const body = JSON.stringify(value);
-  const length = String(Buffer.byteLength(body));
-  return new Response(body, { status, headers: { 'content-type': 'application/json', 'content-length': length, ...headers } });
-}
 
 /** Returns one provider's handler for the protocols of Ollama, OpenAI and Gemini. It accepts any host and any path prefix. */
 export function createProviderFetchHandler(state: ProviderState): (request: Request) => Promise<Response> {
@@ -64,7 +60,8 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   const answer = chatAnswer(state, completionNumber, completion);
   // The behaviour may change during the delay, which must not affect this reply.
   const { kind } = state.behaviour;
-  await ProviderState.delay(state, takeChatDelayMs(state, completion, answer), request.signal);
+  const settings = takeChatSettings(state, completion, answer);
+  await ProviderState.delay(state, settings.delayMs ?? 0, request.signal);
   if (answer.errorStatus !== undefined) return statusResponse(state, answer.errorStatus, answer);
   const protocol = protocolForDialect(dialect, protocolName, answer.calls);
   const content: CompletionContent = {
@@ -72,15 +69,12 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
     number: completionNumber,
     model,
     text: textInDialect(dialect, answer.text),
-    usage: usageInDialect(dialect, usageOf(state)),
+    usage: usageInDialect(dialect, usageOf(state, settings)),
+    finishReason: settings.finishReason,
   };
   if (kind === 'broken-json') return malformedResponse(stream, protocol);
-  const isTruncated = kind === 'truncated-stream';
-  if (stream) return new Response(chunkedBody(protocol.stream(content), isTruncated), { headers: { 'content-type': protocol.streamType } });
-  if (!isTruncated) return jsonResponse(protocol.whole(content));
-  const body = JSON.stringify(protocol.whole(content));
-  const startOfBody = [body.slice(0, 10), body.slice(10, 20)];
-  return new Response(chunkedBody(startOfBody, isTruncated), { headers: { 'content-type': 'application/json' } });
+  const truncation = kind === 'truncated-stream' && { breakAfterChunks: CHUNKS_OF_TRUNCATED_STREAM };
+  return sendReply(state, request, { protocol, content, isStream: stream, ...settings, ...truncation });
 }
 
 async function handleEmbeddings(state: ProviderState, request: Request): Promise<Response> {
@@ -89,10 +83,10 @@ async function handleEmbeddings(state: ProviderState, request: Request): Promise
   state.nextNumber();
   const errorResponse = await delayOrReject(state, request);
   if (errorResponse !== undefined) return errorResponse;
-  const { answer, delayMs } = embeddingList(state, body);
-  await ProviderState.delay(state, delayMs, request.signal);
+  const { answer, settings } = embeddingList(state, body);
+  await ProviderState.delay(state, settings.delayMs ?? 0, request.signal);
   if ('errorStatus' in answer) return statusResponse(state, answer.errorStatus, answer);
-  const { prompt } = usageOf(state);
+  const { prompt } = usageOf(state, settings);
   return jsonResponse({ ...answer, usage: { prompt_tokens: prompt, total_tokens: prompt } });
 }
 
@@ -119,8 +113,9 @@ function statusResponse(state: ProviderState, status: number, { text, retryAfter
   );
 }
 
-function usageOf({ behaviour }: ProviderState): CompletionContent['usage'] {
-  return behaviour.kind === 'usage' ? { prompt: 1, completion: behaviour.totalTokens - 1 } : DEFAULT_USAGE;
+function usageOf({ behaviour }: ProviderState, { usage }: ReplySettings): CompletionContent['usage'] {
+  if (behaviour.kind === 'usage') return { prompt: 1, completion: behaviour.totalTokens - 1 };
+  return { prompt: usage?.promptTokens ?? DEFAULT_USAGE.prompt, completion: usage?.completionTokens ?? DEFAULT_USAGE.completion };
 }
 
 function malformedResponse(stream: boolean, protocol: Protocol): Response {

@@ -1,4 +1,4 @@
-import { chatAnswer } from './chat-answer.js';
+import { chatAnswer, takeChatSettings } from './chat-answer.js';
 import { protocolForDialect } from './dialects.js';
 import { embeddingList } from './embeddings.js';
 import { readCompletion } from './prompt.js';
@@ -12,7 +12,9 @@ export function previewResponse(script: readonly ScriptRule[], provider: string,
   state.script = script.filter(({ status }) => status === undefined).map((rule) => ({ ...rule }));
   if (!('messages' in body)) return embeddingList(state, body).answer;
   const request = readCompletion(body);
-  const { text, calls } = chatAnswer(state, 1, request);
-  const content = { provider, number: 1, model: request.model, text, usage: { prompt: 1, completion: 1 } };
-  return { ...protocolForDialect('plain', 'openai', calls).whole(content), created: 0 };
+  const answer = chatAnswer(state, 1, request);
+  const { finishReason, usage: { promptTokens = 1, completionTokens = 1 } = {} } = takeChatSettings(state, request, answer);
+  const usage = { prompt: promptTokens, completion: completionTokens };
+  const content = { provider, number: 1, model: request.model, text: answer.text, usage, finishReason };
+  return { ...protocolForDialect('plain', 'openai', answer.calls).whole(content), created: 0 };
 }

@@ -68,13 +68,14 @@ export class ProviderState {
     state.#requests.length = 0;
   }
 
-  /** Waits for the delay of a rule. Unlike `wait`, it outlasts a change of behaviour. */
-  static async delay(state: ProviderState, ms: number, client: AbortSignal): Promise<void> {
-    if (ms === 0) return;
+  /** Waits for the delay of a rule. Unlike `wait`, it outlasts a change of behaviour. Returns whether `endDelays` ended it. */
+  static async delay(state: ProviderState, ms: number, client: AbortSignal): Promise<boolean> {
+    if (ms === 0) return false;
     const ended = new AbortController();
     state.#delays.add(ended);
     await sleepUnlessAborted(ms, [ended.signal, client]);
     state.#delays.delete(ended);
+    return ended.signal.aborted;
   }
 
   /** Sends the replies that rules are delaying, and returns their number. */

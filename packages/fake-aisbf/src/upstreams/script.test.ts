@@ -1,3 +1,4 @@
+import { attempt } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { createProviderFetchHandler } from './handlers.js';
@@ -172,5 +173,59 @@ describe('a rule with times', () => {
     expect((await embed()).status).toBe(429);
     for (const value of [1, 1, 2])
       expect(await (await embed()).json()).toMatchObject({ data: [{ embedding: [value] }, { embedding: [value] }] });
+  });
+});
+
+describe('the settings of a reply', () => {
+  const lengthOnce = [{ text: 'It ships.' }, { finishReason: 'length', times: 1 }];
+  const answerTo = async (script: readonly ScriptRule[], body: object) =>
+    readAnswer(await (await post(script, '/chat/completions', body)).text());
+
+  test("a rule without a reply shapes another rule's reply, and only a chat uses it up", async () => {
+    const script = parseScript(lengthOnce, []);
+    await post(script, '/embeddings', { input: 'a' });
+    expect(await answerTo(script, asking('a'))).toMatchObject({ content: 'It ships.', finishReason: 'length' });
+    expect(await answerTo(script, asking('a'))).toMatchObject({ content: 'It ships.', finishReason: 'stop' });
+  });
+
+  test("an autoselect's choice stays whole", async () => {
+    const selection = asking('<aisbf_autoselect_list><model_id>chat</model_id></aisbf_autoselect_list>');
+    expect(await answerTo([{ finishReason: 'length', breakAfterChunks: 1 }], selection)).toMatchObject({ finishReason: 'stop' });
+  });
+
+  test('an embedding reports the usage', async () => {
+    const response = await post([{ usage: { promptTokens: 70 } }], '/embeddings', { input: 'a' });
+    expect(await response.json()).toMatchObject({ usage: { prompt_tokens: 70, total_tokens: 70 } });
+  });
+
+  test.each([
+    ['/api/generate', { done_reason: 'length' }],
+    ['/responses', { status: 'incomplete', incomplete_details: { reason: 'max_output_tokens' } }],
+    ['/v1beta/models/m1:generateContent', { candidates: [{ finishReason: 'MAX_TOKENS' }] }],
+  ])('%s has the finish reason in its own terms', async (path, expected) => {
+    expect(await (await post([{ finishReason: 'length' }], path, {})).json()).toMatchObject(expected);
+  });
+
+  test.each(['/chat/completions', '/api/generate', '/responses', '/v1beta/models/m1:streamGenerateContent'])(
+    'a stream of %s that is shorter than the limit still breaks before its ending',
+    async (path) => {
+      const { body } = await post([{ text: 'It ships.', breakAfterChunks: 9 }], path, { stream: true });
+      const pieces: Uint8Array[] = [];
+      await expect(body?.pipeTo(new WritableStream({ write: (piece) => void pieces.push(piece) }))).rejects.toThrow('cut off');
+      expect(String(Buffer.concat(pieces))).toContain('ships.');
+      expect(String(Buffer.concat(pieces))).not.toMatch(/"stop"|STOP|"done":true|\.done|\.completed/);
+    },
+  );
+
+  test.each([
+    [{ txet: 'Hi' }, 'txet'],
+    [{ status: 500, finishReason: 'length' }, 'a rule with status can have none of'],
+    [{ embedding: [1], stallAfterChunks: 1 }, 'a rule with embedding can have none of'],
+    [{ stallAfterChunks: 1, breakAfterChunks: 2 }, 'only one of'],
+    [{ usage: { prompt_tokens: 1 } }, 'prompt_tokens'],
+  ])('%j is refused in one line', (rule, words) => {
+    const [error] = attempt(() => parseScript([rule], []));
+    expect(String(error)).toContain(words);
+    expect(error).not.toHaveProperty('cause');
   });
 });

@@ -1,12 +1,21 @@
+import { pick, without } from 'es-toolkit';
 import { z } from 'zod';
 
 const MAX_EMBEDDING_SIZE = 16_384;
 const REPLY_KEYS = ['text', 'json', 'toolCall', 'toolCalls', 'embedding', 'status'] as const;
 
+/** These shape a chat's reply. A rule may have them without a reply, and then shapes the replies of other rules. */
+export const SHAPE_KEYS = ['finishReason', 'usage', 'chunkDelayMs', 'stallAfterChunks', 'breakAfterChunks'] as const;
+
+type SettingKey = 'delayMs' | (typeof SHAPE_KEYS)[number];
+export type ReplySettings = Pick<ScriptRule, SettingKey>;
+
 type ReplyKey = (typeof REPLY_KEYS)[number];
 
 const replyKeysOf = (rule: { readonly [key in ReplyKey]?: unknown }): readonly ReplyKey[] =>
   REPLY_KEYS.filter((key) => rule[key] !== undefined);
+
+const hasAny = <Rule>(rule: Rule, keys: readonly (keyof Rule)[]): boolean => keys.some((key) => rule[key] !== undefined);
 
 const isOneReply = (keys: readonly ReplyKey[]): boolean =>
   keys.length === 1 || (keys.length === 2 && keys.includes('status') && keys.includes('text'));
@@ -23,8 +32,9 @@ const conditionSchema = z.strictObject({
 
 export const embeddingSizeSchema = z.int().min(1).max(MAX_EMBEDDING_SIZE);
 
+/** A text as `arguments` is sent as it is, so it need not be JSON. */
 const toolCallSchema = z.strictObject(
-  { name: z.string(), arguments: z.record(z.string(), z.json()).optional() },
+  { name: z.string(), arguments: z.union([z.record(z.string(), z.json()), z.string()]).optional() },
   { error: ({ input }) => (Array.isArray(input) ? 'a list of calls belongs under toolCalls' : undefined) },
 );
 
@@ -44,9 +54,28 @@ const ruleSchema = z
     /** The provider makes these calls in parallel. */
     toolCalls: z.array(toolCallSchema).min(1).optional(),
     embedding: z.union([z.array(z.number()), z.strictObject({ size: embeddingSizeSchema })]).optional(),
+    /** Why the reply ends, such as `length` or `content_filter`. */
+    finishReason: z.string().min(1).optional(),
+    /** The tokens that the provider reports. */
+    usage: z.strictObject({ promptTokens: z.int().min(0).optional(), completionTokens: z.int().min(0).optional() }).optional(),
+    /** The pause between two chunks of a stream. A chunk has one word. */
+    chunkDelayMs: z.number().min(0).optional(),
+    /** The provider sends this many chunks, and then keeps the connection open in silence. */
+    stallAfterChunks: z.int().positive().optional(),
+    /** The provider sends this many chunks, and then breaks the connection. */
+    breakAfterChunks: z.int().positive().optional(),
   })
-  .refine((rule) => (replyKeysOf(rule).length === 0 ? rule.delayMs !== undefined : isOneReply(replyKeysOf(rule))), {
-    error: `a rule needs exactly one of ${REPLY_KEYS.join(', ')}, or status with text, or only delayMs`,
+  .refine((rule) => (replyKeysOf(rule).length === 0 ? hasAny(rule, ['delayMs', ...SHAPE_KEYS]) : isOneReply(replyKeysOf(rule))), {
+    error: `a rule needs exactly one of ${REPLY_KEYS.join(', ')}, or status with text, or only settings such as delayMs`,
+  })
+  .refine((rule) => rule.status === undefined || !hasAny(rule, SHAPE_KEYS), {
+    error: `a rule with status can have none of ${SHAPE_KEYS.join(', ')}`,
+  })
+  .refine((rule) => rule.embedding === undefined || !hasAny(rule, without(SHAPE_KEYS, 'usage')), {
+    error: `a rule with embedding can have none of ${without(SHAPE_KEYS, 'usage').join(', ')}`,
+  })
+  .refine((rule) => rule.stallAfterChunks === undefined || rule.breakAfterChunks === undefined, {
+    error: 'a rule can have only one of stallAfterChunks and breakAfterChunks',
   });
 
 /** The first matching rule decides. A request that matches no rule gets the default response. */
@@ -83,16 +112,29 @@ export function matchingRules(
 }
 
 /**
- * Returns the first delay among the rules that gave the reply and the matching rules that only delay. It counts a use of the latter kind.
+ * Returns the first value of each key among the rules that gave the reply and the matching rules without a reply.
+ * It counts a use of each rule of the latter kind that gave a value.
  * @param requests one chat, or each input of a request for embeddings
  */
-export function takeDelayMs(script: readonly ScriptRule[], requests: readonly ReceivedRequest[], replying: readonly ScriptRule[]): number {
+export function takeSettings(
+  script: readonly ScriptRule[],
+  requests: readonly ReceivedRequest[],
+  replying: readonly ScriptRule[],
+  keys: readonly SettingKey[],
+): ReplySettings {
   const withoutReply = script.filter((rule) => replyKeysOf(rule).length === 0);
-  const delaying = requests.flatMap((request) => matchingRules(withoutReply, request));
-  const first = script.find((rule) => delaying.includes(rule) || (replying.includes(rule) && rule.delayMs !== undefined));
-  if (first !== undefined && delaying.includes(first)) countUse(first);
-  return first?.delayMs ?? 0;
+  const shaping = requests.flatMap((request) => matchingRules(withoutReply, request));
+  const settings: ReplySettings = {};
+  for (const rule of script.filter((one) => shaping.includes(one) || replying.includes(one))) {
+    const newKeys = keys.filter((key) => rule[key] !== undefined && settings[key] === undefined);
+    Object.assign(settings, pick(rule, newKeys));
+    if (newKeys.length > 0 && shaping.includes(rule)) countUse(rule);
+  }
+  return settings;
 }
+
+/** Returns whether a provider may be waiting because of this rule. */
+export const makesWait = (rule: ScriptRule): boolean => hasAny(rule, ['delayMs', 'chunkDelayMs', 'stallAfterChunks']);
 
 export const scriptProblems = ({ issues }: z.ZodError): string =>
   issues.map(({ path, message }) => `${z.core.toDotPath(['script', ...path])}: ${message}`).join('; ');
@@ -101,7 +143,7 @@ export const scriptProblems = ({ issues }: z.ZodError): string =>
 export function parseScript(script: unknown, providers: readonly string[]): readonly ScriptRule[] {
   const parsed = scriptSchema.safeParse(script);
   if (!parsed.success) {
-    throw new Error(`Failed to script the providers: ${scriptProblems(parsed.error)}. Please correct the rules.`, { cause: parsed.error });
+    throw new Error(`Failed to script the providers: ${scriptProblems(parsed.error)}. Please correct the rules.`);
   }
   const unknownProvider = parsed.data.map(({ when }) => when?.provider).find((id) => id !== undefined && !providers.includes(id));
   if (unknownProvider !== undefined) {
