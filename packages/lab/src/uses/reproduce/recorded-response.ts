@@ -3,6 +3,7 @@ import { interpretResponse } from 'aisbf-check/runs';
 import { escapeRegExp, mapValues, pick, uniq } from 'es-toolkit';
 import { UPSTREAM_HEADER } from '../../components/net/balancer-upstreams.js';
 import type { ReplayedResponse } from '../../components/replay/replay.js';
+import { firstCharacters } from '../../support/first-characters.js';
 import { listingsOfNode } from '../../team-files/run-record/recorded-listings.js';
 
 /** Other headers describe the connection, or may identify the cluster. */
@@ -52,7 +53,7 @@ export function responseToClient(observation: Observation): ReplayedResponse | u
   return {
     status,
     headers: { ...pick(headers, KEPT_HEADERS), ...(servedBy && { [UPSTREAM_HEADER]: servedBy.node ?? UNDECLARED_UPSTREAM }) },
-    body: headers['content-type']?.includes('html') === true ? body.slice(0, MAX_PAGE_LENGTH) : body,
+    body: headers['content-type']?.includes('html') === true ? firstCharacters(body, MAX_PAGE_LENGTH) : body,
     ...(incomplete === true && { ending: 'close' }),
   };
 }
