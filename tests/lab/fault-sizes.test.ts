@@ -1,9 +1,10 @@
-import { defineFault, type FaultDefinition, type InjectOptions, startLab } from 'aisbf-check/lab';
+import { defineFault, type Fault, type FaultDefinition, type InjectOptions, startLab } from 'aisbf-check/lab';
 import { expectedFinding, measureRootLatencyMs, send } from 'aisbf-check/lab/faults';
 import { execa } from 'execa';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { knownFaults } from '../../packages/lab/src/faults/registry.js';
 import { documentedSizes } from '../support/documented-sizes.js';
+import { chatText } from '../support/openai-client.js';
 
 const HOUR_MS = 3_600_000;
 /** A proof of a long delay takes about 6 s. The rest is for a busy machine. */
@@ -18,7 +19,8 @@ const injectUntyped = (id: string, options: unknown): Promise<unknown> => Reflec
 
 describe('the table of sizes', () => {
   test('has a row for each parameter', () => {
-    const parameters = knownFaults.flatMap(({ id, ranges }) => Object.keys(ranges).map((name) => `${id} ${name}`));
+    const namesOf = (fault: Fault) => Object.keys(fault.id === 'provider-slow' ? fault.on(lab, 'beta').drawn : fault.ranges);
+    const parameters = knownFaults.flatMap((fault) => namesOf(fault).map((name) => `${fault.id} ${name}`));
     expect(documentedSizes.map(({ id, name }) => `${id} ${name}`).toSorted()).toEqual(parameters.toSorted());
   });
 
@@ -121,6 +123,13 @@ test('a delay that is longer than its proof lasts as long as the test chose', as
   const latencyMs = await measureRootLatencyMs(lab.balancer.url);
   expect(latencyMs).toBeGreaterThan(7900);
   expect(latencyMs).toBeLessThan(16_000);
+});
+
+test('a slow provider is as late as the test chose, also below the latency limit', async () => {
+  await lab.inject('provider-slow', { on: 'beta', parameters: { delayMs: 700 } });
+  const start = performance.now();
+  await chatText(lab.clientOptions());
+  expect(performance.now() - start).toSatisfy((ms: number) => ms > 690 && ms < lab.spec.maxLatencyMs);
 });
 
 test.for([

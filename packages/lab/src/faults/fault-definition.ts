@@ -14,7 +14,7 @@ export interface FaultContext {
   readonly lab: Lab;
   /** The id of the component that the fault is injected into, e.g. the node `aisbf-3`. It is empty if the fault has no target. */
   readonly target: string;
-  /** Returns the value that one of the `randomParameters` has in this injection. */
+  /** Returns the value that one of the fault's parameters has in this injection. */
   parameter(name: string): number;
 }
 
@@ -56,6 +56,8 @@ export interface FaultDefinition<State> {
   readonly slowToDiagnose?: true;
   /** Numbers that vary between injections, such as a delay, and that a test may choose. Each `max` is at least 4 times its `min`. */
   readonly randomParameters?: ParameterRanges;
+  /** Returns the values of parameters that are never random. Their ranges come from `allowedParameters`. */
+  readonly defaultParameters?: (labSpec: LabSpec) => Readonly<Record<string, number>>;
   /** Returns the ranges that a test may choose from, where they differ from the random ones. The proof must work with each value. */
   readonly allowedParameters?: (labSpec: LabSpec, target: string) => ParameterRanges;
   /** A lab that lacks one of these requirements, such as `needs.authentication`, refuses the fault and says why. */

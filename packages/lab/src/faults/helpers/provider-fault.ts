@@ -1,14 +1,15 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { uniq } from 'es-toolkit';
 import type { Behaviour } from 'fake-aisbf/upstreams';
 import type { NodeSetup, RotationJson } from '../../generated-files/node-files.js';
 import type { Lab } from '../../model/lab.js';
-import { omitUndefined } from '../../support/omit-undefined.js';
 import type { Reply } from '../../support/send.js';
 import { send } from '../../support/send.js';
 import type { LabSpec } from '../../topology/spec.js';
 import { providerOf } from '../../topology/spec.js';
 import { defineFault, type Fault } from '../define-fault.js';
 import { expectedFinding, suspect } from '../expect.js';
+import type { FaultContext, FaultDefinition } from '../fault-definition.js';
 import { needs } from '../needs.js';
 import { countNodesWithFallback } from '../observe/fallback-providers.js';
 import { providerEndpoint, restoreProvider, setProviderBehaviour } from './lab-access.js';
@@ -23,7 +24,9 @@ function callProviderDirectly(lab: Lab, provider: string, timeoutMs = 5000): Pro
   const ollamaRequest = { path: '/api/generate', json: { model, prompt: 'user: lab', stream: false } };
   const openAiRequest = { path: '/v1/chat/completions', json: { model, messages: [{ role: 'user', content: 'lab' }] } };
   const { path, json } = type === 'ollama' ? ollamaRequest : openAiRequest;
-  return send(`http://${host}:${port}${path}`, { json, timeoutMs }).catch(() => undefined);
+  const reply = send(`http://${host}:${port}${path}`, { json, timeoutMs }).catch(() => undefined);
+  // Undici's own time-out can be a second late.
+  return Promise.race([reply, sleep(timeoutMs, undefined, { ref: false })]);
 }
 
 function describeReply(reply: Reply | undefined): string {
@@ -46,44 +49,45 @@ export function withTurnsFor(setup: NodeSetup, provider: string): NodeSetup {
   return { ...alone, rotations: { ...alone.rotations, ...Object.fromEntries(kept) } };
 }
 
-interface ProviderFault {
+interface ProviderFault extends Pick<FaultDefinition<void>, 'slowToDiagnose' | 'defaultParameters' | 'allowedParameters'> {
   readonly id: string;
   readonly title: string;
-  readonly behaviour: Behaviour | ((spec: LabSpec) => Behaviour);
+  readonly behaviour: Behaviour | ((spec: LabSpec, context: FaultContext) => Behaviour);
   /** Returns whether the provider's direct response shows the fault. `reply` is undefined after a timeout. */
   replyShowsFault(reply: Reply | undefined): boolean;
-  readonly proofTimeoutMs?: number;
-  readonly slowToDiagnose?: true;
+  readonly proofTimeoutMs?: number | ((context: FaultContext) => number);
 }
 
 /**
  * Defines a fault in which a fake provider misbehaves for all callers. The nodes are restarted with no fallback for it, so that its
  * failures reach clients. The proof calls the provider directly.
  */
-export function defineProviderFault({ id, title, behaviour, replyShowsFault, proofTimeoutMs, slowToDiagnose }: ProviderFault): Fault {
-  const behaviourIn = ({ spec }: Lab): Behaviour => (typeof behaviour === 'function' ? behaviour(spec) : behaviour);
-  const stillReplies = (lab: Lab): boolean => ['slow', 'usage'].includes(behaviourIn(lab).kind);
+export function defineProviderFault({ behaviour, replyShowsFault, proofTimeoutMs, ...definition }: ProviderFault): Fault {
+  const behaviourIn = (context: FaultContext): Behaviour =>
+    typeof behaviour === 'function' ? behaviour(context.lab.spec, context) : behaviour;
+  const stillReplies = (context: FaultContext): boolean => ['slow', 'usage'].includes(behaviourIn(context).kind);
   return defineFault({
-    id,
-    title,
+    ...definition,
     worksOnRealNodes: true,
     targetKind: 'provider',
     requires: [needs.workingTargetProvider],
-    ...omitUndefined({ slowToDiagnose }),
     nodesToRestart: allNodes,
-    editNodeConfig: (config, { lab, target }) => (stillReplies(lab) ? withTurnsFor(config, target) : withoutFallbackFor(config, target)),
-    async injectAfterNodesStart({ lab, target }) {
-      await setProviderBehaviour(lab, target, behaviourIn(lab));
-    },
+    editNodeConfig: (config, context) => (stillReplies(context) ? withTurnsFor : withoutFallbackFor)(config, context.target),
+    injectAfterNodesStart: (context) => setProviderBehaviour(context.lab, context.target, behaviourIn(context)),
     async revert({ lab, target }) {
       await restoreProvider(lab, target);
       await clearProviderCooldown(lab, target);
     },
-    async proveActive({ lab, target }) {
-      const reply = await callProviderDirectly(lab, target, proofTimeoutMs);
+    async proveActive(context) {
+      const { lab, target } = context;
+      const reply = await callProviderDirectly(
+        lab,
+        target,
+        typeof proofTimeoutMs === 'function' ? proofTimeoutMs(context) : proofTimeoutMs,
+      );
       const nodesWithFallback = await countNodesWithFallback(lab, target);
       return {
-        isActive: replyShowsFault(reply) && (nodesWithFallback === 0 || stillReplies(lab)),
+        isActive: replyShowsFault(reply) && (nodesWithFallback === 0 || stillReplies(context)),
         observed: `${target} itself returns ${describeReply(reply)}; on ${nodesWithFallback} nodes a rotation has a second member beside it`,
       };
     },
