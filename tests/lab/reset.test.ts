@@ -1,6 +1,9 @@
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { startLab } from 'aisbf-check-lab';
 import { afterAll, expect, test, vi } from 'vitest';
+import { ask } from '../contract/topics/scripted-replies.js';
 import { endCooldownTests } from '../support/end-cooldown.js';
 import { chatText } from '../support/openai-client.js';
 import { resetIsolatesTests } from '../support/reset-isolates.js';
@@ -31,6 +34,39 @@ test('script() warns of a rule that can never match, and applies the others', as
   expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('the rule for the model coding-quick can never match'));
   expect(await chatText(lab.clientOptions(), 'rotation/coding-quick')).toBe('Scripted.');
   await lab.reset();
+});
+
+test.for(['refuse', 'blackhole', 'reset'] as const)(
+  'a reset makes a node reachable after a test has called %s on its wire',
+  async (cut) => {
+    const { url, wires } = lab.node('aisbf-1');
+    await wires.client[cut]();
+    await lab.reset();
+    expect((await fetch(url)).status).toBe(200);
+  },
+);
+
+test("a reset fails as long as another program has a dead node's port", async () => {
+  const { url, wires } = lab.node('aisbf-2');
+  await lab.inject('node-down', { on: 'aisbf-2' });
+  const other = createServer();
+  await once(other.listen(wires.client.port, '127.0.0.1'), 'listening');
+  await expect(lab.reset()).rejects.toThrow('cannot be listened on');
+  await expect(lab.reset()).rejects.toThrow('cannot be listened on');
+  other.close();
+  await lab.reset();
+  expect((await fetch(url)).status).toBe(200);
+});
+
+test('a reset ends a stalled chat, and leaves its reply out of the cache', async () => {
+  await lab.reset();
+  await lab.upstreams.script([{ text: 'Stalled.', stallAfterChunks: 1 }]);
+  const count = await lab.upstreams.count('beta');
+  const chats = Promise.allSettled([chatText(lab.clientOptions()), ask(lab.clientOptions(), 'rotation/coding-quick', true)]);
+  await expect.poll(() => lab.upstreams.count('beta'), { timeout: 30_000 }).toBeGreaterThan(count);
+  await lab.reset();
+  await chats;
+  expect(await chatText(lab.clientOptions())).toContain('hello from beta');
 });
 
 test("the manual's rule with times fails one chat, and the retry succeeds", async () => {

@@ -49,7 +49,7 @@ export async function fillDisk(lab: Lab, id: string): Promise<AsyncDisposable> {
   const { own, wires } = lab.node(id);
   const forward = createHttpForwarder((response) => response.destroy());
   const { port, close } = await listenOnLoopback((request, response) => {
-    if (request.url?.endsWith('/chat/completions') !== true) return forward(request, response, { to: own });
+    if (request.url?.endsWith('/chat/completions') !== true) return forward(response, { to: own });
     request.resume().on('end', () => response.writeHead(507, { 'content-type': 'application/json', server: 'uvicorn' }).end(DISK_FULL));
   });
   for (const wire of [wires.client, wires.balancer]) wire.retarget({ host: own.host, port });

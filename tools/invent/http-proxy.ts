@@ -33,7 +33,7 @@ export function startHttpProxy(to: Endpoint, gate: Gate): Promise<ListeningServe
     const decision = gate.admit(kindsOf(request), { connection, othersUnderWay: inFlight, bytes });
     if (decision === 'fail') return fail(gate.failure, request, response);
     inFlight += 1;
-    const timer = setTimeout(() => forward(request, response, { to }), connectMs + decision);
+    const timer = setTimeout(() => forward(response, { to }), connectMs + decision);
     response.on('close', () => {
       inFlight -= 1;
       clearTimeout(timer);

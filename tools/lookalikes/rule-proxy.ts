@@ -2,7 +2,7 @@ import { request as httpRequest, type OutgoingHttpHeaders, type ServerResponse, 
 import { pipeline } from 'node:stream';
 import { omit } from 'es-toolkit';
 import type { Endpoint } from '../../packages/lab/src/components/net/endpoint.js';
-import { bufferRequest, type Passed } from '../../packages/lab/src/components/net/hop.js';
+import { bufferRequest, type Passed } from '../../packages/lab/src/components/net/http-proxy.js';
 import { type ListeningServer, listenOnLoopback } from '../../packages/lab/src/components/net/http-server.js';
 
 /** A response that the proxy makes itself. */

@@ -2,7 +2,8 @@ import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { startLab } from '../../../packages/lab/src/api/start-lab.js';
-import { type BalancerMiddleware, bufferRequest } from '../../../packages/lab/src/components/net/hop.js';
+import type { BalancerMiddleware } from '../../../packages/lab/src/components/net/hop.js';
+import { bufferRequest } from '../../../packages/lab/src/components/net/http-proxy.js';
 import { diagnoseBriefly } from './diagnose-lab.js';
 
 const HELD_BACK_MS = 900;

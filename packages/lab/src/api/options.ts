@@ -14,7 +14,5 @@ export function parseOptions<Schema extends z.ZodObject>(method: string, schema:
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
   const keys = Object.keys(schema.shape).join(', ');
-  throw new LabUsageError(`Failed to read the options of ${method}: ${problems}. Please pass an object of the form { ${keys} }.`, {
-    cause: parsed.error,
-  });
+  throw new LabUsageError(`Failed to read the options of ${method}: ${problems}. Please pass an object of the form { ${keys} }.`);
 }

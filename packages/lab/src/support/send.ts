@@ -1,3 +1,4 @@
+import { withoutMsw } from 'fake-aisbf/net';
 import { Agent, request } from 'undici';
 
 export interface Reply {
@@ -36,12 +37,14 @@ export async function send(url: string, options: SendOptions = {}): Promise<Repl
   if (options.cookie !== undefined) headers['cookie'] = options.cookie;
   const body = options.form === undefined ? jsonOf(options) : new URLSearchParams(options.form).toString();
   try {
-    const response = await request(url, {
-      dispatcher,
-      headers,
-      method: options.method ?? (body === undefined ? 'GET' : 'POST'),
-      body: body ?? null,
-    });
+    const response = await withoutMsw(() =>
+      request(url, {
+        dispatcher,
+        headers,
+        method: options.method ?? (body === undefined ? 'GET' : 'POST'),
+        body: body ?? null,
+      }),
+    );
     return { status: response.statusCode, headers: response.headers, text: await response.body.text() };
   } finally {
     await dispatcher.close();

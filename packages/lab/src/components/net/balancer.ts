@@ -3,7 +3,7 @@ import { LOOPBACK } from 'fake-aisbf/net';
 import { send } from '../../support/send.js';
 import type { Endpoint } from './endpoint.js';
 import { type BalancerMiddleware, withMiddleware } from './hop.js';
-import { badGateway, createHttpForwarder } from './http-proxy.js';
+import { badGateway, createHttpForwarder, sendError } from './http-proxy.js';
 import { type ListeningServer, listenOnLoopback } from './http-server.js';
 import type { Interceptable, Interceptor } from './interceptor.js';
 
@@ -73,14 +73,11 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     const upstream = healthy[nextIndex];
     if (upstream === undefined) {
       if (ejected.length === 0) return badGateway(response, 'no upstream');
-      response
-        .writeHead(503, { 'content-type': 'text/plain' })
-        .end('503 Service Unavailable: no server is available to handle this request.\n');
-      return;
+      return sendError(response, 503, '503 Service Unavailable: no server is available to handle this request.\n');
     }
     if (upstreamHeader !== undefined) response.setHeader(upstreamHeader, upstream.name);
     for (const name of droppedHeaders) delete request.headers[name];
-    return forward(request, response, { to: upstream.endpoint, held: isBuffering });
+    return forward(response, { to: upstream.endpoint, held: isBuffering });
   };
   const getMiddlewares = (): readonly BalancerMiddleware[] => [...middlewareByOwner.values()];
   const getPort = (): number => interception?.behind.port ?? listeningPort;

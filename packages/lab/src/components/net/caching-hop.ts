@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import { type BalancerMiddleware, bufferRequest, type SendToBalancer } from './hop.js';
-import { badGateway } from './http-proxy.js';
+import type { BalancerMiddleware, SendToBalancer } from './hop.js';
+import { badGateway, bufferRequest, endToEndHeaders } from './http-proxy.js';
 
 export interface CachingOptions {
   /** A response is cached once its URL has been requested this many times. */
@@ -33,8 +33,7 @@ export function urlCachingMiddleware({ afterUses, forMs }: CachingOptions): Bala
       return;
     }
     const balancerResponse = await sendToBalancer(await bufferRequest(request));
-    // These 3 headers apply to one connection only, so they are not passed on.
-    const { 'transfer-encoding': _chunked, connection: _connection, 'keep-alive': _keepAlive, ...headers } = balancerResponse.headers;
+    const headers = endToEndHeaders(balancerResponse);
     const body = await buffer(balancerResponse);
     const status = balancerResponse.statusCode ?? 502;
     const count = (requestCountByUrl.get(url) ?? 0) + 1;

@@ -2,8 +2,10 @@
  * Imitates one behaviour of ProxySQL, a proxy for MySQL. ProxySQL sends writes to one group of servers (a "hostgroup") and `SELECT` to
  * another. Some `SET` statements lock a connection to the writers, and a later `SELECT` on that connection then fails.
  */
+
 import { once } from 'node:events';
-import { connect, createServer, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
+import { connect } from 'fake-aisbf/net';
 import type { Endpoint } from './endpoint.js';
 
 /** A MySQL packet begins with the length of its payload (3 bytes) and a sequence number (1 byte). */

@@ -1,7 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { pipeline } from 'node:stream';
-import { type BalancerMiddleware, bufferRequest, type SendToBalancer } from './hop.js';
-import { badGateway } from './http-proxy.js';
+import type { BalancerMiddleware, SendToBalancer } from './hop.js';
+import { badGateway, bufferRequest, relay } from './http-proxy.js';
 
 /**
  * Sends the request, and sends it again if no response has begun after `afterMs`. The client receives the response that comes first.
@@ -23,9 +22,7 @@ async function respond(request: IncomingMessage, response: ServerResponse, sendT
     };
     attempt.then(discardIfSlower).catch(() => undefined);
   }
-  const { connection: _connection, 'keep-alive': _keepAlive, ...headers } = fasterResponse.headers;
-  response.writeHead(fasterResponse.statusCode ?? 502, headers);
-  pipeline(fasterResponse, response, () => undefined);
+  relay(fasterResponse, response);
 }
 
 /**

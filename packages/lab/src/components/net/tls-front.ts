@@ -1,7 +1,7 @@
 import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { createServer } from 'node:tls';
-import { LOOPBACK, portOf } from 'fake-aisbf/net';
+import { connect, LOOPBACK, portOf } from 'fake-aisbf/net';
 import type { CertificateAndKey } from './certificate.js';
 import type { Endpoint } from './endpoint.js';
 

@@ -1,9 +1,8 @@
-import { request as httpRequest, type ServerResponse } from 'node:http';
-import { pipeline } from 'node:stream';
+import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { attempt, noop, omit } from 'es-toolkit';
+import { attempt } from 'es-toolkit';
 import type { Endpoint } from '../net/endpoint.js';
-import { bufferRequest, type Passed } from '../net/hop.js';
+import { afterRequest, type Passed, relay, sendUpstream } from '../net/http-proxy.js';
 import type { Interceptor } from '../net/interceptor.js';
 import type { ReplayedResponse } from './replay.js';
 
@@ -15,14 +14,12 @@ export interface ProxiedRequest extends Passed {
 /** Returns undefined to pass the request on. */
 export type ChooseResponse = (request: ProxiedRequest) => Promise<ReplayedResponse | undefined>;
 
-function passOn(to: Endpoint, { method, url, headers, body }: Passed, response: ServerResponse): void {
-  const outgoing = httpRequest({ ...to, method, path: url, headers, agent: false }, (upstream) => {
-    response.writeHead(upstream.statusCode ?? 502, omit(upstream.headers, ['connection', 'keep-alive']));
-    pipeline(upstream, response, noop);
-  });
-  // The client must see the connection end as the server ended it. Only a failed system call is a reset or a refusal.
-  outgoing.on('error', (error) => ('syscall' in error ? response.socket?.resetAndDestroy() : response.destroy())).end(body);
-  response.on('close', () => outgoing.destroy());
+function passOn(to: Endpoint, request: Passed, response: ServerResponse): Promise<unknown> {
+  return sendUpstream(to, request, response).then(
+    (upstream) => relay(upstream, response),
+    // The client must see the connection end as the server ended it. Only a failed system call is a reset or a refusal.
+    (error: Error) => ('syscall' in error ? response.socket?.resetAndDestroy() : response.destroy()),
+  );
 }
 
 async function send({ status, headers, body = '', ending }: ReplayedResponse, response: ServerResponse): Promise<void> {
@@ -41,12 +38,8 @@ export function replayInterceptor(choose: ChooseResponse): Interceptor {
     const chosen = (await choose({ ...request, json, onClose: (listener) => response.on('close', listener) })) ?? {};
     if (chosen.delayMs !== undefined) await sleep(chosen.delayMs, undefined, { ref: false });
     if (response.destroyed) return;
-    if (chosen.status === undefined && chosen.ending === undefined) passOn(target(), request, response);
+    if (chosen.status === undefined && chosen.ending === undefined) await passOn(target(), request, response);
     else await send(chosen, response);
   }
-  return (request, response, target) => {
-    bufferRequest(request)
-      .then((read) => respond(read, response, target))
-      .catch(() => response.destroy());
-  };
+  return (_request, response, target) => afterRequest(response, (request) => respond(request, response, target));
 }

@@ -1,3 +1,4 @@
+import { withoutMsw } from 'fake-aisbf/net';
 import { type Connection, type ConnectionOptions, createConnection } from 'mysql2/promise';
 import { isRow, type Row, type SqlParameter } from './row.js';
 
@@ -20,14 +21,16 @@ export function queryAsRoot(name: string, connectionOptions: () => ConnectionOpt
   const asRoot = async <T>(work: (connection: Connection) => Promise<T>): Promise<T> => {
     let connection: Connection | undefined;
     try {
-      connection = await createConnection({
-        user: 'root',
-        multipleStatements: true,
-        connectTimeout: CONNECT_TIMEOUT_MS,
-        // MySQL 8 and later need this on connections without TLS.
-        allowPublicKeyRetrieval: true,
-        ...connectionOptions(),
-      });
+      connection = await withoutMsw(() =>
+        createConnection({
+          user: 'root',
+          multipleStatements: true,
+          connectTimeout: CONNECT_TIMEOUT_MS,
+          // MySQL 8 and later need this on connections without TLS.
+          allowPublicKeyRetrieval: true,
+          ...connectionOptions(),
+        }),
+      );
       return await work(connection);
     } catch (cause) {
       const why = cause instanceof Error ? cause.message : String(cause);

@@ -1,3 +1,4 @@
+import { withoutMsw } from 'fake-aisbf/net';
 import { Redis } from 'ioredis';
 import type { Endpoint } from '../net/endpoint.js';
 
@@ -27,7 +28,7 @@ export function sendRedis(name: string, getEndpoint: () => Endpoint): RedisComma
       connectionError = error;
     });
     try {
-      await client.connect();
+      await withoutMsw(() => client.connect());
       return await client.call(command, ...commandArgs);
     } catch (error) {
       const cause = connectionError ?? error;

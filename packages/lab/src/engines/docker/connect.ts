@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
+import { withoutMsw } from 'fake-aisbf/net';
 import type { ContainerRuntimeClient } from 'testcontainers';
 
 export type Docker = ContainerRuntimeClient['container']['dockerode'];
@@ -9,7 +10,11 @@ export type Docker = ContainerRuntimeClient['container']['dockerode'];
 /** Loads Testcontainers on first use, because that takes over 0.5 s. */
 export async function runtimeClient(): Promise<ContainerRuntimeClient> {
   const { getContainerRuntimeClient } = await import('testcontainers');
-  return getContainerRuntimeClient();
+  const client = await withoutMsw(getContainerRuntimeClient);
+  const { modem } = client.container.dockerode;
+  // Every request to Docker passes through `dial`.
+  modem.dial = (options, callback) => withoutMsw(() => Object.getPrototypeOf(modem).dial.call(modem, options, callback));
+  return client;
 }
 
 const SOCKETS = ['/var/run/docker.sock', '~/.docker/run/docker.sock', '~/.docker/desktop/docker.sock'];

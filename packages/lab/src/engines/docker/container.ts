@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { withoutMsw } from 'fake-aisbf/net';
 import type { StartedTestContainer } from 'testcontainers';
 import { LabNotStarted } from '../../support/errors.js';
 import { runtimeClient } from './connect.js';
@@ -171,7 +172,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
 
   let started: StartedTestContainer;
   try {
-    started = await builder.start();
+    started = await withoutMsw(() => builder.start());
   } catch (cause) {
     if (cause instanceof LabNotStarted) throw cause;
     const exitInfo = createdId === undefined ? undefined : await readExitInfo(docker, createdId);

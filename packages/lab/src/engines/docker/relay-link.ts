@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { once, setMaxListeners } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
-import { connect, createServer, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream';
-import { LOOPBACK, portOf } from 'fake-aisbf/net';
+import { connect, LOOPBACK, portOf } from 'fake-aisbf/net';
 import { labScript } from '../../processes/package-files.js';
 import { send } from '../../support/send.js';
 import { startContainer } from './container.js';

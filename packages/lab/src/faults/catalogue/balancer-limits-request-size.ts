@@ -4,6 +4,7 @@ import {
   expectedFinding,
   MAX_BODY_BYTES,
   removeBalancerMiddleware,
+  sendError,
   setBalancerMiddleware,
   statusOfLargeRequest,
   suspect,
@@ -19,8 +20,7 @@ const limitBodySize =
   (maxBytes: number): BalancerMiddleware =>
   (request, response) => {
     if (Number(request.headers['content-length'] ?? 0) <= maxBytes) return false;
-    // A connection that closes with unread data is reset, and the client then loses the response.
-    request.resume().on('end', () => response.writeHead(413, { 'content-type': 'text/html' }).end(ERROR_PAGE));
+    sendError(response, 413, ERROR_PAGE, { 'content-type': 'text/html' });
     return true;
   };
 

@@ -1,3 +1,4 @@
+import { withoutMsw } from 'fake-aisbf/net';
 import { type Connection, createConnection } from 'mysql2/promise';
 import type { Lab } from '../../model/lab.js';
 import type { EnvironmentName } from '../../topology/spec.js';
@@ -19,14 +20,16 @@ export function createHeldSessions({ mysql, spec, internals: { secrets } }: Lab)
   return {
     async open(environment) {
       const { account, schema } = spec.environments[environment];
-      const connection = await createConnection({
-        ...mysql.endpoint,
-        user: account,
-        password: secrets.nodes[environment],
-        database: schema,
-        connectTimeout: 5_000,
-        allowPublicKeyRetrieval: true,
-      });
+      const connection = await withoutMsw(() =>
+        createConnection({
+          ...mysql.endpoint,
+          user: account,
+          password: secrets.nodes[environment],
+          database: schema,
+          connectTimeout: 5_000,
+          allowPublicKeyRetrieval: true,
+        }),
+      );
       // Without a listener, an error on an idle connection would crash the process.
       connection.on('error', () => undefined);
       openConnections.push(connection);

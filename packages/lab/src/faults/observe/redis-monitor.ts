@@ -1,4 +1,5 @@
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
+import { connect, withoutMsw } from 'fake-aisbf/net';
 import { Redis } from 'ioredis';
 import type { Endpoint } from '../../components/net/endpoint.js';
 import { parseMonitorLine, type RedisCommand } from './monitor-line.js';
@@ -11,7 +12,7 @@ import { parseMonitorLine, type RedisCommand } from './monitor-line.js';
  * @throws if Redis is unreachable, refuses MONITOR or disconnects early, or if `during` throws
  */
 export async function watchRedis(endpoint: Endpoint, during: () => Promise<unknown>): Promise<readonly RedisCommand[]> {
-  const socket = connect(endpoint.port, endpoint.host);
+  const socket = connect(endpoint);
   const endMarker = `lab:end-of-watch:${process.pid}:${performance.now()}`;
   const toWatchError = (cause: unknown) => {
     const reason = cause instanceof Error ? cause.message : String(cause);
@@ -58,7 +59,7 @@ async function commandsUntil(endMarker: string, lines: AsyncIterable<string>): P
 
 /** Sends a command with the marker as its key. MONITOR reports in order, so all earlier commands arrive before this one. */
 async function sendEndMarker(endpoint: Endpoint, key: string): Promise<void> {
-  const client = new Redis({ host: endpoint.host, port: endpoint.port, maxRetriesPerRequest: 1, commandTimeout: 5000 });
+  const client = withoutMsw(() => new Redis({ host: endpoint.host, port: endpoint.port, maxRetriesPerRequest: 1, commandTimeout: 5000 }));
   try {
     await client.exists(key);
   } finally {

@@ -1,4 +1,4 @@
-import { connect } from 'node:net';
+import { connect } from 'fake-aisbf/net';
 import type { Endpoint } from '../../components/net/endpoint.js';
 
 /**

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { withoutMsw } from 'fake-aisbf/net';
 import { Agent, request } from 'undici';
 import type { Lab } from '../../model/lab.js';
 import { labGlobalToken } from '../helpers/lab-access.js';
@@ -16,15 +17,17 @@ function streamedModel(lab: Lab): string {
 export async function streamFrom(lab: Lab, url: string): Promise<readonly string[]> {
   const dispatcher = new Agent({ pipelining: 0, connectTimeout: TIMEOUT_MS, headersTimeout: TIMEOUT_MS, bodyTimeout: TIMEOUT_MS });
   try {
-    const response = await request(`${url}/api/v1/chat/completions`, {
-      dispatcher,
-      method: 'POST',
-      headers: {
-        'content-type': 'application/json',
-        authorization: `Bearer ${labGlobalToken(lab)}`,
-      },
-      body: JSON.stringify({ model: streamedModel(lab), stream: true, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] }),
-    });
+    const response = await withoutMsw(() =>
+      request(`${url}/api/v1/chat/completions`, {
+        dispatcher,
+        method: 'POST',
+        headers: {
+          'content-type': 'application/json',
+          authorization: `Bearer ${labGlobalToken(lab)}`,
+        },
+        body: JSON.stringify({ model: streamedModel(lab), stream: true, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] }),
+      }),
+    );
     const chunks: string[] = [];
     for await (const chunk of response.body) chunks.push(String(chunk));
     return chunks;

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { mapValues } from 'es-toolkit';
+import { withoutMsw } from 'fake-aisbf/net';
 import { createConnection } from 'mysql2/promise';
 import { startProxysqlStandIn } from '../../components/net/proxysql-stand-in.js';
 import { editClusterFile } from '../changes.js';
@@ -27,7 +28,7 @@ export const proxysql: Variation = {
     async run({ lab }) {
       const { url } = lab.internals.cluster.current().mysql;
       const urlWithVariablesExpanded = url.replace(/\$\{(\w+)\}/, (_, name: string) => lab.env[name] ?? '');
-      const connection = await createConnection(urlWithVariablesExpanded);
+      const connection = await withoutMsw(() => createConnection(urlWithVariablesExpanded));
       try {
         await connection.query('SET @untracked = 1');
         const outcome = await connection.query('SELECT 1').then(
