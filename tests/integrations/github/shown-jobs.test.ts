@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { symlink } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
@@ -35,12 +36,15 @@ test('the GitHub job of the manual names a branch that exists, and fails for a f
   expect(readFileSync(join(place.folder, 'reports/junit.xml'), 'utf8')).toMatch(FAILED_SPEC);
 });
 
-test('the GitLab job of the manual fails for a failing chat spec, and so does its report', async ({ lab }) => {
-  expect(gitlabJobs).toHaveLength(1);
-  const [{ script, artifacts }] = gitlabJobs;
+test.for([0, 1])('GitLab job %i of the manual fails for a failing chat spec, and so does its report', async (index, { lab }) => {
+  expect(gitlabJobs).toHaveLength(2);
+  const { script, artifacts } = { ...gitlabJobs[0], ...gitlabJobs[index] };
   await using place = await repositoryFor(lab.clusterFile);
+  // The link stands for what `npm ci` installs.
+  await symlink(join(root, 'node_modules'), join(place.folder, 'node_modules'));
+  const commands = [script].flat().filter((command) => command !== 'npm ci');
   const env = { ...lab.env, PATH: [join(root, 'node_modules/.bin'), process.env['PATH']].join(delimiter) };
-  const { exitCode } = await execa('sh', ['-c', script], { cwd: place.folder, env, reject: false });
+  const { exitCode } = await execa('sh', ['-ec', commands.join('\n')], { cwd: place.folder, env, reject: false });
   expect(exitCode).toBe(1);
   expect(readFileSync(join(place.folder, artifacts.reports.junit), 'utf8')).toMatch(FAILED_SPEC);
 });
