@@ -1,4 +1,4 @@
-import { chmod, copyFile, mkdir, mkdtemp, realpath, rm } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -6,7 +6,6 @@ import { expect } from 'vitest';
 import { npmEnv } from '../../support/tarballs.js';
 
 const NOBODY = 65534;
-const NODE_24 = join(import.meta.dirname, '../../../tools/test-deps/node_modules/.bin/node');
 const NETWORK_VARIABLE = /^(?:(?:https?|no)_proxy|ssl_cert_(?:file|dir))$/i;
 
 export interface OrdinaryUser extends AsyncDisposable {
@@ -23,8 +22,8 @@ export interface OrdinaryUser extends AsyncDisposable {
 interface Machine {
   /** The start of the home folder's name. */
   readonly name?: string;
-  /** The user's Node.js program. The default is Node.js 24. */
-  readonly node?: string | undefined;
+  /** The user's Node.js program, which must be readable for everybody. */
+  readonly node: string;
   /** Files that the user must not be able to use. */
   readonly hidden?: readonly string[];
 }
@@ -59,14 +58,12 @@ export async function anOrdinaryUser(
   const bin = join(home, 'bin');
   await chmod(home, 0o755);
   await mkdir(bin);
-  // The user may not be able to read the repository.
-  if (node === undefined) await copyFile(NODE_24, join(bin, 'node'));
   const env = {
     ...Object.fromEntries(Object.entries(process.env).filter(([variable]) => NETWORK_VARIABLE.test(variable))),
     ...npmEnv(),
     ...variables,
     HOME: home,
-    PATH: [bin, dirname(node ?? process.execPath), '/usr/local/bin', '/usr/bin', '/bin'].join(delimiter),
+    PATH: [bin, dirname(node), '/usr/local/bin', '/usr/bin', '/bin'].join(delimiter),
     NO_COLOR: '1',
     npm_config_registry: (await execa('npm', ['config', 'get', 'registry'])).stdout,
     npm_config_prefix: home,
@@ -83,7 +80,7 @@ export async function anOrdinaryUser(
   };
   return {
     home,
-    node: node ?? join(bin, 'node'),
+    node,
     own,
     shell,
     async succeed(script, cwd) {
