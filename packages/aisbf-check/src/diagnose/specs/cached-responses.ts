@@ -56,7 +56,7 @@ function ageIfFromBeforeRun(view: RunView, chat: ExchangeWithResponse): number |
   if (observation === undefined || chat.request.chat?.stream) return undefined;
   if (bypassesCaches(observation)) return undefined;
   // If another environment writes into this cluster's cache, that explains an old completion, and it has a finding of its own.
-  if (view.cells.some(failsWith('writes-into-ours'))) return undefined;
+  if (view.cells.some(failsWith('writes-into-ours', 'shares-response-cache'))) return undefined;
   // The uncached chats show how far the provider's clock is behind, which would otherwise look like age.
   const ageMs = storedAnswerAgeMs(observation, uncachedChats(view));
   const timeSinceRunBeganMs = chat.fromMs;

@@ -4,7 +4,14 @@ import type { StateLocation } from './neighbour-state.js';
 
 /** The codes and the data that a result of the check `prefix-isolation` may have. A neighbour is another environment on the same Redis. */
 export interface PrefixIsolationKind {
-  readonly code: 'prefixes-overlap' | 'stray-keys' | 'writes-into-ours' | 'state-in-ours' | 'no-provider-state' | ChatKind['code'];
+  readonly code:
+    | 'prefixes-overlap'
+    | 'stray-keys'
+    | 'writes-into-ours'
+    | 'shares-response-cache'
+    | 'state-in-ours'
+    | 'no-provider-state'
+    | ChatKind['code'];
   readonly data: ChatKind['data'] & {
     readonly environment: string;
     /** Where the neighbour keeps the state of its providers. */
@@ -20,6 +27,8 @@ export interface PrefixIsolationKind {
     readonly prefix: string;
     /** The prefixes under which the neighbour's response was found instead of the declared one. */
     readonly foundUnder: readonly string[];
+    /** The nodes of this cluster that return the neighbour's cached responses. */
+    readonly readers: readonly string[];
     /** The result code of a failed chat through the neighbour. */
     readonly chat: string;
     /** Number of keys by undeclared prefix. */

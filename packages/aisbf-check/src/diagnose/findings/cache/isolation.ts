@@ -28,6 +28,22 @@ export const prefixSharedWithEnvironment = {
     },
   },
   variants: {
+    'response-cache': {
+      title: 'Environment {suspect} shares a response cache with this cluster',
+      firstCheck:
+        'Compare response_cache in the aisbf.json of both environments, and give {suspect} a SQLite file (sqlite_path) or a MySQL database of its own. Restart its nodes, and then clear our response cache. Key prefixes apply only to Redis.',
+      detect: {
+        component: 'environment',
+        codes: ['shares-response-cache'],
+        explains: ({ view }) => view.cells.filter(failsWith('outdated-answer')),
+        facts: ({ failures }) => [
+          factIfDefined`in 2 of 2 tries, a new prompt got the same completion id through ${joinDistinct(failures, 'environment')} and through ${joinDistinct(failures, 'readers')}`,
+          'that response is not in our Redis',
+        ],
+        next: () =>
+          "jq '.response_cache | {backend, sqlite_path, mysql_host, mysql_database}' ~/.aisbf/aisbf.json; # on a node of each environment",
+      },
+    },
     'provider-state': {
       title: 'Environment {suspect} keeps provider state under our key prefix',
       firstCheck: `Give {suspect} its own cache.redis_key_prefix in its nodes' aisbf.json, and restart them. Then enable the refused providers on each of our nodes (${EXPLAIN_ENABLING}). Do not change any route.`,
