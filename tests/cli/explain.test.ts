@@ -9,10 +9,12 @@ import { UsageError } from '../../packages/aisbf-check/src/run/exit-codes.js';
 import { aWorkspace } from './command-line.js';
 
 const pages = allPages();
-const idsFor = async (query: string): Promise<readonly string[]> => {
+const pagesFor = async (query: string) => {
   const found = await resolveQuery(query, pages);
-  return ('nearest' in found ? found.nearest : found.pages).map(({ id }) => id);
+  return 'nearest' in found ? found.nearest.map(({ page }) => page) : found.pages;
 };
+const idsFor = async (query: string): Promise<readonly string[]> =>
+  (await pagesFor(query)).filter(({ kind }) => kind !== 'guide').map(({ id }) => id);
 
 describe('searching for a page', () => {
   test.each(symptomRows.map(({ symptom, id }) => [symptom, id]))('the symptom "%s"', async (symptom, id) => {
@@ -57,10 +59,8 @@ describe('searching for a page', () => {
 });
 
 describe('searching the guides and the reference', () => {
-  const guidesFor = async (query: string): Promise<readonly string[]> => {
-    const found = await resolveQuery(query, pages);
-    return 'nearest' in found ? (found.guides ?? []).map(({ id }) => id) : [];
-  };
+  const guidesFor = async (query: string): Promise<readonly string[]> =>
+    (await pagesFor(query)).filter(({ kind }) => kind === 'guide').map(({ id }) => id);
 
   test.each([
     ['playwright', 'lab-other-runners'],
@@ -105,18 +105,31 @@ describe('searching the guides and the reference', () => {
     expect(await guidesFor(`helm ${'- '.repeat(50_000)}`)).toContain('kubernetes');
   });
 
-  test('prints at most four pages, after the findings', async () => {
-    await using place = await aWorkspace();
-    const { stdout, exitCode } = await place.run('explain', 'waive a finding');
-    const [findings, manual] = stdout.split(/^In the manual.*\n/m);
-    expect(exitCode).toBe(0);
-    expect(findings).toMatch(/^Pages about "waive a finding".*waiver-unused \(finding\)/s);
-    expect(manual).toMatch(/^ {2}known-failures \(guide\).*(\n.+ \(guide\).*){3}$/);
+  test.each([
+    ['Vercel AI SDK', 'troubleshooting'],
+    ['structured output', 'troubleshooting'],
+    ['helm', 'kubernetes'],
+    ['playwright', 'lab-other-runners'],
+    ['certificate expired', 'certificate-expired'],
+    ['requests hang', 'node-requests-hang'],
+  ])('ranks guides and findings together: "%s" gives %s first', async (query, id) => {
+    expect((await pagesFor(query))[0]?.id).toBe(id);
   });
 
-  test('prints no empty list of findings', async () => {
+  test('prints one list, with at most four guides', async () => {
     await using place = await aWorkspace();
-    expect((await place.run('explain', 'playwright')).stdout).toMatch(/^In the manual.*\n {2}lab-other-runners /);
+    const { stdout, exitCode } = await place.run('explain', 'waive a finding');
+    const [list = ''] = stdout.split('\n\n');
+    expect(exitCode).toBe(0);
+    expect(list).toMatch(/^Pages about "waive a finding".*waiver-unused \(finding\)/s);
+    expect(list).toContain('  known-failures (guide)');
+    expect(list.match(/ \(guide\) /g)).toHaveLength(4);
+  });
+
+  test('names the section of a hit', async () => {
+    await using place = await aWorkspace();
+    const { stdout } = await place.run('explain', 'structured output');
+    expect(stdout).toMatch(/^Pages about .*\n {2}troubleshooting \(guide\).*\n {4}in "[^"]*AISBF[^"]*"\n/);
   });
 
   test('takes an option for a query only after --, and if the manual has it', async () => {

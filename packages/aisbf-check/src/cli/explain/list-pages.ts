@@ -56,12 +56,16 @@ export function listPages(pages: readonly Page[], width: number, bold: (text: st
   ].join('\n\n');
 }
 
-export const hitLines = (pages: readonly Page[], width: number): string =>
-  pages
-    .map(({ id, kind, summary }) => {
-      const line = `  ${id} (${kind})  ${summary}`;
-      return line.length > width ? `${line.slice(0, width - 1)}…` : line;
-    })
+export interface ListedPage {
+  readonly page: Page;
+  /** The heading of the section that matches best. */
+  readonly section?: string;
+}
+
+export const hitLines = (hits: readonly ListedPage[], width: number): string =>
+  hits
+    .flatMap(({ page: { id, kind, summary }, section }) => [`  ${id} (${kind})  ${summary}`, ...(section ? [`    in "${section}"`] : [])])
+    .map((line) => (line.length > width ? `${line.slice(0, width - 1)}…` : line))
     .join('\n');
 
 /** Names the symptoms of the findings among the hits, in their order. A ticket rarely has the words of the playbook's symptom. */

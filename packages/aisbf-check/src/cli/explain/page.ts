@@ -6,7 +6,7 @@ export const LAB_NEEDED = 'The lab is a package of its own, aisbf-check-lab: see
 
 export interface Page {
   readonly id: string;
-  /** Guides have a search of their own, because their long texts would push the findings out of any list. Topics are found only by id. */
+  /** Guides are searched by section, because their long texts would push the findings out of any list. Topics are found only by id. */
   readonly kind: 'symptom' | 'finding' | 'check' | 'fault' | 'faq' | 'guide' | 'topic';
   /** The summary is one sentence. */
   readonly summary: string;

@@ -16,7 +16,7 @@ test.each([
   ["503 Provider 'beta' is in failure cooldown for another 212s", 'provider-unavailable'],
 ])('%s leads to %s', async (quote, id) => {
   const found = await resolveQuery(quote, pages);
-  expect(('pages' in found ? found.pages : found.nearest)[0]?.id).toBe(id);
+  expect(('pages' in found ? found.pages[0] : found.nearest[0]?.page)?.id).toBe(id);
 });
 
 test('every finding of a quoted error has a page', () => {

@@ -1,4 +1,4 @@
-import { escapeRegExp, uniq } from 'es-toolkit';
+import { escapeRegExp, omit, orderBy, uniqBy } from 'es-toolkit';
 import MiniSearch from 'minisearch';
 import type { Page } from './page.js';
 
@@ -81,9 +81,26 @@ export const mentions = (text: string, query: string): boolean =>
   // A pasted log is too long for a regular expression.
   query.length <= text.length && new RegExp(`(?<!\\w-?)${escapeRegExp(query)}(?!-?\\w)`, 'i').test(text);
 
-/** Searches the guides and the reference, and returns the best hit first. A page scores as its best section, so a long page gains nothing. */
-export function searchManual(query: string, pages: readonly Page[]): readonly Page[] {
-  const sections = pages.flatMap((page) => (page.ownText?.split(/^#{2,} /m) ?? []).map((text) => ({ page, text })));
+export interface SectionHit extends Hit {
+  /** The heading of the page's best section. It is absent if that section opens the page. */
+  readonly section?: string;
+}
+
+/** The summary of a finding comes from this section. */
+const OPENING_HEADING = 'What happened';
+
+function sectionsOf(page: Page) {
+  // The text of a guide or a topic may repeat parts of other guides.
+  const text = page.kind === 'guide' || page.kind === 'topic' ? page.ownText : page.text;
+  return (text?.split(/^#{2,} /m) ?? []).map((section, index) => {
+    const [heading = ''] = section.split('\n', 1);
+    return { page, text: section, ...(index > 0 && heading !== OPENING_HEADING && { section: heading.replaceAll('`', '') }) };
+  });
+}
+
+/** Scores pages of all kinds on one scale, and returns the best first. A page scores as its best section, so a long page gains nothing. */
+export function searchSections(query: string, pages: readonly Page[]): readonly SectionHit[] {
+  const sections = pages.flatMap(sectionsOf);
   // The first cell of a table's row defines a key or an option, so it counts like a heading.
   const headingsOf = (text: string) => text.match(/^.*|(?<=\n\| )`.*?(?= \|)/g)?.join(' ');
   const index = new MiniSearch({ fields: ['title', 'headings', 'text'], tokenize, processTerm: stemOf });
@@ -94,7 +111,32 @@ export function searchManual(query: string, pages: readonly Page[]): readonly Pa
     boostDocument: (id) => (isExact[Number(id)] ? EXACT_BOOST : 1),
     prefix: (word) => word.length >= MIN_STEM_LENGTH,
   });
-  // The parts of a name such as `--fail-on` say little, so the sections with the whole name come first.
-  const withName = /^\S+[-_.]\S+$/.test(query) ? found.filter(({ id }) => isExact[Number(id)]) : [];
-  return uniq([...withName, ...found].flatMap(({ id }) => sections[Number(id)]?.page ?? []));
+  // The parts of a name such as `--fail-on` say little, so the sections with the whole name score above all others.
+  const nameBonus = /^\S+[-_.]\S+$/.test(query) ? (found[0]?.score ?? 0) : 0;
+  const hits = found.flatMap(({ id, score }) => {
+    const section = sections[Number(id)];
+    return section === undefined ? [] : { ...omit(section, ['text']), score: score + (isExact[Number(id)] ? nameBonus : 0) };
+  });
+  return uniqBy(orderBy(hits, ['score'], ['desc']), ({ page }) => page);
+}
+
+/** A cause that scores less than this share of the best section has only a common word of the query. */
+const MIN_SHARE_OF_BEST = 0.1;
+
+/**
+ * Ranks causes and guides in one list. The causes keep their order, which tolerates typos and prefers findings.
+ * @param sections the result of {@link searchSections}
+ */
+export function rankTogether(
+  causes: readonly Page[],
+  guides: readonly SectionHit[],
+  sections: readonly SectionHit[],
+): readonly SectionHit[] {
+  const minScore = (sections[0]?.score ?? 0) * MIN_SHARE_OF_BEST;
+  // A cause without a section was found despite a typo.
+  const related = causes
+    .map((page) => sections.find((hit) => hit.page === page) ?? { page, score: minScore })
+    .filter(({ score }) => score >= minScore);
+  const scores = related.map(({ score }) => score).toSorted((a, b) => b - a);
+  return orderBy([...related.map((hit, index) => ({ ...hit, score: scores[index] ?? 0 })), ...guides], ['score'], ['desc']);
 }
