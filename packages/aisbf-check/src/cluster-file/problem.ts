@@ -11,6 +11,8 @@ export interface Problem {
   readonly message: string;
   /** Set if the key has no value. The message then continues the path as a sentence. */
   readonly isMissing?: true;
+  /** Set if a warning only informs, because nothing in the file is wrong. */
+  readonly needsNoRepair?: true;
 }
 
 /** Reports all problems of an unusable cluster file. The command then exits with 78. */

@@ -8,6 +8,7 @@ export interface ValidationError {
   readonly at: 'key' | 'value';
   readonly message: string;
   readonly isMissing?: true;
+  readonly needsNoRepair?: true;
 }
 
 export const missingValueError = (path: Path, advice?: string): ValidationError => ({

@@ -81,13 +81,15 @@ async function checkCluster(options: DoctorOptions, io: Io): Promise<readonly Co
     env: io.env,
     cwd: io.cwd,
     checks: checkIds,
-    warn: (problem) => fileProblems.push({ title: 'cluster file', state: 'problem', detail: formatProblem(problem, file) }),
+    warn: (problem) =>
+      fileProblems.push({ title: 'cluster file', state: problem.needsNoRepair ? 'note' : 'problem', detail: formatProblem(problem, file) }),
   });
   const cluster = withProxy(loaded, options.proxy, io.env);
   using interrupt = onInterrupt(io.stderr);
   const examined = await examineCluster(cluster, interrupt.signal);
   return [
-    ...(fileProblems.length === 0 ? [{ title: 'cluster file', state: 'ok', detail: file } as const] : fileProblems),
+    ...(fileProblems.some(({ state }) => state === 'problem') ? [] : [{ title: 'cluster file', state: 'ok', detail: file } as const]),
+    ...fileProblems,
     ...customChecks.map(({ id, title }): Complaint => ({ title: `own check ${id}`, state: 'ok', detail: title })),
     ...(await specComplaints(cluster, file, io.cwd)),
     ...proxyComplaints(cluster, io.env),
