@@ -1,6 +1,6 @@
-import { z } from 'zod';
 import type { Budget } from '../cluster-file/cluster.js';
 import { isEventStream } from '../contracts/stream-events.js';
+import { tokenLimitIn } from '../contracts/token-limit.js';
 import { estimateTokens, usedTokensIn } from '../contracts/used-tokens.js';
 import { NEVER_SENT } from '../model/lost-connection.js';
 import type { Outcome } from '../model/observation.js';
@@ -9,12 +9,10 @@ import type { HttpRequest } from '../model/probe-request.js';
 /** The tokens that a plan and a budget assume for a built-in chat, prompt and answer together. */
 export const RESERVED_TOKENS_PER_CHAT = 256;
 
-const requestBodySchema = z.looseObject({ max_tokens: z.int().nonnegative() });
-
 /** Returns one token for each byte of the request, plus its `max_tokens`. Without that limit, the answer may take more than is reserved. */
 export function tokensReserved({ body, step, chat }: HttpRequest): number {
   const assumedTokens = step === undefined || chat?.isOtherInference ? 0 : RESERVED_TOKENS_PER_CHAT;
-  const maxCompletionTokens = requestBodySchema.safeParse(body).data?.max_tokens ?? assumedTokens;
+  const maxCompletionTokens = tokenLimitIn(body) ?? assumedTokens;
   const maxPromptTokens = Buffer.byteLength(JSON.stringify(body ?? ''));
   return Math.max(RESERVED_TOKENS_PER_CHAT, maxPromptTokens + maxCompletionTokens);
 }

@@ -4,6 +4,7 @@ import { completionDetails, endedAtTokenLimit, reportedUsage } from '../../contr
 import type { Member } from '../../contracts/contract.js';
 import { type ExchangeWithResponse, hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import { contentSchema } from '../../contracts/schemas.js';
+import { tokenLimitIn } from '../../contracts/token-limit.js';
 import { textOf } from '../../contracts/useful-completion.js';
 import { groupedBy, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -40,7 +41,6 @@ export interface Reply {
 }
 
 export const requestSchema = z.looseObject({
-  max_tokens: z.number().nullish(),
   messages: z.array(z.looseObject({ content: contentSchema })).catch([]),
 });
 
@@ -60,7 +60,7 @@ function readReply(view: RunView, key: string): Reply | undefined {
   const observation = view.seen.get(key);
   const [chat] = httpExchanges(observation === undefined ? [] : [observation]).filter(hasResponse);
   if (chat?.request.chat === undefined || !isCompleted(chat)) return undefined;
-  const { messages = [], max_tokens: limit } = requestSchema.safeParse(chat.request.body).data ?? {};
+  const { messages = [] } = requestSchema.safeParse(chat.request.body).data ?? {};
   const { promptTokens, completionTokens } = reportedUsage(chat.http);
   return {
     key,
@@ -71,7 +71,7 @@ function readReply(view: RunView, key: string): Reply | undefined {
     members: possibleWritersOf(view, chat),
     promptTokens,
     tokens: completionTokens,
-    isCutOff: endedAtTokenLimit(chat.http, limit ?? undefined),
+    isCutOff: endedAtTokenLimit(chat.http, tokenLimitIn(chat.request.body)),
   };
 }
 

@@ -1,5 +1,6 @@
 import { sumBy } from 'es-toolkit';
 import { completionDetails, endedAtTokenLimit, reportedUsage } from '../../contracts/completion-details.js';
+import { tokenLimitIn } from '../../contracts/token-limit.js';
 import { textOf } from '../../contracts/useful-completion.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { plural } from '../../model/plural.js';
@@ -29,10 +30,8 @@ function isLimitOfRotation({ view, test, chat }: FailedChat, limit: number): boo
   if (chat.request.testsMember !== true || limit === view.ctx.cluster.limits.maxAnswerTokens) return false;
   const steps = specOfCase(view, test)?.steps ?? [];
   return !steps.some(({ action }) => {
-    if (action.kind === 'chat') return action.fields['max_tokens'] === limit;
-    return (
-      action.kind === 'request' && action.body?.kind === 'json' && requestSchema.safeParse(action.body.value).data?.max_tokens === limit
-    );
+    if (action.kind === 'chat') return tokenLimitIn(action.fields) === limit;
+    return action.kind === 'request' && action.body?.kind === 'json' && tokenLimitIn(action.body.value) === limit;
   });
 }
 
@@ -50,7 +49,7 @@ export function earlyEndClue(failed: FailedChat): Clue | undefined {
   if (reason === 'content_filter') return { variant: 'filtered', facts: ['the reply ended with finish_reason "content_filter"'] };
 
   const tokens = reportedUsage(http).completionTokens;
-  const limit = requestSchema.safeParse(request.body).data?.max_tokens ?? undefined;
+  const limit = tokenLimitIn(request.body);
   if (!endedAtTokenLimit(http, limit) || sameTextOf(failed.view, failed.test) !== undefined) return undefined;
 
   const afterTokens = tokens === undefined ? '' : ` after ${plural(tokens, 'token')}`;

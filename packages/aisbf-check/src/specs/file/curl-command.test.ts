@@ -35,6 +35,7 @@ test.each([
   ],
   ['variables', `export BASE="http://a/api/v1"\nBODY=${SINGLE}\ncurl -H "X-Forwarded-For: $IP" ${TYPE} $BASE/chat/completions -d "$BODY"`],
   ['a here-document', `curl localhost:17765${PATH} ${TYPE} --data-binary @- <<'EOF' | jq\n${JSON_TEXT}\nEOF`],
+  ['a prompt of Windows', `C:\\Users\\shop>curl http://a${PATH} ${TYPE} -d ${DOUBLE}`],
   ['inline code', `Try \`curl http://a${PATH} ${TYPE} -d ${SINGLE}\` twice.`],
 ])('reads a command from %s', (_, text) => {
   expect(read(text)).toEqual({ path: PATH, headers: { 'content-type': 'application/json' }, body: BODY });

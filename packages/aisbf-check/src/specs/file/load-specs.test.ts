@@ -177,6 +177,7 @@ describe('a chat from a file', () => {
     ['', '1:1 the file is empty'],
     [`INFO ${logged}`, '1:1 this is not JSON'],
     ["{'model': 'a/b'}", '1:2 JSON needs straight double quotes'],
+    [String.raw`{\"model\": \"a/b\"}`, '1:2 these quotes are escaped'],
     ['{}\n{}', '2:1 more text follows'],
     ['['.repeat(20_000), '1:1 lists and maps are nested deeper'],
     [`{"body": ${logged}}`, '1:1 not a chat request; keep only the request that is under "body"'],

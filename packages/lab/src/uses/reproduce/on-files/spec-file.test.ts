@@ -64,6 +64,8 @@ test.each([
   ['a curl command', 'ticket.curl', curl('/api/v1/chat/completions', body()), ['request-1.curl'], true],
   ['a route in the path', 'ticket.curl', curl('/api/rotations/chat/completions', body({ model: 'quick' })), ['request-1.curl'], true],
   ['a field that a spec file would reject', 'ticket.json', body({ cache: false }), ['request-1.json'], true],
+  ['a chat without a token limit', 'ticket.json', body({ max_tokens: -1 }), ['request-1.json'], true],
+  ['a token limit as a text', 'ticket.json', body({ max_tokens: '512' }), ['request-1.json'], true],
   ['a long prompt', 'ticket.json', body({ messages: [{ role: 'user', content: 'order '.repeat(9000) }] }), ['request-1.json'], false],
 ])('%s', async (_case, file, text, requestFiles, showsPrompt) => {
   const ticket = { name: 'ticket', as: 'nobody', chat: { file }, expect: { content: { contains: '30 days' } } };

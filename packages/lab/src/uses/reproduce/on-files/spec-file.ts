@@ -11,13 +11,16 @@ const HEADER = `# The requests that regression.test.ts sends, and what it expect
 # If you add a spec, add its name to the list "tested" in regression.test.ts.
 `;
 
-/** A spec file takes these fields of a chat without a warning. */
-const SPEC_FIELDS = ['messages', 'max_tokens', 'temperature', 'stream', 'tools', 'tool_choice'];
+/** A spec file takes these fields of a chat, and `max_tokens`, without a warning. */
+const SPEC_FIELDS = ['messages', 'temperature', 'stream', 'tools', 'tool_choice'];
 /** A longer field is hard to read as YAML, and may exceed the size limit of a spec file. */
 const MAX_FIELD_LENGTH = 20_000;
 
-const fitsSpecFile = (key: string, value: unknown): boolean =>
-  SPEC_FIELDS.includes(key) && JSON.stringify(value).length <= MAX_FIELD_LENGTH;
+function fitsSpecFile(key: string, value: unknown): boolean {
+  // Only a logged request may have a limit such as -1 or "512".
+  if (key === 'max_tokens') return z.int().positive().safeParse(value).success;
+  return SPEC_FIELDS.includes(key) && JSON.stringify(value).length <= MAX_FIELD_LENGTH;
+}
 
 const oneStepSchema = z.looseObject({
   steps: z.tuple([z.looseObject({ as: z.never().optional(), on: z.never().optional() })]),
