@@ -5,7 +5,7 @@ import { parseCluster } from './load.js';
 
 const NODES = 'nodes: [http://n1:17765]\n';
 const user = (name: string, token = '"${T}"') => `${NODES}identities:\n  - username: ${name}\n    token: ${token}\n`;
-const ENV = { T: 'tok-3f2a', QUOTED: '"pass"' };
+const ENV = { WITH_VARIABLE: `mysql://reader:\${MYSQL_PASSWORD}@db/a`, T: 'tok-3f2a', QUOTED: '"pass"' };
 
 test.each([
   ['in a Markdown fence', `\n\`\`\`yaml\r\n${user('alice')}\`\`\`\r\n`],
@@ -52,6 +52,9 @@ test.each([
   ['nodes:\n- http://a:17765\n- http://a:17766', []],
   [`${NODES}mysql: { url: "mysql://db/a?ssl=true", tls: {} }`, []],
   [`${NODES}redis: { url: "redis://:\${QUOTED}@cache" }`, ['2 the password is in quotes']],
+  [`${NODES}mysql: { url: "\${WITH_VARIABLE}" }`, ['2 holds a variable that was not expanded']],
+  [`${NODES}redis: { url: "redis://:$REDIS_PASSWORD@cache" }`, ['2 holds a variable that was not expanded']],
+  [`${NODES}redis: { url: "redis://:pa$SWORD-1@cache" }`, []],
 ])('%j: warns of %j', (text, expected) => {
   const warnings: string[] = [];
   parseCluster(text, { file: 'c.yaml', env: ENV, readFile: () => '', warn: ({ line, message }) => warnings.push(`${line} ${message}`) });

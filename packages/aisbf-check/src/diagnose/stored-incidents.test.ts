@@ -1,23 +1,19 @@
-import { readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { eventsIn } from '../../../../tools/corpus/pack.js';
 import { diagnosed, named } from '../../testing/stored/diagnosed.js';
 import { type Edit, http, patched, taking } from '../../testing/stored/edits.js';
+import { storedIncident } from '../../testing/stored/records.js';
 import { allChecks } from '../checks/registry.js';
 import { exportRecord } from '../cli/export/export-record.js';
 import { publicWords } from '../cli/export/public-words.js';
 import { identify, knownFormsOf } from '../model/fingerprint.js';
 import { assessmentFor } from '../privacy/assessment-for.js';
-import { recordOf } from '../record/reader.js';
 import { renderShort } from '../report/short.js';
 import { renderTerminal } from '../report/terminal.js';
 import { assess, assessOnItsDay } from '../run/assess.js';
 import { cooldownWarningOf, withoutCooldownWarning } from './phrases/safe-commands.js';
 
 function recordNamed(name: string, edit?: Edit) {
-  const file = new URL(`../../../../fixtures/records/${name}.ndjson.gz`, import.meta.url);
-  const record = recordOf(eventsIn(gunzipSync(readFileSync(file)).toString()));
+  const record = storedIncident(name);
   return edit === undefined ? record : { ...record, observations: record.observations.map((one) => ({ ...one, ...edit(one) })) };
 }
 
@@ -166,5 +162,61 @@ describe('a member without models', () => {
 
   test('fails no stream, because none was sent', () => {
     expect(document.specs?.map(({ status }) => status)).toEqual(['unknown', 'not-evaluated', 'pass']);
+  });
+});
+
+describe('lists of models that differ', () => {
+  test('join the finding about the nodes that cannot use the provider, and are not offered for acceptance', () => {
+    const findings = findingsOf('sign-in-on-one-node');
+    expect(named(findings)).toEqual(['node-completions-fail: node aisbf-2, node aisbf-3']);
+    expect(findings[0]?.evidence.facts).toContain('models of beta are also missing from the list of aisbf-2 and aisbf-3');
+    expect(JSON.stringify(findings[0]?.evidence.facts)).not.toContain('aisbf-1');
+    expect(findings[0]).not.toHaveProperty('acceptLines');
+  });
+
+  test('keep their own finding if they also lack a model of a provider that works', () => {
+    const withOneMore = patched(http({ node: 'aisbf-1', path: '/api/models' }), ({ body }) => ({
+      body: body.replace('"data":[', '"data":[{"id":"alpha/new-model","object":"model"},'),
+    }));
+    expect(named(findingsOf('sign-in-on-one-node', withOneMore))).toContain('node-config-differs: node aisbf-1');
+  });
+
+  test('keep their own finding while all chats work', () => {
+    expect(named(findingsOf('one-node-fetches-models'))).toEqual(['node-config-differs: node aisbf-3']);
+  });
+});
+
+test('a missing rotation that an administrator has saved as their own names its owner', () => {
+  expect(findingsOf('rotation-saved-as-own')).toMatchObject([
+    { id: 'route-missing', firstCheck: expect.stringContaining('rotation/shop-eu only as the own configuration of admin') },
+  ]);
+});
+
+describe('an address of the balancer that ends in /api/v1', () => {
+  const indexGives = (response: object) => patched(http({ balancer: true, path: '/' }), () => response);
+
+  test('is reported as a mistake in the cluster file, without a suspect', () => {
+    expect(findingsOf('base-url-as-entry')).toMatchObject([
+      {
+        title: 'An address in the cluster file has the extra path /api/v1',
+        firstCheck: expect.stringContaining('Remove /api/v1 from the address of the balancer'),
+        severity: 'error',
+        fix: 'harness',
+        culprits: [],
+      },
+    ]);
+  });
+
+  test.each([
+    [
+      'leads to the index of a node',
+      { status: 200, body: '{"message":"AI Proxy Server is running","providers":[],"rotations":[],"autoselect":[]}' },
+    ],
+    [
+      "gets the gateway's own error",
+      { status: 404, body: '<html><center>nginx</center></html>', headers: { 'content-type': 'text/html' } },
+    ],
+  ])('is taken for a real prefix if it %s', (_what, response) => {
+    expect(findingsOf('base-url-as-entry', indexGives(response))[0]?.culprits).toEqual([{ factor: 'entry', level: 'balancer' }]);
   });
 });

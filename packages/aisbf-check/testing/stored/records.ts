@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
 import { memoize, once } from 'es-toolkit';
 import { eventsIn, unpack } from '../../../../tools/corpus/pack.js';
 import type { RunRecord } from '../../src/record/events.js';
@@ -36,3 +37,9 @@ export const stored = memoize((name: string): RunRecord => recordOf(eventsIn(sto
 
 /** Loads the run of the current probes against a healthy lab. Its components have the names in `docs/reference/faults.md`. `npm run update -- healthy-record` records it. */
 export const healthy = (): RunRecord => stored('healthy-lab');
+
+/** Loads a compressed record of `fixtures/records`, which is a run on released nodes. */
+export function storedIncident(name: string): RunRecord {
+  const file = new URL(`../../../../fixtures/records/${name}.ndjson.gz`, import.meta.url);
+  return recordOf(eventsIn(gunzipSync(readFileSync(file)).toString()));
+}

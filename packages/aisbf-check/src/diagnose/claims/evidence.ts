@@ -4,6 +4,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Evidence, Suspect } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
 import { caseKeyBy, fieldsIndependentOf, hasFactorsOf, involvesSuspects, levelsOf, type NameField } from '../facts/factors.js';
+import { isOutvoted } from '../facts/votes.js';
 import { countsSentence, leadsWithCounts } from '../phrases/counts-sentence.js';
 import type { Claim } from '../rule.js';
 import { describeCountedTests } from './counted-tests.js';
@@ -43,7 +44,7 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
   const failures = casesWithIds(view, explains).filter(isFailedCase);
   const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, culprits));
   // Failures without the suspects are usually side effects: a healthy node may read what a faulty node wrote. They count only as a fallback.
-  const relevantFailures = failuresOfSuspects.length > 0 ? failuresOfSuspects : failures;
+  const relevantFailures = failuresOfSuspects.length > 0 ? failuresOfSuspects : failures.filter((failure) => !isOutvoted(view, failure));
   const groupKeys = new Set(relevantFailures.map(({ cell }) => caseKeyBy(fields, cell)));
   const groups = caseGrouperFor(view)(fields);
   const comparable = [...groupKeys].flatMap((key) => groups.get(key) ?? []).filter((testCase) => hasFactorsOf(testCase, culprits));

@@ -230,6 +230,15 @@ export const requestsFail = {
     'node-mysql': { title: '{suspect}: requests that need MySQL fail' },
     mysql: { title: 'Statements to the shared MySQL fail', layer: 'database' },
     redis: { title: 'Commands to the shared Redis fail', layer: 'cache', symptom: null },
+    'address-in-file': {
+      title: 'An address in the cluster file has the extra path {paths}',
+      layer: null,
+      symptom: null,
+      fix: 'harness',
+      adviceFits: 'any',
+      firstCheck:
+        "Remove {paths} from the address of {targets} in the cluster file. A run adds AISBF's paths itself. If that path is a proxy's own prefix, the proxy must strip it.",
+    },
     // These variants are named after the pattern of the failures.
     outages: { firstCheck: 'Look for restarts and failovers of {suspect}, and of any proxy on the link to it.' },
     stopped: { firstCheck: 'Read the log of {suspect} at the moment when the failures began.' },

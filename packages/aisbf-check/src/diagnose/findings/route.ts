@@ -1,4 +1,5 @@
 import { intersection, isSubset } from 'es-toolkit';
+import { inventoryRowsOf } from '../../changes/sources.js';
 import { probedNodes } from '../../engine/nodes.js';
 import { failedWith, isChat, isFailedCase, isOfCheck, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -7,7 +8,7 @@ import { memoizePerObject } from '../../model/once.js';
 import { isUnknownRoute } from '../facts/case-kinds.js';
 import { missingMemberOf } from '../facts/chat-members.js';
 import { denialOfCase, isRefusedAdmin, marketReferenceOf } from '../facts/denials.js';
-import { declaredItems, FILE_BY_KIND, itemName, kindsThatNoNodeHas, nodeListings } from '../facts/node-listings.js';
+import { type ConfigItem, declaredItems, FILE_BY_KIND, itemName, kindsThatNoNodeHas, nodeListings } from '../facts/node-listings.js';
 import { settingSuspect } from '../facts/suspects.js';
 import { grantedPermissionAdvice } from '../phrases/denial-advice.js';
 import { factIfDefined, identityNames, joinDistinct, noFacts } from '../phrases/fact-text.js';
@@ -29,9 +30,20 @@ function calledItem({ cell }: JudgedCase, view: RunView): string | undefined {
 const missingMembers = ({ view, failures }: Match): string =>
   joinNamesShort(unique(failures.flatMap((failure) => missingMemberOf(view, failure) ?? [])).map((name) => `"${name}"`));
 
-function nodesListingRoute({ view, failures }: Match): readonly string[] {
-  const items = declaredItems(view).filter(({ route }) => failures.some(({ cell }) => cell.route === route));
-  return nodeListings(view).flatMap(({ node, ids }) => (items.some(({ item }) => ids?.[item.kind].includes(item.id)) ? node : []));
+const calledItems = ({ view, failures }: Match): readonly ConfigItem[] =>
+  declaredItems(view).flatMap(({ route, item }) => (failures.some(({ cell }) => cell.route === route) ? item : []));
+
+function nodesListingRoute(match: Match): readonly string[] {
+  const items = calledItems(match);
+  return nodeListings(match.view).flatMap(({ node, ids }) => (items.some(({ kind, id }) => ids?.[kind].includes(id)) ? node : []));
+}
+
+/** Returns the users who have a provider, rotation or autoselect of their own with the id that the failed chats call as a shared one. */
+function privateOwners(match: Match): readonly string[] {
+  const rows = calledItems(match).flatMap(
+    ({ kind, id }) => inventoryRowsOf(match.view, `user-${kind}s`)?.filter((row) => row[`${kind}_id`] === id) ?? [],
+  );
+  return unique(rows.map((row) => String(row['username'])));
 }
 
 const factsOfListedRoute = (match: Match) => [
@@ -85,12 +97,18 @@ export const routeMissing = {
   values: {
     model: modelNames,
     missing: missingMembers,
+    owners: (match) => joinNamesShort(privateOwners(match)),
     asked: ({ nodes }) => joinNamesShort(nodes),
     adminAdvice: ({ failures }) => grantedPermissionAdvice(identityNames(failures), 'role admin'),
     remedy: ({ view, failures }) =>
       unique(failures.flatMap((chat) => marketReferenceOf(view, chat) ?? []).map(marketReferenceRemedy)).join(' '),
   },
   variants: {
+    'saved-as-own': {
+      when: (match) => privateOwners(match).length > 0 && nodesListingRoute(match).length === 0,
+      firstCheck:
+        "MySQL holds {model} only as the own configuration of {owners}. The dashboard saves it there for every user, even an administrator. To share it, add it to AISBF's files on every node.",
+    },
     listed: {
       when: isListed,
       title: {

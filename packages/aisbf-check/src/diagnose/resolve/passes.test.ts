@@ -4,7 +4,7 @@ import { answered } from '../../../testing/checks/outcomes.js';
 import { diagnosed, diagnosedRerun } from '../../../testing/stored/diagnosed.js';
 import { type Edit, http, instead, taking, type Where } from '../../../testing/stored/edits.js';
 import { at, type Cases, failing, skipped } from '../../../testing/stored/given-results.js';
-import { healthy, stored } from '../../../testing/stored/records.js';
+import { healthy, stored, storedIncident } from '../../../testing/stored/records.js';
 import { both, lost, toNodes } from '../../../testing/stored/scenarios/parts.js';
 import { diagnosedWith } from '../../../testing/stored/scenarios/scenario.js';
 import { type Given, withResults } from '../../../testing/stored/with-results.js';
@@ -183,9 +183,11 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
     keepsFindings: true,
   },
   'merge-equal': recorded('new-key-on-one-node'),
+  'dropped-models': { run: () => diagnosed(storedIncident('sign-in-on-one-node')).view },
   // This pass acts only where a rule is wrong.
   verify: { ...recorded('node-disabled-provider@aisbf-1-alpha'), rules: [blameLastNode] },
   'departed-nodes': { run: allNodesLeftInRollout },
+  'wrong-addresses': { run: () => diagnosed(storedIncident('base-url-as-entry')).view },
 };
 
 it('has an example for every pass', () => {

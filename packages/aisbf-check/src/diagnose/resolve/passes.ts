@@ -13,6 +13,7 @@ import { explainedBy, type ReviseClaims } from './claim-helpers.js';
 import { replaceWithCommonCause } from './common-cause.js';
 import { requireControlsForProviders } from './controls/provider-controls.js';
 import { requireControlsForSpecs } from './controls/spec-controls.js';
+import { groupModelListsUnderFailingNodes } from './effects/dropped-models.js';
 import { groupRefusalsUnderNeighbour } from './effects/neighbour-cooldowns.js';
 import { groupCooldownUnderItsCause } from './effects/own-cooldowns.js';
 import { groupSymptomsUnderProvider } from './effects/provider-effects.js';
@@ -30,6 +31,7 @@ import { groupDelaysUnderStore } from './timeouts/stalled-store.js';
 import { detachUnrelatedCooldowns } from './unrelated-cooldowns.js';
 import { verifyClaims } from './verify.js';
 import { preferWhatWorks } from './what-works.js';
+import { blameFileForWrongAddresses } from './wrong-addresses.js';
 
 /**
  * The claims of rules overlap, and some are wrong. A pass is one step that turns them into the findings of the report.
@@ -123,9 +125,13 @@ export const PASSES: Passes = {
     { name: 'neighbour-cooldowns', run: groupRefusalsUnderNeighbour },
     { name: 'unsent-specs', run: attachUnsentSpecs },
     { name: 'merge-equal', run: mergeEqualClaims },
+    { name: 'dropped-models', run: groupModelListsUnderFailingNodes },
 
     // These drop the claims that the run contradicts, and those against nodes that have left the cluster meanwhile.
     { name: 'verify', run: verifyClaims },
     { name: 'departed-nodes', run: withoutClaimsOnDeparted },
+
+    // This comes last, because a wrong address in the cluster file can lead to any of the claims above.
+    { name: 'wrong-addresses', run: blameFileForWrongAddresses },
   ],
 };
