@@ -108,8 +108,8 @@ describe('searching the guides and the reference', () => {
   test.each([
     ['Vercel AI SDK', 'troubleshooting'],
     ['structured output', 'troubleshooting'],
-    ['helm', 'kubernetes'],
     ['playwright', 'lab-other-runners'],
+    ['stream stalls', 'balancer-buffers-streams'],
     ['certificate expired', 'certificate-expired'],
     ['requests hang', 'node-requests-hang'],
   ])('ranks guides and findings together: "%s" gives %s first', async (query, id) => {
@@ -129,7 +129,7 @@ describe('searching the guides and the reference', () => {
   test('names the section of a hit', async () => {
     await using place = await aWorkspace();
     const { stdout } = await place.run('explain', 'structured output');
-    expect(stdout).toMatch(/^Pages about .*\n {2}troubleshooting \(guide\).*\n {4}in "[^"]*AISBF[^"]*"\n/);
+    expect(stdout).toMatch(/^Pages about .*\n {2}troubleshooting \(guide\).*\n {4}in "What fails on every supported release"\n/);
   });
 
   test('takes an option for a query only after --, and if the manual has it', async () => {

@@ -71,6 +71,8 @@ export function matchingSymptom(query: string, hits: readonly Hit[]): Page | und
 
 /** The score multiplier for a section that has the query as it was typed. */
 const EXACT_BOOST = 3;
+/** Users search for causes, and the long tables of the reference have the words of nearly every symptom. */
+const FINDING_BOOST = 2;
 /** Nearly every question or guide has these words, so they tell no guide from another. */
 const COMMON_WORDS = /^(how|what|why|where|can|do|does|i|my|we|our|tests?)$/i;
 /** Gives `waive`, `waived` and `waiving` one form. */
@@ -108,7 +110,7 @@ export function searchSections(query: string, pages: readonly Page[]): readonly 
   const isExact = sections.map(({ text }) => mentions(text, query));
   const found = index.search(query, {
     boost: { title: 2, headings: 2 },
-    boostDocument: (id) => (isExact[Number(id)] ? EXACT_BOOST : 1),
+    boostDocument: (id) => (isExact[Number(id)] ? EXACT_BOOST : 1) * (sections[Number(id)]?.page.kind === 'finding' ? FINDING_BOOST : 1),
     prefix: (word) => word.length >= MIN_STEM_LENGTH,
   });
   // The parts of a name such as `--fail-on` say little, so the sections with the whole name score above all others.
