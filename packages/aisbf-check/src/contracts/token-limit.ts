@@ -1,9 +1,12 @@
 import { z } from 'zod';
 
+function isAccepted(value: unknown): boolean {
+  if (typeof value === 'string') return /^\s*[+-]?\d+(\.0+)?\s*$/.test(value);
+  return typeof value === 'boolean' || Number.isInteger(value);
+}
+
 /** Nodes accept any whole number as `max_tokens`, also as a text or a boolean. Applications send -1 or 0 for "no limit". */
-export const acceptedTokenLimit = z.union([z.number().refine(Number.isInteger), z.string().regex(/^\s*[+-]?\d+(\.0+)?\s*$/), z.boolean()], {
-  error: 'must be a whole number',
-});
+export const acceptedTokenLimit = z.json().refine(isAccepted, 'must be a whole number');
 
 const requestSchema = z.object({ max_tokens: acceptedTokenLimit.transform(Number).refine((limit) => limit > 0) });
 
