@@ -59,7 +59,8 @@ export function tryWaivers(view: RunView, findings: readonly Finding[]) {
       (run) => !isEqual(contentOf(run.findings), contentOf(findings)),
     ),
     'a waived finding blocks the run': findings.every(hasSuspect) && (waived.exitCode === 1 || isBlockedByWaived),
-    'the waivers of the replaced findings give another exit code': wasAllWaivable && earlier.exitCode !== waived.exitCode,
+    'the waivers of the replaced findings give another exit code':
+      wasAllWaivable && earlier.exitCode !== (findings.every(hasSuspect) ? waived.exitCode : 0),
   };
   return { claims, exitCode: waived.exitCode, wrong: Object.entries(breaches).flatMap(([breach, applies]) => (applies ? breach : [])) };
 }

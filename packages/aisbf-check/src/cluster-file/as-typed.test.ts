@@ -5,7 +5,13 @@ import { parseCluster } from './load.js';
 
 const NODES = 'nodes: [http://n1:17765]\n';
 const user = (name: string, token = '"${T}"') => `${NODES}identities:\n  - username: ${name}\n    token: ${token}\n`;
-const ENV = { WITH_VARIABLE: `mysql://reader:\${MYSQL_PASSWORD}@db/a`, T: 'tok-3f2a', QUOTED: '"pass"' };
+const ENV = {
+  WITH_BARE_VARIABLE: 'redis://:$REDIS_PASSWORD@cache',
+  WITH_DOLLAR: 'redis://:pa$SWORD-1@cache',
+  WITH_VARIABLE: `mysql://reader:\${MYSQL_PASSWORD}@db/a`,
+  T: 'tok-3f2a',
+  QUOTED: '"pass"',
+};
 
 test.each([
   ['in a Markdown fence', `\n\`\`\`yaml\r\n${user('alice')}\`\`\`\r\n`],
@@ -53,8 +59,8 @@ test.each([
   [`${NODES}mysql: { url: "mysql://db/a?ssl=true", tls: {} }`, []],
   [`${NODES}redis: { url: "redis://:\${QUOTED}@cache" }`, ['2 the password is in quotes']],
   [`${NODES}mysql: { url: "\${WITH_VARIABLE}" }`, ['2 holds a variable that was not expanded']],
-  [`${NODES}redis: { url: "redis://:$REDIS_PASSWORD@cache" }`, ['2 holds a variable that was not expanded']],
-  [`${NODES}redis: { url: "redis://:pa$SWORD-1@cache" }`, []],
+  [`${NODES}redis: { url: "\${WITH_BARE_VARIABLE}" }`, ['2 holds a variable that was not expanded']],
+  [`${NODES}redis: { url: "\${WITH_DOLLAR}" }`, []],
 ])('%j: warns of %j', (text, expected) => {
   const warnings: string[] = [];
   parseCluster(text, { file: 'c.yaml', env: ENV, readFile: () => '', warn: ({ line, message }) => warnings.push(`${line} ${message}`) });

@@ -176,7 +176,7 @@ describe('lists of models that differ', () => {
 
   test('keep their own finding if they also lack a model of a provider that works', () => {
     const withOneMore = patched(http({ node: 'aisbf-1', path: '/api/models' }), ({ body }) => ({
-      body: body.replace('"data":[', '"data":[{"id":"alpha/new-model","object":"model"},'),
+      body: body.replace('"data":[', '"data":[{"id":"alpha/new-model","object":"model","created":1,"owned_by":"alpha"},'),
     }));
     expect(named(findingsOf('sign-in-on-one-node', withOneMore))).toContain('node-config-differs: node aisbf-1');
   });
@@ -218,5 +218,13 @@ describe('an address of the balancer that ends in /api/v1', () => {
     ],
   ])('is taken for a real prefix if it %s', (_what, response) => {
     expect(findingsOf('base-url-as-entry', indexGives(response))[0]?.culprits).toEqual([{ factor: 'entry', level: 'balancer' }]);
+  });
+
+  test('leaves the balancer suspected if that path is not in the cluster file', () => {
+    const { started, ...record } = recordNamed('base-url-as-entry');
+    const cluster = { ...started.cluster, entry: { ...started.cluster.entry, url: 'http://127.0.0.1:8080/gateway' } };
+    expect(diagnosed({ ...record, started: { ...started, cluster } }).findings).toMatchObject([
+      { title: 'Nodes reject requests that come through the balancer' },
+    ]);
   });
 });

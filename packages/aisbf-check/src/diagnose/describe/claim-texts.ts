@@ -1,4 +1,4 @@
-import { isEqual, omit, pick } from 'es-toolkit';
+import { difference, isEqual, omit, pick } from 'es-toolkit';
 import type { Finding } from '../../model/finding.js';
 import { describeFinding, hasPlural } from '../claims/describe-finding.js';
 import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
@@ -10,8 +10,14 @@ import type { Claim } from '../rule.js';
 const MAX_SUSPECTS_WITH_FACTS = 3;
 
 /** Returns the lines of evidence that the rules gave. */
-export const factsOf = ({ finding, merged }: Claim): readonly string[] =>
-  merged === undefined ? finding.facts : merged.parts.slice(0, MAX_SUSPECTS_WITH_FACTS).flatMap(factsOf);
+export function factsOf({ finding, merged }: Claim): readonly string[] {
+  if (merged === undefined) return finding.facts;
+  const addedLater = difference(
+    finding.facts,
+    merged.parts.flatMap((part) => part.finding.facts),
+  );
+  return [...merged.parts.slice(0, MAX_SUSPECTS_WITH_FACTS).flatMap(factsOf), ...addedLater];
+}
 
 /** Words a claim from its definition. A claim of a user's rule has none, and keeps its texts. */
 export function textsOf(claim: Claim): Pick<Finding, 'title' | 'likely' | 'firstCheck'> {

@@ -68,7 +68,9 @@ function generalPatternOf(testCase: JudgedCase): PatternName | undefined {
 function mostRelevantSeries(view: RunView, claim: Claim): RequestSeries | undefined {
   const explainedCases = casesWithIds(view, claim.explains);
   const holdsExplainedFailure = (series: RequestSeries): boolean => explainedCases.some((testCase) => isBasedOnFailureIn(testCase, series));
-  const { culprits: suspects } = claim.finding;
+  const { culprits: suspects, fix } = claim.finding;
+  const blamesOnlyFile = suspects.length === 0 && fix === 'harness';
+  if (blamesOnlyFile) return undefined;
   const blamesWholeCluster = suspects.every(({ factor }) => factor === 'everything');
   if (blamesWholeCluster) {
     // The cluster as a whole has no series, so the node with the most failures stands in for it.

@@ -27,7 +27,7 @@ it('a proxy that replaces error responses has another title than one that fails'
 
 it.each([
   ['knows no token', 'q39-entry-of-staging', 'Tokens that the nodes accept are rejected through the balancer'],
-  ['gets every request rejected by every node', 's14-entry-has-wrong-path', 'Nodes reject requests that come through the balancer'],
+  ['is declared with a path of a client', 's14-entry-has-wrong-path', 'An address in the cluster file has the extra path /v1'],
 ])('a balancer that %s', (_, name, title) => {
   expect(titlesIn(name)).toEqual([title]);
 });
