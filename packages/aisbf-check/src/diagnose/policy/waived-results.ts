@@ -1,4 +1,4 @@
-import { providersOf } from '../../judge/result-queries.js';
+import { dataString, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { specNameOf } from '../../specs/short-forms.js';
@@ -17,6 +17,9 @@ function involvesEachKind(testCase: JudgedCase, suspects: readonly Suspect[]): b
   const involvedKinds = suspects.filter((suspect) => involves(testCase, suspect)).map(({ factor }) => factor);
   return suspects.every(({ factor }) => involvedKinds.includes(factor));
 }
+
+const blames = ({ culprits }: Finding, provider: string): boolean =>
+  culprits.some(({ factor, level }) => factor === 'provider' && level === provider);
 
 function namesOnlyOtherSpecs(finding: Finding, { cell }: JudgedCase, { ctx: { cluster } }: RunView): boolean {
   const blamedSpecs = finding.culprits.filter(({ factor }) => factor === 'spec');
@@ -40,6 +43,9 @@ export function waivesMissingResult(
 ): boolean {
   const waived = findings.filter((finding) => finding.waived !== null && !namesOnlyOtherSpecs(finding, testCase, view));
   if (waived.length === 0) return false;
+  // Such a test names each provider that is down, and any of them alone would keep it from a result.
+  if (dataString(testCase, 'because') === 'member-down')
+    return providersOf(testCase).every((provider) => waived.some((finding) => ownFindings.includes(finding) && blames(finding, provider)));
   const isSpec = specOf(view.ctx.cluster, testCase.cell) !== undefined;
   if (!isSpec) return true;
   const needsWaivedComponent = waived.some((finding) => ownFindings.includes(finding) || involvesEachKind(testCase, finding.culprits));
