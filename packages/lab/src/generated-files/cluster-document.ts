@@ -13,7 +13,7 @@ export interface ClusterDocument {
   readonly contract: string;
   readonly release?: string;
   readonly authentication?: false;
-  readonly isLab: true;
+  readonly isLab?: true;
   /** The load balancer. */
   readonly entry: {
     readonly url: string;
