@@ -159,6 +159,26 @@ describe('a dead first choice', () => {
   });
 });
 
+describe('a member that only one node has', () => {
+  const common = { shop: { 'oak/a': 10 } };
+  const more: Partial<Scenario> = { balancer: 'plain', rotationsOnNodes: { n1: common, n2: common } };
+  const throughBalancer = ({ record }: Outcome) =>
+    record.observations.filter(({ question, outcome }) => {
+      return question.kind === 'http' && question.to.kind === 'balancer' && question.chat && outcome.kind === 'answered';
+    });
+
+  test('is not needed on the others for a chat through the balancer', async () => {
+    const outcome = await gate(IN_TURN, 1, [], more);
+    expect([statusesOf(outcome, 'question 1'), suspectsOf(outcome)]).toEqual([['pass'], ['n3']]);
+    expect(throughBalancer(outcome)).toHaveLength(1);
+  });
+
+  test('keeps that chat back if it rejects the spec', async () => {
+    const outcome = await gate(IN_TURN, 1, [forCase(1, 'elm', 500)], more);
+    expect([outcome.exitCode, outcome.cooldowns, throughBalancer(outcome)]).toEqual([1, [], []]);
+  });
+});
+
 describe("a provider's model listing", () => {
   const listingsOf = ({ record }: Outcome) =>
     record.observations.filter(({ question }) => question.kind === 'http' && question.listsProvider);
