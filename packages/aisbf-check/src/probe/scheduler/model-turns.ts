@@ -68,7 +68,8 @@ function noteQueue(ledgers: Ledgers, request: HttpRequest, sentMs: number, tookM
   const hasQueued = equalChats.some((other) => tookMs > MIN_RATIO_IN_QUEUE * (other.endMs - other.sentMs));
   for (const provider of request.chat?.providers ?? []) {
     if (hasQueued) ledgers.providersWithoutQueue.delete(provider);
-    else ledgers.providersWithoutQueue.add(provider);
+    // The direct chats of several specs overlap, so two of them may have waited equally long in a queue.
+    else if (request.chat?.controlModel === undefined) ledgers.providersWithoutQueue.add(provider);
   }
 }
 
