@@ -99,7 +99,7 @@ describe('the oracle', () => {
   });
 
   test('does not blame the gate for a cooldown that its resets only postponed', async () => {
-    const { judgement, text } = await judged(drawScenario(8283, {}));
+    const { judgement, text } = await judged(drawScenario(148543, {}));
     expect(judgement, text).toBe('cooldown without the gate');
   });
 

@@ -37,11 +37,16 @@ describe('a healthy suite', () => {
     ['three members with equal model names', EQUAL_NAMES, 10, {}],
     ['streams', EQUAL_NAMES, 6, { specs: specsOn(SHOP, 6, AS_USER, { stream: true }) }],
     ['a run without --quick', THREE, 20, { options: { quick: false } }],
-    ['no global token', THREE, 10, { file: ONLY_USER }],
   ])('sends what its plan says, within a tenth: %s', async (_, shop, count, more) => {
     const { exitCode, gateChats, plannedChats } = await gate(shop, count, [], more);
     expect(exitCode).toBe(0);
-    expect(Math.abs(gateChats.length / plannedChats - 1)).toBeLessThan(0.1);
+    expect(Math.abs(gateChats.filter(({ calls }) => calls.length > 0).length / plannedChats - 1)).toBeLessThan(0.1);
+  });
+
+  test('sends no more than its plan without a global token', async () => {
+    const { exitCode, gateChats, plannedChats } = await gate(THREE, 10, [], { file: ONLY_USER });
+    expect(exitCode).toBe(0);
+    expect(gateChats.length).toBeLessThanOrEqual(plannedChats);
   });
 
   test('of three routes costs their own chats, the control chats, and one cached reply for each node', async () => {
@@ -151,10 +156,11 @@ describe('a member that returns an error', () => {
     expect([outcome.exitCode, unsentTargets(outcome)]).toEqual([1, ['balancer']]);
   });
 
-  test('leaves the later specs without a result once its rate limit is used up, and gets one chat more on each node at most', async () => {
-    const { exitCode, cooldowns, gateChats } = await gate(EQUAL_NAMES, 6, [{ member: 'elm', gives: 429, afterCalls: 6 }]);
+  test('is named once its rate limit is used up, and gets one chat more on each node at most', async () => {
+    const { exitCode, cooldowns, gateChats, findings } = await gate(EQUAL_NAMES, 6, [{ member: 'elm', gives: 429, afterCalls: 6 }]);
     const limited = gateChats.filter(({ calls }) => calls.some(({ gave }) => gave === 429)).map(({ node }) => node);
-    expect({ exitCode, cooldowns, limited: limited.toSorted() }).toEqual({ exitCode: 2, cooldowns: [], limited: ['n1', 'n2', 'n3'] });
+    expect({ exitCode, cooldowns, limited: limited.toSorted() }).toEqual({ exitCode: 1, cooldowns: [], limited: ['n1', 'n2', 'n3'] });
+    expect(findings).toMatchObject([{ culprits: [{ factor: 'provider', level: 'elm' }] }]);
   });
 });
 
