@@ -12,7 +12,7 @@ metadata:
   labels:
     app.kubernetes.io/name: aisbf-check
     app.kubernetes.io/instance: aisbf-check
-    app.kubernetes.io/version: "0.1.7"
+    app.kubernetes.io/version: "0.1.8"
 data:
   aisbf-check.yaml: |
     name: shop
@@ -27,7 +27,7 @@ metadata:
   labels:
     app.kubernetes.io/name: aisbf-check
     app.kubernetes.io/instance: aisbf-check
-    app.kubernetes.io/version: "0.1.7"
+    app.kubernetes.io/version: "0.1.8"
 spec:
   accessModes:
     - ReadWriteOnce
@@ -42,7 +42,7 @@ metadata:
   labels:
     app.kubernetes.io/name: aisbf-check
     app.kubernetes.io/instance: aisbf-check
-    app.kubernetes.io/version: "0.1.7"
+    app.kubernetes.io/version: "0.1.8"
 spec:
   schedule: "0 3 * * *"
   suspend: false
@@ -77,7 +77,7 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           containers:
             - name: aisbf-check
-              image: "registry.example/aisbf-check:0.1.7"
+              image: "registry.example/aisbf-check:0.1.8"
               imagePullPolicy: IfNotPresent
               args:
                 - nightly
