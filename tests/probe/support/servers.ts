@@ -14,9 +14,13 @@ function portOf(address: AddressInfo | string | null): number {
   return address.port;
 }
 
+const PROVIDER_LISTING = /^\/api\/(?!v1\/|rotations\/|autoselect\/)[^/]+\/models$/;
+
+/** The server itself returns the model listing that precedes a provider's first chat. Tests of that listing use the simulation. */
 export async function httpServer(listener: RequestListener): Promise<TestServer> {
   const requests: IncomingMessage[] = [];
   const server = createServer((request, response) => {
+    if (PROVIDER_LISTING.test(request.url ?? '')) return void response.end('[]');
     requests.push(request);
     listener(request, response);
   });
