@@ -5,6 +5,7 @@ import { completion, type Respond, runSpecs } from './scripted-cluster.js';
 const NOT_FOUND = { status: 404, json: { detail: 'Not found' } };
 const MODEL_AT: Readonly<Record<string, string>> = {
   '/api/v1/chat/completions': 'rotation/support',
+  '/api/u/alice/chat/completions': 'rotation/support',
   '/api/rotations/chat/completions': 'support',
   '/api/autoselect/chat/completions': 'auto',
   '/api/beta/chat/completions': 'beta/m',
@@ -77,6 +78,13 @@ test.each(OTHER_PATHS)('%s as %s has no result if only the balancer serves it', 
   const facts = [expect.stringMatching(`nodes were not tested.*${right}/chat/completions`)];
   expect(document).toMatchObject({ exitCode: 2, findings: [{ id: 'spec-unclear', evidence: { facts } }] });
   expect(results.filter(({ status }) => status === 'pass')).toHaveLength(1);
+});
+
+test('a spec with on: balancer passes on a path that only the balancer serves', async () => {
+  const body = JSON.stringify({ model: 'rotation/support', messages: [{ role: 'user', content: 'Hi' }] });
+  const files = { 't.curl': `curl https://a.example/v1/chat/completions --json '${body}'` };
+  const spec = "- { name: a, as: ops, on: balancer, chat: { file: t.curl }, expect: { content: 'yes' } }";
+  expect(await runSpecs(spec, node, { files, balancer: servesAll, allow: ['spends'] })).toMatchObject({ exitCode: 0, findings: [] });
 });
 
 test.each(OTHER_PATHS)('%s as %s fails on its path if nobody serves it', async (base, as, right) => {

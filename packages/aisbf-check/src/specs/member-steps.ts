@@ -3,6 +3,7 @@ import { predatesRevision } from '../compat/probe-revision.js';
 import type { TurnTaker } from '../engine/chat/turns.js';
 import type { CheckContext } from '../engine/check.js';
 import type { Judging } from '../engine/judging.js';
+import { modelName } from '../engine/probes/chat.js';
 import { unknown } from '../engine/results.js';
 import type { SpecCall } from '../engine/spec-calls.js';
 import { isJsonObject } from '../model/json-value.js';
@@ -44,6 +45,14 @@ function stepForMember(ctx: CheckContext, { step, isStream }: SpecCall, member: 
     action: { ...chat, model: memberName(member), fields: { ...omit(chat.fields, ['model', 'stream', 'stream_options']), ...limit } },
     expect: [...others, ...tokenLimits],
   };
+}
+
+/** Returns the step as a chat on the nodes' usual path. The step's own path may be one that only the balancer serves. */
+export function onUsualPath({ step, model }: SpecCall): SpecStep {
+  const hasOwnPath = step.action.kind !== 'chat' || step.action.path !== undefined;
+  if (!hasOwnPath) return step;
+  const chat = chatOf(step);
+  return { ...step, action: { ...chat, model: modelName(model), fields: omit(chat.fields, ['model']) } };
 }
 
 const missed = ({ expect }: SpecStep, { status, data }: SpecResult, kinds: Kinds): boolean =>
