@@ -1,3 +1,4 @@
+import { uniq } from 'es-toolkit';
 import { ts } from './compiler.js';
 import { isAnything, isForeign, isNever, isOfOneKind, isParameter, isReference, isUnknown, membersOf, propertiesOf } from './type-kinds.js';
 
@@ -40,7 +41,8 @@ export class TypeComparison {
     begin();
     if (isParameter(released) || isParameter(today)) return this.#compareParameters(released, today, direction, path);
     if (isAnything(released) || isAnything(today)) return this.#compareAnything(released, today, direction, path);
-    return [...this.#comparePlain(released, today, direction, path), ...this.#compareObjects(released, today, direction, path)];
+    // A type that is reached in many ways reports the same difference each time.
+    return uniq([...this.#comparePlain(released, today, direction, path), ...this.#compareObjects(released, today, direction, path)]);
   }
 
   #compareAnything(released: ts.Type, today: ts.Type, direction: Direction, path: string): readonly string[] {
