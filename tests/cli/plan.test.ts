@@ -43,7 +43,7 @@ test('without a budget, the plan gives a range, and leaves the upper bound and t
   const plan = async (...options: string[]) => (await place.run('gate', '--quick', '--allow', 'spends', '--plan', ...options)).stdout;
   const [short, long] = [await plan(), await plan('--all')];
   // The spec and a control chat for each of two providers; or three providers, each of which gets the spec too.
-  expect(short).toMatch(/healthy run +about \d+ to \d+ requests, 3 to 7 chats/);
+  expect(short).toMatch(/healthy run +about \d+ to \d+ requests, 4 to 7 chats/);
   expect(short).toMatch(/0 to 3 {2}one chat for each spec and member, if members take turns/);
   for (const text of ['upper bound  at most', 'not applicable']) expect([short.includes(text), long.includes(text)]).toEqual([false, true]);
   expect(JSON.parse(await plan('--json'))).toMatchObject({ fewest: { completions: 3 }, usual: { completions: 7 } });

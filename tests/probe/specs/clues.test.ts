@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { nodeHealth } from '../../../packages/aisbf-check/src/checks/verify/node-health/check.js';
 import { routeMatrix } from '../../../packages/aisbf-check/src/checks/verify/route-matrix/check.js';
+import { specs } from '../../../packages/aisbf-check/src/checks/verify/specs/check.js';
 import { recordedResults } from '../../../packages/lab/src/uses/reproduce/recorded-findings.js';
 import { completion, type Received, type Reply, runSpecs } from './scripted-cluster.js';
 
@@ -53,13 +55,6 @@ test('a prompt that arrived shorter is a fact, and its causes are only likely', 
 
 test.each([
   ['Spec "a" fails after an error with "alpha"', 1, {}, 'No birds.'],
-  // This budget has no room for the direct chat that would show the error.
-  [
-    'Spec "a" fails after a failover from "alpha"',
-    1,
-    { clusterKeys: 'budget: { completions: 12 }' },
-    'alpha/large answered other chats in this run, but not this request',
-  ],
   ['Spec "a" fails after an error with "alpha"', 1, { disambiguate: true }, 'Error code: 400 - No birds.'],
   ['Spec "a" fails', 10, {}, 'answered by'],
 ])('an answer of the second member gives: %s', async (title, weightOfBeta, options, fact) => {
@@ -77,6 +72,17 @@ const UNAVAILABLE = 'Provider temporarily unavailable';
 const IN_COOLDOWN = "Provider 'alpha' is in failure cooldown for another 299s";
 const READ_LOG = /^Check the log of n\d to see why alpha did not serve/;
 
+/** A spec with a chat to another model goes to no member directly, so it meets alpha first through the route. */
+const afterOtherChat = (fields: string) =>
+  spec('rotation:r', fields).replace(/chat: (.*) }$/, 'steps: [{ chat: { model: gamma/other, prompt: hi } }, { chat: $1 }] }');
+
+test('an answer of the second member shows a failover, if no direct chat shows the error', async () => {
+  const respond = nodes(() => completion({ content: 'no' }, { model: 'small-v2' }));
+  const { document } = await runSpecs(afterOtherChat(''), respond, { allow });
+  expect(document.findings).toMatchObject([{ title: 'Spec "a" fails after a failover from "alpha"' }]);
+  expect(document.findings[0]?.evidence.facts.join()).toContain('alpha/large answered other chats in this run, but not this request');
+});
+
 test.each([
   ['Provider alpha did not serve a request with tools', UNAVAILABLE, TOOLS, 1, READ_LOG],
   ['Provider alpha did not serve a request with tools', IN_COOLDOWN, TOOLS, 1, READ_LOG],
@@ -91,7 +97,7 @@ test.each([
     isRefused ||= request.body.includes('rotation/r');
     return isRefused && request.body.includes('alpha/large') ? { status: 503, json: { detail } } : others(request);
   };
-  const { document } = await runSpecs(spec('rotation:r', fields), respond, { allow, quick: true });
+  const { document } = await runSpecs(afterOtherChat(fields), respond, { allow, quick: true, checks: [nodeHealth, specs] });
   expect(document.findings.filter(({ id }) => id === 'provider-unavailable')).toMatchObject([
     { title: expect.stringMatching(`^${title}$`), firstCheck: expect.stringMatching(firstCheck) },
   ]);

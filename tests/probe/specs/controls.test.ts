@@ -43,7 +43,7 @@ test('a direct spec that passes is the control of an equal one that fails', asyn
 });
 
 const ROTATION_STEP = '{ chat: { model: "rotation:r", prompt: "which bird?" }, expect: { content: heron } }';
-const ROTATION_TWICE = `- { name: a, as: ops, steps: [${ROTATION_STEP}, ${ROTATION_STEP}] }\n`;
+const AFTER_OTHER_MODEL = `- { name: a, as: ops, steps: [{ chat: { model: alpha/m, prompt: hello } }, ${ROTATION_STEP}] }\n`;
 
 test('a passed spec of a rotation whose member is wrong fails with the same provider as a direct spec', async () => {
   const { document } = await runSpecs(chat('a', 'rotation:r') + chat('b', 'beta/m'), wrongFrom(/beta/), { allow });
@@ -53,8 +53,8 @@ test('a passed spec of a rotation whose member is wrong fails with the same prov
 test.each([
   ['another prompt', chat('a', 'alpha/m', { prompt: 'hello' })],
   ['another expectation', chat('a', 'alpha/m', { expects: 'finishReason: stop' })],
-  // With a second step, the run cannot send this chat to each member.
-  ['a route that may reach the same provider', ROTATION_TWICE],
+  // With a chat to another model, the run cannot send this spec to each member.
+  ['a route that may reach the same provider', AFTER_OTHER_MODEL],
 ])('a spec with %s is no control, so the provider is named and not blamed', async (_, other) => {
   const { document } = await runSpecs(other + chat('b', 'beta/m'), wrongFrom(/beta/), { allow });
   expect(document.findings).toMatchObject([{ id: 'spec-fails', layer: null }]);
@@ -63,10 +63,10 @@ test.each([
 
 test.each([
   [
-    'adds no chat if each node has called the wrong member',
+    'adds no chat if each node has called each member',
     { disambiguate: true },
     '',
-    ['alpha/m', 'beta/m', 'gamma/m', 'beta/m', 'beta/m'],
+    MEMBERS.flatMap((id) => Array(3).fill(`${id}/m`)),
     ['beta'],
   ],
   ['keeps to servedBy', { disambiguate: true }, ', servedBy: [alpha, beta]', ['alpha/m', 'beta/m'], ['beta']],
@@ -75,13 +75,17 @@ test.each([
   const spec = chat('a', 'rotation:r', { expects: `content: heron${servedBy}` });
   const { findings, received } = await runSpecs(spec, wrongFrom(/beta|rotation/), { allow, ...options });
   const sent = received.filter(({ body }) => body.includes('which bird?')).map(modelOf);
-  expect(sent.filter((model) => model !== 'rotation/r')).toEqual(models);
+  expect(sent.filter((model) => model !== 'rotation/r').toSorted()).toEqual(models);
   expect(findings).toMatchObject([{ suspects }]);
 });
 
 test('--disambiguate keeps to the budget', async () => {
   const options = { allow, disambiguate: true, clusterKeys: 'budget: { completions: 13 }' };
-  const { received, exitCode } = await runSpecs(chat('a', 'rotation:r'), wrongFrom(/beta|rotation/), options);
+  const { received, exitCode } = await runSpecs(
+    chat('a', 'rotation:r', { expects: 'content: heron, servedBy: [alpha, beta]' }),
+    wrongFrom(/beta|rotation/),
+    options,
+  );
   expect(received.filter(({ method }) => method === 'POST')).toHaveLength(13);
   expect(exitCode).toBe(1);
 });

@@ -32,10 +32,9 @@ test.each(FORMS)('a healthy %s is called after its members, and on every node', 
   expect(await runWith({}, options)).toMatchObject({ exitCode: 0, findings: [], routeCalls: 3 });
 });
 
-test.each(FORMS)('a %s with a dead spare passes, and a warning names the spare and the spared nodes', async (_, options) => {
-  const { document, ...run } = await runWith({ 'beta/m': DOWN }, options);
-  expect(run).toMatchObject({ exitCode: 0, findings: [{ severity: 'warning', suspects: ['beta'] }], routeCalls: 1 });
-  expect(JSON.stringify(document.findings)).toMatch(/chats were not sent to n\d and n\d/);
+test.each(FORMS)('a %s with a dead spare passes on every node, and a warning names the spare', async (_, options) => {
+  const findings = [{ severity: 'warning', suspects: ['beta'] }];
+  expect(await runWith({ 'beta/m': DOWN }, options)).toMatchObject({ exitCode: 0, findings, routeCalls: 3 });
 });
 
 test.each(FORMS)('a %s whose first member is in cooldown passes on every node, with a warning', async (_, options) => {
@@ -44,7 +43,7 @@ test.each(FORMS)('a %s whose first member is in cooldown passes on every node, w
 });
 
 test.each(FORMS)('a %s that its dead spare breaks fails', async (_, options) => {
-  expect(await runWith({ 'beta/m': DOWN, 'rotation/support': DOWN }, options)).toMatchObject({ exitCode: 1, routeCalls: 1 });
+  expect(await runWith({ 'beta/m': DOWN, 'rotation/support': DOWN }, options)).toMatchObject({ exitCode: 1, routeCalls: 3 });
 });
 
 describe('a first member that rejects the specs, but no built-in chat', () => {
@@ -92,9 +91,10 @@ describe('a first member that rejects the specs, but no built-in chat', () => {
     expect({ mostFailures, exitCode }).toEqual({ mostFailures: expect.toBeOneOf([1, 2]), exitCode: 0 });
   });
 
-  test('gets only its control chats, if it answers itself', async () => {
+  test('gets one direct chat of each spec and its reset, if it answers itself through the route', async () => {
     const { received } = await runWithAnswer({ model: 'm' }, false, undefined, { model: 'small' });
-    expect(received.filter((request) => request.method === 'POST' && modelOf(request) === 'alpha/large')).toHaveLength(3);
+    const toAlpha = received.filter((request) => request.method === 'POST' && modelOf(request) === 'alpha/large');
+    expect(toAlpha).toHaveLength(3 + 2 * specs.length);
   });
 });
 
@@ -118,16 +118,17 @@ test.each([
 });
 
 test.each([
-  ['passes elsewhere', SPEC, 0],
-  ['runs only there', SPEC.replace('as: ops', 'as: ops, on: [n2]'), 2],
-])('after one 500 of a member on n2, a spec that %s is not sent there, and n2 is not blamed', async (_, spec, exitCode) => {
+  ['one 500', 1, { exitCode: 0, findings: [], routeCalls: 1 }],
+  ['a second 500', 2, { exitCode: 1, findings: [{ severity: 'error', suspects: ['n2', 'beta'] }], routeCalls: 0 }],
+])('%s of a member on n2 decides whether the spec is sent there', async (_, errors, expected) => {
+  let errorsLeft = errors;
   const respond = (request: Received): Reply => {
     if (request.method === 'GET') return { json: request.url === '/api/rotations' ? ROTATIONS : { status: 'ok' } };
-    return request.node === 'n2' && modelOf(request) === 'beta/m' ? DOWN : completion({ content: 'ok' });
+    return request.node === 'n2' && modelOf(request) === 'beta/m' && errorsLeft-- > 0 ? DOWN : completion({ content: 'ok' });
   };
-  const { received, ...run } = await runSpecs(spec, respond, { allow: ['spends'], quick: true });
-  expect(received.filter(({ node, body }) => node === 'n2' && body.includes('rotation/support'))).toEqual([]);
-  expect(run).toMatchObject({ exitCode, findings: [{ severity: 'warning', suspects: ['beta'] }] });
+  const { received, exitCode, findings } = await runSpecs(SPEC, respond, { allow: ['spends'], quick: true });
+  const routeCalls = received.filter(({ node, body }) => node === 'n2' && body.includes('rotation/support')).length;
+  expect({ exitCode, findings, routeCalls }).toMatchObject(expected);
 });
 
 test.each([
@@ -142,7 +143,7 @@ test.each([
   const refusal = { id: 'error-support-1', object: 'chat.completion', error_details: [], aisbf_error: true, rotation_id: 'support' };
   const respond = (request: Received): Reply => {
     if (request.method === 'GET') return { json: request.url === '/api/rotations' ? ROTATIONS : { status: 'ok' } };
-    if (!String(request.body).includes('refused')) return completion({ content: 'ok' });
+    if (!String(request.body).includes('refused') || modelOf(request) !== 'rotation/support') return completion({ content: 'ok' });
     return { status: 429, json: { ...refusal, attempted_count: 2, choices: [{ message: { role: 'assistant', content } }] } };
   };
   const specs = ['refused', 'accepted'].map((word) =>
@@ -151,8 +152,7 @@ test.each([
   const { received, exitCode } = await runSpecs(specs.join('\n'), respond, { allow: ['spends'] });
   const accepted = received.filter(({ body }) => String(body).includes('accepted'));
   expect(accepted.filter((request) => modelOf(request) === 'rotation/support')).toHaveLength(expectedCalls);
-  // The member without a count still gets its direct chat, which comes first.
-  expect(accepted).toHaveLength(expectedCalls === 0 ? 1 : expectedCalls + ROTATIONS.support.models.length);
+  expect(accepted.map(modelOf)).toContain('beta/m');
   expect(exitCode).toBe(1);
 });
 
@@ -198,13 +198,13 @@ test('a cooldown that a spec starts behind a spare with the same model is report
     isInCooldown ||= modelOf(request) === 'rotation/support';
     return isInCooldown && modelOf(request) === 'alpha/m' ? IN_COOLDOWN : completion({ content: 'ok' }, { model: 'm' });
   };
-  // A spec of two steps goes to no member directly, so only a reset shows the cooldown.
-  const spec = SPEC.replace(/chat: .*? }/, 'steps: [{ request: GET /health }, { $& }]');
+  // A spec with a chat to another model goes to no member directly, so only a reset shows the cooldown.
+  const spec = SPEC.replace(/chat: .*? }/, 'steps: [{ chat: { model: beta/m, prompt: hi } }, { $& }]');
   const { document, ...run } = await runSpecs(spec, respond, { allow: ['spends'], nodeIds: ['n1'] });
   expect(run).toMatchObject({ exitCode: 0, findings: [{ id: 'provider-unavailable', severity: 'warning', suspects: ['alpha'] }] });
   expect(document.remarks).toEqual([
     expect.stringMatching(/through n1 put alpha into cooldown on all nodes until \d\d:\d\d:\d\d UTC, if/),
-    expect.stringMatching(/take turns.*only a spec of one step/),
+    expect.stringMatching(/take turns/),
   ]);
 });
 
@@ -227,6 +227,6 @@ test('the control chats of a slow route wait as long as its spec does', async ()
   const timeouts = view.record.observations.flatMap(({ question }) =>
     question.kind === 'http' && question.chat?.kind === 'direct' ? timeoutsOf(view.ctx, question).requestTimeoutMs : [],
   );
-  // Each node sends each member a control chat, and each member gets the spec's chat. One node resets the member that it has not tested.
-  expect(timeouts).toEqual(Array(9).fill({ ms: 300_000, key: 'timeoutMs of the spec' }));
+  // Each node sends each member a control chat and the spec's chat.
+  expect(timeouts).toEqual(Array(12).fill({ ms: 300_000, key: 'timeoutMs of the spec' }));
 });

@@ -55,8 +55,8 @@ describe('a quick run', () => {
     const { exitCode, results, chats } = await run(spec('hi'), withRoute());
     expect({ exitCode, results: results.map(({ status }) => status) }).toEqual({ exitCode: 0, results: Array(6).fill('pass') });
     expect(chats.map(({ model, maxTokens }) => `${model} ${maxTokens}`).sort()).toEqual([
-      // The answer may have come from the spare. So the first member gets the spec's chat, and one reset on another node.
-      ...Array(5).fill('alpha/m undefined'),
+      // The first member gets the spec's chat through each node too.
+      ...Array(6).fill('alpha/m undefined'),
       ...Array(3).fill('beta/m undefined'),
       ...Array(3).fill('rotation/support undefined'),
     ]);
@@ -85,19 +85,15 @@ describe('a quick run', () => {
   test('finds a dead spare, and still sends the spec to every node', async () => {
     const { chats, ...result } = await run(spec('hi'), withRoute(), ({ model }) => model === 'beta/m');
     expect(result).toMatchObject({ exitCode: 0, findings: [{ severity: 'warning', suspects: ['beta'] }] });
-    expect(chats.filter(({ prompt }) => prompt === 'hi')).toHaveLength(3);
+    expect(chats.filter(({ prompt, model }) => prompt === 'hi' && model === 'rotation/support')).toHaveLength(3);
   });
 
-  // One failure and two passes are too few to accuse a node.
-  test.each(['n1', 'n2', 'n3'])(
-    'sends control chats to the other nodes once a chat fails on %s, and names that node as a rival',
-    async (broken) => {
-      const { exitCode, document, ownChats } = await run(spec('hi'), withRoute(), ({ node }) => node === broken);
-      expect(exitCode).toBe(1);
-      expect(document.findings[0]?.rivals.flat()).toContainEqual({ factor: 'node', level: broken });
-      expect(new Set(ownChats('alpha/m').map(({ node }) => node))).toEqual(new Set(['n1', 'n2', 'n3']));
-    },
-  );
+  test.each(['n1', 'n2', 'n3'])('sends control chats to the other nodes once a chat fails on %s, and names that node', async (broken) => {
+    const { exitCode, document, ownChats } = await run(spec('hi'), withRoute(), ({ node }) => node === broken);
+    expect(exitCode).toBe(1);
+    expect(document.findings[0]?.culprits).toContainEqual({ factor: 'node', level: broken });
+    expect(new Set(ownChats('alpha/m').map(({ node }) => node))).toEqual(new Set(['n1', 'n2', 'n3']));
+  });
 });
 
 test.each([
@@ -123,10 +119,11 @@ describe.each([true, false])('with quick: %s, the specs of a provider', (quick) 
 
   test('are sent in the order of their file, so a failure of the last one skips no other', async () => {
     const { chats, view } = await run([...earlier, spec('long', 'alpha/m')].join('\n'), { quick }, ({ prompt }) => prompt === 'long');
-    const prompts = chats.filter(({ isBuiltIn }) => !isBuiltIn).map(({ prompt }) => prompt);
-    // The members get direct chats too: the preferred one of `routed`, and both of `equal`.
-    const counts = { routed: 4, streamed: 3, steps: 3, equal: 5, long: 1 };
-    expect(prompts.slice(0, 16)).toEqual(Object.entries(counts).flatMap(([name, count]) => Array(count).fill(name)));
+    // The direct chats to the members of a route may come earlier.
+    const isToMember = ({ prompt, model }: Chat) => ['routed', 'equal'].includes(prompt) && !model.startsWith('rotation/');
+    const prompts = chats.filter((chat) => !chat.isBuiltIn && !isToMember(chat)).map(({ prompt }) => prompt);
+    const counts = { routed: 3, streamed: 3, steps: 3, equal: 3, long: 1 };
+    expect(prompts.slice(0, 13)).toEqual(Object.entries(counts).flatMap(([name, count]) => Array(count).fill(name)));
     expect(view.cells.filter(({ cell, verdict }) => cell.part !== 'long' && verdict.status !== 'pass')).toEqual([]);
   });
 });

@@ -30,8 +30,9 @@ const conversation = (system: string, last = 'c') => [
   user(last),
 ];
 
-const selectionPrompts = async () =>
+const selectionPrompts = async (since = 0) =>
   (await lab.upstreams.requests('gamma'))
+    .filter(({ at }) => at >= since)
     .map(({ body }) => JSON.stringify(body ?? ''))
     .filter((body) => body.includes('<aisbf_current_task>'));
 
@@ -80,13 +81,13 @@ test.each<[string, readonly object[], object?]>([
 ])(
   'with %s, two runs, a printed command and an application each get their own choice',
   async (_, messages, keys = spec({ chat: { model, messages } })) => {
-    const before = (await selectionPrompts()).length;
+    const since = Date.now();
     await run(keys);
     const command = await run(keys);
     expect(command).not.toContain('\uFEFF');
     await execa('sh', ['-c', command], { env: lab.env });
     await applicationAsks(messages);
-    const prompts = (await selectionPrompts()).slice(before);
+    const prompts = await selectionPrompts(since);
     expect(prompts).toHaveLength(4);
     expect(prompts.join()).not.toContain('Previous model selection');
   },

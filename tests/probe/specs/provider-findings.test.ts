@@ -50,9 +50,9 @@ describe('a provider rejects the built-in chat', () => {
     ['it completes the only spec', [alone], builtIn(), '', [0, ONLY_BUILT_IN]],
     ['it does so with status 403', [alone], builtIn(errorOf(403, 'Blocked by policy')), '', [0, ONLY_BUILT_IN]],
     ['it is only the spare of another spec', [alone, spare], builtIn(), '', [0, ONLY_BUILT_IN]],
-    ['another member may have served a second spec', [alone, first], builtIn(), '', [1, REJECTS]],
+    ['another member may have served a second spec', [alone, first], builtIn(), '', [0, REJECTS.replace('error', 'warning')]],
     ['a declared route sends that chat too', [alone], builtIn(), ROUTE, [1, REJECTS]],
-    ['it rejects the spec too', [alone], () => OFF_TOPIC, '', [1, REJECTS]],
+    ['it rejects the spec too', [alone], () => OFF_TOPIC, '', [1, 'error: Spec "rotation/alone" fails with an error from "east"']],
   ] as const)('%s', async ([, specFile, answer, clusterKeys, expected]) => {
     const result = await runSpecs(specFile.join('\n'), respondWith(answer), {
       allow: ['spends'],
@@ -64,9 +64,9 @@ describe('a provider rejects the built-in chat', () => {
     expect(result.document.findings).toMatchObject([{ firstCheck: expect.stringContaining('can put east into cooldown') }]);
   });
 
-  test('a spec that passed on one node, and was withheld on the others, is not counted as skipped', async () => {
+  test('a spec whose only member rejects the built-in chat is sent to every node', async () => {
     const { document } = await runSpecs(`${alone}\n${specOn('west/small', 'skip: later')}`, respondWith(builtIn()), { allow: ['spends'] });
-    expect(statusCounts(document.specs ?? [])).toBe('1 partly skipped, 1 skipped');
+    expect(statusCounts(document.specs ?? [])).toBe('1 skipped, 1 passed');
   });
 
   test.for([
@@ -91,9 +91,8 @@ describe('a member that takes turns gets one finding', () => {
 
   test.for([
     ['it rejects two specs', twoSpecs('rotation/turns'), '', failing('east/big', 400), FAILS_REQUEST],
-    ['it fails two specs', twoSpecs('rotation/turns'), '', failing('east/big', 500), FAILS_REQUEST],
     ['it is a second model', twoSpecs('rotation/turns-of-models'), '', failing('east/small', 404), FAILS_REQUEST],
-    ['it is the second model of a route', specOn('west/small'), ROUTE, failing('east/small', 500), FAILS_REQUEST],
+    ['it is the second model of a route', specOn('west/small'), ROUTE, failing('east/small', 404), FAILS_REQUEST],
     [
       'it fails every chat',
       specOn('rotation/turns'),
@@ -107,11 +106,19 @@ describe('a member that takes turns gets one finding', () => {
   });
 
   test.for([
-    ['the same error', 529, ['warning: Calls to provider east fail intermittently']],
-    ['another error', 400, ['warning: Calls to provider east fail intermittently', FAILS_REQUEST]],
-  ] as const)('for each cause, if it also fails at random with %s', async ([, status, findings]) => {
+    ['two specs', twoSpecs('rotation/turns'), '', 'east/big', 'error: 2 specs fail with an error from "east"'],
+    ['a route', specOn('west/small'), ROUTE, 'east/small', 'error: Chats with provider east fail on every node'],
+  ] as const)('which is an error if it returns 500 for %s', async ([, specFile, clusterKeys, model, finding]) => {
+    const options = { allow: ['spends', 'harm'], checks: [specs, routeMatrix], clusterKeys } as const;
+    expect(summaryOf(await runSpecs(specFile, respondWith(failing(model, 500)), options))).toEqual([1, finding]);
+  });
+
+  test.for([
+    ['the same error', 401, 401, ['warning: Calls to provider east fail intermittently']],
+    ['another error', 529, 400, ['warning: Calls to provider east fail intermittently', FAILS_REQUEST]],
+  ] as const)('for each cause, if it also fails at random with %s', async ([, randomStatus, status, findings]) => {
     const specFile = `${specOn('east/big', 'passes: 2 of 3')}\n- { name: second, as: ops, chat: { model: rotation/turns, prompt: bye } }`;
-    const [atRandom, asMember] = [failingOnce(errorOf(529, 'No'), 'n2', 'n3'), failing('east/big', status)];
+    const [atRandom, asMember] = [failingOnce(errorOf(randomStatus, 'No'), 'n2', 'n3'), failing('east/big', status)];
     const answer: Answer = (chat) => (chat.prompt.startsWith('hi') ? atRandom(chat) : asMember(chat));
     const result = await runSpecs(specFile, respondWith(answer), { allow: ['spends', 'harm'] });
     expect(result.received.filter(({ body }) => body.includes('east/big') && body.includes('bye'))).not.toEqual([]);

@@ -77,7 +77,7 @@ const TIGHT_BUDGET = 'budget: { completions: 9 }';
 test.for([
   ['a wrong member is right again', toSpec('west/'), healthy, '', true],
   ['a wrong member is right again, and another one rejects the chat', toSpec('west/'), toSpec('east/', REJECTED), '', true],
-  ['the other member is wrong too, although the route passes', toSpec('west/'), bothWrong, '', false],
+  ['all members are wrong directly, but each turn of the route passes', toSpec('west/'), bothWrong, '', true],
   ['a wrong member returns an error', toSpec('west/'), toSpec('west/', errorOf(429, 'Slow down')), '', false],
   ['the budget does not reach a wrong member', toSpec('west/'), toSpec('west/'), TIGHT_BUDGET, false],
   ['a member accepts the chat again', toSpec('west/', REJECTED), healthy, '', true],
@@ -121,7 +121,7 @@ test.for([
   expect(verdicts).toEqual([isRepaired, isRepaired, isRepaired]);
 });
 
-test('replay says which members it could not test', async () => {
+test('replay has no result if the budget ends before the members', async () => {
   let answer = toSpec('west/');
   const { cluster, env } = await startCluster(specOn('rotation/turns', 'expect: { content: ok }'), (one) => respondWith(answer)(one));
   await using workspace = await aWorkspace();
@@ -129,6 +129,7 @@ test('replay says which members it could not test', async () => {
   await run('gate', '--check', 'specs', '--record', 'red.ndjson');
   answer = healthy;
   appendFileSync(cluster, TIGHT_BUDGET);
-  const { stderr } = await run('replay', 'red.ndjson');
-  expect(stderr).toContain('members of rotation/turns take turns, and this run could not test each: the budget was used up');
+  const { stdout, exitCode } = await run('replay', 'red.ndjson');
+  expect({ stdout, exitCode }).toEqual({ stdout: expect.stringContaining('budget'), exitCode: 2 });
+  expect(stdout).not.toContain('FIXED');
 });

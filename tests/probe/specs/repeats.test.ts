@@ -129,8 +129,9 @@ test('a route whose member failed is not repeated on any node', async () => {
   const respond = (request: Received): Reply =>
     isOfSpec(request) && request.node === 'n3' ? { status: 500, json: { detail: 'Connection error.' } } : healthy(request);
   const { exitCode, received } = await runSpecs(chat('rotation:r'), respond, { allow });
-  expect(received.filter(isOfSpec).filter(({ body }) => body.includes('rotation'))).toHaveLength(3);
-  expect(received.filter(isOfSpec).filter(({ node }) => node === 'n3')).toHaveLength(1);
+  expect(received.filter(isOfSpec).filter(({ body }) => body.includes('rotation'))).toHaveLength(2);
+  const onFailedNode = received.filter(isOfSpec).filter(({ node }) => node === 'n3');
+  expect(onFailedNode.map(({ body }) => JSON.parse(String(body)).model).toSorted()).toEqual(['alpha/m', 'beta/m']);
   expect(exitCode).toBe(1);
 });
 

@@ -83,5 +83,6 @@ export async function outcomesOf(
   options: RunOptions = {},
 ): Promise<ReadonlyMap<string, Outcome>> {
   const events = await eventsOf(cluster, [checkSending('asking', requests)], options);
-  return new Map(observationsOf(events).map(({ question: request, outcome }) => [request.key, outcome]));
+  const withoutListings = observationsOf(events).filter(({ question }) => question.kind !== 'http' || !question.listsProvider);
+  return new Map(withoutListings.map(({ question: request, outcome }) => [request.key, outcome]));
 }
