@@ -67,13 +67,14 @@ test('doctor exits 1 if a node rejects a token, and requests no listing of a use
 
 test.each([
   ['a logged request with a field that nodes drop', '[{ name: a, as: ops, chat: { file: r.json } }]', 'note', 0],
-  ['a key that has no effect', '[{ name: a, request: GET /, cache: allow }]', 'problem', 1],
+  ['a key that has no effect', '{ defaults: { cache: allow }, specs: [{ name: a, request: GET / }] }', 'problem', 1],
 ])('doctor tells whether %s needs a repair', async (_what, specs, state, exitCode) => {
   await using place = await aWorkspace();
   await using node = await startTinyNode();
   await place.write('r.json', JSON.stringify({ model: 'a/b', messages: [{ role: 'user', content: 'Hi' }], stream_options: {} }));
-  await place.write('aisbf-check.yaml', `${tinyClusterFile([node])}specs: ${specs}\n`);
+  await place.write('aisbf-check.yaml', `${tinyClusterFile([node])}specs: [app.yaml]\n`);
+  await place.write('app.yaml', specs);
   const ran = await place.run('doctor', '--json');
-  expect(JSON.parse(ran.stdout)).toContainEqual({ title: 'cluster file', state, detail: expect.stringContaining('specs[0]') });
+  expect(JSON.parse(ran.stdout)).toContainEqual({ title: 'cluster file', state, detail: expect.stringContaining('app.yaml') });
   expect(ran.exitCode).toBe(exitCode);
 });

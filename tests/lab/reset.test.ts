@@ -73,6 +73,7 @@ test("the manual's rule with times fails one chat, and the retry succeeds", asyn
   const manual = await readFile(new URL('../../packages/fake-aisbf/README.md', import.meta.url), 'utf8');
   const [, times, model = ''] = /times: (\d+) }`, one chat with `([^`]+)`/.exec(manual) ?? [];
   await lab.upstreams.script([{ status: 500, times: Number(times) }]);
+  await lab.clearCache();
   await expect(chatText(lab.clientOptions(), model)).rejects.toMatchObject({ status: 500 });
   expect(await chatText(lab.clientOptions(), model)).toContain('hello from');
 });

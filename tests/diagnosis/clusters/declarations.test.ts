@@ -42,13 +42,6 @@ const FILES: readonly (readonly [lacks: string, lines: (lab: Lab) => readonly st
     () => [`identities: [${OPS}, ${ALICE}]`, 'routes: [{ id: a, model: "user-provider:alice-home", identities: [ops] }]'],
     2,
   ],
-  [
-    'the database of an item that is compared with rows',
-    () => [
-      `identities: [${OPS}, ${ALICE}]`,
-      `consistency: [{ id: own, request: "GET /api/u/{username}/providers", as: alice, mayFreezeConfig: true, expect: rows, sql: "${ROWS}" }]`,
-    ],
-  ],
 ];
 
 describe('a file that lacks', () => {
@@ -61,6 +54,15 @@ describe('a file that lacks', () => {
   afterAll(async () => {
     await lab.stop();
     await rm(folder, { recursive: true, force: true });
+  });
+
+  it('the database of an item that is compared with rows: that item has no result', async () => {
+    const file = join(folder, 'cluster.yaml');
+    const item = `{ id: own, request: "GET /api/u/{username}/providers", as: alice, mayFreezeConfig: true, expect: rows, sql: "${ROWS}" }`;
+    const nodes = JSON.stringify(lab.nodes.map(({ url }) => url));
+    await writeFile(file, observedBriefly(`nodes: ${nodes}\nidentities: [${OPS}, ${ALICE}]\nconsistency: [${item}]`));
+    const { document } = await runAndReplay({ cluster: file, env: lab.env, allow: [] });
+    expect([document.exitCode, document.inconclusive.map(({ check }) => check)]).toEqual([2, ['consistency']]);
   });
 
   it.each(FILES.map(([lacks, lines, withSpends = 0]) => ({ lacks, lines, withSpends })))(

@@ -19,7 +19,8 @@ const WRONG = 'expect: { content: Paris }';
 async function aSession(specs: string, answer: Answer = () => undefined, nodeIds = ['n1', 'n2']) {
   const sent: string[] = [];
   const respond = respondWith((received) => {
-    if (!received.isBuiltIn) sent.push(`${/spec-(\w)/.exec(received.prompt)?.[1]} ${received.node}`);
+    const isToMember = specs.includes('rotation/') && !received.model.startsWith('rotation/');
+    if (!received.isBuiltIn && !isToMember) sent.push(`${/spec-(\w)/.exec(received.prompt)?.[1]} ${received.node}`);
     return answer(received);
   });
   const setup = { nodeIds, clusterKeys: 'require: [specs]', files: { 'schema.json': '{ "required": ["id"] }' } };
@@ -134,10 +135,10 @@ test('a retry does not call a route on the only node that a member has failed on
   expect(retried).toContainEqual(expect.objectContaining({ message: expect.stringMatching(/Not repeated: .*east failed .* on n2/) }));
 });
 
-test('a re-run still calls a route on one node if a member has failed on all nodes', async () => {
+test('a re-run still calls a route on each node if a member has failed on all nodes', async () => {
   const { run } = await aSession(chat('spec-a', '', 'rotation/east-first'), eastFailsOn('n1', 'n2'));
-  expect((await run()).tests).toHaveLength(1);
-  expect((await run()).tests).toHaveLength(1);
+  expect((await run()).tests).toEqual(['a n1', 'a n2']);
+  expect((await run()).tests).toEqual(['a n1', 'a n2']);
 });
 
 describe('a re-run after a spare has failed on n1 and n2', async () => {

@@ -72,8 +72,10 @@ export async function eventsOf(cluster: Cluster, checks: readonly Check[], optio
   return events;
 }
 
+/** Omits the model listing that precedes a provider's first chat. */
 export function observationsOf(events: readonly RunEvent[]): readonly Observation[] {
-  return events.flatMap((event) => (event.type === 'observed' ? [event.observation] : []));
+  const all = events.flatMap((event) => (event.type === 'observed' ? [event.observation] : []));
+  return all.filter(({ question }) => question.kind !== 'http' || !question.listsProvider);
 }
 
 /** Sends these requests through the real runner, and returns their outcomes by request key. */
@@ -83,6 +85,5 @@ export async function outcomesOf(
   options: RunOptions = {},
 ): Promise<ReadonlyMap<string, Outcome>> {
   const events = await eventsOf(cluster, [checkSending('asking', requests)], options);
-  const withoutListings = observationsOf(events).filter(({ question }) => question.kind !== 'http' || !question.listsProvider);
-  return new Map(withoutListings.map(({ question: request, outcome }) => [request.key, outcome]));
+  return new Map(observationsOf(events).map(({ question: request, outcome }) => [request.key, outcome]));
 }
