@@ -20,7 +20,8 @@ const ofModels = (count: number): PartOptions => ({
     routes: [
       ...Array.from({ length: count }, (_, at) => ({
         id: `r${at}`,
-        model: `${at % 3 === 0 ? 'beta' : 'alpha'}/m${at}`,
+        // The first model of each provider is that of its control chats. With another, the rotation's members would need direct chats.
+        model: `${at % 3 === 0 ? 'beta' : 'alpha'}/${at < 2 ? 'chat-model' : `m${at}`}`,
         identities: ['ops'],
         expect: { status: 200 },
       })),
