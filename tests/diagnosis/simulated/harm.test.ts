@@ -99,8 +99,12 @@ describe('the oracle', () => {
   });
 
   test('does not blame the gate for a cooldown that its resets only postponed', async () => {
-    const { judgement, text } = await judged(drawScenario(148543, {}));
-    expect(judgement, text).toBe('cooldown without the gate');
+    const applications = [{ model: 'oak/small', asksLikeSpecs: true }, { model: 'oak/large' }];
+    const scenario = { ...idleRoute, nodes: 1, behaviours, applications, specs: [], options: { allow: [] } };
+    const outcome = await simulator.run(scenario);
+    // The first application starts the cooldown in both runs. The second meets it only in the run with the gate.
+    const chatsWithoutGate = outcome.chatsWithoutGate.filter(({ from }) => from === 0);
+    expect(judge(scenario, { ...outcome, chatsWithoutGate })).toBe('cooldown without the gate');
   });
 
   test('reports a gate that repeats a rejected chat', async () => {
