@@ -44,9 +44,9 @@ test('without a budget, the plan gives a range, and leaves the upper bound and t
   const [short, long] = [await plan(), await plan('--all')];
   // The spec and a control chat for each of two providers; or three providers, each of which gets the spec too.
   expect(short).toMatch(/healthy run +about \d+ to \d+ requests, 4 to 7 chats/);
-  expect(short).toMatch(/0 to 3 {2}one chat for each spec and member, if members take turns/);
+  expect(short).toMatch(/1 to 3 {2}each member that a route would try gets the test's chat directly/);
   for (const text of ['upper bound  at most', 'not applicable']) expect([short.includes(text), long.includes(text)]).toEqual([false, true]);
-  expect(JSON.parse(await plan('--json'))).toMatchObject({ fewest: { completions: 3 }, usual: { completions: 7 } });
+  expect(JSON.parse(await plan('--json'))).toMatchObject({ fewest: { completions: 4 }, usual: { completions: 7 } });
 });
 
 test('a quick plan counts the tests that the quick run has, and apart from them those that a failure can add', async () => {
