@@ -1,5 +1,5 @@
 import { isProtectedAddress } from '../cluster-file/no-proxy.js';
-import { predatesRevision } from '../compat/probe-revision.js';
+import { predatesRevision } from '../record/probe-revision.js';
 import type { CheckContext } from './check.js';
 import { probedNodes } from './nodes.js';
 

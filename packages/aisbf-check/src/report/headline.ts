@@ -1,7 +1,7 @@
 import { compact, sum, sumBy } from 'es-toolkit';
-import { readLegacyReason } from '../compat/legacy-reasons.js';
 import { plural } from '../model/plural.js';
 import type { Gap } from '../record/gaps.js';
+import { readLegacyReason } from '../record/legacy-reasons.js';
 import type { CheckSummary, Document } from './document.js';
 import { notTestedSentences } from './not-tested.js';
 import { rolloutText } from './rollout-text.js';

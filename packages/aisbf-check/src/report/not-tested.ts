@@ -1,5 +1,5 @@
-import { readLegacyReason } from '../compat/legacy-reasons.js';
 import { DECLARATIONS, isDeclarationName } from '../engine/declare.js';
+import { readLegacyReason } from '../record/legacy-reasons.js';
 import type { NotCovered } from './coverage-summary.js';
 import type { Document } from './document.js';
 import { declarationLabel, isNamedByKey } from './remedies.js';

@@ -1,9 +1,9 @@
-import { readLegacyReason } from '../compat/legacy-reasons.js';
 import type { Check, CheckContext } from '../engine/check.js';
 import { DECLARATIONS, type DeclarationName, isDeclarationName } from '../engine/declare.js';
 import type { JudgedCase } from '../judge/run-view.js';
 import type { PermissionSets } from '../model/permission-sets.js';
 import type { InapplicableCheck } from '../record/events.js';
+import { readLegacyReason } from '../record/legacy-reasons.js';
 import type { NotCovered } from './coverage-summary.js';
 
 /** Reports name a setting by its key in the cluster file. These settings are described instead, because no single key declares them. */

@@ -1,4 +1,3 @@
-import { predatesRevision } from '../compat/probe-revision.js';
 import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../contracts/exchange.js';
 import { isUnservedPath } from '../contracts/unserved-path.js';
 import { destinationOf } from '../engine/chat/route-chat.js';
@@ -7,6 +6,7 @@ import { notApplicable, notEvaluated } from '../engine/results.js';
 import { sharedAcrossCases } from '../engine/shared.js';
 import { destinationName } from '../model/key.js';
 import { NOBODY } from '../model/spec.js';
+import { predatesRevision } from '../record/probe-revision.js';
 import { type CallResult, type SpecResult, withWarnings } from './call-result.js';
 import { changesCluster, usernameOf } from './permissions.js';
 import type { SpecTest } from './step-call.js';

@@ -1,5 +1,4 @@
 import { omit, partition } from 'es-toolkit';
-import { predatesRevision } from '../compat/probe-revision.js';
 import type { TurnTaker } from '../engine/chat/turns.js';
 import type { CheckContext } from '../engine/check.js';
 import type { Judging } from '../engine/judging.js';
@@ -10,6 +9,7 @@ import { isJsonObject } from '../model/json-value.js';
 import { memberName, type WhyUntested } from '../model/member-result.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { ChatAction, Expected, SpecStep } from '../model/spec.js';
+import { predatesRevision } from '../record/probe-revision.js';
 import type { SpecResult } from './call-result.js';
 import { runAttempt } from './run-test.js';
 import type { SpecTest } from './step-call.js';

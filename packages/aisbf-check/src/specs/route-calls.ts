@@ -1,5 +1,4 @@
 import { groupBy, isEqual, uniq, uniqBy } from 'es-toolkit';
-import { predatesRevision } from '../compat/probe-revision.js';
 import { testsMembers } from '../engine/chat/member-tests.js';
 import type { CheckContext } from '../engine/check.js';
 import { providerRoutingKind } from '../engine/probes/chat.js';
@@ -7,6 +6,7 @@ import { type SpecCall, specCalls } from '../engine/spec-calls.js';
 import { caseId } from '../model/case-id.js';
 import { memoizePerObject } from '../model/once.js';
 import { NOBODY, SPECS_CHECK, type Spec } from '../model/spec.js';
+import { predatesRevision } from '../record/probe-revision.js';
 import { allStepsOf } from './permissions.js';
 import { isSafeToRepeat } from './repeat-turns.js';
 import type { SpecTest } from './step-call.js';

@@ -1,5 +1,4 @@
 import { omit, uniq, uniqBy } from 'es-toolkit';
-import { predatesRevision } from '../compat/probe-revision.js';
 import type { Member, ModelRef } from '../contracts/contract.js';
 import { resolveRoute } from '../contracts/route.js';
 import { readCountBeforeChat } from '../engine/chat/chat-cases.js';
@@ -11,6 +10,7 @@ import type { Judging } from '../engine/judging.js';
 import { identityOf } from '../engine/nodes.js';
 import { pass } from '../engine/results.js';
 import type { ChatAction, Expected, Spec, SpecStep } from '../model/spec.js';
+import { predatesRevision } from '../record/probe-revision.js';
 import type { SpecResult } from './call-result.js';
 import { allStepsOf } from './permissions.js';
 import { runTest } from './run-test.js';

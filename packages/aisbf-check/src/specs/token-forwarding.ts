@@ -1,4 +1,3 @@
-import { predatesRevision } from '../compat/probe-revision.js';
 import { providersGivenRequest } from '../contracts/forwarded-requests.js';
 import { routedPath } from '../contracts/inference-paths.js';
 import type { CheckContext, CostPart } from '../engine/check.js';
@@ -9,6 +8,7 @@ import { globalIdentities, identityOf, nodesReachedThrough, probedNodes } from '
 import { mayReadSettings, readSettings } from '../engine/provider-settings.js';
 import { notEvaluated } from '../engine/results.js';
 import type { Destination } from '../model/probe-request.js';
+import { predatesRevision } from '../record/probe-revision.js';
 import { allStepsOf } from './permissions.js';
 import { type RequestParts, requestParts } from './send/http-request.js';
 import type { SpecTest, StepCall } from './step-call.js';

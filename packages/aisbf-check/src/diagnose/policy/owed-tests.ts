@@ -1,8 +1,8 @@
-import { predatesRevision } from '../../compat/probe-revision.js';
 import { dataString } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decodePermissionSets } from '../../model/permission-sets.js';
 import type { Severity } from '../../model/test-case.js';
+import { predatesRevision } from '../../record/probe-revision.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { specOfCase } from '../facts/spec-cases.js';
 

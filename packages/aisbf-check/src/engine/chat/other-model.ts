@@ -1,5 +1,4 @@
 import { isEqual, uniq } from 'es-toolkit';
-import { predatesRevision } from '../../compat/probe-revision.js';
 import type { ChatMeaning, Member } from '../../contracts/contract.js';
 import { isRateLimitError, rejectsModel } from '../../contracts/failure-counts.js';
 import { quotedStatusIn } from '../../contracts/quoted-status.js';
@@ -7,6 +6,7 @@ import { type Choice, isFirstChoice, resolveRoute } from '../../contracts/route.
 import { asksForStream } from '../../contracts/stream-only.js';
 import { memberName } from '../../model/member-result.js';
 import type { HttpRequest } from '../../model/probe-request.js';
+import { predatesRevision } from '../../record/probe-revision.js';
 import type { CheckContext } from '../check.js';
 import { attempt, type Judging, together } from '../judging.js';
 import { nodesOfRun, probedNodes } from '../nodes.js';

@@ -1,4 +1,3 @@
-import { predatesRevision } from '../../compat/probe-revision.js';
 import { rotationPath } from '../../contracts/empty-routes.js';
 import { membersOfRotation } from '../../contracts/listings.js';
 import type { RouteListings } from '../../contracts/route.js';
@@ -6,6 +5,7 @@ import { rootSchema } from '../../contracts/schemas.js';
 import { destinationName } from '../../model/key.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
+import { predatesRevision } from '../../record/probe-revision.js';
 import type { CheckContext } from '../check.js';
 import { fetchEndpoint, readerAt } from '../endpoint.js';
 import { attempt, end, type Judging, together } from '../judging.js';

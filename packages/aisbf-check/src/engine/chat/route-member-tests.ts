@@ -1,9 +1,9 @@
 import { omit, pick } from 'es-toolkit';
-import { predatesRevision } from '../../compat/probe-revision.js';
 import type { Observation } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
+import { predatesRevision } from '../../record/probe-revision.js';
 import type { CheckContext, CostPart } from '../check.js';
 import type { Judging } from '../judging.js';
 import { isEffectAllowed } from '../nodes.js';

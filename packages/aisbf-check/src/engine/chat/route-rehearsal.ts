@@ -1,11 +1,11 @@
 import { omit } from 'es-toolkit';
 import type { Route } from '../../cluster-file/cluster.js';
-import { predatesRevision } from '../../compat/probe-revision.js';
 import { memberName } from '../../model/member-result.js';
 import type { Observation } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
+import { predatesRevision } from '../../record/probe-revision.js';
 import type { CheckContext } from '../check.js';
 import { attempt, end, type Judging, observe } from '../judging.js';
 import { globalIdentities, nodesOfRun, probedNodes } from '../nodes.js';

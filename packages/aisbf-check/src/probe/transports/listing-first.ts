@@ -1,4 +1,3 @@
-import { predatesRevision } from '../../compat/probe-revision.js';
 import { exchangeOf } from '../../contracts/exchange.js';
 import { hasNoConnection, providerListingPath } from '../../contracts/provider-listing.js';
 import { acceptedGlobal } from '../../engine/endpoint.js';
@@ -8,6 +7,7 @@ import { isNestedRoute, isUserProviderName } from '../../engine/probes/chat.js';
 import { asIdentity, getRequest, toNode } from '../../engine/probes/http.js';
 import type { Observation } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
+import { predatesRevision } from '../../record/probe-revision.js';
 import type { Session } from '../session.js';
 
 /**

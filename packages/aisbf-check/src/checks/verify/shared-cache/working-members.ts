@@ -1,5 +1,4 @@
 import { uniqBy } from 'es-toolkit';
-import { predatesRevision } from '../../../compat/probe-revision.js';
 import type { Member, ModelRef } from '../../../contracts/contract.js';
 import { sendAndClassifyChat } from '../../../engine/chat/chat-endpoints.js';
 import { controlChatOf } from '../../../engine/chat/controls.js';
@@ -11,6 +10,7 @@ import { identityOf } from '../../../engine/nodes.js';
 import { chatRequest, providerRoutingKind } from '../../../engine/probes/chat.js';
 import { toNode } from '../../../engine/probes/http.js';
 import { nameAsKey, sharedAcrossCases } from '../../../engine/shared.js';
+import { predatesRevision } from '../../../record/probe-revision.js';
 import type { CacheableCall } from './cache-endpoint.js';
 import { cacheWritingChats } from './cache-writing-chats.js';
 import type { CacheResult } from './kind.js';

@@ -1,4 +1,3 @@
-import { predatesRevision } from '../../../compat/probe-revision.js';
 import { isVisitResponse } from '../../../contracts/dashboard.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { attempt, type Judging, observe } from '../../../engine/judging.js';
@@ -7,6 +6,7 @@ import { sqlResponseOf } from '../../../engine/outcomes.js';
 import { toNode } from '../../../engine/probes/http.js';
 import { answered } from '../../../engine/responses.js';
 import { fail, notApplicable, pass } from '../../../engine/results.js';
+import { predatesRevision } from '../../../record/probe-revision.js';
 import { logRowQuery, markerOf, mayRequestDashboard, pageRequest, requestAndWaitForRow } from './dashboard-log.js';
 import { proveByExistingToken } from './existing-token-proof.js';
 import type { DatabaseResult } from './kind.js';

@@ -1,6 +1,6 @@
-import { predatesRevision } from '../../../compat/probe-revision.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { attempt, type Judging } from '../../../engine/judging.js';
+import { predatesRevision } from '../../../record/probe-revision.js';
 import { mayRequestDashboard, proveByDashboardLog } from './dashboard-log.js';
 import type { DatabaseResult } from './kind.js';
 import { chatWithMember } from './member-chat.js';

@@ -1,6 +1,6 @@
 import { escapeRegExp } from 'es-toolkit';
-import { findDefinition } from '../diagnose/findings/catalogue.js';
-import { formsOf, PLACEHOLDER } from '../diagnose/findings/definition.js';
+import { findDefinition } from './catalogue.js';
+import { formsOf, PLACEHOLDER } from './definition.js';
 
 /** The words for a placeholder whose value differs between the clusters. */
 const GENERIC_WORDS: Readonly<Record<string, string>> = { suspect: 'a node', node: 'a node', suspects: 'nodes' };
