@@ -39,7 +39,7 @@ test.each([
   [`${NODES}limits: { perNode:2 }`, /^2:11 limits.perNode a space is missing/],
   [`${NODES}limits: { perNode: "2" }`, /^2:.*without quotes/],
   ['nodes:\n– http://n1\n', /^2:1 .*write a hyphen/],
-  [`${NODES}n\0a\0`, /^2:2 .*partly UTF-16/],
+  [`${NODES}n\0a\0`, /^2:2 .*UTF-16 without a byte order mark/],
   [`${NODES}myslq: {}`, /^2:1 .*did you mean mysql\?/],
   [`${NODES}mysql: { url: "myslq://db/a" }`, /^2:.*did you mean mysql\?/],
   [`${NODES}mysql: { url: "mysql://db/a?ssl=true" }`, /^2:15 mysql.url \?ssl .* tls: \{\}/],

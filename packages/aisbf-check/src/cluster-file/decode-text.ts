@@ -1,16 +1,16 @@
-/** Detects UTF-16, which Windows editors and shells write, by its byte order mark or by the zero byte beside an ASCII letter. */
-export function encodingOf([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | 'utf-8' {
-  const isLittleEndian = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  if (isLittleEndian) return 'utf-16le';
-  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
-  return isBigEndian ? 'utf-16be' : 'utf-8';
-}
+import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 
-/**
- * The Unicode replacement character, which `decodeText` returns for bytes that it cannot decode. A text that contains it was saved in
- * some other, unknown encoding.
- */
+/** `decodeText` returns this character for bytes that it cannot decode. */
 export const REPLACEMENT_CHARACTER = '\ufffd';
 
-/** Reads UTF-8 or UTF-16, without the byte order mark. */
-export const decodeText = (bytes: Uint8Array): string => new TextDecoder(encodingOf(bytes)).decode(bytes);
+/** Decodes as a browser does: UTF-8, unless a byte order mark says UTF-16. */
+export const decodeText = (bytes: Uint8Array): string => legacyHookDecode(bytes, 'utf-8');
+
+/** Returns a decoder for a file that begins with these bytes. It throws at invalid bytes, so the text may hold a real replacement character. */
+export const strictDecoderFor = (firstBytes: Uint8Array): InstanceType<typeof TextDecoder> =>
+  new TextDecoder(getBOMEncoding(firstBytes) ?? 'utf-8', { fatal: true });
+
+export const NOT_TEXT = 'not a text in UTF-8, or in UTF-16 with a byte order mark; save it as UTF-8';
+
+/** Invalid bytes decode to the replacement character, and UTF-16 without a byte order mark to zeros. */
+export const isMisread = (text: string): boolean => text.includes(REPLACEMENT_CHARACTER) || text.includes('\0');

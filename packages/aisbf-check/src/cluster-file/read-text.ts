@@ -1,6 +1,6 @@
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
 import { isError } from '../model/is-error.js';
-import { decodeText, REPLACEMENT_CHARACTER } from './decode-text.js';
+import { decodeText } from './decode-text.js';
 
 // Reads the files that a user names, with size limits, so that a wrong path cannot exhaust the memory.
 
@@ -51,12 +51,8 @@ export const readSecretBytes = (path: string): Buffer => readAtMost(path, MAX_SE
 /** @throws if it is unreadable or too large */
 export const readAttachmentBytes = (path: string): Buffer => readAtMost(path, MAX_CONFIGURATION_BYTES);
 
-/** Reads a token file. Tokens are ASCII, so a file in an unknown encoding is read as Latin-1. @throws if it is unreadable or too large */
-export function readTokenText(path: string): string {
-  const bytes = readSecretBytes(path);
-  const text = decodeText(bytes);
-  return text.includes(REPLACEMENT_CHARACTER) ? bytes.toString('latin1') : text;
-}
+/** @throws if it is unreadable or too large */
+export const readTokenText = (path: string): string => decodeText(readSecretBytes(path));
 
 const REASONS: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',

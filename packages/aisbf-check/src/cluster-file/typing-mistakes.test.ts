@@ -15,11 +15,12 @@ routes: ["rotation:chat"]
 `;
 const ENV = { OPS_TOKEN: 'a-token-of-some-length' };
 
-async function load(bytes: Uint8Array | string): Promise<unknown> {
+async function load(bytes: Uint8Array | string, secret = Buffer.from('')): Promise<unknown> {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-saved-'));
   try {
     const file = join(folder, 'aisbf-check.yaml');
     await writeFile(file, bytes);
+    await writeFile(join(folder, 'token.txt'), secret);
     return await loadCluster(file, ENV);
   } finally {
     await rm(folder, { recursive: true });
@@ -34,7 +35,6 @@ test.each([
   ['with line ends of Windows', CLEAN.replaceAll('\n', '\r\n')],
   ['as UTF-16, little-endian', Buffer.from(`\ufeff${CLEAN}`, 'utf16le')],
   ['as UTF-16, big-endian', utf16be(`\ufeff${CLEAN}`)],
-  ['as UTF-16 without a mark', Buffer.from(CLEAN, 'utf16le')],
   ['with non-breaking spaces after colons', CLEAN.replaceAll(': ', ':\u00a0')],
   ['with non-breaking spaces in front', CLEAN.replaceAll('\n  ', '\n\u00a0\u00a0')],
   ['with non-breaking spaces before brackets and remarks', CLEAN.replaceAll(' }', '\u00a0}').replace(' #', '\u202f#')],
@@ -45,6 +45,18 @@ test.each([
 test('a special space inside a text is kept', async () => {
   const text = CLEAN.replace('drain', '').replace('"http://n1" }', '"http://n1", drain: { reason: "10\u00a0GB", expires: 2999-01-01 } }');
   expect(await load(text)).toMatchObject({ nodes: [{ drain: { reason: '10\u00a0GB' } }] });
+});
+
+test('UTF-16 without a byte order mark is an error that says so', async () => {
+  await expect(load(Buffer.from(CLEAN, 'utf16le'))).rejects.toThrow('UTF-16 without a byte order mark');
+});
+
+test.each([
+  ['Latin-1', Buffer.from('Grüße-0123456789', 'latin1')],
+  ['UTF-16 without a byte order mark', Buffer.from('token-0123456789', 'utf16le')],
+])("a secret's file in %s is an error", async (_encoding, secret) => {
+  const loading = load(CLEAN.replace('"${OPS_TOKEN}"', '{ file: token.txt }'), secret);
+  await expect(loading).rejects.toThrow('token.txt is not a text in UTF-8');
 });
 
 test('an unknown encoding is reported at its first invalid character', async () => {

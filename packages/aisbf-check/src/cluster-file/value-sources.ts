@@ -2,6 +2,7 @@ import { isAbsolute, resolve } from 'node:path';
 import { withForwardSlashes } from '../model/paths.js';
 import { Secret } from '../model/secret.js';
 import { addressProblem } from './address-problem.js';
+import { isMisread, NOT_TEXT } from './decode-text.js';
 import { whyUnreadable } from './read-text.js';
 import { barePassword, bareValue, secretProblem } from './secret-text.js';
 
@@ -64,6 +65,7 @@ export function resolveToken(
         return { ok: false, problems: ['a backslash in double quotes begins an escape; put the path in single quotes'] };
       return { ok: false, problems: [`cannot read ${written.file}: ${whyUnreadable(cause)}`] };
     }
+    if (isMisread(text)) return { ok: false, problems: [`${written.file} is ${NOT_TEXT}`] };
     const [firstLine = ''] = text.trim().split(/[\r\n]/, 1);
     return toSecret(firstLine.trim(), `the first line of ${written.file}`, path, kind);
   }

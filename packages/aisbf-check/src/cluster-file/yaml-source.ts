@@ -78,7 +78,8 @@ const NO_ANCHOR_MESSAGE = 'an alias (*NAME) has no anchor (&NAME) before it; a t
 
 const OTHER_ENCODING_MESSAGE =
   'this character is not UTF-8; the file was saved in another encoding, such as Windows-1252 or Latin-1. Save it as UTF-8';
-const ZERO_BYTES_MESSAGE = 'zero bytes; the file is binary, UTF-32, or partly UTF-16 (as after >> in PowerShell). Save it as UTF-8';
+const ZERO_BYTES_MESSAGE =
+  'zero bytes; the file is binary, UTF-32, or UTF-16 without a byte order mark (as after >> in PowerShell). Save it as UTF-8';
 
 function misreadValuesIn(document: Document.Parsed, text: string, positionAt: (offset: number) => SourcePosition): readonly Problem[] {
   const problems: Problem[] = [];

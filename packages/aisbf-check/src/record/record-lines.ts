@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream';
-import { encodingOf } from '../cluster-file/decode-text.js';
+import { strictDecoderFor } from '../cluster-file/decode-text.js';
 import { isError } from '../model/is-error.js';
 import { messageOf, RecordError } from './record-error.js';
 import { checkBytes, checkLines, checkValueLength, RecordTooLarge } from './record-limits.js';
@@ -86,7 +86,7 @@ async function* textOf(path: string): AsyncIterable<string> {
     for await (const bytes of bytesOf(path)) {
       size += bytes.length;
       checkBytes(size);
-      decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true });
+      decoder ??= strictDecoderFor(bytes);
       yield decoder.decode(bytes, { stream: true });
     }
   } catch (cause) {

@@ -1,5 +1,5 @@
 import { extname } from 'node:path';
-import { encodingOf, REPLACEMENT_CHARACTER } from '../../cluster-file/decode-text.js';
+import { isMisread } from '../../cluster-file/decode-text.js';
 import { OwnCheckError } from './own-check-error.js';
 
 /** Matches a line of a block comment, or a `//` comment up to the end of the line. */
@@ -12,10 +12,9 @@ export function sourceOf(file: string, bytes: Buffer): string {
   const extension = extname(file);
   if (extension !== extension.toLowerCase())
     throw new OwnCheckError(file, `its name ends with ${extension}`, `rename it to end with ${extension.toLowerCase()}`);
-  if (encodingOf(bytes) !== 'utf-8') throw new OwnCheckError(file, 'it is saved as UTF-16', 'save it as UTF-8');
   const source = bytes.toString();
-  // Decoding turns invalid bytes into the character `REPLACEMENT_CHARACTER`. They are harmless in comments.
-  const badLineIndex = source.split('\n').findIndex((line) => line.replace(COMMENT, '').includes(REPLACEMENT_CHARACTER));
+  // Invalid bytes are harmless in comments.
+  const badLineIndex = source.split('\n').findIndex((line) => isMisread(line.replace(COMMENT, '')));
   if (badLineIndex >= 0) throw new OwnCheckError(file, `line ${badLineIndex + 1} is not UTF-8`, 'save the file as UTF-8');
   if (/^\s*```/.test(source)) throw new OwnCheckError(file, 'it begins with a Markdown fence (```)', 'remove both fence lines');
   return source;

@@ -259,7 +259,7 @@ it.each([
   ['chat: { file: f.yaml, prompt: Hi }', '{ model: a/b, max_tokens: 1.5 }', 'f.yaml:1:27 max_tokens must be a whole number'],
   ['chat: { file: f.yaml, prompt: Hi }', '{ model: a/b, max_tokens: many }', 'f.yaml:1:27 max_tokens must be a whole number'],
   ['chat: { file: f.yaml, prompt: Hi }', '{ model: a/b, choices: [] }', 'f.yaml:1:1 not a chat request; it is a response'],
-  ['chat: { file: f.yaml }', 'model: café', 'f.yaml is not a text in UTF-8 or UTF-16; save it as UTF-8'],
+  ['chat: { file: f.yaml }', 'model: café', 'f.yaml is not a text in UTF-8, or in UTF-16 with a byte order mark; save it as UTF-8'],
   ['chat: { model: a/b, messages: { file: f.yaml } }', 'role: user', 'f.yaml:1:1 the file must be a list, not a map (key: value)'],
   ['request: GET /, expect: { schema: { file: f.yaml } }', '5', 'f.yaml holds no JSON Schema'],
   [

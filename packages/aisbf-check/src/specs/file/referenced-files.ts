@@ -1,6 +1,6 @@
 import { dirname, posix, resolve } from 'node:path';
 import { z } from 'zod';
-import { decodeText, REPLACEMENT_CHARACTER } from '../../cluster-file/decode-text.js';
+import { decodeText, isMisread, NOT_TEXT } from '../../cluster-file/decode-text.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { readAttachmentBytes, whyUnreadable } from '../../cluster-file/read-text.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
@@ -30,8 +30,7 @@ export function readTextFile(field: Field, path: string): string | undefined {
   const bytes = readReferencedFile(field, path);
   if (bytes === undefined) return undefined;
   const text = decodeText(bytes).replaceAll('\r\n', '\n').replace(/\n$/, '');
-  if (text.includes(REPLACEMENT_CHARACTER) || text.includes('\0'))
-    return field.fail(`${path} is not a text in UTF-8 or UTF-16; save it as UTF-8`);
+  if (isMisread(text)) return field.fail(`${path} is ${NOT_TEXT}`);
   return text.trim() === '' ? field.fail(`${path} is empty`) : text;
 }
 
