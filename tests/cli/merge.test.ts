@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { allChecks, assessOnItsDay } from 'aisbf-check';
+import { allChecks, assessOnItsDay } from 'aisbf-check/runs';
 import { expect, test } from 'vitest';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';

@@ -66,7 +66,8 @@ test('so does Vitest, with the file in its configuration', async () => {
 });
 
 test('a program gets the lab for the imitated file, and no run on another machine', async () => {
-  const program = `import { loadCluster, runChecks } from 'aisbf-check';
+  const program = `import { runChecks } from 'aisbf-check';
+    import { loadCluster } from 'aisbf-check/runs';
     console.log((await loadCluster('production.yaml', process.env)).nodes[0].url);
     await runChecks({ cluster: await loadCluster('remote.yaml', {}), env: {} });`;
   const { stdout, stderr } = await node('--input-type=module', '--eval', program);

@@ -2,10 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineFault, type Fault } from 'aisbf-check/lab';
-import { expectedFinding, measureRootLatencyMs, suspect } from 'aisbf-check/lab/faults';
+import { expectedFinding, suspect } from 'aisbf-check/lab/faults';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import { afterAll, assert, describe, expect, test } from 'vitest';
-import { balancerSlow } from '../../fixtures/released/64514955/faults/balancer-slow.js';
 import { allFaults } from '../../packages/lab/src/faults/registry.js';
 import { chatText } from '../support/openai-client.js';
 
@@ -59,12 +58,6 @@ describe('defining a fault', () => {
       ranges: { ms: [1, 4] },
     } as const;
     expect(defineFault(plain)).toMatchObject(fields);
-    expect(defineFault({ ...fields, prove: async () => ({ inForce: true, seen: '' }), expect: () => finding })).toMatchObject(fields);
-  });
-
-  test('a deprecated hook among current keys is an error', () => {
-    const mixed = { ...plain, undo: async () => undefined };
-    expect(() => defineFault(mixed)).toThrow('mixes current keys with deprecated ones (undo)');
   });
 });
 
@@ -76,38 +69,4 @@ labTest('a copy of a built-in fault breaks the cluster until it is reverted', as
   await expect(chat()).rejects.toMatchObject({ status: 403 });
   await fault.revert();
   await expect(chat()).resolves.toContain('hello from');
-});
-
-labTest("a user's copy of balancer-slow from 0.1.5 proves itself, and delays the address that clients already have", async ({ lab }) => {
-  const { url } = lab.balancer;
-  const fault = await lab.inject(balancerSlow);
-  expect(await measureRootLatencyMs(url)).toBeGreaterThan(2000);
-  await fault.revert();
-  await expect.poll(() => measureRootLatencyMs(url)).toBeLessThan(1000);
-});
-
-labTest('the deprecated hooks get the target, the parameters and the state', async ({ lab }) => {
-  const calls: string[] = [];
-  const fault = await lab.inject(
-    defineFault<string>({
-      id: 'mine',
-      title: 'a node has no rotation',
-      released: true,
-      at: 'node',
-      ranges: { ms: [1, 4] },
-      targets: () => ['aisbf-1'],
-      nodes: (_spec, node) => [node],
-      starting: async ({ drawn }) => `${drawn('ms')} ms`,
-      setup: (files) => ({ ...files, rotations: {} }),
-      started: async ({ place }, state) => void calls.push(`started ${place} ${state}`),
-      undo: async ({ place }, state) => void calls.push(`undo ${place} ${state}`),
-      async prove({ place }) {
-        const seen = await (await fetch(lab.node(place).url)).text();
-        return { inForce: seen.includes('"rotations":[]'), seen };
-      },
-      expect: () => finding,
-    }),
-  );
-  await fault.revert();
-  expect(calls).toEqual(['started aisbf-1 2 ms', 'undo aisbf-1 2 ms']);
 });

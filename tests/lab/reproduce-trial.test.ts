@@ -1,4 +1,4 @@
-import { allChecks } from 'aisbf-check';
+import { allChecks } from 'aisbf-check/runs';
 import { expect, test } from 'vitest';
 import { runChecksOnLab } from '../../packages/lab/src/api/diagnose/diagnose-lab.js';
 import { startLab } from '../../packages/lab/src/api/start-lab.js';

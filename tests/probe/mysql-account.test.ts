@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { runChecks, Secret } from 'aisbf-check';
+import { runChecks } from 'aisbf-check';
+import { Secret } from 'aisbf-check/runs';
 import { createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { z } from 'zod';

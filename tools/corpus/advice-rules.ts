@@ -1,4 +1,4 @@
-import type { Assessment, RunView } from 'aisbf-check';
+import type { Assessment, RunView } from 'aisbf-check/runs';
 import { repeatCommand } from '../../packages/aisbf-check/src/report/repeat.js';
 
 // These rules read the printed commands and the raw responses, and share no code with the guard.

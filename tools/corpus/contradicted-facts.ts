@@ -1,4 +1,5 @@
-import type { Finding, RunView } from 'aisbf-check';
+import type { Finding } from 'aisbf-check';
+import type { RunView } from 'aisbf-check/runs';
 
 // The sixth invariant of docs/internals/diagnosis.md. It reads the report and the raw rows, and shares no code with the diagnosis.
 

@@ -1,4 +1,5 @@
-import { type Finding, fingerprintOf } from 'aisbf-check';
+import type { Finding } from 'aisbf-check';
+import { fingerprintOf } from 'aisbf-check/runs';
 import { componentsOf } from '../../packages/lab/src/uses/score/judge-component.js';
 import type { Wanted, WantedFinding } from './wanted.js';
 

@@ -1,4 +1,5 @@
-import { allChecks, assessOnItsDay, type Finding } from 'aisbf-check';
+import type { Finding } from 'aisbf-check';
+import { allChecks, assessOnItsDay } from 'aisbf-check/runs';
 import { expect, it } from 'vitest';
 import { stored } from '../../packages/aisbf-check/testing/stored/records.js';
 import { brokenFindingRules } from './finding-rules.js';

@@ -1,4 +1,5 @@
-import type { Assessment, Finding, Observation } from 'aisbf-check';
+import type { Finding } from 'aisbf-check';
+import type { Assessment, Observation } from 'aisbf-check/runs';
 
 /** These rules hold for every finding: it states no more than the run has shown. They use the public interface only. */
 

@@ -1,4 +1,5 @@
-import type { Assessment, Finding, RunView } from 'aisbf-check';
+import type { Finding } from 'aisbf-check';
+import type { Assessment, RunView } from 'aisbf-check/runs';
 import { contradictedFacts } from './contradicted-facts.js';
 
 // The six invariants of docs/internals/diagnosis.md, as properties. They read the report as a user does, and share no code with their enforcement.

@@ -1,4 +1,5 @@
-import { allChecks, assessOnItsDay, type Finding, type RunView, type Suspect } from 'aisbf-check';
+import type { Finding, Suspect } from 'aisbf-check';
+import { allChecks, assessOnItsDay, type RunView } from 'aisbf-check/runs';
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
 import { brokenAdviceRules } from './advice-rules.js';
 import { departures } from './departures.js';

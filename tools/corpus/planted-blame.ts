@@ -1,4 +1,5 @@
-import type { RunView, Suspect } from 'aisbf-check';
+import type { Suspect } from 'aisbf-check';
+import type { RunView } from 'aisbf-check/runs';
 import { levelsOf } from '../../packages/aisbf-check/src/diagnose/facts/factors.js';
 import { suspectsOf } from '../../packages/aisbf-check/src/diagnose/resolve/claim-helpers.js';
 import { isRefuted } from '../../packages/aisbf-check/src/diagnose/resolve/verify.js';

@@ -1,10 +1,12 @@
-import { type Assessment, type Finding, type RunView, renderTerminal } from 'aisbf-check';
+import type { Finding } from 'aisbf-check';
+import type { Assessment, RunView } from 'aisbf-check/runs';
 import { countBy, uniq } from 'es-toolkit';
 import { errorTextIn, innermostMessage } from '../../packages/aisbf-check/src/contracts/error-message.js';
 import { httpResponseOf } from '../../packages/aisbf-check/src/contracts/http-response.js';
 import { interpretResponse } from '../../packages/aisbf-check/src/contracts/reading.js';
 import { fingerprintOf } from '../../packages/aisbf-check/src/model/fingerprint.js';
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
+import { renderTerminal } from '../../packages/aisbf-check/src/report/terminal.js';
 
 // The property: if the response that failed a test has an error text or a Location, the first lines of its finding hold it.
 // It reads the report as a user does, and shares no code with the comparison.

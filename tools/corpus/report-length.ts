@@ -1,6 +1,7 @@
-import { type Assessment, renderTerminal } from 'aisbf-check';
+import type { Assessment } from 'aisbf-check/runs';
 import { sumBy } from 'es-toolkit';
 import { runnable } from '../../packages/aisbf-check/src/model/runnable.js';
+import { renderTerminal } from '../../packages/aisbf-check/src/report/terminal.js';
 
 const COLUMNS = 100;
 /** A screen has 50 rows, of which the progress lines of a gate take 5. */

@@ -1,4 +1,4 @@
-import { allChecks, fingerprintOf } from 'aisbf-check';
+import { allChecks, fingerprintOf } from 'aisbf-check/runs';
 import { differenceWith, isEqual, mapValues } from 'es-toolkit';
 import { contractOf } from '../../packages/aisbf-check/src/contracts/registry.js';
 import { diagnoseFully } from '../../packages/aisbf-check/src/diagnose/diagnose.js';

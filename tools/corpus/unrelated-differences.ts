@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
-import type { Assessment, Document, RunView } from 'aisbf-check';
+import type { Document } from 'aisbf-check';
+import type { Assessment, RunView } from 'aisbf-check/runs';
 import { uniq } from 'es-toolkit';
 import { httpResponseOf } from '../../packages/aisbf-check/src/contracts/http-response.js';
 import { errorOrLocationOf, stableWords } from './quoted-errors.js';

@@ -1,4 +1,4 @@
-import { allChecks, assessOnItsDay } from 'aisbf-check';
+import { allChecks, assessOnItsDay } from 'aisbf-check/runs';
 import { expect, it } from 'vitest';
 import { stored } from '../../packages/aisbf-check/testing/stored/records.js';
 import { brokenVerdictRules } from './verdict-rules.js';

@@ -1,4 +1,4 @@
-import type { Assessment, JudgedCase, Observation, Route, RunView } from 'aisbf-check';
+import type { Assessment, JudgedCase, Observation, Route, RunView } from 'aisbf-check/runs';
 
 /** These rules hold for every run, whatever was wrong with the cluster. They use the public interface only, not the code that they test. */
 

@@ -1,4 +1,5 @@
-import { type Finding, fingerprintOf, type RunView } from 'aisbf-check';
+import type { Finding } from 'aisbf-check';
+import { fingerprintOf, type RunView } from 'aisbf-check/runs';
 import { isEqual, omit, uniqBy } from 'es-toolkit';
 import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
 import type { Waiver } from '../../packages/aisbf-check/src/cluster-file/cluster.js';

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { allChecks, assessOnItsDay, readRecord } from 'aisbf-check';
+import { allChecks, assessOnItsDay, readRecord } from 'aisbf-check/runs';
 import { drawFailures } from './draw.js';
 import type { Failure } from './failure.js';
 import { keptOutcome, recordPath } from './outcome.js';

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Document, documentSchema } from 'aisbf-check';
+import type { Document } from 'aisbf-check';
 import { z } from 'zod';
+import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
 import type { Failure } from './failure.js';
 
 const outcomeSchema = z.object({

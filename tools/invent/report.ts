@@ -1,4 +1,5 @@
-import { type Finding, suspectsName } from 'aisbf-check';
+import type { Finding } from 'aisbf-check';
+import { suspectsName } from 'aisbf-check/runs';
 import { groupBy } from 'es-toolkit';
 import { expectationOf } from './expectation.js';
 import type { Failure } from './failure.js';

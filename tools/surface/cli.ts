@@ -3,13 +3,11 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { writeSurface } from '../../tests/package/compatibility/surface/write-surface.js';
 
-const OLDEST_RELEASE = '2a6bb79';
-
 /** Replaces the newest stored surface by that of this commit. `npm run update -- surface` first tests that this commit contains it. */
 export async function main(_args: readonly string[], root: string): Promise<number> {
   const released = join(root, 'fixtures/released');
   const { stdout: commit } = await execa('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: root });
-  const predecessor = readdirSync(released).find((name) => name !== OLDEST_RELEASE && existsSync(join(released, name, 'surface')));
+  const predecessor = readdirSync(released).find((name) => existsSync(join(released, name, 'surface')));
   if (predecessor === undefined || predecessor === commit) {
     process.stderr.write(`Failed to store the surface of ${commit}: it has no predecessor. Please restore fixtures/released from git.\n`);
     return 1;

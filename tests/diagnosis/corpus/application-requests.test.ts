@@ -1,5 +1,4 @@
-import { allChecks, assess } from 'aisbf-check';
-import { MARKER_IN_JSON } from 'aisbf-check/runs';
+import { allChecks, assess, MARKER_IN_JSON } from 'aisbf-check/runs';
 import { expect, test } from 'vitest';
 import { stored } from '../../../packages/aisbf-check/testing/stored/records.js';
 import { anonymise } from '../../../packages/lab/src/uses/reproduce/anonymise.js';

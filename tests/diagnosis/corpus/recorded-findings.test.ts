@@ -1,4 +1,4 @@
-import { allChecks, assess } from 'aisbf-check';
+import { allChecks, assess } from 'aisbf-check/runs';
 import { expect, test } from 'vitest';
 import { stored } from '../../../packages/aisbf-check/testing/stored/records.js';
 import { recordedResults } from '../../../packages/lab/src/uses/reproduce/recorded-findings.js';

@@ -69,3 +69,18 @@ test('the reusable workflow has every input of the action, with the same default
     Object.fromEntries(Object.keys(defaults).map((name) => [name, `\${{ ${name === 'variables' ? 'secrets' : 'inputs'}.${name} }}`])),
   );
 });
+
+test('the reusable workflow can check out a private copy of this repository, and needs no token for a public one', () => {
+  expect(read('.github/workflows/check.yml')).toMatchObject({
+    on: { workflow_call: { secrets: { checkout_token: { required: false } } } },
+    jobs: {
+      check: {
+        steps: expect.arrayContaining([
+          expect.objectContaining({
+            with: expect.objectContaining({ token: `\${{ secrets.checkout_token || github.token }}`, 'persist-credentials': false }),
+          }),
+        ]),
+      },
+    },
+  });
+});

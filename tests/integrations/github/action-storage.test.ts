@@ -26,20 +26,16 @@ async function aJob(settings: Partial<Job> = {}): Promise<{ job: Job; place: Wor
   };
 }
 
-describe.each([
-  { path: '.', ours: ['aisbf-check-document.json', 'aisbf-check-junit.xml', 'aisbf-check-report.html', 'RECORD', 'log.txt'] },
-  { path: '.github/actions/gate', ours: ['aisbf-check-gate.json', 'aisbf-check-junit.xml', 'gate.ndjson'] },
-])('the action at $path', ({ path, ours }) => {
-  const action = join(root, path);
-  const inputs = path === '.' ? {} : { command: 'node_modules/.bin/aisbf-check' };
+describe('the artifact', () => {
+  const ours = ['aisbf-check-document.json', 'aisbf-check-junit.xml', 'aisbf-check-report.html', 'RECORD', 'log.txt'];
 
   test("neither replaces nor uploads the project's files, and passes although the second upload fails", async () => {
     const storage = new GithubStorage();
-    const { job, place } = await aJob({ action, storage });
+    const { job, place } = await aJob({ storage });
     const theirs = ['junit.xml', 'report.html', 'document.json', 'gate.json', 'log.txt', 'customers.csv'].map((name) => `reports/${name}`);
     for (const file of theirs) await place.write(file, 'from the tests of aisbf-check.yaml');
     for (const _ of ['before a deployment', 'after it']) {
-      const { exitCode, log } = await runAction(job, inputs);
+      const { exitCode, log } = await runAction(job, {});
       expect({ exitCode, log }).toEqual({ exitCode: 0, log: expect.stringContaining('ours goes to reports/aisbf-check-junit.xml.') });
       expect(log).not.toContain('aisbf-check-aisbf-check-');
     }
@@ -50,10 +46,10 @@ describe.each([
 
   test('uploads in a public repository only on request', async () => {
     const storage = new GithubStorage();
-    const { job } = await aJob({ action, storage, isPublic: true });
-    expect(await runAction(job, inputs)).toMatchObject({ exitCode: 0, log: expect.stringContaining('set upload-if-public: true') });
+    const { job } = await aJob({ storage, isPublic: true });
+    expect(await runAction(job, {})).toMatchObject({ exitCode: 0, log: expect.stringContaining('set upload-if-public: true') });
     expect(storage.artifacts.size).toBe(0);
-    await runAction(job, { ...inputs, 'upload-if-public': 'true' });
+    await runAction(job, { 'upload-if-public': 'true' });
     expect(storage.artifacts.get('aisbf-check')).toContain('junit.xml');
   });
 });

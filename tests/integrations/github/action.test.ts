@@ -126,33 +126,6 @@ describe('the action in an empty repository', () => {
     expect(existsSync(join(job.temporary, 'aisbf-check'))).toBe(false);
   });
 
-  test('keeps its earlier inputs, output and files at its earlier path', async () => {
-    const earlier: Job = {
-      ...job,
-      action: join(job.action, '.github/actions/gate'),
-      env: { ...job.env, ...lab.env, GITHUB_TOKEN: JOB_TOKEN },
-    };
-    await rm(inWorkspace('reports'), { recursive: true });
-    const passed = await runAction(earlier, {});
-    expect(passed).toMatchObject({
-      exitCode: 0,
-      outputs: { 'exit-code': '0' },
-      summary: expect.stringMatching(/^## aisbf-check \S+: passed/),
-    });
-    expect(documentSchema.parse(JSON.parse(await read('reports/gate.json')))).toMatchObject({ exitCode: 0, record: 'reports/gate.ndjson' });
-    for (const file of ['gate.ndjson', 'junit.xml', 'allure-results/gate']) expect(existsSync(inWorkspace(`reports/${file}`))).toBe(true);
-
-    const command = 'node node_modules/aisbf-check/bin/aisbf-check.js --debug';
-    const down = () => runAction(earlier, { command, cluster: 'aisbf-check.yaml', allow: 'spends', 'fail-on': 'warning' });
-    expect(await withFault(lab, 'node-down:aisbf-2', down)).toMatchObject({ exitCode: 1, outputs: { 'exit-code': '1' } });
-    const missingFile = await runAction(earlier, { cluster: 'nowhere.yaml' });
-    expect(missingFile).toMatchObject({
-      exitCode: 78,
-      outputs: { 'exit-code': '78' },
-      summary: expect.stringContaining('could not run (exit code 78)'),
-    });
-  });
-
   test('explains in the annotation and the summary why it could not run', async () => {
     const { exitCode, log, summary, outputs } = await runAction(job, { cluster: 'nowhere.yaml' });
     expect({ exitCode, outputs }).toEqual({ exitCode: 78, outputs: { 'exit-code': '78', verdict: '', cause: '', record: '' } });

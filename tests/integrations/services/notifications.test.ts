@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { Secret } from 'aisbf-check';
-import { notifySecrets, Redactor, startTimeLimit } from 'aisbf-check/runs';
+import { notifySecrets, Redactor, Secret, startTimeLimit } from 'aisbf-check/runs';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';

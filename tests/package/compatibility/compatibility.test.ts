@@ -6,7 +6,6 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { inThisProcess } from '../../cli/command-line.js';
 import { compareCommands } from './compare/compare-commands.js';
-import { comparePackages } from './compare/compare-packages.js';
 import { compareSchemas, type Way } from './compare/compare-schemas.js';
 import { type Action, actionsOf } from './surface/actions.js';
 import { chartOf, packagesOf, programOf, subpathsOf } from './surface/checkout.js';
@@ -56,24 +55,17 @@ const WRITTEN = ['cluster.schema.json', 'fleet.schema.json', 'specs.schema.json'
 const read = (...path: readonly string[]) => readFileSync(join(released, ...path), 'utf8');
 const commits = readdirSync(released).filter((commit) => existsSync(join(released, commit, 'surface')));
 
-/** Removes the intended differences. `meant.yaml` groups them by reason, and each applies to all entry points of a package. */
+/** Removes the intended differences, which `meant.yaml` groups by reason. */
 function withoutIntended(commit: string, found: readonly string[]): readonly string[] {
   const meant: Readonly<Record<string, readonly string[]>> = existsSync(join(released, commit, 'meant.yaml'))
     ? parse(read(commit, 'meant.yaml'))
     : {};
   const known = Object.values(meant).flat();
-  return found.filter((difference) => !known.includes(difference.replace(/^[\w/-]+: /, '')));
+  return found.filter((difference) => !known.includes(difference));
 }
 
 describe.each(commits)('the public interface of %s', (commit) => {
   const surface = (name: string): string => join(released, commit, 'surface', name);
-
-  test('exported types stay compatible', () => {
-    const types = Object.fromEntries(
-      readdirSync(surface('types')).map((name) => [name.replace(/\.d\.ts$/, ''), join(surface('types'), name)]),
-    );
-    expect(withoutIntended(commit, comparePackages(types, packages, root))).toEqual([]);
-  });
 
   test('commands accept every option and value', () => {
     const differences = compareCommands(parse(read(commit, 'surface', 'commands.yaml')), commands);
@@ -112,21 +104,19 @@ describe.each(commits)('the public interface of %s', (commit) => {
   });
 });
 
-const commitsWith = (name: string) => commits.filter((commit) => existsSync(join(released, commit, 'surface', name)));
-
 /** Returns the entries of the stored lists that today's lists lack. */
 const missingIn = (today: Readonly<Record<string, readonly string[]>>, stored: Readonly<Record<string, readonly string[]>>) =>
   Object.entries(stored).flatMap(([key, names]) => names.filter((name) => !today[key]?.includes(name)).map((name) => `${key}: ${name}`));
 
-test.each(commitsWith('subpaths.yaml'))('the packages keep the subpaths of %s', (commit) => {
+test.each(commits)('the packages keep the subpaths of %s', (commit) => {
   expect(missingIn(subpathsOf(root), parse(read(commit, 'surface', 'subpaths.yaml')))).toEqual([]);
 });
 
-test.each(commitsWith('test-names.yaml'))("a user's Vitest tests keep the names of %s", (commit) => {
+test.each(commits)("a user's Vitest tests keep the names of %s", (commit) => {
   expect(missingIn(testNamesOf(root), parse(read(commit, 'surface', 'test-names.yaml')))).toEqual([]);
 });
 
-test.each(commitsWith('chart-values.yaml'))('the chart keeps the values and defaults of %s', (commit) => {
+test.each(commits)('the chart keeps the values and defaults of %s', (commit) => {
   const today = parse(readFileSync(join(chartOf(root), 'values.yaml'), 'utf8'));
   expect(today).toMatchObject(parse(read(commit, 'surface', 'chart-values.yaml')));
 });

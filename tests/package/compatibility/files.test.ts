@@ -1,12 +1,14 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { globSync } from 'tinyglobby';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { loadCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
 import { recordOf } from '../../../packages/aisbf-check/src/record/reader.js';
 import { exitCodeOf } from '../../../packages/lab/src/uses/drill/report.js';
-import { readScenario } from '../../../packages/lab/src/uses/scenarios/index.js';
+import { labFrom, labOnFiles, readSpecs } from '../../../packages/lab/src/uses/reproduce/index.js';
+import { readScenario } from '../../../packages/lab/src/uses/scenarios/scenario-file.js';
 
 const RELEASED = join(import.meta.dirname, '../../../fixtures/released');
 const SUITES = join(RELEASED, '6247466b/suites');
@@ -40,6 +42,27 @@ test('the rows of the drill.json of 2711c907 still give its exit code', () => {
   const { rows, exitCode } = JSON.parse(readFileSync(join(RELEASED, '2711c907/drill/drill.json'), 'utf8'));
   expect(rows).toHaveLength(4);
   expect(exitCodeOf(rows)).toBe(exitCode);
+});
+
+const readJson = (file: string) => JSON.parse(readFileSync(join(RELEASED, file), 'utf8'));
+const idsOf = (items: readonly { id: string }[] = []) => items.map(({ id }) => id);
+
+test.each(globSync('*/written/*/lab.json', { cwd: RELEASED }))('%s opens whole', async (file) => {
+  const stored = readJson(file);
+  const { faults, replay, shape } = await labFrom(join(RELEASED, file));
+  expect(faults).toEqual(stored.faults);
+  expect(replay ?? {}).toMatchObject(stored.replay ?? {});
+  expect(idsOf(shape?.spec.nodes)).toEqual(idsOf(stored.spec.nodes));
+  expect(shape?.spec.specs).toEqual(stored.spec.specs);
+});
+
+test.each(globSync('*/written/*/regression.json', { cwd: RELEASED }))('%s opens whole, with its specs', (file) => {
+  const [recorded, from] = [readJson(file), join(RELEASED, dirname(file))];
+  const specs = existsSync(join(from, 'regression.yaml')) ? readSpecs(from, 'regression.yaml') : recorded.spec.specs;
+  const { replay, shape } = labOnFiles({ config: ['aisbf'], from, specs, recorded, nodeKind: 'fake' });
+  expect(replay?.providers ?? []).toMatchObject(recorded.providers);
+  expect(idsOf(shape?.spec.nodes)).toEqual(idsOf(recorded.spec.nodes));
+  expect(shape?.spec.specs?.[0]).toMatchObject({ name: expect.any(String) });
 });
 
 test('the project that init of 15449fc5 wrote loads with its spec and its route', async () => {

@@ -174,10 +174,10 @@ test('writes Allure results that contain no installation path', async () => {
 
 test('is a library with types', async () => {
   const script =
-    "import { allChecks, defineCheck, runChecks } from 'aisbf-check';\nimport { defineFault, startLab } from 'aisbf-check-lab';\nprocess.stdout.write([allChecks.length > 7, ...[defineCheck, defineFault, runChecks, startLab].map((it) => typeof it)].join(' '));";
+    "import { runChecks } from 'aisbf-check';\nimport { defineCheck } from 'aisbf-check/checks';\nimport { defineFault, startLab } from 'aisbf-check-lab';\nprocess.stdout.write([defineCheck, defineFault, runChecks, startLab].map((it) => typeof it).join(' '));";
   await writeFile(join(project, 'library.mjs'), script);
   const { stdout } = await inProject(process.execPath, 'library.mjs');
-  expect(stdout).toBe('true function function function function');
+  expect(stdout).toBe('function function function function');
   const installed = join(project, 'node_modules', 'aisbf-check');
   const { exports } = JSON.parse(await readFile(join(installed, 'package.json'), 'utf8'));
   const types = await readFile(join(installed, exports['.'].types), 'utf8');

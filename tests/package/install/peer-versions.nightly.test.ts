@@ -14,11 +14,11 @@ import { expectDocumentedImportsToResolve } from './documented-imports.js';
 const OLDER = ['vitest@3', '@opentelemetry/exporter-trace-otlp-grpc@0.57', '@aws-sdk/client-s3@3.600.0'] as const;
 
 const SUITE = `
-import { clusterTests, expectNoFindings } from 'aisbf-check/vitest';
-import { test } from 'vitest';
+import { clusterTests } from 'aisbf-check/vitest';
+import { expect, test } from 'vitest';
 
 const { document } = await clusterTests({ cluster: 'aisbf-check.yaml' });
-test('nothing is wrong', () => expectNoFindings(document));
+test('nothing is wrong', () => expect(document.exitCode).toBe(0));
 `;
 
 const CONFIG = `

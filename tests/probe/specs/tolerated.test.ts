@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { allChecks, assessOnItsDay } from 'aisbf-check';
+import { allChecks, assessOnItsDay } from 'aisbf-check/runs';
 import { startFakeAisbf } from 'fake-aisbf';
 import { describe, expect, test } from 'vitest';
 import { findDefinition } from '../../../packages/aisbf-check/src/diagnose/findings/catalogue.js';

@@ -1,4 +1,6 @@
-import { allChecks, assessOnItsDay, type Finding, fingerprintOf, includesFinding, type RunView } from 'aisbf-check';
+import type { Finding } from 'aisbf-check';
+import { allChecks, assessOnItsDay, fingerprintOf, type RunView } from 'aisbf-check/runs';
+import { includesFinding } from '../../../packages/aisbf-check/src/model/fingerprint.js';
 import { EarlyFindings } from '../../../packages/aisbf-check/src/run/early/early-findings.js';
 import { stored } from '../../../packages/aisbf-check/testing/stored/records.js';
 import { momentsOf } from './moments.js';

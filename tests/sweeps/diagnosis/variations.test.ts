@@ -2,7 +2,7 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { allChecks, assessOnItsDay, readRecord } from 'aisbf-check';
+import { allChecks, assessOnItsDay, readRecord } from 'aisbf-check/runs';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import { brokenVerdictRules } from '../../../tools/corpus/verdict-rules.js';

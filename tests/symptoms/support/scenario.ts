@@ -2,12 +2,12 @@ import assert from 'node:assert';
 import { join } from 'node:path';
 import type { RunChecksResult } from 'aisbf-check';
 import type { Lab } from 'aisbf-check/lab';
-import { readScenario, type Scenario } from 'aisbf-check/lab/scenarios';
 import { sortBy } from 'es-toolkit';
 import { expect } from 'vitest';
 import { dockerEngine } from '../../../packages/lab/src/engines/docker/docker-engine.js';
 import { findFault } from '../../../packages/lab/src/faults/find-fault.js';
 import { specResultsOf, toScenarioFinding } from '../../../packages/lab/src/uses/scenarios/differences.js';
+import { readScenario, type Scenario } from '../../../packages/lab/src/uses/scenarios/scenario-file.js';
 import { prepareRun } from '../../../packages/lab/src/uses/scenarios/scenario-lab.js';
 import { runUntilNotBusy } from '../../diagnosis/clusters/diagnose-lab.js';
 

@@ -36,8 +36,8 @@ export interface Claim {
     /** The command that the user should run next, or undefined for the default. */
     readonly next: string | undefined;
   };
-  /** What the finding's texts are made from. It is absent if a user's own rule wrote the texts itself. */
-  readonly wording?: ChosenWording;
+  /** What the finding's texts are made from. */
+  readonly wording: ChosenWording;
   /** The test cases that failed, were inconclusive or were skipped because of this problem. */
   readonly explains: readonly CaseId[];
   /**

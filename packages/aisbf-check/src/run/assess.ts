@@ -1,14 +1,12 @@
 import { compareClusters } from '../changes/against/compare-clusters.js';
 import type { Comparison } from '../changes/against/comparison.js';
 import { comparisonFindings } from '../changes/against/findings.js';
-import { toCurrentCheck } from '../compat/current-check.js';
-import type { EarlierCheck } from '../compat/earlier-check.js';
 import { contractOf } from '../contracts/registry.js';
 import { diagnoseFully } from '../diagnose/diagnose.js';
 import { findingsByCase } from '../diagnose/diagnosis.js';
 import { applyBaseline, type Baseline } from '../diagnose/policy/baseline.js';
 import { type Settlement, type SettleOptions, settle } from '../diagnose/policy/settle.js';
-import type { Rule } from '../diagnose/rule.js';
+import { allRules } from '../diagnose/rules/registry.js';
 import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
 import type { RunView } from '../judge/run-view.js';
@@ -34,8 +32,8 @@ export interface AssessOptions {
   readonly failOn?: 'error' | 'warning' | undefined;
   /** An earlier run. Findings that it also has are listed, but do not fail this run. */
   readonly baseline?: Baseline | undefined;
-  /** The diagnosis rules to apply. The default is all of them. Failures that no rule explains are attributed statistically. */
-  readonly rules?: readonly Rule[] | undefined;
+  /** The ids of diagnosis rules to leave out. `score` imitates a fault that no rule has foreseen in this way. */
+  readonly disabledRules?: readonly string[];
 }
 
 type FullDiagnosis = ReturnType<typeof diagnoseFully>;
@@ -59,10 +57,9 @@ function withComparisonFindings(findings: readonly Finding[], comparison: Compar
 
 /**
  * Evaluates the test cases of a run record and diagnoses the failures. It sends nothing, and the same record, checks and date give the same report.
- * An `EarlierCheck` is a custom check in the deprecated form.
  */
-export function assess(record: RunRecord, checks: readonly (Check | EarlierCheck)[], options: AssessOptions): Assessment {
-  return assessWith(record, checks.map(toCurrentCheck), options, new Map());
+export function assess(record: RunRecord, checks: readonly Check[], options: AssessOptions): Assessment {
+  return assessWith(record, checks, options, new Map());
 }
 
 export function assessWith(
@@ -76,7 +73,8 @@ export function assessWith(
 
 export function assessView(view: RunView, options: AssessOptions): Assessment {
   const { record, checks = [] } = view;
-  const baseDiagnosis = keepCertainFindings(diagnoseFully(view, options.now, options.rules), record.ended?.certain);
+  const rules = allRules.filter(({ id }) => !options.disabledRules?.includes(id));
+  const baseDiagnosis = keepCertainFindings(diagnoseFully(view, options.now, rules), record.ended?.certain);
   const withSpecs = withExplainedSpecs(baseDiagnosis, view);
   const { baseline } = options;
   const diagnosis =
@@ -109,8 +107,5 @@ export function settleAssessment({ view, document, causes, explained = new Set()
 }
 
 /** Assesses a stored run with the waivers that were valid when it started. This is used for an earlier run that serves as a comparison. */
-export const assessOnItsDay = (
-  record: RunRecord,
-  checks: readonly (Check | EarlierCheck)[],
-  options: Omit<AssessOptions, 'now'> = {},
-): Assessment => assess(record, checks, { ...options, now: new Date(record.started.at) });
+export const assessOnItsDay = (record: RunRecord, checks: readonly Check[], options: Omit<AssessOptions, 'now'> = {}): Assessment =>
+  assess(record, checks, { ...options, now: new Date(record.started.at) });

@@ -1,5 +1,4 @@
 import type { Cluster } from '../cluster-file/cluster.js';
-import type { EarlierCheck } from '../compat/earlier-check.js';
 import type { Baseline } from '../diagnose/policy/baseline.js';
 import type { Check } from '../engine/check.js';
 import type { FailedCall } from '../engine/guard/provider-guard.js';
@@ -22,7 +21,7 @@ export interface RunChecksOptions {
   /** The folder that the paths of the cluster file, of the record and of the specs in the result start from. The default is `process.cwd()`. */
   readonly cwd?: string | undefined;
   /** The checks to run. The default is all built-in checks, plus the custom ones in the `checks` folder next to the cluster file. */
-  readonly checks?: readonly (Check | EarlierCheck)[] | undefined;
+  readonly checks?: readonly Check[] | undefined;
   /** The ids of the available checks that are left out of `checks`. If there are any, the record notes that the run was not a full run. */
   readonly skipped?: readonly string[] | undefined;
   /** Permissions for side effects, in addition to those that the cluster file allows. */

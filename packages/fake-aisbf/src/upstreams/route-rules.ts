@@ -20,9 +20,3 @@ export function routeRuleProblems(script: readonly ScriptRule[], { routes, model
         `the rule for the model ${route} can never match, because providers do not receive the name of a route. Please name the provider or the model that the route calls, or use contains.`,
     );
 }
-
-/** @deprecated Use {@link routeRuleProblems}. */
-export function assertNoRouteRule(script: readonly ScriptRule[], names: ConfiguredNames): void {
-  const [problem] = routeRuleProblems(script, names);
-  if (problem !== undefined) throw new Error(`Failed to script the providers: ${problem}`);
-}

@@ -1,4 +1,4 @@
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import type { Command } from 'commander';
 
 export type LabOrigin = NonNullable<Cluster['lab']>;

@@ -39,8 +39,6 @@ export interface TargetedFault {
   /** Tests from outside whether the fault is active. The test is independent of aisbf-check's diagnosis. */
   prove(): Promise<Proof>;
   revert(): Promise<void>;
-  /** @deprecated Use {@link revert}. */
-  heal(): Promise<void>;
   /** The ids of the nodes that the fault breaks. The lab skips their readiness test. */
   readonly touches: readonly string[];
   /** Returns the files that such a node would get, or undefined if only an injection can tell. */

@@ -8,7 +8,6 @@ import type { Refusal } from '../faults/requirement.js';
 import type { TargetKind } from '../faults/target-kind.js';
 import type { Expected, Proof, TargetedFault } from '../faults/targeted-fault.js';
 import type { LabSpec } from '../topology/spec.js';
-import type { DeprecatedNames } from './deprecated-names.js';
 import type { DiagnoseOptions, Diagnosis } from './diagnosis.js';
 import type { LabInternals } from './lab-internals.js';
 import type { EngineName, LabContract, NodeKindName } from './lab-options.js';
@@ -36,7 +35,7 @@ export interface InjectedFault extends AsyncDisposable {
 }
 
 /** A running AISBF cluster on this machine: nodes, a balancer, MySQL, Redis and fake providers. `await using` stops it. */
-export interface Lab extends DeprecatedNames, AsyncDisposable {
+export interface Lab extends AsyncDisposable {
   /**
    * Injects a fault, and resolves once the fault is proven to be active. Cached responses would hide the fault, so they are deleted first.
    *

@@ -1,5 +1,4 @@
-import { Secret } from 'aisbf-check';
-import { Redactor, startTimeLimit } from 'aisbf-check/runs';
+import { Redactor, Secret, startTimeLimit } from 'aisbf-check/runs';
 import { expect, it } from 'vitest';
 import { HistoryStore } from '../history/store.js';
 import type { Alert } from './alert-schema.js';

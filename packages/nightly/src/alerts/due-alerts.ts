@@ -1,5 +1,5 @@
-import { type Finding, severityRank } from 'aisbf-check';
 import { changeLines } from 'aisbf-check/commands';
+import { type Finding, severityRank } from 'aisbf-check/runs';
 import { uniqBy } from 'es-toolkit';
 import { type FindingEpisode, isLastingWarning } from '../history/episodes.js';
 import type { Alert, AlertKind } from './alert-schema.js';

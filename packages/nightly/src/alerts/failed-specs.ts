@@ -1,4 +1,4 @@
-import type { Document, Finding } from 'aisbf-check';
+import type { Document, Finding } from 'aisbf-check/runs';
 import { uniqBy } from 'es-toolkit';
 import type { Alert } from './alert-schema.js';
 

@@ -1,6 +1,5 @@
-import { type Cluster, type Document, type Finding, fingerprintOf } from 'aisbf-check';
 import type { Io } from 'aisbf-check/commands';
-import { Redactor, secretsOf, type TimeLimit } from 'aisbf-check/runs';
+import { type Cluster, type Document, type Finding, fingerprintOf, Redactor, secretsOf, type TimeLimit } from 'aisbf-check/runs';
 import { trackFindingEpisodes } from '../history/episodes.js';
 import type { ClusterAndFilter } from '../history/series.js';
 import { ALL_TIME, type HistoryStore } from '../history/store.js';

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
-import type { Document } from 'aisbf-check';
 import type { Io, RunCommandOptions } from 'aisbf-check/commands';
 import { displayPath } from 'aisbf-check/commands';
+import type { Document } from 'aisbf-check/runs';
 import { headlineOf, type LocalNotify, listedMistakes, notifySecrets, Redactor, type TimeLimit } from 'aisbf-check/runs';
 import { filterOptionsOf } from '../commands/filter-options.js';
 import { coversPermissions } from '../history/episodes.js';

@@ -1,4 +1,4 @@
-import { severityRank } from 'aisbf-check';
+import { severityRank } from 'aisbf-check/runs';
 import { sortBy, uniqBy } from 'es-toolkit';
 import type { HistoryStore } from '../history/store.js';
 import type { Alert } from './alert-schema.js';

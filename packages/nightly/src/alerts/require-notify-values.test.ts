@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadCluster } from 'aisbf-check';
+import { loadCluster } from 'aisbf-check/runs';
 import { expect, onTestFinished, test } from 'vitest';
 import { requireNotifyValues } from './require-notify-values.js';
 

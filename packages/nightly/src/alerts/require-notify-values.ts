@@ -1,5 +1,4 @@
-import { type Cluster, ClusterFileError } from 'aisbf-check';
-import { notifySecrets } from 'aisbf-check/runs';
+import { type Cluster, ClusterFileError, notifySecrets } from 'aisbf-check/runs';
 
 /** Matches the NAME in a `${NAME}`. Such a reference stays in a URL if the variable is not set. */
 const UNEXPANDED_VARIABLE = /(?<=\$\{)\w+/g;

@@ -1,5 +1,5 @@
-import type { Cluster } from 'aisbf-check';
 import { type Io, plural, terminalText } from 'aisbf-check/commands';
+import type { Cluster } from 'aisbf-check/runs';
 import { type Redactor, startTimeLimit } from 'aisbf-check/runs';
 import type { HistoryStore } from '../history/store.js';
 import { configuredChannels } from './channels/registry.js';

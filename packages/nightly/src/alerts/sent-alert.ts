@@ -1,4 +1,4 @@
-import type { Finding } from 'aisbf-check';
+import type { Finding } from 'aisbf-check/runs';
 import type { AlertKind } from './alert-schema.js';
 
 export interface SentAlert {

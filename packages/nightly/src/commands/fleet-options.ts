@@ -1,4 +1,4 @@
-import type { Allowance } from 'aisbf-check';
+import type { Allowance } from 'aisbf-check/runs';
 import type { UploadOptions } from './upload-option.js';
 
 export const FLEET_REPORT_FORMATS = ['html', 'json'] as const;

@@ -1,15 +1,17 @@
 import { rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type RunChecksResult, runChecks, subjectOf } from 'aisbf-check';
 import { type Io, onInterrupt, plural, recordPath, shortPath, styleOf, takesColor } from 'aisbf-check/commands';
 import {
   type ClusterState,
   changesBetween,
   clusterStateOf,
   headlineOf,
+  type RunChecksResult,
   renderGrid,
+  runChecks,
   select,
+  subjectOf,
   updatedState,
   withCurrentNodes,
 } from 'aisbf-check/runs';

@@ -1,4 +1,4 @@
-import { severityRank } from 'aisbf-check';
+import { severityRank } from 'aisbf-check/runs';
 import { groupBy, maxBy, partition, uniqBy } from 'es-toolkit';
 import type { AlertEpisode } from '../alerts/due-alerts.js';
 import { type FindingEpisode, isLastingWarning } from '../history/episodes.js';

@@ -1,4 +1,4 @@
-import type { Document, Finding } from 'aisbf-check';
+import type { Document, Finding } from 'aisbf-check/runs';
 import { describe, expect, it } from 'vitest';
 import { groupFindingsByCause } from './causes.js';
 import type { ClusterOutcome } from './cluster-outcome.js';

@@ -1,4 +1,4 @@
-import { type Document, type Finding, fingerprintOf, severityRank } from 'aisbf-check';
+import { type Document, type Finding, fingerprintOf, severityRank } from 'aisbf-check/runs';
 import { groupBy, orderBy, pick } from 'es-toolkit';
 import { causeKey } from './cause-key.js';
 import type { ClusterOutcome } from './cluster-outcome.js';

@@ -1,5 +1,5 @@
-import type { Allowance } from 'aisbf-check';
 import type { Interrupt, TestDataEvent } from 'aisbf-check/commands';
+import type { Allowance } from 'aisbf-check/runs';
 import type { ClusterRun } from './cluster-outcome.js';
 
 export interface ClusterJob {

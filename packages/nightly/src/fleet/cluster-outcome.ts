@@ -1,4 +1,4 @@
-import type { Document } from 'aisbf-check';
+import type { Document } from 'aisbf-check/runs';
 import type { RunSummary } from '../history/run-summary.js';
 
 export interface ClusterOutcome {

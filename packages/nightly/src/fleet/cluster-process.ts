@@ -1,6 +1,5 @@
-import { runChecks, subjectOf } from 'aisbf-check';
 import { messageOf } from 'aisbf-check/commands';
-import { assessmentFor, plannedTimeout, select } from 'aisbf-check/runs';
+import { assessmentFor, plannedTimeout, runChecks, select, subjectOf } from 'aisbf-check/runs';
 import { summariseRun } from '../history/run-summary.js';
 import { type ClusterJob, type ClusterJobResult, type ClusterMessage, END_MESSAGE } from './cluster-job.js';
 

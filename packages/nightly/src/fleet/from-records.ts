@@ -1,8 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { assess } from 'aisbf-check';
 import { type Io, keepOutOfGit, messageOf, RECORDS_FOLDER, shortPath, UsageError } from 'aisbf-check/commands';
-import { causeAndAdvice, checksHere, readNamedRecord } from 'aisbf-check/runs';
+import { assess, causeAndAdvice, checksHere, readNamedRecord } from 'aisbf-check/runs';
 import { uniq } from 'es-toolkit';
 import { summariseRun } from '../history/run-summary.js';
 import { openBucket } from '../storage/s3-bucket.js';

@@ -1,7 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readRecord } from 'aisbf-check';
-import { addressesOf, readStart } from 'aisbf-check/runs';
+import { addressesOf, readRecord, readStart } from 'aisbf-check/runs';
 import { compact, orderBy } from 'es-toolkit';
 import { areAllAddressesLocal } from '../history/is-local.js';
 

@@ -1,7 +1,15 @@
 import { basename, dirname, extname, resolve } from 'node:path';
-import { type Allowance, type Cluster, ClusterFileError, loadCluster } from 'aisbf-check';
 import { type Io, messageOf, shortPath } from 'aisbf-check/commands';
-import { addressesOf, parseConfiguration, readConfigurationText, readTokenText } from 'aisbf-check/runs';
+import {
+  type Allowance,
+  addressesOf,
+  type Cluster,
+  ClusterFileError,
+  loadCluster,
+  parseConfiguration,
+  readConfigurationText,
+  readTokenText,
+} from 'aisbf-check/runs';
 import { groupBy } from 'es-toolkit';
 import { globSync } from 'tinyglobby';
 import { type FleetFile, fleetFileSchema } from './fleet-file-schema.js';

@@ -1,6 +1,5 @@
-import { fingerprintOf } from 'aisbf-check';
 import type { Io } from 'aisbf-check/commands';
-import { notifySecrets, Redactor } from 'aisbf-check/runs';
+import { fingerprintOf, notifySecrets, Redactor } from 'aisbf-check/runs';
 import { dueAlerts } from '../alerts/due-alerts.js';
 import { failedSpecsOf } from '../alerts/failed-specs.js';
 import type { RunProblems } from '../alerts/run-problems.js';

@@ -1,5 +1,4 @@
-import { type Finding, fingerprintOf } from 'aisbf-check';
-import { type ClusterState, changesBetween, touchesAny, updatedState } from 'aisbf-check/runs';
+import { type ClusterState, changesBetween, type Finding, fingerprintOf, touchesAny, updatedState } from 'aisbf-check/runs';
 import { groupBy } from 'es-toolkit';
 import type { RunChange, RunSummary } from './run-summary.js';
 import type { HistoryStore } from './store.js';

@@ -1,6 +1,5 @@
-import { assessOnItsDay, type Check, type RunRecord } from 'aisbf-check';
 import { messageOf } from 'aisbf-check/commands';
-import { clusterStateOf, readNamedRecord } from 'aisbf-check/runs';
+import { assessOnItsDay, type Check, clusterStateOf, type RunRecord, readNamedRecord } from 'aisbf-check/runs';
 import { sortBy } from 'es-toolkit';
 import { storeClusterChanges } from './add-changes.js';
 import { backfillAddresses } from './backfill-addresses.js';

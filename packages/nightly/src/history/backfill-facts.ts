@@ -1,6 +1,5 @@
 import { dirname } from 'node:path';
-import { assessOnItsDay, type Check } from 'aisbf-check';
-import { readNamedRecord } from 'aisbf-check/runs';
+import { assessOnItsDay, type Check, readNamedRecord } from 'aisbf-check/runs';
 import { attemptAsync } from 'es-toolkit';
 import { trackFindingEpisodes } from './episodes.js';
 import { summariseRun } from './run-summary.js';

@@ -1,5 +1,4 @@
-import { severityRank } from 'aisbf-check';
-import { type EarlierFinding, findingStateIn, knownFormsOf, standsFor, type TestsOnNodes } from 'aisbf-check/runs';
+import { type EarlierFinding, findingStateIn, knownFormsOf, severityRank, standsFor, type TestsOnNodes } from 'aisbf-check/runs';
 import { omit, orderBy, pick } from 'es-toolkit';
 import type { RunFinding } from './run-summary.js';
 import type { PastRun } from './run-tables.js';

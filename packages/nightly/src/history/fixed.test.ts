@@ -1,5 +1,5 @@
 // `replay`, `compare` and the night judge the same two records here.
-import type { Assessment } from 'aisbf-check';
+import type { Assessment } from 'aisbf-check/runs';
 import { allChecks, compareRuns } from 'aisbf-check/runs';
 import { memoize } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';

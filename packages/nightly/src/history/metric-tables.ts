@@ -1,5 +1,4 @@
-import type { Cluster } from 'aisbf-check';
-import type { Finding, OpenFinding } from 'aisbf-check/runs';
+import type { Cluster, Finding, OpenFinding } from 'aisbf-check/runs';
 import type { DatabaseFile } from './database-file.js';
 
 /** A finding as the metrics last showed it. */

@@ -1,8 +1,13 @@
-import { type Assessment, type CaseId, type Check, type ClusterChange, type Finding, fingerprintOf } from 'aisbf-check';
 import {
+  type Assessment,
   assessmentFor,
+  type CaseId,
+  type Check,
+  type ClusterChange,
+  type Finding,
   type FindingFacts,
   findingFactsOf,
+  fingerprintOf,
   passedTests,
   type RunFacts,
   runFactsOf,

@@ -1,4 +1,4 @@
-import type { RunRecord } from 'aisbf-check';
+import type { RunRecord } from 'aisbf-check/runs';
 import { addressesOf, scopeOf } from 'aisbf-check/runs';
 
 export interface ClusterAndFilter {

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { normalize } from 'node:path';
-import type { Assessment } from 'aisbf-check';
 import type { Io, RunCommandOptions } from 'aisbf-check/commands';
 import { withForwardSlashes } from 'aisbf-check/commands';
+import type { Assessment } from 'aisbf-check/runs';
 import { allChecks, exportUnstartedRun, nameHere, type OpenFinding, requestedMetrics, scopeOf } from 'aisbf-check/runs';
 import { filterOptionsOf } from '../commands/filter-options.js';
 import type { BestEffortHistory } from '../history/best-effort-history.js';

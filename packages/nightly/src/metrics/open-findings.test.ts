@@ -1,4 +1,4 @@
-import type { Assessment } from 'aisbf-check';
+import type { Assessment } from 'aisbf-check/runs';
 import { allChecks } from 'aisbf-check/runs';
 import { omit } from 'es-toolkit';
 import { expect, test } from 'vitest';

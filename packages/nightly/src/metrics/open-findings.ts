@@ -1,5 +1,15 @@
-import { type Assessment, type Cluster, type Finding, fingerprintOf } from 'aisbf-check';
-import { activeSpecNames, assessmentFor, findingSeriesOf, identify, isWaivedIn, standsFor } from 'aisbf-check/runs';
+import {
+  type Assessment,
+  activeSpecNames,
+  assessmentFor,
+  type Cluster,
+  type Finding,
+  findingSeriesOf,
+  fingerprintOf,
+  identify,
+  isWaivedIn,
+  standsFor,
+} from 'aisbf-check/runs';
 import { difference, groupBy, isSubset, pick } from 'es-toolkit';
 import { coversPermissions, type FindingEpisode, trackFindingEpisodes } from '../history/episodes.js';
 import type { ExportedFinding } from '../history/metric-tables.js';

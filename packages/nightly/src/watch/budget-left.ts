@@ -1,4 +1,4 @@
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import { costOf } from 'aisbf-check/runs';
 
 type Budget = NonNullable<Cluster['budget']>;

@@ -1,6 +1,17 @@
-import { type Assessment, type ClusterChange, type Finding, fingerprintOf } from 'aisbf-check';
 import { plural } from 'aisbf-check/commands';
-import { areTestedAgain, compareRuns, identify, passedTests, standsFor, type TestsOnNodes, testsThatShow } from 'aisbf-check/runs';
+import {
+  type Assessment,
+  areTestedAgain,
+  type ClusterChange,
+  compareRuns,
+  type Finding,
+  fingerprintOf,
+  identify,
+  passedTests,
+  standsFor,
+  type TestsOnNodes,
+  testsThatShow,
+} from 'aisbf-check/runs';
 
 /** Formats a time as `14:03:20`. It uses the local time zone, to match other logs of the same incident. */
 export const clockTime = (at: Date): string => at.toLocaleTimeString('en-GB');

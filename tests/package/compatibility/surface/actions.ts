@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
@@ -30,7 +30,6 @@ const plain = (given: z.infer<typeof inputs> = {}): Action['inputs'] =>
 
 function actionAt(checkout: string, path: string): readonly (readonly [string, Action])[] {
   const file = join(checkout, path);
-  if (!existsSync(file)) return [];
   const found = action.parse(parse(readFileSync(file, 'utf8')));
   return [[path, { inputs: plain(found.inputs), secrets: {}, outputs: Object.keys(found.outputs) }]];
 }
@@ -41,11 +40,10 @@ function workflowAt(checkout: string, path: string): readonly (readonly [string,
   return [[path, { inputs: plain(called.inputs), secrets: plain(called.secrets), outputs: Object.keys(called.outputs ?? {}) }]];
 }
 
-const namesIn = (folder: string): readonly string[] => (existsSync(folder) ? readdirSync(folder).sort() : []);
-
 export const actionsOf = (checkout: string): Readonly<Record<string, Action>> =>
   Object.fromEntries([
     ...actionAt(checkout, 'action.yml'),
-    ...namesIn(join(checkout, '.github/actions')).flatMap((name) => actionAt(checkout, `.github/actions/${name}/action.yml`)),
-    ...namesIn(join(checkout, '.github/workflows')).flatMap((name) => workflowAt(checkout, `.github/workflows/${name}`)),
+    ...readdirSync(join(checkout, '.github/workflows'))
+      .sort()
+      .flatMap((name) => workflowAt(checkout, `.github/workflows/${name}`)),
   ]);

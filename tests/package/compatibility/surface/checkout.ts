@@ -1,41 +1,25 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** An entry point of a package. For aisbf-check, `checks` is `aisbf-check/checks` and `index` is the package itself. */
-export interface Entry {
-  readonly name: string;
-  readonly types: string;
-  readonly code: string;
-}
-
 export interface Package {
   readonly name: string;
   readonly folder: string;
-  readonly entries: readonly Entry[];
   /** Command line programs, by name. */
   readonly programs: Readonly<Record<string, string>>;
 }
 
 interface Manifest {
   readonly name: string;
-  readonly exports?: Readonly<Record<string, string | { readonly types: string; readonly default: string }>>;
+  readonly exports?: Readonly<Record<string, unknown>>;
   readonly bin?: Readonly<Record<string, string>>;
 }
-
-/** These subpaths of aisbf-check only re-export another package, whose own entries are recorded. */
-const FORWARDED = /^\.\/(lab|fake)(\/|$)/;
 
 const manifestOf = (folder: string): Manifest => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 
 function packageIn(folder: string): Package {
-  const { name, exports = {}, bin = {} } = manifestOf(folder);
-  const entries = Object.entries(exports).flatMap(([path, target]) =>
-    typeof target === 'string' || FORWARDED.test(path)
-      ? []
-      : [{ name: path === '.' ? 'index' : path.slice(2), types: join(folder, target.types), code: join(folder, target.default) }],
-  );
+  const { name, bin = {} } = manifestOf(folder);
   const programs = Object.fromEntries(Object.entries(bin).map(([program, file]) => [program, join(folder, file)]));
-  return { name, folder, entries, programs };
+  return { name, folder, programs };
 }
 
 /** Returns the packages of a built checkout. */

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { packagesOf, programOf } from './checkout.js';
+import { programOf } from './checkout.js';
 
 /** The ids that users put into waivers, filters, dashboards and tickets. */
 export interface Ids {
@@ -12,12 +12,8 @@ export interface Ids {
 }
 
 export function checksOf(checkout: string): readonly { readonly id: string; readonly title: string }[] {
-  const index = packagesOf(checkout)
-    .find(({ name }) => name === 'aisbf-check')
-    ?.entries.find(({ name }) => name === 'index');
-  if (index === undefined)
-    throw new Error(`Failed to find the checks in ${checkout}: it has no aisbf-check. Please name a checkout of it.`);
-  const code = `const { allChecks } = await import(${JSON.stringify(pathToFileURL(index.code).href)}); console.log(JSON.stringify(allChecks.map(({ id, title }) => ({ id, title }))));`;
+  const entry = join(checkout, 'packages/aisbf-check/dist/runs.js');
+  const code = `const { allChecks } = await import(${JSON.stringify(pathToFileURL(entry).href)}); console.log(JSON.stringify(allChecks.map(({ id, title }) => ({ id, title }))));`;
   return JSON.parse(execFileSync(process.execPath, ['--input-type=module', '-e', code], { encoding: 'utf8' }));
 }
 

@@ -8,7 +8,6 @@ import { asProcess, commandsOf } from './commands.js';
 import { exitCodesOf } from './exit-codes.js';
 import { idsOf } from './ids.js';
 import { testNamesOf } from './test-names.js';
-import { typesOf } from './types.js';
 
 const yaml = (value: unknown): string => stringify(value, { lineWidth: 140, flowCollectionPadding: false, aliasDuplicateObjects: false });
 
@@ -25,7 +24,6 @@ export async function writeSurface(checkout: string, folder: string, predecessor
   };
   const packages = packagesOf(checkout);
   for (const pkg of packages) {
-    write(`types/${pkg.name}.d.ts`, typesOf(pkg, checkout));
     const schemas = join(pkg.folder, 'schema');
     if (existsSync(schemas)) for (const name of readdirSync(schemas)) cpSync(join(schemas, name), join(folder, 'schemas', name));
   }

@@ -14,7 +14,7 @@ const diagnose = ['diagnose', '--json'];
 
 const BAD_CHECK = `import { defineCheck } from 'aisbf-check/checks';
 export const mine = defineCheck({ id: 'mine', title: 'mine', layer: 'node', severity: 'severe', version: 1,
-  notApplicable: () => undefined, needs: () => [[]], cells: () => [], asks: () => [], worstCase: () => ({ requests: 0, completions: 0 }), judge: () => undefined });
+  notApplicable: () => undefined, needs: () => [[]], cells: () => [], worstCase: () => ({ requests: 0, completions: 0 }), judge: () => undefined });
 `;
 
 export const BAD_INPUTS: readonly BadInput[] = [

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import type { EarlierCheck } from '../../compat/earlier-check.js';
 import type { Check } from '../../engine/check.js';
 
 const callable = z.custom<(...args: never[]) => unknown>((value) => typeof value === 'function', 'must be a function');
@@ -19,6 +18,7 @@ const checkSchema = z.looseObject({
   untested: callable.exactOptional(),
   isBeyondTitle: callable.exactOptional(),
   judge: callable,
+  asks: z.never('is no longer supported: yield each probe in *judge').exactOptional(),
 });
 
 /** True if an exported value is meant to be a check, even if it lacks a field. Other exported objects, such as shared settings, do not count. */
@@ -31,8 +31,7 @@ export function looksLikeCheck(value: unknown): value is object {
   return 'title' in value && hasJudge && listsCases;
 }
 
-/** True if a value is a valid check, in the current format or in that of earlier releases. */
-export const isCheck = (value: unknown): value is Check | EarlierCheck => checkSchema.safeParse(value).success;
+export const isCheck = (value: unknown): value is Check => checkSchema.safeParse(value).success;
 
 export function describeInvalidFields(value: object): string {
   const { error } = checkSchema.safeParse(value);

@@ -2,11 +2,9 @@ import { readdir, readlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { omit } from 'es-toolkit';
 import { readConfigurationBytes, whyUnreadable } from '../../cluster-file/read-text.js';
-import { toCurrentCheck } from '../../compat/current-check.js';
 import type { Check } from '../../engine/check.js';
 import { isError } from '../../model/is-error.js';
 import { withForwardSlashes } from '../../model/paths.js';
-import { SPECS_CHECK } from '../../model/spec.js';
 import { allChecks } from '../registry.js';
 import { describeInvalidFields, isCheck, looksLikeCheck } from './check-shape.js';
 import { OwnCheckError } from './own-check-error.js';
@@ -44,7 +42,7 @@ async function exportsOf(file: string): Promise<readonly unknown[]> {
   // These are imported lazily, because most clusters have no custom checks.
   const [{ createJiti }, toolkit] = await Promise.all([import('jiti'), import('../toolkit.js')]);
   // The running package is provided as a virtual module, so a check file can import it without installing anything.
-  const virtualModules = { 'aisbf-check/checks': toolkit, 'aisbf-check': toolkit };
+  const virtualModules = { 'aisbf-check/checks': toolkit };
   const jiti = createJiti(import.meta.url, { fsCache: false, moduleCache: false, interopDefault: false, virtualModules });
   try {
     const module: unknown = await jiti.import(resolve(file));
@@ -73,7 +71,7 @@ async function checksIn(file: string): Promise<readonly Check[]> {
   if (candidates.length === 0 && !isHelper(source))
     throw new OwnCheckError(file, 'it exports no check', 'export the result of defineCheck');
   return candidates.map((value) => {
-    if (isCheck(value)) return withCheckIdOnCases(toCurrentCheck(value));
+    if (isCheck(value)) return withCheckIdOnCases(value);
     const checkName = 'id' in value ? `the check ${String(value.id)}` : 'a check';
     throw new OwnCheckError(file, `${checkName} has a bad field (${describeInvalidFields(value)})`, 'see aisbf-check explain own-checks');
   });
@@ -81,9 +79,7 @@ async function checksIn(file: string): Promise<readonly Check[]> {
 
 /** Returns the built-in checks, followed by the custom checks next to the cluster file. @throws {OwnCheckError} */
 export async function loadBuiltInAndOwnChecks(clusterFile: string): Promise<readonly Check[]> {
-  const custom = await loadOwnChecks(clusterFile);
-  // A custom check replaces a built-in one with the same id. `loadOwnChecks` allows that only for the id `specs`.
-  return [...allChecks.filter(({ id }) => !custom.some((check) => check.id === id)), ...custom];
+  return [...allChecks, ...(await loadOwnChecks(clusterFile))];
 }
 
 /**
@@ -91,8 +87,7 @@ export async function loadBuiltInAndOwnChecks(clusterFile: string): Promise<read
  * @throws {OwnCheckError} if a file cannot be loaded, exports no check, or uses an id that is taken
  */
 export async function loadOwnChecks(clusterFile: string): Promise<readonly Check[]> {
-  // The id `specs` is not reserved. Earlier releases had no built-in check with that id, so a user's check may already use it.
-  const ownerById = new Map(allChecks.filter(({ id }) => id !== SPECS_CHECK).map(({ id }) => [id, 'aisbf-check itself']));
+  const ownerById = new Map(allChecks.map(({ id }) => [id, 'aisbf-check itself']));
   const custom: Check[] = [];
   for (const file of await filesIn(join(dirname(clusterFile), FOLDER))) {
     for (const check of await checksIn(file)) {

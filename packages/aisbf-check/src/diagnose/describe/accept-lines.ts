@@ -17,7 +17,7 @@ function waiverLine({ record }: RunView, { finding: { id, culprits } }: Claim): 
 export function acceptLinesOf(view: RunView, claim: Claim): Pick<Finding, 'acceptLines'> {
   if (claim.finding.id === 'database-shared-with-environment') return { acceptLines: [waiverLine(view, claim)] };
   const failures = casesWithIds(view, claim.explains).filter(isFailedCase);
-  const failsRequests = claim.wording?.variants.includes('fails-there') || claim.wording?.values['item'] !== undefined;
+  const failsRequests = claim.wording.variants.includes('fails-there') || claim.wording.values['item'] !== undefined;
   if (failsRequests || failures.length !== differencesOf(view, claim).length) return {};
   const lines = unique(failures.flatMap((failure) => dataStrings(failure, 'acceptLines')));
   return lines.length === 0 ? {} : { acceptLines: underAcceptKey(lines, view.ctx.cluster) };

@@ -14,7 +14,7 @@ import type { Claim } from '../rule.js';
 
 /** Returns the wrong responses behind a claim about the balancer, if an access proxy may have written them. */
 function proxyErrorsOf(view: RunView, claim: Claim): readonly ExchangeWithResponse[] {
-  if (claim.wording === undefined || suspectsOf(claim, 'entry').length === 0) return [];
+  if (suspectsOf(claim, 'entry').length === 0) return [];
   // These refusals depend on the rate or on the client, so the run itself has access.
   if (claim.finding.id === 'balancer-rate-limits') return [];
   const failures = failuresOf(view, claim).filter((failure) => !hasCode(failure, 'client-rejected'));

@@ -3,7 +3,7 @@ import type { Finding } from '../../model/finding.js';
 import { describeFinding, hasPlural } from '../claims/describe-finding.js';
 import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import { suspectsOf } from '../resolve/claim-helpers.js';
-import { OWN_VALUES, wordingIn } from '../resolve/equal-claims.js';
+import { OWN_VALUES } from '../resolve/equal-claims.js';
 import type { Claim } from '../rule.js';
 
 /** The evidence of further suspects would only repeat that of these. */
@@ -19,12 +19,12 @@ export function factsOf({ finding, merged }: Claim): readonly string[] {
   return [...merged.parts.slice(0, MAX_SUSPECTS_WITH_FACTS).flatMap(factsOf), ...addedLater];
 }
 
-/** Words a claim from its definition. A claim of a user's rule has none, and keeps its texts. */
+/** Words a claim from its definition. */
 export function textsOf(claim: Claim): Pick<Finding, 'title' | 'likely' | 'firstCheck'> {
   const { finding, wording, merged } = claim;
   const first = merged?.parts[0];
-  if (wording === undefined || merged === undefined || first === undefined)
-    return pick(wording === undefined ? finding : describeFinding(wording, finding.culprits), ['title', 'likely', 'firstCheck']);
+  if (merged === undefined || first === undefined)
+    return pick(describeFinding(wording, finding.culprits), ['title', 'likely', 'firstCheck']);
   const names = suspectsOf(claim, merged.kind);
   const others = names.filter((name) => !suspectsOf(first, merged.kind).includes(name));
   const ofFirst = textsOf(first);
@@ -33,7 +33,7 @@ export function textsOf(claim: Claim): Pick<Finding, 'title' | 'likely' | 'first
   const wordedWith = (node: string) =>
     describeFinding({ ...wording, values: { ...wording.values, ...(namesItself && { node }) } }, finding.culprits);
   // A number in the title, such as a date, may hold for the first suspect only.
-  const haveSameValues = merged.parts.every((part) => isEqual(omit(wordingIn(part).values, OWN_VALUES), omit(wording.values, OWN_VALUES)));
+  const haveSameValues = merged.parts.every((part) => isEqual(omit(part.wording.values, OWN_VALUES), omit(wording.values, OWN_VALUES)));
   return {
     ...ofFirst,
     title:

@@ -11,7 +11,7 @@ import { isSpecClaim } from '../specs/spec-claims.js';
 /** Returns a sentence for the first check, if all failed chats of the suspected provider had one model that the advice does not name. */
 export function failedModelHint(view: RunView, claim: Claim, firstCheck: string): string | undefined {
   const [provider, ...otherProviders] = suspectsOf(claim, 'provider');
-  if (provider === undefined || otherProviders.length > 0 || claim.wording === undefined) return undefined;
+  if (provider === undefined || otherProviders.length > 0) return undefined;
   const failures = failuresAt(view, provider);
   const model = soleModelOf(failures);
   if (model === undefined) return undefined;

@@ -33,7 +33,7 @@ import { valueFacts } from './value-facts.js';
 
 /** The title of a claim about a missing item names that item already. */
 const specificTitle = (view: RunView, claim: Claim): string | undefined =>
-  claim.wording?.values['item'] === undefined
+  claim.wording.values['item'] === undefined
     ? differenceTitle(valueDifferencesOf(view, claim), suspectNames(claim.finding.culprits))
     : undefined;
 

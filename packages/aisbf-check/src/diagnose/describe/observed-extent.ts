@@ -26,7 +26,6 @@ function witnessesOf(view: RunView, claim: Claim, failures: readonly JudgedCase[
 /** A rule may generalize from the nodes and tests that gave a result. This keeps its title from saying "every" for fewer than all. */
 export function withObservedExtent(view: RunView, claim: Claim): Claim {
   const { wording } = claim;
-  if (wording === undefined) return claim;
   const failures = casesWithIds(view, claim.explains).filter(isFailedCase);
   if (wording.id === 'everything-fails' && passesOfSameChecks(view, failures).length > 0)
     return { ...claim, wording: { ...wording, variants: ['some-pass', ...wording.variants] } };

@@ -25,7 +25,7 @@ function preflightAdvice(refusals: readonly ExchangeWithResponse[]): string {
 export function requestAdvice(view: RunView, claim: Claim): string | undefined {
   const failures = failuresOf(view, claim);
   const responses = failures.flatMap((failure) => decisiveExchange(view, failure) ?? []);
-  if (claim.wording === undefined || failures.length === 0 || responses.length < failures.length) return undefined;
+  if (failures.length === 0 || responses.length < failures.length) return undefined;
   if (isSpecClaim(claim) && responses.every(isRefusedPreflight)) return preflightAdvice(responses);
   if (!responses.every((response) => isBlockedPrompt(errorTextOf(response)))) return undefined;
   const nodes = joinAllNames(suspectsOf(claim, 'node'));

@@ -7,7 +7,7 @@ import { decisiveChat, errorKeyOf, modelOfChat } from '../facts/chats.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
 import { errorTextOf, majorityErrorClass } from '../facts/stated-error.js';
 import { isStatistical } from '../locate/cases/attributed-claim.js';
-import type { ChosenWording, Claim } from '../rule.js';
+import type { Claim } from '../rule.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
 import {
   evidenceIdsOf,
@@ -41,8 +41,7 @@ export const mergeEqualClaims: ReviseClaims = (view, proposed) => {
 };
 
 function isMergeable(view: RunView, claim: Claim, kind: FactorName): boolean {
-  // The claim of a user's rule has no `wording` (the template and values of its texts), so no title for several suspects can be made.
-  if (claim.wording === undefined || !hasSuspect(claim, kind)) return false;
+  if (!hasSuspect(claim, kind)) return false;
   if (kind !== 'spec') return true;
   // Specs usually fail for reasons of their own. They can share only two: AISBF drops a field of their requests, or has a server error.
   const hasOnlyServerErrors = serverErrorsOf(view, claim) !== undefined;
@@ -63,7 +62,7 @@ function comparisonKeyOf(view: RunView, claim: Claim, kind: FactorName): string 
   const failures = failuresOf(view, claim);
   return JSON.stringify({
     finding: claim.finding.id,
-    variants: wordingIn(claim).variants.filter(Boolean),
+    variants: claim.wording.variants.filter(Boolean),
     words: wordsWithoutSuspectsAndNumbers(claim, kind),
     otherSuspects: suspectsName(claim.finding.culprits.filter(({ factor }) => factor !== kind)),
     errorClass: majorityErrorClass(errorResponsesOf(view, failures))?.id,
@@ -80,14 +79,11 @@ function comparisonKeyOf(view: RunView, claim: Claim, kind: FactorName): string 
 /** These placeholders of a wording name the suspect or, for `answerers`, the providers that served it. They may differ in equal claims. */
 export const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
 
-/** Returns an empty wording for the claim of a user's rule. */
-export const wordingIn = ({ wording, finding }: Claim): ChosenWording => wording ?? { id: finding.id, variants: [], values: {} };
-
 const DIGITS = /\d+/g;
 
 /** Returns the words that a claim fills into its texts. For the suspect `aisbf-3`, the value `aisbf-3 waits 12s` gives `waits` and `s`. */
 function wordsWithoutSuspectsAndNumbers(claim: Claim, kind: FactorName): readonly string[] {
-  const values = Object.values(omit(wordingIn(claim).values, OWN_VALUES));
+  const values = Object.values(omit(claim.wording.values, OWN_VALUES));
   return values
     .flatMap((value) => String(value).split(' '))
     .filter((word) => !suspectsOf(claim, kind).includes(word))

@@ -46,10 +46,8 @@ function failuresAmong(view: RunView, caseIds: readonly CaseId[]): readonly Judg
  * @example A claim blames a route for a failed query to MySQL, which uses no route.
  */
 function failsMostlyWithoutSuspects(blame: Blame): boolean {
-  const { view, claim, kind, failures, suspects } = blame;
-  // A user's own rule may know of a dependency that the test cases do not show.
-  const isFromUsersRule = claim.wording === undefined;
-  if (isFromUsersRule || failures.length === 0) return false;
+  const { view, kind, failures, suspects } = blame;
+  if (failures.length === 0) return false;
   const [withSuspects, others] = partition(failures, (failure) => {
     const hiddenNodes = kind === 'node' ? failingNodesBehindBalancer(view, failure) : [];
     return intersection([...componentsAtFault(blame, failure), ...hiddenNodes], suspects).length > 0;

@@ -37,7 +37,7 @@ export function isTitleContradicted(view: RunView, claim: Claim): boolean {
   const findSuccesses = SUCCESSES_THAT_CONTRADICT[claim.finding.id];
   if (findSuccesses === undefined) return false;
   // A variant of a finding may have a title of its own, which need not deny every success.
-  if (claim.wording !== undefined && !hasMainTitle(claim.wording)) return false;
+  if (!hasMainTitle(claim.wording)) return false;
   // A record may be merged from several runs. Those have separate clocks, so the order of their requests is unknown.
   if (view.record.merged !== undefined) return false;
 

@@ -115,8 +115,6 @@ function claimAgainstFailingNodes(view: RunView, setting: DifferingSetting, side
 
 /** False if something better than a vote has chosen the suspects: a value in the cluster file, or a route that needs what they lack. */
 function isDecidedByMajority(view: RunView, driftClaim: Claim): boolean {
-  // Only a user's own rule makes claims without `wording`, and its reasons are unknown.
-  if (driftClaim.wording === undefined) return false;
   // A variant of the finding's text states why these nodes are blamed. A vote says at most that it was a tie, or about models.
   const statesReason = driftClaim.wording.variants
     .filter(isNotNil)

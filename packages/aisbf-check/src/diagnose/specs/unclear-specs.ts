@@ -142,7 +142,7 @@ export function findingsOfUnclearSpecs(view: RunView): readonly Finding[] {
  * @example A spec sends `response_format`, which no node passes on, and fails because the reply is no JSON. Only the failure is reported.
  */
 export function isCoveredByDroppedFieldClaims(unclear: Finding, claims: readonly Claim[]): boolean {
-  const droppedFieldClaims = claims.filter(({ wording }) => wording?.variants.includes('dropped-field'));
+  const droppedFieldClaims = claims.filter(({ wording }) => wording.variants.includes('dropped-field'));
   const suspects = droppedFieldClaims.flatMap(({ finding }) => finding.culprits);
   const failingSpecs = suspects.map(({ level: name }) => name);
   return unclear.culprits.every(({ level: name }) => failingSpecs.includes(name));

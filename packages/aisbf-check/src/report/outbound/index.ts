@@ -1,5 +1,5 @@
 export { environmentProxy } from './environment-proxy.js';
 export { proxyAgents } from './proxy-agents.js';
 export { startTimeLimit, type TimeLimit, withRetries } from './retries.js';
-export { type SendContext, type ServiceRequest, sendRequest } from './send-request.js';
+export { type SendContext, sendRequest } from './send-request.js';
 export { causeAndAdvice, causeOf, ServiceError } from './service-error.js';

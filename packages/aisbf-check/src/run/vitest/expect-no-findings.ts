@@ -4,12 +4,11 @@ import { formatFailureCounts } from '../../report/words.js';
 
 /**
  * Asserts that a run has no findings and is not inconclusive. The error lists each finding with its evidence and what to check first. Waived
- * findings are ignored, and so are warnings unless `warnings` is true.
+ * findings are ignored, and so are warnings.
  * @param document the JSON report of the run
  */
-export function expectNoFindings(document: Document, { warnings = false }: { readonly warnings?: boolean } = {}): void {
-  const unwaived = document.findings.filter(({ waived }) => waived === null);
-  const findings = warnings ? unwaived : unwaived.filter(({ severity }) => severity !== 'warning');
+export function expectNoFindings(document: Document): void {
+  const findings = document.findings.filter(({ waived, severity }) => waived === null && severity !== 'warning');
   const descriptions = findings.map(
     (finding) => `${finding.id}: ${finding.title}\n  ${formatFailureCounts(finding)}\n  first check: ${runnable(finding.firstCheck)}`,
   );

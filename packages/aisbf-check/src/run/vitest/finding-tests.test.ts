@@ -57,10 +57,9 @@ test.for([
   expect(message).toContain(`Repeat it with: ${command}`);
 });
 
-test('expectNoFindings lists errors, and warnings on request', () => {
+test('expectNoFindings lists errors, but no warnings', () => {
   expect(() => expectNoFindings(withFinding({}))).toThrow(/there is one:\nnode-on-another-database: .*first check: /s);
   expect(() => expectNoFindings(warning)).not.toThrow();
-  expect(() => expectNoFindings(warning, { warnings: true })).toThrow('there is one');
 });
 
 test('expectNoFindings names the checks of an inconclusive run', () => {

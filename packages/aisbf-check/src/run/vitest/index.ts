@@ -5,7 +5,6 @@ import type { ClusterTestsOptions, SuiteOptions } from './options.js';
 import type { TestNode } from './test-nodes.js';
 
 export type { BuiltInCheckName } from './check-names.js';
-export { expectNoFindings } from './expect-no-findings.js';
 export type { NodeResponse } from './node-response.js';
 export type { AisbfCheckOptions } from './plugin/options.js';
 export { aisbfCheck } from './plugin/plugin.js';

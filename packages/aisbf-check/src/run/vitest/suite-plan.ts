@@ -36,13 +36,9 @@ export async function planSuite(options: SuiteOptions<string>): Promise<SuitePla
   const selectedChecks = options.checks?.map(
     (check): CheckObject => (typeof check === 'string' ? findByIdOrThrow('check', check, checks) : check),
   );
-  // Unknown ids in filters are rejected. A call that uses only the options of earlier versions is exempt, because it must keep working.
-  const usesNewerOptions = needsAllChecks || options.run !== undefined;
-  if (usesNewerOptions) {
-    for (const id of options.nodes ?? []) findByIdOrThrow('node', id, cluster.nodes);
-    for (const id of options.routes ?? []) findByIdOrThrow('route', id, cluster.routes);
-    for (const id of options.identities ?? []) findByIdOrThrow('identity', id, cluster.identities);
-  }
+  for (const id of options.nodes ?? []) findByIdOrThrow('node', id, cluster.nodes);
+  for (const id of options.routes ?? []) findByIdOrThrow('route', id, cluster.routes);
+  for (const id of options.identities ?? []) findByIdOrThrow('identity', id, cluster.identities);
   // A check that is passed as an object replaces a known check with the same id.
   const withReplacements = checks.map((check) => checkObjects?.find(({ id }) => id === check.id) ?? check);
   const allChecks = [...withReplacements, ...(checkObjects ?? [])];

@@ -91,8 +91,6 @@ export const replaySchema = z.strictObject({
   isAtOrigin: z.literal(true).optional(),
   /** Other probes would meet other turns, so the lab's own checks send those of this revision. The default is today's. */
   probeRevision: z.int().optional(),
-  /** The test of an earlier version may expect a finding about a spec, which today's diagnosis replaces by one about a provider. */
-  listsReplacedFindings: z.literal(true).optional(),
   /** The rule for each kind of request. */
   requests: z.array(turnRuleSchema.extend({ kind: requestKindSchema })).optional(),
   /** A request of any other kind takes the first scope that has it. */

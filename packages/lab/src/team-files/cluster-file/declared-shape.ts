@@ -1,4 +1,4 @@
-import type { Cluster, Identity, Route } from 'aisbf-check';
+import type { Cluster, Identity, Route } from 'aisbf-check/runs';
 import { parseModel } from 'aisbf-check/runs';
 import { groupBy, intersection, uniq, uniqBy } from 'es-toolkit';
 import { LabUsageError } from '../../support/errors.js';

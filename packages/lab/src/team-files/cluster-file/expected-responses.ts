@@ -1,4 +1,4 @@
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import { dryRunSpec, parseModel } from 'aisbf-check/runs';
 import { groupBy, maxBy, orderBy, uniqBy } from 'es-toolkit';
 import { previewResponse, readCompletion, type ScriptRule, scriptSchema } from 'fake-aisbf/upstreams';

@@ -1,4 +1,4 @@
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import { groupBy, toMerged } from 'es-toolkit';
 import { z } from 'zod';
 

@@ -1,4 +1,4 @@
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import { dryRunSpec } from 'aisbf-check/runs';
 import { differenceBy, isEqual, pick } from 'es-toolkit';
 import { readCompletion, type ScriptRule, scriptSchema } from 'fake-aisbf/upstreams';

@@ -1,4 +1,4 @@
-import type { Contract, RunView } from 'aisbf-check';
+import type { Contract, RunView } from 'aisbf-check/runs';
 import { z } from 'zod';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import type { SpecMember, SpecRotation } from '../../topology/spec.js';

@@ -1,4 +1,4 @@
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import { parseModel } from 'aisbf-check/runs';
 import { uniq } from 'es-toolkit';
 import { modelCallsInSpecs } from '../../team-files/cluster-file/spec-calls.js';

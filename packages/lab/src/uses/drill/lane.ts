@@ -2,7 +2,7 @@
  * A chat waits for retries and time-outs for most of its time. So each node gets its own fake providers and its own Redis, and the
  * nodes go through different outages at the same time. No node can see a cooldown that another one has started.
  */
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import { sumBy, uniq } from 'es-toolkit';
 import type { StartedTcpFaultProxy } from '../../components/net/wire.js';
 import { startUpstreams, type Upstreams } from '../../components/providers/start-upstreams.js';

@@ -1,4 +1,4 @@
-import type { Route } from 'aisbf-check';
+import type { Route } from 'aisbf-check/runs';
 import { routesOf } from 'aisbf-check/runs';
 import { difference, groupBy, uniq } from 'es-toolkit';
 import { chooseById } from '../../support/choose-by-id.js';

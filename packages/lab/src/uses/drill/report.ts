@@ -1,4 +1,4 @@
-import type { Route } from 'aisbf-check';
+import type { Route } from 'aisbf-check/runs';
 import type { EngineName, NodeKindName } from '../../model/lab-options.js';
 import type { StandIn } from '../../topology/spec.js';
 

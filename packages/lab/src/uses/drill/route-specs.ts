@@ -1,4 +1,4 @@
-import type { Route } from 'aisbf-check';
+import type { Route } from 'aisbf-check/runs';
 import { parseModel } from 'aisbf-check/runs';
 import { omitUndefined } from '../../support/omit-undefined.js';
 import type { Assertion } from '../../team-files/cluster-file/spec-calls.js';

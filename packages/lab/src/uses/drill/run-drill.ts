@@ -1,4 +1,4 @@
-import { loadCluster } from 'aisbf-check';
+import { loadCluster } from 'aisbf-check/runs';
 import { groupBy, range } from 'es-toolkit';
 import { startLab } from '../../api/start-lab.js';
 import { omitUndefined } from '../../support/omit-undefined.js';

@@ -1,5 +1,4 @@
-import { allChecks, type Cluster, type JudgedCase, type RunRecord, type RunView, runChecks } from 'aisbf-check';
-import { droppedPartOf } from 'aisbf-check/runs';
+import { allChecks, type Cluster, droppedPartOf, type JudgedCase, type RunRecord, type RunView, runChecks } from 'aisbf-check/runs';
 import { omit } from 'es-toolkit';
 import { z } from 'zod';
 import { omitUndefined } from '../../support/omit-undefined.js';

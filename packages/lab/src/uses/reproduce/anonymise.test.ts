@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { allChecks, assess } from 'aisbf-check';
-import { readNamedRecord } from 'aisbf-check/runs';
+import { allChecks, assess, readNamedRecord } from 'aisbf-check/runs';
 import { expect, test } from 'vitest';
 import { anonymise } from './anonymise.js';
 import { planReproduction } from './plan-reproduction.js';

@@ -1,4 +1,4 @@
-import type { CaseId, Suspect } from 'aisbf-check';
+import type { CaseId, Suspect } from 'aisbf-check/runs';
 import { mapTexts } from 'aisbf-check/runs';
 import { escapeRegExp, mapValues } from 'es-toolkit';
 import { scriptSchema } from 'fake-aisbf/upstreams';

@@ -1,4 +1,4 @@
-import { type Finding, suspectsName } from 'aisbf-check';
+import { type Finding, suspectsName } from 'aisbf-check/runs';
 import { groupBy, intersection, orderBy, union, uniq, uniqBy } from 'es-toolkit';
 import { type Fault, splitNodeProviderTarget } from '../../faults/define-fault.js';
 import type { Suspect } from '../../faults/expect.js';

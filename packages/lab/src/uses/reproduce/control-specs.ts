@@ -1,4 +1,4 @@
-import type { RunView } from 'aisbf-check';
+import type { RunView } from 'aisbf-check/runs';
 import { parseModel } from 'aisbf-check/runs';
 import { groupBy, isEqual, pick, uniq, uniqBy } from 'es-toolkit';
 import type { Replay } from '../../components/replay/replay.js';

@@ -1,4 +1,4 @@
-import type { Observation, RunView } from 'aisbf-check';
+import type { Observation, RunView } from 'aisbf-check/runs';
 import { intersection } from 'es-toolkit';
 import { providersOf } from './origins/sent-request.js';
 import { readingOf } from './recorded-response.js';

@@ -1,7 +1,5 @@
 /** The entry point for the tests that `aisbf-check reproduce` generates. */
 
-import { findingsOf as findingsOfLab } from './findings-of.js';
-
 export { nativeOrDocker } from '../../engines/engines.js';
 export { cacheBypass, resultOf } from './application/plain-client.js';
 export { labFrom } from './lab-file.js';
@@ -9,6 +7,3 @@ export { labOnFiles } from './on-files/lab-on-files.js';
 export { readSpecs } from './on-files/read-specs.js';
 export { runChecksOf } from './on-files/run-checks.js';
 export { failuresOfSpec, runSpec } from './on-files/run-spec.js';
-
-/** @deprecated Use `lab.diagnose({ checks, observeMs })`. */
-export const findingsOf = findingsOfLab;

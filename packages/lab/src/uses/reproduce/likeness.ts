@@ -1,4 +1,4 @@
-import type { CaseId, RunView } from 'aisbf-check';
+import type { CaseId, RunView } from 'aisbf-check/runs';
 import { groupBy, intersection, sumBy } from 'es-toolkit';
 import { chatsBehindCooldown } from './cooldowns.js';
 import { errorKindOf, type MemberErrors, mayBeSameErrors, memberErrorsOf } from './member-errors.js';

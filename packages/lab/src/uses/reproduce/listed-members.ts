@@ -1,4 +1,4 @@
-import type { RunView } from 'aisbf-check';
+import type { RunView } from 'aisbf-check/runs';
 import { parseModel } from 'aisbf-check/runs';
 import { difference, uniq } from 'es-toolkit';
 import { listingsOfNode } from '../../team-files/run-record/recorded-listings.js';

@@ -1,4 +1,4 @@
-import type { Observation, RunView } from 'aisbf-check';
+import type { Observation, RunView } from 'aisbf-check/runs';
 import { classifyError } from 'aisbf-check/runs';
 import { compact, uniq } from 'es-toolkit';
 import { omitUndefined } from '../../support/omit-undefined.js';

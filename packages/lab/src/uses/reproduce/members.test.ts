@@ -1,7 +1,7 @@
 // The records are gates of three released nodes, whose specs call the rotation `shop`.
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { allChecks, assessOnItsDay } from 'aisbf-check';
+import { allChecks, assessOnItsDay } from 'aisbf-check/runs';
 import { describe, expect, test } from 'vitest';
 import { eventsIn } from '../../../../../tools/corpus/pack.js';
 import { recordOf } from '../../../../aisbf-check/src/record/reader.js';

@@ -1,4 +1,5 @@
-import { type Finding, fingerprintOf } from 'aisbf-check';
+import { allChecks, type Finding, fingerprintOf } from 'aisbf-check/runs';
+import { runChecksOnLab } from '../../api/diagnose/diagnose-lab.js';
 import { startLab } from '../../api/start-lab.js';
 import type { Lab } from '../../model/lab.js';
 import type { LabOptions } from '../../model/lab-options.js';
@@ -6,7 +7,6 @@ import { LabNotStarted, LabUsageError } from '../../support/errors.js';
 import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';
 import { narrowLabSpec } from '../../topology/narrow.js';
 import type { LabSpec } from '../../topology/spec.js';
-import { findingsOf } from './findings-of.js';
 import { minimalSubset } from './minimal-subset.js';
 import type { SearchOptions } from './search.js';
 
@@ -55,7 +55,7 @@ export async function minimiseReproduction(
       const shape = { spec: buildSpec(), undeclared };
       await using lab = await startIfLargeEnough({ shape, upstreamHeader, script, engine, nodeKind, ...injected });
       if (lab === undefined) return false;
-      const findings = await findingsOf(lab, checks);
+      const { findings } = (await runChecksOnLab(lab, { checks: allChecks.filter(({ id }) => checks.includes(id)) })).document;
       return wanted.every((finding) => findings.map(fingerprintOf).includes(fingerprintOf(finding)));
     } catch (error) {
       if (error instanceof LabUsageError) return false;

@@ -1,4 +1,4 @@
-import { allChecks, assessOnItsDay } from 'aisbf-check';
+import { allChecks, assessOnItsDay } from 'aisbf-check/runs';
 import { expect, test } from 'vitest';
 import { stored } from '../../../../aisbf-check/testing/stored/records.js';
 import { labShapeFromRun } from '../../team-files/run-record/recorded-shape.js';

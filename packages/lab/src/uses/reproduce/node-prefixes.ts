@@ -1,4 +1,4 @@
-import type { RunView } from 'aisbf-check';
+import type { RunView } from 'aisbf-check/runs';
 import { uniq } from 'es-toolkit';
 import type { SpecNode } from '../../topology/spec.js';
 

@@ -1,4 +1,4 @@
-import type { RunView } from 'aisbf-check';
+import type { RunView } from 'aisbf-check/runs';
 import { parseModel } from 'aisbf-check/runs';
 import { difference, differenceBy, isEqual, keyBy, maxBy, partition } from 'es-toolkit';
 import { SHIPPED_AUTOSELECTS } from '../../team-files/aisbf-config/lab-copy.js';

@@ -1,4 +1,4 @@
-import type { Assessment, Cluster, Route, RunView } from 'aisbf-check';
+import type { Assessment, Cluster, Route, RunView } from 'aisbf-check/runs';
 import { parseModel } from 'aisbf-check/runs';
 import { isEqual, partition, union, uniqBy, uniqWith } from 'es-toolkit';
 import type { ScriptRule } from 'fake-aisbf/upstreams';

@@ -37,21 +37,7 @@ test('a record gets its own probes, unless they are older than those of version 
   expect([undefined, 8, 9, 10, 11].map(revisionForRecord)).toEqual([10, 10, 9, 10, 11]);
 });
 
-test.each([
-  [{ stream: true as const }, true],
-  [{}, undefined],
-])('a replay that states its revision, with the request %j, lists replaced findings: %s', (stream, isListed) => {
-  const kind = { method: 'POST', path: '/', token: true, model: 'rotation/main', ...stream };
-  const replay = { responses: [{ status: 200 }], requests: [{ kind, turns: [0] }], probeRevision: 10 };
-  expect(withProbeRevision(replay).listsReplacedFindings).toBe(isListed);
-});
-
-test('the stream in a folder of version 0.1.5 lists replaced findings', async () => {
-  const folder = new URL('../../../../../fixtures/released/64514955/written/streamed-spec', import.meta.url);
-  expect((await labFrom(fileURLToPath(folder))).replay?.listsReplacedFindings).toBe(true);
-});
-
-test('a new lab.json names the version, and its stream lists no replaced findings', () => {
+test('a new lab.json names the version, and keeps its replay', () => {
   const kind = { method: 'POST', path: '/', token: true, model: 'rotation/main', stream: true as const };
   const replay = { responses: [{ status: 200 }], requests: [{ kind, turns: [0] }], probeRevision: 10 };
   const written = labFileOf({
@@ -60,8 +46,6 @@ test('a new lab.json names the version, and its stream lists no replaced finding
     replay,
   });
   const read = labFileSchema.parse(JSON.parse(JSON.stringify(written)));
-  const { toolVersion, ...ofEarlierVersion } = read;
-  expect(toolVersion).toBe(packageInfo().version);
+  expect(read.toolVersion).toBe(packageInfo().version);
   expect(optionsOf(read).replay).toEqual(replay);
-  expect(optionsOf(ofEarlierVersion).replay).toEqual({ ...replay, listsReplacedFindings: true });
 });

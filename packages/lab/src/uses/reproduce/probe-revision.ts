@@ -35,13 +35,8 @@ function revisionThatSends(directChats: readonly RequestKind[]): number {
   return directChats.some(({ path }) => path.startsWith('/api/u/')) ? DIRECTLY_AS_USER : DIRECTLY;
 }
 
-/** Version 0.1.5 named no member for a streamed spec. Its folders look like those of 0.1.6, so every stream counts. */
-const hasStream = ({ requests = [] }: Replay): boolean => requests.some(({ kind }) => kind.stream);
-
-/** Adds what its test needs today to a replay that version 0.1.6 or an earlier one wrote. */
+/** A `lab.json` of version 0.1.4 or earlier states no revision, so this adds the one whose probes meet its responses. */
 export function withProbeRevision(replay: Replay, specs: readonly WrittenSpec[] = []): Replay {
-  if (replay.responses === undefined) return replay;
-  if (replay.probeRevision !== undefined) return hasStream(replay) ? { ...replay, listsReplacedFindings: true } : replay;
-  const probeRevision = revisionThatSends(directChatsWithReply(replay, specs));
-  return { ...replay, probeRevision, listsReplacedFindings: true };
+  if (replay.responses === undefined || replay.probeRevision !== undefined) return replay;
+  return { ...replay, probeRevision: revisionThatSends(directChatsWithReply(replay, specs)) };
 }

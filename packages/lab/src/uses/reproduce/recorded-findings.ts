@@ -1,4 +1,4 @@
-import type { Assessment, CaseId, Finding, RunView } from 'aisbf-check';
+import type { Assessment, CaseId, Finding, RunView } from 'aisbf-check/runs';
 import { checksThatShow } from 'aisbf-check/runs';
 import { difference, intersection, uniq } from 'es-toolkit';
 import { failsOnOwnCooldown } from './cooldowns.js';

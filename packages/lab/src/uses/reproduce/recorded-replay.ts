@@ -1,4 +1,4 @@
-import type { Observation, RunView } from 'aisbf-check';
+import type { Observation, RunView } from 'aisbf-check/runs';
 import { difference, partition, sortBy, uniq } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import type { Replay, ReplayedResponse, RequestKind } from '../../components/replay/replay.js';

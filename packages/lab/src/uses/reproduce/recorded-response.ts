@@ -1,4 +1,4 @@
-import type { Observation, RunView } from 'aisbf-check';
+import type { Observation, RunView } from 'aisbf-check/runs';
 import { interpretResponse } from 'aisbf-check/runs';
 import { escapeRegExp, mapValues, pick, uniq } from 'es-toolkit';
 import { UPSTREAM_HEADER } from '../../components/net/balancer-upstreams.js';

@@ -1,13 +1,12 @@
 // The records are gates of three released nodes, whose specs call the rotation `shop`. Its only provider is beta.
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { allChecks, assessOnItsDay, type Observation } from 'aisbf-check';
+import { allChecks, assessOnItsDay, type Observation } from 'aisbf-check/runs';
 import { range } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
 import { eventsIn } from '../../../../../tools/corpus/pack.js';
 import { recordOf } from '../../../../aisbf-check/src/record/reader.js';
 import { type Edit, httpOf, instead, patched, type Where } from '../../../../aisbf-check/testing/stored/edits.js';
-import { replacedSpecFindings } from '../../api/diagnose/replaced-findings.js';
 import type { Replay } from '../../components/replay/replay.js';
 import { Replayer } from '../../components/replay/replayer.js';
 import { earlierRepliesIn } from '../../components/replay/request-kind.js';
@@ -58,19 +57,6 @@ describe('a provider that is wrong for about half of the chats', () => {
   test('fails the lab at the recorded share, also in the long run', async () => {
     expect(await countFailures(replay, policy, 12)).toBe(7);
     expect(await countFailures(replay, policy, 12 + 36)).toBe(7 + 18);
-  });
-
-  test('keeps the findings about its specs for a test that an earlier version wrote', () => {
-    expect(run.document.findings.flatMap(replacedSpecFindings)).toMatchObject([
-      { id: 'spec-fails', culprits: [{ factor: 'spec', level: 'the bot knows the return policy' }] },
-      { id: 'spec-fails', culprits: [{ factor: 'spec', level: 'the status comes as JSON' }] },
-    ]);
-  });
-
-  test('keeps them without `replaces` only if the finding is about specs', () => {
-    const finding = { ...(run.document.findings[0] ?? expect.unreachable()), replaces: [] };
-    expect(replacedSpecFindings(finding)).toHaveLength(2);
-    expect(replacedSpecFindings({ ...finding, id: 'provider-down' })).toEqual([]);
   });
 
   test('is replayed for the probes of its record', () => {

@@ -1,4 +1,4 @@
-import type { Observation, RunView } from 'aisbf-check';
+import type { Observation, RunView } from 'aisbf-check/runs';
 import { uniq } from 'es-toolkit';
 import { readCompletion, type ScriptRule } from 'fake-aisbf/upstreams';
 import { chatsBehindCooldown } from './cooldowns.js';

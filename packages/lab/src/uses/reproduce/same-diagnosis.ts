@@ -1,4 +1,4 @@
-import { type Assessment, type Finding, fingerprintOf } from 'aisbf-check';
+import { type Assessment, type Finding, fingerprintOf } from 'aisbf-check/runs';
 import { compact, difference, xor } from 'es-toolkit';
 
 /** A finding's id, and the variants of its definition that applied. A variant tells apart causes such as a full and a read-only Redis. */

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { allChecks, assessOnItsDay } from 'aisbf-check';
+import { allChecks, assessOnItsDay } from 'aisbf-check/runs';
 import { memoize, noop, uniq } from 'es-toolkit';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { answered } from '../../../../aisbf-check/testing/checks/outcomes.js';

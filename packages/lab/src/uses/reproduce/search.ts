@@ -1,4 +1,4 @@
-import type { Suspect } from 'aisbf-check';
+import type { Suspect } from 'aisbf-check/runs';
 import { difference, isEqual, omit, orderBy, union, uniq, uniqBy } from 'es-toolkit';
 import type { EngineName, NodeKindName } from '../../model/lab-options.js';
 import type { RecordedShape } from '../../team-files/run-record/recorded-shape.js';

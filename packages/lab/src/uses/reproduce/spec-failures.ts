@@ -1,4 +1,4 @@
-import type { Observation, RunView } from 'aisbf-check';
+import type { Observation, RunView } from 'aisbf-check/runs';
 import { droppedPartOf } from 'aisbf-check/runs';
 import { hasTrait } from '../../team-files/cluster-file/assertion-traits.js';
 import type { Assertion, Spec, Step } from '../../team-files/cluster-file/spec-calls.js';

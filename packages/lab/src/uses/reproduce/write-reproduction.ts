@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import process from 'node:process';
-import type { Finding } from 'aisbf-check';
+import type { Finding } from 'aisbf-check/runs';
 import { findUpSync } from 'find-up-simple';
 import { withSuspects } from '../../api/diagnose/diagnose.js';
 import type { Replay } from '../../components/replay/replay.js';

@@ -1,4 +1,4 @@
-import type { Finding, JudgedCase } from 'aisbf-check';
+import type { Finding, JudgedCase } from 'aisbf-check/runs';
 import { xor } from 'es-toolkit';
 import type { Scenario } from './scenario-file.js';
 

@@ -1,7 +1,14 @@
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { allChecks, type Check, type Cluster, loadCluster, loadOwnChecks } from 'aisbf-check';
-import { loadClusterWithoutSecrets, loadSpecsNamedIn } from 'aisbf-check/runs';
+import {
+  allChecks,
+  type Check,
+  type Cluster,
+  loadCluster,
+  loadClusterWithoutSecrets,
+  loadOwnChecks,
+  loadSpecsNamedIn,
+} from 'aisbf-check/runs';
 import { clearResponseCaches } from '../../faults/helpers/delete-redis-keys.js';
 import type { Lab } from '../../model/lab.js';
 import type { LabOptions } from '../../model/lab-options.js';

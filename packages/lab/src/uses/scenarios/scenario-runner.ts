@@ -1,4 +1,4 @@
-import { type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check';
+import { type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check/runs';
 import { labSpecForOptions, startLab } from '../../api/start-lab.js';
 import { warnOfRouteRules } from '../../components/providers/route-rules.js';
 import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault } from '../../faults/find-fault.js';

@@ -1,4 +1,4 @@
-import type { Finding, Suspect } from 'aisbf-check';
+import type { Finding, Suspect } from 'aisbf-check/runs';
 import type { Expected } from '../../model/lab.js';
 
 type Suspects = Expected['culprits'];

@@ -1,4 +1,4 @@
-import type { Document } from 'aisbf-check';
+import type { Document } from 'aisbf-check/runs';
 import type { Expected } from '../../model/lab.js';
 import type { FaultOutcome } from './case.js';
 

@@ -1,4 +1,4 @@
-import type { Document } from 'aisbf-check';
+import type { Document } from 'aisbf-check/runs';
 import { type DiagnoseOptions, diagnoseLab } from '../../api/diagnose/diagnose-lab.js';
 import { startLab } from '../../api/start-lab.js';
 import { suspect } from '../../faults/expect.js';

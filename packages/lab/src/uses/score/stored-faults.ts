@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type RunRecord, readRecord } from 'aisbf-check';
+import { type RunRecord, readRecord } from 'aisbf-check/runs';
 import { z } from 'zod';
 import type { Expected } from '../../model/lab.js';
 import { LabUsageError } from '../../support/errors.js';

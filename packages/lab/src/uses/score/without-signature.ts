@@ -1,4 +1,4 @@
-import { allChecks, allRules, assess, type Finding, type Rule } from 'aisbf-check';
+import { allChecks, allRules, assess, type Finding } from 'aisbf-check/runs';
 import { type JudgedComponent, scoreBlamedComponents } from './judge-component.js';
 import { readStoredFaults, type StoredFault } from './stored-faults.js';
 
@@ -14,8 +14,8 @@ export interface UnforeseenOutcome extends JudgedComponent {
   readonly found: readonly string[];
 }
 
-const assessWith = ({ record }: StoredFault, rules: readonly Rule[]) =>
-  assess(record, allChecks, { now: new Date(record.started.at), rules });
+const assessWith = ({ record }: StoredFault, disabledRules: readonly string[]) =>
+  assess(record, allChecks, { now: new Date(record.started.at), disabledRules });
 
 function findingsOfFault(findings: readonly Finding[], { expected }: StoredFault): readonly Finding[] {
   const right = findings.filter((finding) => scoreBlamedComponents([finding], expected).named);
@@ -32,7 +32,7 @@ export async function* scoreWithMatchingRulesDisabled(folder: string): AsyncIter
   const findingIdsByFault = new Map<string, readonly string[]>();
   const nameOf = ({ id, place }: StoredFault): string => `${id}:${place}`;
   for await (const fault of readStoredFaults(folder)) {
-    const { view, document } = assessWith(fault, allRules);
+    const { view, document } = assessWith(fault, []);
     for (const [rule, ids] of findingIdsByRule) {
       for (const { finding } of rule.propose(view)) ids.add(finding.id);
     }
@@ -45,15 +45,14 @@ export async function* scoreWithMatchingRulesDisabled(folder: string): AsyncIter
     const causedFindingIds = findingIdsByFault.get(nameOf(fault)) ?? [];
     const ownRules = allRules.filter((rule) => causedFindingIds.some((id) => findingIdsByRule.get(rule)?.has(id)));
     for (const without of ['own', 'all'] as const) {
-      const disabledRules = without === 'all' ? allRules : ownRules;
-      const enabledRules = allRules.filter((rule) => !disabledRules.includes(rule));
-      const { findings } = assessWith(fault, enabledRules).document;
+      const disabledRules = (without === 'all' ? allRules : ownRules).map((rule) => rule.id);
+      const { findings } = assessWith(fault, disabledRules).document;
       const { id, place, expected } = fault;
       yield {
         id,
         place,
         without,
-        rules: disabledRules.map((rule) => rule.id),
+        rules: disabledRules,
         ...scoreBlamedComponents(findings, expected),
         found: findings.map(({ title }) => title),
       };

@@ -1,5 +1,5 @@
-import type { Secret } from 'aisbf-check';
 import { terminalText } from 'aisbf-check/commands';
+import type { Secret } from 'aisbf-check/runs';
 import type { Message } from '../alert-text.js';
 import { type Channel, messageChannel, postJson } from './channel.js';
 import { shorten } from './shorten.js';

@@ -1,4 +1,4 @@
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import { type SendContext, ServiceError, sendRequest } from 'aisbf-check/runs';
 import { once } from 'es-toolkit';
 import { z } from 'zod';

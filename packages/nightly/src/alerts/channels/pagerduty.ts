@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import type { Alert } from '../alert-schema.js';
 import { alertDetailLines, alertTitle } from '../alert-text.js';
 import { type Channel, postJson } from './channel.js';

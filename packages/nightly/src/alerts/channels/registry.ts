@@ -1,4 +1,4 @@
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import type { Channel } from './channel.js';
 import { slack, teams } from './chat.js';
 import { email } from './email.js';

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import { type Channel, postJson } from './channel.js';
 
 type Notify = NonNullable<Cluster['notify']>;

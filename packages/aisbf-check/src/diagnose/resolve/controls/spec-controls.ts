@@ -26,7 +26,7 @@ export const requireControlsForSpecs: ReviseClaims = (view, claims) => {
 
 /** True if the claim blames nodes for failures of specs, and a repetition of the same request might pass. */
 function mayFailAtRandom(view: RunView, claim: Claim): boolean {
-  const variants = claim.wording?.variants ?? [];
+  const variants = claim.wording.variants;
   // A claim that specs fail only on some nodes has one of two variants: `may-vary` if the failures depend on a model's output or on
   // timing, and otherwise `node`.
   if (variants.includes('may-vary')) return true;

@@ -2,15 +2,6 @@ import { difference, sortBy } from 'es-toolkit';
 import type { TestSpecification, Vitest, VitestPluginContext } from 'vitest/node';
 import type { FileSelection, SelectedFile } from './protocol.js';
 
-/** A test is named `SPEC > on NODE`. Earlier versions matched `-t` against that name without the `>`, so a pattern may omit it. */
-export function acceptNamesWithoutSeparator(vitest: Vitest): void {
-  const pattern = vitest.config.testNamePattern;
-  if (pattern === undefined) return;
-  const source = pattern.source.replace(/(?<!>)\\? (?=(?:on|as|through|in|latency|cost|streaming)\b)/g, '(?: >)? ');
-  vitest.config.testNamePattern = new RegExp(source, pattern.flags);
-  vitest.setGlobalTestNamePattern(vitest.config.testNamePattern);
-}
-
 /** The id of a test is that of its file, `_` and its position. */
 const positionOf = (testId: string): number => Number(testId.split('_').at(-1));
 

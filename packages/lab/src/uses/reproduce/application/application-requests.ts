@@ -1,4 +1,4 @@
-import type { Observation, RunView } from 'aisbf-check';
+import type { Observation, RunView } from 'aisbf-check/runs';
 import { dryRunSpec, type ExpectedResponse, MARKER_IN_JSON, parseModel } from 'aisbf-check/runs';
 import { isEqual, mapValues, omit, pick, pickBy, sortBy } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';

@@ -1,4 +1,4 @@
-import type { RunView } from 'aisbf-check';
+import type { RunView } from 'aisbf-check/runs';
 import { isLimitRuledOut } from 'aisbf-check/runs';
 import { orderBy, uniq, uniqBy } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';

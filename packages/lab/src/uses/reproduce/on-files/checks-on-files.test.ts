@@ -1,4 +1,4 @@
-import type { Assessment } from 'aisbf-check';
+import type { Assessment } from 'aisbf-check/runs';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import { describe, expect, test } from 'vitest';
 import { down, nodesAt, rejected, runOf, type Situation } from '../../../../../aisbf-check/testing/stored/incidents.js';

@@ -1,5 +1,4 @@
-import { type Assessment, allChecks, type Finding, fingerprintOf, type RunView, suspectsName } from 'aisbf-check';
-import { testsThatShow } from 'aisbf-check/runs';
+import { type Assessment, allChecks, type Finding, fingerprintOf, type RunView, suspectsName, testsThatShow } from 'aisbf-check/runs';
 import { intersection, union, uniq } from 'es-toolkit';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import type { Lab } from '../../../model/lab.js';

@@ -1,4 +1,4 @@
-import type { Assessment } from 'aisbf-check';
+import type { Assessment } from 'aisbf-check/runs';
 import { startLab } from '../../../api/start-lab.js';
 import type { LabOptions } from '../../../model/lab-options.js';
 import type { RecordedShape } from '../../../team-files/run-record/recorded-shape.js';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Cluster } from 'aisbf-check';
+import type { Cluster } from 'aisbf-check/runs';
 import { decodeText, isConfigurationError, parseCluster, parseConfiguration, specsOf } from 'aisbf-check/runs';
 import { omit } from 'es-toolkit';
 import { isError } from 'fake-aisbf/net';

@@ -1,4 +1,4 @@
-import type { Observation, RunView } from 'aisbf-check';
+import type { Observation, RunView } from 'aisbf-check/runs';
 import { parseModel } from 'aisbf-check/runs';
 import { intersection, maxBy } from 'es-toolkit';
 import type { Assumptions } from '../../../components/replay/replay.js';

@@ -1,4 +1,4 @@
-import type { RunView } from 'aisbf-check';
+import type { RunView } from 'aisbf-check/runs';
 import { difference, groupBy, isEqual, omit, pick, uniqWith } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import type { ReplayedResponse } from '../../../components/replay/replay.js';

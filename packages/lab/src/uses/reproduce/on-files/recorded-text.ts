@@ -1,4 +1,4 @@
-import type { Observation, RunView } from 'aisbf-check';
+import type { Observation, RunView } from 'aisbf-check/runs';
 import { groupBy, partition, uniq } from 'es-toolkit';
 import { readingOf } from '../recorded-response.js';
 import { decisiveObservation, isUnsent, type JudgedCase } from '../spec-failures.js';

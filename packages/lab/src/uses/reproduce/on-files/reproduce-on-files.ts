@@ -1,5 +1,5 @@
 import process from 'node:process';
-import { fingerprintOf, type RunView } from 'aisbf-check';
+import { fingerprintOf, type RunView } from 'aisbf-check/runs';
 import { difference, intersection, isEqual, omit } from 'es-toolkit';
 import { startLab } from '../../../api/start-lab.js';
 import type { NodeKindName } from '../../../model/lab-options.js';

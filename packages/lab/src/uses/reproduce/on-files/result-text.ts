@@ -1,5 +1,5 @@
-import type { RunView } from 'aisbf-check';
 import { shellQuote } from 'aisbf-check/commands';
+import type { RunView } from 'aisbf-check/runs';
 import type { EngineName } from '../../../model/lab-options.js';
 import { ignoredSettingLines } from '../../../team-files/aisbf-config/ignored-settings.js';
 import { describeNodeRoutes } from '../node-routes.js';

@@ -1,6 +1,5 @@
-import { type Assessment, allChecks, fingerprintOf } from 'aisbf-check';
 import { readableCaseId } from 'aisbf-check/commands';
-import { areTestedAgain, escapeControls, passedTests } from 'aisbf-check/runs';
+import { type Assessment, allChecks, areTestedAgain, escapeControls, fingerprintOf, passedTests } from 'aisbf-check/runs';
 import { z } from 'zod';
 import { runChecksOnLab } from '../../../api/diagnose/diagnose-lab.js';
 import type { Lab } from '../../../model/lab.js';

@@ -1,5 +1,4 @@
-import { allChecks } from 'aisbf-check';
-import { escapeControls } from 'aisbf-check/runs';
+import { allChecks, escapeControls } from 'aisbf-check/runs';
 import { groupBy, uniq, uniqBy } from 'es-toolkit';
 import { z } from 'zod';
 import { runChecksOnLab } from '../../../api/diagnose/diagnose-lab.js';

@@ -1,4 +1,4 @@
-import type { RunView } from 'aisbf-check';
+import type { RunView } from 'aisbf-check/runs';
 import { classifyError } from 'aisbf-check/runs';
 import { difference, intersection, omit, partition, uniq } from 'es-toolkit';
 import type { Replay } from '../../../components/replay/replay.js';

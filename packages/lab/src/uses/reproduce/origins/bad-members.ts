@@ -1,4 +1,4 @@
-import type { Finding, Observation, RunView } from 'aisbf-check';
+import type { Finding, Observation, RunView } from 'aisbf-check/runs';
 import { groupBy, uniq } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import { z } from 'zod';

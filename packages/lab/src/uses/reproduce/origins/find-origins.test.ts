@@ -1,4 +1,4 @@
-import type { Observation } from 'aisbf-check';
+import type { Observation } from 'aisbf-check/runs';
 import { identity, range } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
 import type { Replay } from '../../../components/replay/replay.js';

@@ -1,4 +1,4 @@
-import type { Observation } from 'aisbf-check';
+import type { Observation } from 'aisbf-check/runs';
 import { isEqual, partition } from 'es-toolkit';
 import { metOwnCooldown } from '../cooldowns.js';
 import { readingOf } from '../recorded-response.js';

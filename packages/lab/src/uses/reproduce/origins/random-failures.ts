@@ -1,4 +1,4 @@
-import type { Finding, Observation } from 'aisbf-check';
+import type { Finding, Observation } from 'aisbf-check/runs';
 import { isEqual, partition, uniq } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import type { ReplayedResponse } from '../../../components/replay/replay.js';

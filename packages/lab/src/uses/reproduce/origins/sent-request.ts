@@ -1,4 +1,4 @@
-import type { Observation } from 'aisbf-check';
+import type { Observation } from 'aisbf-check/runs';
 import type { ReplayedResponse, RequestKind } from '../../../components/replay/replay.js';
 import { httpResponseOf, readingOf } from '../recorded-response.js';
 

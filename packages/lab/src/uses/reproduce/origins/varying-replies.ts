@@ -1,4 +1,4 @@
-import type { Observation, RunView } from 'aisbf-check';
+import type { Observation, RunView } from 'aisbf-check/runs';
 import { failureOfResponse } from 'aisbf-check/runs';
 import { groupBy, uniq } from 'es-toolkit';
 import { httpResponseOf, readingOf } from '../recorded-response.js';

@@ -1,4 +1,4 @@
-import type { Document, Finding } from 'aisbf-check';
+import type { Document, Finding } from 'aisbf-check/runs';
 import { expect, it } from 'vitest';
 import { expectedFinding, suspect } from '../../../faults/expect.js';
 import { judgeVariation, type VariationResult } from './judge-variation.js';

@@ -1,4 +1,4 @@
-import type { Document, Finding } from 'aisbf-check';
+import type { Document, Finding } from 'aisbf-check/runs';
 import type { Expected } from '../../../model/lab.js';
 import type { Variation } from '../../../variations/variation.js';
 import { judgeFault } from '../judge-fault.js';

@@ -1,4 +1,4 @@
-import type { Document } from 'aisbf-check';
+import type { Document } from 'aisbf-check/runs';
 import type { DrawnParameters } from '../../../faults/ranges.js';
 import type { Expected } from '../../../model/lab.js';
 import { drawVariationValues } from '../../../variations/apply-variation.js';

@@ -1,4 +1,4 @@
-import type { RunChecksResult } from 'aisbf-check';
+import type { RunChecksResult } from 'aisbf-check/runs';
 import { runChecksOnLab } from '../../../api/diagnose/diagnose-lab.js';
 import { startLab } from '../../../api/start-lab.js';
 import { findFault } from '../../../faults/find-fault.js';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { allChecks, assessOnItsDay, readRecord } from 'aisbf-check';
+import { allChecks, assessOnItsDay, readRecord } from 'aisbf-check/runs';
 import { z } from 'zod';
 import type { Expected } from '../../../model/lab.js';
 import { LabUsageError } from '../../../support/errors.js';

@@ -1,3 +1,0 @@
-import { testWrittenFolders } from './written-tests.suite.js';
-
-testWrittenFolders('others');
